@@ -862,6 +862,40 @@
 # File with additional librdkafka properties, such as those for SASL and TLS.
 #memquorum.kafka.properties-file: ""
 
+## xDS
+
+# Serve services and routes to Envoy, gRPC and Istio. An empty address means
+# server.address.
+#xds.enabled: false
+#xds.port: 15010
+#xds.address: ""
+
+# Nacos' way to enable the same server. Its port applies unless xds.enabled is
+# set.
+#istio.mcp.server.enabled: false
+#istio.mcp.server.port: 18848
+
+# The name of the control plane in responses.
+#xds.server-id: muster
+
+# The last label of host names, as in web.DEFAULT-GROUP.public.nacos.
+#xds.domain-suffix: nacos
+
+# Give Envoy a listener on this port, with a route to every service. The
+# listener needs the routes.
+#xds.generate-listeners: true
+#xds.generate-routes: true
+#xds.default-listener-port: 15001
+
+# A change is sent at once. Further changes within this time are merged.
+#xds.debounce-ms: 10
+
+# Maximum number of streams on this node.
+#xds.streams-max: 10000
+
+# A stream ends if its client takes longer to acknowledge a response.
+#xds.ack-timeout-seconds: 30
+
 ## Logging
 
 # Log level: trace, debug, info, warn, error or off.

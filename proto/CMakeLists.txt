@@ -18,3 +18,6 @@ endfunction()
 add_proto_library(muster_proto muster)
 # The definitions that other products' clients are generated from: `doors/x.pb.h`.
 add_proto_library(muster_door_proto doors)
+# The parts of Envoy's and Istio's APIs that Muster uses: `xds/x.pb.h`.
+add_proto_library(muster_xds_proto xds)
+target_compile_options(muster_xds_proto PRIVATE $<$<CONFIG:Release>:-O1>)

@@ -91,7 +91,7 @@ DIRECTIONS = {
     "protocols/consul/v1/": (("actors/core/", "actors/accounts/", "protocols/common/text/",
                               "protocols/common/requests/params.hpp", "protocols/transport/dns/address.hpp",
                               "protocols/consul/dns/",
-                              "protocols/consul/filter/", "protocols/consul/v1/"),
+                              "protocols/frontend/filter/", "protocols/consul/v1/"),
                              CAF + GRPC + NET + DISK + UI + ("thread",)),
     "protocols/consul/http/": (("actors/core/", "actors/api/", "protocols/common/",
                                 "protocols/transport/dns/address.hpp",
@@ -106,7 +106,7 @@ DIRECTIONS = {
     "protocols/frontend/checks/": (("actors/core/", "actors/api/", "protocols/common/",
                                     "protocols/frontend/checks/", "protocols/outbound/"),
                                    CAF + GRPC + DISK + ("boost/beast",)),
-    "protocols/consul/filter/": (("actors/core/base/", "protocols/consul/filter/"),
+    "protocols/frontend/filter/": (("actors/core/base/", "protocols/frontend/filter/"),
                                  CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
     "protocols/transport/dns/": (("actors/core/", "actors/api/", "protocols/common/text/",
                         "protocols/common/calls/render_slots.hpp",
@@ -145,6 +145,17 @@ DIRECTIONS["protocols/frontend/pipeline/"] = (
 DIRECTIONS["protocols/frontend/store/"] = (
     ("actors/core/", "actors/api/", "protocols/common/", "protocols/frontend/jobs/",
      "protocols/frontend/store/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
+# The pure parts of xDS. Each sees only the ones before it.
+for part, more in (("protocol", ()),
+                   ("rules", ("protocols/common/formats/", "protocols/common/text/",
+                              "protocols/frontend/fields/", "protocols/frontend/filter/")),
+                   ("mapping", ("protocols/common/text/", "protocols/frontend/filter/", "xds/",
+                                "protocols/xds/protocol/resources.hpp", "protocols/xds/rules/"))):
+    DIRECTIONS[f"protocols/xds/{part}/"] = (("actors/core/", f"protocols/xds/{part}/", *more),
+                                            CAF + GRPC + NET + DISK + UI + ("thread",))
+DIRECTIONS["protocols/xds/"] = (
+    ("actors/core/", "actors/api/", "protocols/common/", "protocols/transport/grpc/",
+     "protocols/xds/", "xds/"), CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/frontend/module/"] = (
     ("actors/core/", "actors/api/", "protocols/common/"), CAF + GRPC + DISK + ("boost/beast",))
 
@@ -170,6 +181,7 @@ CONFINED = {
                 "actors/sealing/README.md", "protocols/apollo/module.cpp")),
     "apollo": ("(?i)apollo", SERVER_FILES, (*MODULE_LISTS, RECOVERY, "actors/core/",
                                            "protocols/console/")),
+    "xds": (r"\bxds(?:\.\w|::|/)", SERVER_FILES, MODULE_LISTS),
     "consul": ("(?i)consul", WIRING, (*MODULE_LISTS, EXAMPLES, RECOVERY)),
     "dns": (r"\bdns(?:\.\w|::|/)", ("actors/node/", "actors/settings/"), (EXAMPLES,)),
 }
@@ -299,7 +311,7 @@ def include_directions(tree):
         for match in include.finditer(tree.text(name)):
             line = tree.text(name).count("\n", 0, match.start()) + 1
             quote, target = match.groups()
-            if quote == '"' and not (target.startswith(("muster", "doors/")) or
+            if quote == '"' and not (target.startswith(("muster", "doors/", "xds/")) or
                                      (tree.root / target).is_file()):
                 yield f"{name}:{line}: {target} is not a path from the root"
             if quote == '"' and not target.startswith(allowed):
@@ -314,7 +326,7 @@ def indirect_includes_in(sources):
     users = {}  # generated header -> folder of protocols -> chains of includes
 
     def is_private(header):
-        return (header.startswith(("muster/", "doors/")) and header.endswith(".pb.h")
+        return (header.startswith(("muster/", "doors/", "xds/")) and header.endswith(".pb.h")
                 and header not in SHARED_PROTOBUFS)
 
     for name in sources:

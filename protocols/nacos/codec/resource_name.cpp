@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/core/accounts/resource_name.hpp"
 #include "protocols/nacos/codec/names.hpp"
 
 namespace muster::nacos {
@@ -10,11 +11,8 @@ std::string resource_name(std::string_view type, const key_view& what) {
   const auto or_all = [](std::string_view name) {
     return blank(name) ? std::string_view{"*"} : name;
   };
-  std::string out{space_or_public(what.space)};
-  out.append(":").append(or_all(what.group));
-  out.append(":").append(type);
-  out.append("/").append(or_all(what.name));
-  return out;
+  return accounts::resource_name(type, {space_or_public(what.space),
+                                        or_all(what.group), or_all(what.name)});
 }
 
 std::vector<std::string> whole_spaces(std::string_view type,

@@ -1,0 +1,195 @@
+#include "protocols/xds/mapping/endpoints.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <limits>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include <arpa/inet.h>
+
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/base/text.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/xds/mapping/wire_values.hpp"
+#include "xds/cluster.pb.h"
+
+namespace muster::xds {
+
+namespace {
+
+/// An instance of weight 1 gets this one, so that 0.01 still has an effect.
+constexpr double weight_scale = 100;
+constexpr double instance_weight_max = 10'000;
+constexpr std::uint32_t envoy_priority_max = 128;
+constexpr std::size_t instance_problems_max = 5;
+constexpr std::uint32_t healthy_status = 1;
+constexpr std::uint32_t unhealthy_status = 2;
+
+/// Returns "" if it is not an IP address.
+std::string shortest_ip(std::string_view text) {
+  if (text.starts_with('[') && text.ends_with(']'))
+    text = text.substr(1, text.size() - 2);
+  const int family = text.contains(':') ? AF_INET6 : AF_INET;
+  std::array<unsigned char, sizeof(in6_addr)> bytes{};
+  std::array<char, INET6_ADDRSTRLEN> out{};
+  if (text.contains('\0')
+      || ::inet_pton(family, std::string(text).c_str(), bytes.data()) != 1)
+    return {};
+  return ::inet_ntop(family, bytes.data(), out.data(), out.size());
+}
+
+bool is_host_name(std::string_view text) {
+  return text.size() < 254 && ascii::is_made_of(text, "-._")
+         && std::ranges::any_of(text, &ascii::is_alpha);
+}
+
+locality locality_of(const naming::instance& one,
+                     const naming::metadata_map& of_service) {
+  std::array parts{value_in(one.metadata, "region"),
+                   value_in(one.metadata, "zone"),
+                   value_in(one.metadata, "subzone")};
+  if (std::ranges::all_of(parts, &std::string_view::empty)
+      && one.cluster != default_cluster) {
+    std::string_view rest = one.cluster;
+    parts[0] = rest.contains('/') ? take_until(rest, '/')
+                                  : value_in(of_service, "region");
+    parts[1] = take_until(rest, '/');
+    parts[2] = rest;
+  }
+  return {to_utf8(parts[0]), to_utf8(parts[1]), to_utf8(parts[2])};
+}
+
+/// gRPC rejects an address that occurs twice.
+void drop_duplicates(std::vector<endpoint>& all) {
+  const auto address = [](const endpoint& one) {
+    return std::tie(one.address, one.source->shown->port);
+  };
+  std::ranges::stable_sort(all, [&](const endpoint& a, const endpoint& b) {
+    return std::pair(address(a), !a.is_healthy)
+           < std::pair(address(b), !b.is_healthy);
+  });
+  all.erase(std::ranges::unique(all, {}, address).begin(), all.end());
+}
+
+void limit_weights(std::vector<endpoint>& all) {
+  constexpr std::uint64_t sum_max = std::numeric_limits<std::uint32_t>::max();
+  std::uint64_t sum = 0;
+  for (const auto& one : all)
+    sum += one.weight;
+  if (sum <= sum_max)
+    return;
+  // Half of the range is left for the weights that are rounded up to 1.
+  const auto divisor = static_cast<std::uint32_t>(sum / (sum_max / 2) + 1);
+  for (auto& one : all)
+    one.weight = std::max(one.weight / divisor, 1U);
+}
+
+/// A key such as `envoy.transport_socket_match.tls` is also given to the filter
+/// that it names.
+void add_metadata(const naming::metadata_map& from, wire::LbEndpoint& to) {
+  std::map<std::string, std::map<std::string, std::string>> filters;
+  for (const auto& [key, value] : from) {
+    filters["envoy.lb"].emplace(to_utf8(key), to_utf8(value));
+    if (const auto dot = key.rfind('.');
+        key.starts_with("envoy.") || key.starts_with("istio."))
+      filters[to_utf8(key.substr(0, dot))].insert_or_assign(
+          to_utf8(key.substr(dot + 1)), to_utf8(value));
+  }
+  for (const auto& [name, fields] : filters) {
+    auto& made = *to.mutable_metadata()->add_filter_metadata();
+    made.set_key(name);
+    for (const auto& [key, value] : fields) {
+      auto& field = *made.mutable_value()->add_fields();
+      field.set_key(key);
+      field.mutable_value()->set_string_value(value);
+    }
+  }
+}
+
+} // namespace
+
+std::string_view value_in(const naming::metadata_map& metadata,
+                          std::string_view key) {
+  const auto found = metadata.find(key);
+  return found == metadata.end() ? std::string_view{} : found->second;
+}
+
+std::vector<endpoint> endpoints_of(const naming::service_view& service,
+                                   std::vector<std::string>& problems) {
+  const auto report = [&problems,
+                       limit = problems.size() + instance_problems_max](
+                          const naming::instance& one, std::string_view what) {
+    if (problems.size() < limit)
+      problems.push_back("the instance " + filter::quote(one.ip) + ", port "
+                         + std::to_string(one.port) + ", " + std::string(what));
+  };
+  const auto shown = naming::select(service, {});
+  std::vector<endpoint> out;
+  out.reserve(shown.hosts.size());
+  for (const auto& host : shown.hosts) {
+    const auto& one = *host->shown;
+    if (std::isnan(one.weight) || one.weight <= 0)
+      continue;
+    endpoint made{host, shortest_ip(one.ip)};
+    made.is_host_name = made.address.empty();
+    if (one.port == 0 || (made.is_host_name && !is_host_name(one.ip))) {
+      report(one, "is left out because its address is invalid");
+      continue;
+    }
+    if (made.is_host_name)
+      made.address = ascii::lower(one.ip);
+    made.is_healthy = one.healthy || shown.protect;
+    const auto scaled =
+        std::min(one.weight, instance_weight_max) * weight_scale;
+    made.weight = std::max(static_cast<std::uint32_t>(std::lround(scaled)), 1U);
+    if (const auto text = value_in(one.metadata, "priority"); !text.empty()) {
+      const auto priority = parse_number<std::uint32_t>(text);
+      if (!priority)
+        report(one, "has a priority that is not a whole number");
+      made.priority = std::min(priority.value_or(0), envoy_priority_max);
+    }
+    made.place = locality_of(one, service.definition.metadata);
+    out.push_back(std::move(made));
+  }
+  drop_duplicates(out);
+  limit_weights(out);
+  std::ranges::stable_sort(out, [](const endpoint& a, const endpoint& b) {
+    return std::tie(a.priority, a.place) < std::tie(b.priority, b.place);
+  });
+  return out;
+}
+
+void add_endpoints(std::span<const endpoint> all,
+                   wire::ClusterLoadAssignment& to) {
+  wire::LocalityLbEndpoints* group = nullptr;
+  const endpoint* previous = nullptr;
+  std::uint32_t rank = 0; // gRPC rejects gaps between priorities
+  for (const auto& one : all) {
+    const bool is_lower =
+        previous != nullptr && previous->priority != one.priority;
+    if (previous == nullptr || is_lower || previous->place != one.place) {
+      rank += is_lower ? 1U : 0U;
+      group = to.add_endpoints();
+      group->set_priority(rank);
+      group->mutable_locality()->set_region(one.place.region);
+      group->mutable_locality()->set_zone(one.place.zone);
+      group->mutable_locality()->set_sub_zone(one.place.sub_zone);
+    }
+    previous = &one;
+    auto& sum = *group->mutable_load_balancing_weight();
+    sum.set_value(sum.value() + one.weight);
+    auto& made = *group->add_lb_endpoints();
+    set_address(*made.mutable_endpoint()->mutable_address(), one.address,
+                one.source->shown->port);
+    made.set_health_status(one.is_healthy ? healthy_status : unhealthy_status);
+    made.mutable_load_balancing_weight()->set_value(one.weight);
+    add_metadata(one.source->shown->metadata, made);
+  }
+}
+
+} // namespace muster::xds

@@ -1,0 +1,336 @@
+#include "protocols/xds/mapping/registry_view.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <unordered_set>
+#include <utility>
+
+#include "actors/core/base/ascii.hpp"
+#include "protocols/xds/mapping/routes.hpp"
+#include "protocols/xds/mapping/service_entry.hpp"
+#include "protocols/xds/mapping/wire_values.hpp"
+#include "protocols/xds/rules/names.hpp"
+#include "xds/cluster.pb.h"
+
+namespace muster::xds {
+
+namespace {
+
+constexpr std::size_t index_of(resource_type type) noexcept {
+  return static_cast<std::size_t>(type);
+}
+
+/// The Host headers for a service. A lower index wins if two services claim the
+/// same one. Only services at home have short names, so that the requests for a
+/// missing service never reach its namesake in another namespace.
+using host_claims = std::array<std::vector<std::string>, 4>;
+
+host_claims claims_of(const service_key& key, std::string_view home,
+                      std::string_view domain_suffix) {
+  host_claims out;
+  for (const bool with_dash : {false, true}) {
+    const auto host = full_host(key, with_dash);
+    out[0].push_back(host + "." + std::string(domain_suffix));
+    out[0].push_back(host);
+    if (key.space == home)
+      out[2].push_back(host.substr(0, host.rfind('.')));
+  }
+  if (key.space == home)
+    out[key.group == default_group ? 1 : 3].push_back(key.service);
+  return out;
+}
+
+bool has_same_clusters(const service_resources& a, const service_resources& b,
+                       std::size_t client) {
+  return std::ranges::equal(
+      a.clusters, b.clusters, [client](const auto& x, const auto& y) {
+        return x.subset == y.subset
+               && has_same_content(x.cluster[client], y.cluster[client]);
+      });
+}
+
+} // namespace
+
+std::uint64_t client_scope::hash() const {
+  auto out = std::hash<const void*>{}(caller.get()) + listener_port * 4U
+             + std::to_underlying(kind) * 2U + (is_source_delta ? 1U : 0U);
+  for (const auto* text : {&space, &listener_address, &source_cluster})
+    out = stable_hash(*text, out);
+  for (const auto& name : services)
+    out = stable_hash(name, out);
+  return out;
+}
+
+encoded_ptr service_entry_cache::find(const service_resources& service,
+                                      std::string_view domain_suffix) {
+  if (!service.view)
+    return nullptr;
+  if (entries_.size() >= purge_at_) {
+    std::erase_if(entries_, [](const auto& each) {
+      return each.second.source.expired();
+    });
+    purge_at_ = entries_.size() + entries_.size() / 4 + 16;
+  }
+  auto& known = entries_[service.view.get()];
+  if (known.source.expired()) {
+    auto bytes = encode_service_entry(*service.view, domain_suffix);
+    known = {service.view,
+             bytes.empty() ? nullptr : make_encoded(std::move(bytes))};
+  }
+  return known.body;
+}
+
+// -- services -----------------------------------------------------------------
+
+std::string_view registry_view::home() const {
+  return scope_->space.empty() ? public_namespace : scope_->space;
+}
+
+bool registry_view::may_read(const service_resources& service) const {
+  return access::may({.who = scope_->caller, .from = {}}, access::action::read,
+                     service.permission);
+}
+
+bool registry_view::is_listed(const service_resources& service) const {
+  return (scope_->space.empty() || service.key.space == scope_->space)
+         && (scope_->services.empty()
+             || scope_->services.contains(service.name))
+         && may_read(service);
+}
+
+const service_resources*
+registry_view::readable(std::string_view canonical) const {
+  const auto found = snapshot_->services.find(canonical);
+  return found != snapshot_->services.end() && may_read(*found->second)
+             ? found->second.get()
+             : nullptr;
+}
+
+const service_resources*
+registry_view::by_full_host(std::string_view host) const {
+  for (const auto& key :
+       parse_full_host(host, snapshot_->settings->domain_suffix))
+    if (const auto* found = readable(canonical_name(key)))
+      return found;
+  return nullptr;
+}
+
+/// Routes use canonical names, so these come first.
+const service_resources*
+registry_view::by_cluster_name(std::string_view name) const {
+  if (const auto* found = readable(name))
+    return found;
+  if (const auto* found =
+          readable(canonical_name(parse_name(name, public_namespace))))
+    return found;
+  return by_full_host(name);
+}
+
+/// Full hosts come first, so that nobody can capture one by registering it as
+/// the name of a service.
+const service_resources*
+registry_view::by_listener_name(std::string_view name) const {
+  if (name.contains('|'))
+    return nullptr;
+  if (const auto* found = by_full_host(name))
+    return found;
+  return readable(canonical_name(parse_name(name, home())));
+}
+
+// -- resources ----------------------------------------------------------------
+
+encoded_ptr registry_view::cluster_of(const cluster_resources& one) const {
+  const auto client = std::to_underlying(scope_->kind);
+  if (scope_->source_cluster.empty() || one.uses_dns[client])
+    return one.cluster[client];
+  wire::Cluster changed;
+  changed.ParseFromString(one.cluster[client]->bytes);
+  changed.clear_eds_cluster_config();
+  set_config_source(*changed.mutable_eds_cluster_config()->mutable_eds_config(),
+                    {scope_->source_cluster, scope_->is_source_delta});
+  return make_encoded(changed.SerializeAsString());
+}
+
+encoded_ptr registry_view::outbound_listener() const {
+  if (!snapshot_->settings->has_outbound_listener
+      || scope_->kind != client_kind::envoy)
+    return nullptr;
+  return make_encoded(encode_outbound_listener(
+      scope_->listener_address, scope_->listener_port,
+      {scope_->source_cluster, scope_->is_source_delta}));
+}
+
+/// Envoy rejects the whole table if a domain occurs twice, in any letter case.
+encoded_ptr registry_view::outbound_routes() const {
+  if (outbound_routes_ || !snapshot_->settings->has_outbound_routes)
+    return outbound_routes_;
+  struct virtual_host {
+    const service_resources* service;
+    host_claims claims;
+    std::vector<std::string> domains;
+  };
+  std::vector<virtual_host> hosts;
+  for (const auto& [name, service] : snapshot_->services)
+    if (is_listed(*service))
+      hosts.push_back(
+          {service.get(),
+           claims_of(service->key, home(), snapshot_->settings->domain_suffix),
+           {}});
+  std::unordered_set<std::string> taken;
+  for (std::size_t rank = 0; rank < host_claims{}.size(); ++rank)
+    for (auto& one : hosts)
+      for (const auto& claim : one.claims[rank])
+        if (auto domain = ascii::lower(claim);
+            ascii::is_made_of(domain, "-._") && taken.insert(domain).second)
+          one.domains.push_back(std::move(domain));
+  auto table = start_route_table();
+  for (const auto& one : hosts)
+    if (!one.domains.empty())
+      append_virtual_host(
+          table, one.service->name, one.domains,
+          one.service->routes[std::to_underlying(scope_->kind)]->bytes);
+  return outbound_routes_ = make_encoded(std::move(table));
+}
+
+encoded_ptr registry_view::find_routes(std::string_view name) const {
+  if (name == outbound_name)
+    return outbound_routes();
+  if (!name.ends_with(route_suffix))
+    return nullptr;
+  name.remove_suffix(route_suffix.size());
+  const auto* service = by_listener_name(name);
+  if (service == nullptr)
+    return nullptr;
+  const std::string any_domain = "*";
+  std::string table;
+  append_virtual_host(table, service->name, {&any_domain, 1},
+                      service->routes[std::to_underlying(scope_->kind)]->bytes);
+  return make_encoded(std::move(table));
+}
+
+encoded_ptr registry_view::find(resource_type type,
+                                std::string_view name) const {
+  switch (type) {
+  case resource_type::cluster:
+  case resource_type::endpoints: {
+    const auto [service_name, subset_name] = split_cluster_name(name);
+    const auto* service = by_cluster_name(service_name);
+    const auto* found =
+        service != nullptr ? service->find_cluster(subset_name) : nullptr;
+    if (found == nullptr)
+      return nullptr;
+    return type == resource_type::cluster ? cluster_of(*found)
+                                          : found->endpoints;
+  }
+  case resource_type::listener:
+    if (name == outbound_name)
+      return outbound_listener();
+    if (by_listener_name(name) == nullptr)
+      return nullptr;
+    return make_encoded(
+        encode_api_listener(std::string(name).append(route_suffix)));
+  case resource_type::routes:
+    return find_routes(name);
+  case resource_type::service_entry:
+    break;
+  }
+  const auto* service = readable(name);
+  return service != nullptr
+             ? entries_.find(*service, snapshot_->settings->domain_suffix)
+             : nullptr;
+}
+
+encoded_ptr registry_view::find_listed(resource_type type,
+                                       std::string_view name) const {
+  if (type == resource_type::listener)
+    return name == outbound_name ? outbound_listener() : nullptr;
+  const auto [service_name, subset_name] = split_cluster_name(name);
+  const auto* service = readable(service_name);
+  if (service == nullptr || !is_listed(*service))
+    return nullptr;
+  if (type == resource_type::service_entry)
+    return find(type, name);
+  const auto* found = service->find_cluster(subset_name);
+  return found != nullptr && found->name == name ? cluster_of(*found) : nullptr;
+}
+
+const std::vector<resource>& registry_view::listed(resource_type type) const {
+  auto& known = listed_[index_of(type)];
+  if (known)
+    return *known;
+  auto& out = known.emplace();
+  if (type == resource_type::listener) {
+    if (auto body = outbound_listener())
+      out.push_back({outbound_name, std::move(body)});
+    return out;
+  }
+  for (const auto& [name, service] : snapshot_->services) {
+    if (!is_listed(*service))
+      continue;
+    if (type == resource_type::cluster)
+      for (const auto& one : service->clusters)
+        out.push_back({one.name, cluster_of(one)});
+    else if (auto body =
+                 entries_.find(*service, snapshot_->settings->domain_suffix))
+      out.push_back({service->name, std::move(body)});
+  }
+  return out;
+}
+
+// -- changes ------------------------------------------------------------------
+
+void registry_view::note_change(const service_resources* was,
+                                const service_resources* is,
+                                changes_by_type& to) const {
+  const auto& either = is != nullptr ? *is : *was;
+  if (was == is || !may_read(either))
+    return;
+  const auto note = [&](resource_type type) -> view_changes& {
+    auto& changes = to[index_of(type)];
+    add_keys_of(either.key, snapshot_->settings->domain_suffix, changes.keys);
+    return changes;
+  };
+  const auto client = std::to_underlying(scope_->kind);
+  const bool came_or_went = was == nullptr || is == nullptr;
+  note(resource_type::endpoints);
+  note(resource_type::service_entry).listed.push_back(either.name);
+  if (came_or_went)
+    note(resource_type::listener);
+  if (came_or_went || !has_same_clusters(*was, *is, client)) {
+    auto& names = note(resource_type::cluster).listed;
+    for (const auto* side : {was, is})
+      if (side != nullptr)
+        for (const auto& one : side->clusters)
+          names.push_back(one.name);
+  }
+  if (came_or_went
+      || !has_same_content(was->routes[client], is->routes[client])) {
+    auto& keys = note(resource_type::routes).keys;
+    if (is_listed(either))
+      keys.push_back(key_of_name(outbound_name));
+  }
+}
+
+const view_changes& registry_view::changes_since(const resource_view& earlier,
+                                                 resource_type type) const {
+  static const view_changes everything{true, {}, {}};
+  const auto& other = static_cast<const registry_view&>(earlier);
+  if (!other.shows(other.snapshot_, scope_))
+    return everything;
+  const auto [known, is_new] = changes_.try_emplace(other.snapshot_->serial);
+  if (is_new) {
+    snapshot_->services.compare_with(
+        other.snapshot_->services, [&](const auto* was, const auto* is) {
+          note_change(was != nullptr ? was->second.get() : nullptr,
+                      is != nullptr ? is->second.get() : nullptr,
+                      known->second);
+        });
+    for (auto& [is_everything, keys, names] : known->second) {
+      std::ranges::sort(keys);
+      keys.erase(std::ranges::unique(keys).begin(), keys.end());
+    }
+  }
+  return known->second[index_of(type)];
+}
+
+} // namespace muster::xds

@@ -1,0 +1,35 @@
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "protocols/xds/mapping/clusters.hpp"
+#include "protocols/xds/rules/rules.hpp"
+
+/// Routes and listeners. Resources lack their names. Pure, any thread.
+namespace muster::xds {
+
+struct config_source; // wire_values.hpp
+
+/// The routes of a VirtualHost for requests to `service`. Without `routes`, all
+/// go to its own cluster, which has the policy `own`.
+std::string encode_routes(client_kind client, const service_key& service,
+                          std::span<const route> routes,
+                          const traffic_policy& own);
+
+/// Appends a virtual host to a RouteConfiguration.
+void append_virtual_host(std::string& table, std::string_view name,
+                         std::span<const std::string> domains,
+                         std::string_view encoded_routes);
+/// The start of a RouteConfiguration that selects by the Host header.
+std::string start_route_table();
+
+/// The Listener of a gRPC channel.
+std::string encode_api_listener(std::string_view route_table);
+/// A Listener on which Envoy accepts HTTP requests for any service.
+std::string encode_outbound_listener(std::string address, std::uint16_t port,
+                                     const config_source& routes_from);
+
+} // namespace muster::xds

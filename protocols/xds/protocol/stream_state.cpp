@@ -1,0 +1,87 @@
+#include "protocols/xds/protocol/stream_state.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace muster::xds {
+
+stream_state::stream_state(stream_mode mode, name_pool& names,
+                           std::size_t response_bytes_max)
+    : names_(names), response_bytes_max_(response_bytes_max),
+      subscriptions_{{{resource_type::cluster, mode},
+                      {resource_type::endpoints, mode},
+                      {resource_type::listener, mode},
+                      {resource_type::routes, mode},
+                      {resource_type::service_entry, mode}}} {}
+
+result<reply_kind> stream_state::on_request(const request& from,
+                                            steady_time now) {
+  return subscriptions_[static_cast<std::size_t>(from.type)].on_request(
+      from, names_, now);
+}
+
+void stream_state::set_view(view_ptr latest) {
+  if (latest_)
+    latest_ = std::move(latest);
+  else
+    replace_view(latest);
+}
+
+void stream_state::replace_view(const view_ptr& latest) {
+  settled_ = target_ = latest_ = latest;
+  has_target_clusters_ = true;
+}
+
+result<void> stream_state::advance(steady_time now, const response_sink& send) {
+  for (auto& each : subscriptions_)
+    if (auto done = each.apply_edits(names_); !done)
+      return done;
+  if (!latest_)
+    return {};
+  while (take_step(now, send)) {
+    settled_ = std::exchange(target_, latest_);
+    has_target_clusters_ = settled_ == target_;
+  }
+  return {};
+}
+
+/// Returns true if the client has reached `target_` and has further to go.
+bool stream_state::take_step(steady_time now, const response_sink& send) {
+  auto& [clusters, endpoints, listeners, routes, entries] = subscriptions_;
+  const auto sync = [&](subscription& one, const view_layers& wanted,
+                        subscription* dependent = nullptr) {
+    one.sync({wanted, *latest_, response_bytes_max_, last_nonce_, now, send,
+              dependent});
+  };
+  // Waiting until no endpoints are in flight could take forever. It is enough
+  // that those of the new clusters are ahead of the routes on the stream.
+  const bool can_send_endpoints = !endpoints.waiting_since();
+  sync(clusters, {target_, settled_}, &endpoints);
+  sync(endpoints, {latest_, target_, settled_});
+  sync(entries, {latest_});
+  are_clusters_partial_ = are_clusters_partial_ || clusters.has_backlog();
+  if (!clusters.waiting_since() && can_send_endpoints
+      && !endpoints.has_backlog()) {
+    has_target_clusters_ = true;
+    are_clusters_partial_ = false;
+  }
+  if (are_clusters_partial_)
+    return false;
+  const auto routing = has_target_clusters_ ? view_layers{target_}
+                                            : view_layers{settled_, target_};
+  sync(listeners, routing);
+  sync(routes, routing);
+  return has_target_clusters_ && !listeners.waiting_since()
+         && !routes.waiting_since()
+         && (settled_ != latest_ || target_ != latest_);
+}
+
+std::optional<steady_time> stream_state::waiting_since() const {
+  std::optional<steady_time> oldest;
+  for (const auto& each : subscriptions_)
+    if (const auto since = each.waiting_since())
+      oldest = std::min(oldest.value_or(*since), *since);
+  return oldest;
+}
+
+} // namespace muster::xds

@@ -1,0 +1,67 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "protocols/xds/protocol/subscription.hpp"
+
+namespace muster::xds {
+
+/// The xDS protocol of one stream, without I/O. The stream owns it and uses it
+/// on one thread.
+///
+/// It moves the client from one view to the next in three steps, so that no
+/// route ever names a cluster that the client cannot use:
+///
+/// 1. New and changed clusters, with their endpoints.
+/// 2. Listeners and routes, once the client has acknowledged the clusters.
+/// 3. Removal of the old clusters, once it has acknowledged the routes.
+///
+/// Endpoint changes do not wait for these steps.
+class stream_state {
+public:
+  /// `names` must outlive it. A larger difference than `response_bytes_max` is
+  /// sent in several responses, if the mode and the type allow that.
+  stream_state(stream_mode mode, name_pool& names,
+               std::size_t response_bytes_max);
+
+  /// An error ends the stream.
+  result<reply_kind> on_request(const request& from, steady_time now);
+
+  /// Sets the view that the client should reach.
+  void set_view(view_ptr latest);
+  /// The same, but nothing is served from earlier views any more. This is for a
+  /// caller whose permissions have changed.
+  void replace_view(const view_ptr& latest);
+
+  /// Sends the responses that are due. Call it after requests and new views. An
+  /// error ends the stream.
+  result<void> advance(steady_time now, const response_sink& send);
+
+  /// When the oldest unacknowledged response was sent, if there is one.
+  std::optional<steady_time> waiting_since() const;
+  const subscription& of(resource_type type) const {
+    return subscriptions_[static_cast<std::size_t>(type)];
+  }
+
+private:
+  bool take_step(steady_time now, const response_sink& send);
+
+  name_pool& names_;
+  const std::size_t response_bytes_max_;
+  std::array<subscription, resource_type_count> subscriptions_;
+  std::uint64_t last_nonce_ = 0;
+
+  view_ptr settled_; ///< the client has acknowledged its routes
+  view_ptr target_;  ///< the client is being moved to this one
+  view_ptr latest_;  ///< all three are null until there is a view
+  /// The client can use the clusters of `target_`.
+  bool has_target_clusters_ = true;
+  /// The clusters take several responses. Envoy asks for its listeners after
+  /// the first one, and must wait for the others.
+  bool are_clusters_partial_ = false;
+};
+
+} // namespace muster::xds

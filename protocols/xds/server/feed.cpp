@@ -1,0 +1,350 @@
+#include "protocols/xds/server/feed.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/api/memory_rows.hpp"
+#include "actors/api/node.hpp"
+#include "actors/core/catalog/names.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/calls/offload.hpp"
+#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/xds/rules/consul_rules.hpp"
+#include "protocols/xds/rules/istio_rules.hpp"
+#include "protocols/xds/rules/names.hpp"
+
+namespace muster::xds {
+
+using boost::asio::awaitable;
+
+namespace {
+
+/// After this long, other requests of the loop get their turn.
+constexpr milliseconds encoding_slice{2};
+constexpr milliseconds pause_max{500};
+/// An estimate, to decide whether a service is encoded by a worker.
+constexpr std::size_t bytes_per_instance = 512;
+
+api::job_spec feed_job(std::string name) {
+  return {.name = std::move(name), .state = api::runs_while::open};
+}
+
+std::string config_source_name(std::string_view space,
+                               std::string_view data_id) {
+  return "config " + std::string(space) + "/" + std::string(rule_group) + "/"
+         + std::string(data_id);
+}
+
+} // namespace
+
+/// Notes what has changed, and wakes the job for it.
+class feed::change_listener final : public frontend::watcher {
+public:
+  explicit change_listener(feed& of) : watcher(of.watchers_), of_(of) {
+    watch(api::memory_rows::all_service_views(), services);
+    watch(api::memory_rows::catalog_rules(), catalog);
+    for (std::uint64_t p = 1; p <= of.context_.node.facts().partitions; ++p)
+      watch(api::memory_rows::config_group(partition_id{p}, rule_group),
+            configs);
+  }
+
+private:
+  enum subject : std::uint8_t { services, catalog, configs };
+
+  void on_change(const frontend::row_change& change, std::size_t tag) override {
+    if (tag == configs)
+      return on_config(change.row);
+    if (tag == catalog)
+      of_.has_catalog_changed_ = true;
+    else if (change.row != nullptr)
+      of_.changed_services_.insert(api::memory_rows::service_of(*change.row));
+    else
+      of_.may_all_have_changed_ = true;
+    of_.resources_job_.wake();
+  }
+
+  void on_config(const model::row_changed* row) {
+    if (row != nullptr)
+      of_.unread_namespaces_.insert(api::memory_rows::namespace_of(*row));
+    else
+      for (auto& [space, state] : of_.namespaces_) {
+        of_.unread_namespaces_.insert(space);
+        // A restore can reuse a revision for another content.
+        for (auto& [data_id, revision] : state.revisions)
+          revision = 0;
+      }
+    of_.rules_job_.wake();
+  }
+
+  feed& of_;
+};
+
+feed::feed(frontend::job_context context, api::row_watches& watches,
+           std::shared_ptr<hub> to, mapping_settings settings,
+           milliseconds pause)
+    : context_(context), thread_(context.pool.next()),
+      watchers_(std::make_shared<frontend::watch_group>(watches)),
+      hub_(std::move(to)), pause_(pause),
+      rules_job_(context, feed_job("xds-rules")),
+      resources_job_(context, feed_job("xds-resources")) {
+  next_.settings =
+      std::make_shared<const mapping_settings>(std::move(settings));
+}
+
+feed::~feed() = default;
+
+void feed::start() {
+  const auto self = shared_from_this();
+  rules_job_.start(
+      [self](frontend::job_round& round) { return self->load_rules(round); },
+      thread_);
+  resources_job_.start(
+      [self](frontend::job_round& round) { return self->publish(round); },
+      thread_);
+}
+
+void feed::stop() {
+  rules_job_.stop();
+  resources_job_.stop();
+  hub_->on_loop(thread_, [self = shared_from_this()](event_loop& /*loop*/) {
+    self->listener_.reset();
+  });
+  watchers_->wait_empty(milliseconds{1'000});
+}
+
+/// Both jobs call this before they read, so that no change is missed.
+void feed::listen() {
+  if (!listener_ && !resources_job_.is_stopped())
+    listener_ = std::make_unique<change_listener>(*this);
+}
+
+// -- rules --------------------------------------------------------------------
+
+feed::namespace_state& feed::namespace_named(const std::string& space) {
+  const auto [at, is_new] = namespaces_.try_emplace(space);
+  if (is_new) {
+    ++unloaded_count_;
+    unread_namespaces_.insert(space);
+    rules_job_.wake();
+  }
+  return at->second;
+}
+
+awaitable<bool> feed::load_rules(frontend::job_round& round) {
+  listen();
+  bool has_all = true;
+  const auto due = std::exchange(unread_namespaces_, {});
+  for (const auto& space : due) {
+    if (round.is_superseded())
+      break;
+    auto read = co_await read_rule_configs(context_.node, space,
+                                           namespace_named(space).revisions,
+                                           next_.settings->domain_suffix);
+    if (read) {
+      apply(space, std::move(*read));
+      continue;
+    }
+    spdlog::warn("cannot read the routing rules of namespace {}, and will "
+                 "retry: {}",
+                 filter::quote(space), read.error().message);
+    unread_namespaces_.insert(space);
+    has_all = false;
+  }
+  co_return has_all;
+}
+
+void feed::apply(const std::string& space, rule_configs read) {
+  auto& state = namespace_named(space);
+  for (const auto& [data_id, revision] : state.revisions)
+    if (!read.revisions.contains(data_id))
+      state.rules.erase(config_source_name(space, data_id));
+  for (auto& one : read.changed) {
+    const auto source = config_source_name(space, one.data_id);
+    if (one.was_never_valid)
+      state.rules.erase(source);
+    if (one.last_valid)
+      state.rules.put(source, std::move(*one.last_valid));
+    state.rules.put(source, std::move(one.read));
+  }
+  state.revisions = std::move(read.revisions);
+  state.has_configs = true;
+  unresolved_namespaces_.insert(space);
+  resources_job_.wake();
+}
+
+void feed::follow_catalog() {
+  const auto now = context_.node.catalog();
+  if (!now)
+    return;
+  static const catalog::table_snapshot no_catalog;
+  const std::string home(public_namespace);
+  auto& rules = namespace_named(home).rules;
+  const auto note = [&](const catalog::document* was,
+                        const catalog::document* is) {
+    const auto& one = is != nullptr ? *is : *was;
+    for (const auto kind : consul_rule_kinds) {
+      if (!one.name.starts_with("config:" + std::string(kind) + "/"))
+        continue;
+      const auto source =
+          "consul " + std::string(kind) + "/" + std::string(one.own_name());
+      if (is != nullptr)
+        rules.put(source,
+                  read_consul_entry(kind, one.own_name(), one.record.body()));
+      else
+        rules.erase(source);
+      unresolved_namespaces_.insert(home);
+    }
+  };
+  now->documents().compare_with((catalog_ ? *catalog_ : no_catalog).documents(),
+                                note);
+  catalog_ = now;
+  // A check that starts to warn may not change the service's view.
+  for (const auto& [key, known] : checked_)
+    if (now->find_service(catalog::name_in_catalog(key.view())) != known)
+      changed_services_.insert(key);
+}
+
+/// Only the publishing job does this, so that all services of a snapshot are
+/// encoded with the same rules.
+void feed::resolve_rules() {
+  for (const auto& space : std::exchange(unresolved_namespaces_, {})) {
+    auto& state = namespaces_.at(space);
+    for (auto& key : state.rules.resolve())
+      changed_services_.insert(std::move(key));
+    if (!state.is_loaded && state.has_configs) {
+      state.is_loaded = true;
+      --unloaded_count_;
+      changed_services_.merge(state.waiting);
+      state.waiting.clear();
+    }
+  }
+  std::vector<problem> all;
+  for (const auto& [space, state] : namespaces_)
+    all.insert(all.end(), state.rules.problems().begin(),
+               state.rules.problems().end());
+  std::ranges::sort(all);
+  for (const auto& one : all)
+    if (!std::ranges::binary_search(*next_.rule_problems, one))
+      spdlog::warn("xDS rule {}: {}", filter::quote(one.source), one.message);
+  next_.rule_problems =
+      std::make_shared<const std::vector<problem>>(std::move(all));
+  is_next_new_ = true;
+}
+
+// -- resources ----------------------------------------------------------------
+
+void feed::mark_all_services() {
+  const auto& directory = context_.node.services();
+  for (const auto& space : directory.spaces())
+    for (const auto& slot : directory.in_space(space))
+      changed_services_.insert(slot->key());
+  for (const auto& [name, service] : next_.services)
+    changed_services_.insert(service->key);
+}
+
+std::set<std::string> feed::warned_instances(const service_key& key) {
+  std::set<std::string> out;
+  auto& found = checked_[key];
+  found = catalog_
+              ? catalog_->find_service(catalog::name_in_catalog(key.view()))
+              : nullptr;
+  if (found)
+    for (const auto& one : found->instances)
+      if (catalog::status_of(one) == pb::CheckRecord::WARNING)
+        out.insert(one.on->record->name() + '/' + one.what->id());
+  return out;
+}
+
+/// Returns false if the service has to be tried again.
+awaitable<bool> feed::encode(service_key key) {
+  auto& space = namespace_named(key.space);
+  if (!space.is_loaded) {
+    space.waiting.insert(std::move(key));
+    co_return true;
+  }
+  const auto routing = space.rules.routing_of(key);
+  const auto slot = context_.node.services().find(key.view());
+  service_input input{key, slot ? slot->view() : nullptr, routing.get()};
+  checked_.erase(key);
+  if (routing && std::ranges::any_of(routing->subsets, [](const auto& each) {
+        return each.second.is_only_passing;
+      }))
+    input.warned = warned_instances(key);
+
+  service_ptr made;
+  std::vector<std::string> problems;
+  std::function<void()> work = [&] { made = encode_service(input, problems); };
+  const auto bytes = (input.view ? input.view->hosts.size() : 0)
+                     * (1 + (routing ? routing->subsets.size() : 0))
+                     * bytes_per_instance;
+  if (const auto ran =
+          co_await common::offload_if_large(bytes, std::move(work));
+      !ran)
+    co_return false;
+
+  const auto name = canonical_name(key);
+  // A subscription to a service that does not exist also creates a view.
+  is_next_new_ = is_next_new_ || made || next_.services.contains(name);
+  if (made)
+    next_.services.insert_or_assign(name, std::move(made));
+  else
+    next_.services.erase(name);
+  if (problems.empty())
+    next_.service_problems.erase(name);
+  else
+    next_.service_problems.insert_or_assign(name, std::move(problems));
+  co_return true;
+}
+
+awaitable<bool> feed::publish(frontend::job_round& round) {
+  listen();
+  const auto& time = context_.node.time();
+  const auto began = time.steady();
+  if (began < paused_until_) {
+    round.wake_after(paused_until_ - began);
+    co_return true;
+  }
+  if (std::exchange(may_all_have_changed_, false))
+    mark_all_services();
+  if (std::exchange(has_catalog_changed_, false))
+    follow_catalog();
+  if (!unresolved_namespaces_.empty())
+    resolve_rules();
+
+  const auto here = co_await boost::asio::this_coro::executor;
+  const auto due = std::exchange(changed_services_, {});
+  bool has_all = true;
+  auto slice_end = began + encoding_slice;
+  for (const auto& key : due) {
+    if (const bool is_done = co_await encode(key); !is_done) {
+      changed_services_.insert(key);
+      has_all = false;
+    }
+    if (time.steady() < slice_end)
+      continue;
+    co_await boost::asio::post(here, boost::asio::use_awaitable);
+    if (round.is_superseded())
+      co_return true;
+    slice_end = time.steady() + encoding_slice;
+  }
+  // A first snapshot that lacked services would make clients drop them.
+  if (!is_next_new_ || !has_all || (next_.serial == 0 && unloaded_count_ != 0))
+    co_return has_all;
+  is_next_new_ = false;
+  ++next_.serial;
+  hub_->publish(std::make_shared<const registry_snapshot>(next_));
+  // Expensive changes merge for longer, to leave the loop time for requests.
+  const auto ended = time.steady();
+  paused_until_ =
+      ended + std::max(pause_, std::min(3 * (ended - began), pause_max));
+  co_return true;
+}
+
+} // namespace muster::xds

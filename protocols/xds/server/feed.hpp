@@ -1,0 +1,87 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "actors/api/catalog.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
+#include "protocols/xds/rules/rule_set.hpp"
+#include "protocols/xds/server/hub.hpp"
+#include "protocols/xds/server/rule_configs.hpp"
+
+namespace muster::catalog {
+struct service;
+} // namespace muster::catalog
+
+namespace muster::xds {
+
+/// Follows the node's services and routing rules, encodes what has changed, and
+/// publishes snapshots to the hub.
+///
+/// It runs as two supervised jobs on one event loop, which share its state. One
+/// reads rule configs, which may have to wait for another node. The other
+/// publishes, and never waits for that. The module starts and stops it.
+class feed : public std::enable_shared_from_this<feed> {
+public:
+  /// `pause` is the least time between two snapshots.
+  feed(frontend::job_context context, api::row_watches& watches,
+       std::shared_ptr<hub> to, mapping_settings settings, milliseconds pause);
+  feed(const feed&) = delete;
+  feed& operator=(const feed&) = delete;
+  ~feed();
+
+  void start();
+  void stop();
+
+private:
+  class change_listener;
+  struct namespace_state {
+    rule_set rules;
+    config_revisions revisions;
+    bool has_configs = false; ///< they have been read
+    bool is_loaded = false;   ///< and resolved
+    /// Services that are held back until the rules are loaded.
+    std::set<service_key> waiting;
+  };
+
+  void listen();
+  boost::asio::awaitable<bool> load_rules(frontend::job_round& round);
+  void apply(const std::string& space, rule_configs read);
+  namespace_state& namespace_named(const std::string& space);
+
+  boost::asio::awaitable<bool> publish(frontend::job_round& round);
+  void mark_all_services();
+  void follow_catalog();
+  void resolve_rules();
+  std::set<std::string> warned_instances(const service_key& key);
+  boost::asio::awaitable<bool> encode(service_key key);
+
+  const frontend::job_context context_;
+  const std::size_t thread_;
+  const std::shared_ptr<frontend::watch_group> watchers_;
+  const std::shared_ptr<hub> hub_;
+  const milliseconds pause_;
+  frontend::job rules_job_, resources_job_;
+  std::unique_ptr<change_listener> listener_;
+
+  // The work that is due.
+  std::set<service_key> changed_services_;
+  bool may_all_have_changed_ = true;
+  bool has_catalog_changed_ = true;
+  std::set<std::string> unread_namespaces_, unresolved_namespaces_;
+
+  std::map<std::string, namespace_state> namespaces_;
+  std::size_t unloaded_count_ = 0;
+  api::catalog_ptr catalog_;
+  /// The services with a subset that depends on checks, as last encoded.
+  std::map<service_key, std::shared_ptr<const catalog::service>> checked_;
+
+  registry_snapshot next_;
+  bool is_next_new_ = true;
+  steady_time paused_until_{};
+};
+
+} // namespace muster::xds

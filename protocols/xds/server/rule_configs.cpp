@@ -1,0 +1,125 @@
+#include "protocols/xds/server/rule_configs.hpp"
+
+#include <functional>
+#include <utility>
+
+#include "actors/api/node.hpp"
+#include "protocols/common/calls/offload.hpp"
+#include "protocols/frontend/store/store.hpp"
+#include "protocols/xds/rules/istio_rules.hpp"
+
+namespace muster::xds {
+
+namespace {
+
+using boost::asio::awaitable;
+
+constexpr std::uint64_t history_rows_max = 16;
+
+/// The rule configs of one namespace, which are all in one partition.
+struct config_reader {
+  frontend::store partition;
+  std::string space;
+  std::string domain_suffix;
+
+  void set_name(const std::string& data_id, pb::ConfigName& to) const {
+    to.set_space(space);
+    to.set_group(std::string(rule_group));
+    to.set_data_id(data_id);
+  }
+
+  /// Without a data ID, this lists all configs but not their contents.
+  awaitable<result<api::answer>> read_values(const std::string& data_id) const {
+    pb::Query query;
+    auto& wanted = *query.mutable_config_values();
+    set_name(data_id, *wanted.mutable_name());
+    wanted.set_is_prefix(data_id.empty());
+    wanted.set_with_content(!data_id.empty());
+    return partition.read_local(std::move(query));
+  }
+
+  awaitable<result<void>> parse(const std::string& content,
+                                result<rule_document>& to) const {
+    return common::offload([this, &content, &to] {
+      to = read_istio_rules(content, space, domain_suffix);
+    });
+  }
+
+  /// An update's row has the content before it, and an insertion's the new one.
+  awaitable<result<void>> find_last_valid(changed_config& of) const {
+    pb::Query query;
+    set_name(of.data_id, *query.mutable_history()->mutable_config());
+    query.mutable_history()->set_limit(history_rows_max);
+    const auto found = co_await partition.read_local(std::move(query));
+    if (!found)
+      co_return std::unexpected(found.error());
+    for (const auto& row : found->what->history().rows()) {
+      if (row.publish_type() == "gray")
+        continue;
+      if (row.op() == "D")
+        break;
+      result<rule_document> read;
+      if (auto ran = co_await parse(row.content(), read); !ran)
+        co_return ran;
+      if (read)
+        of.last_valid = std::move(*read);
+      of.was_never_valid = !read && row.op() == "I";
+      if (read || row.op() == "I")
+        break;
+    }
+    co_return result<void>{};
+  }
+
+  awaitable<result<void>> read_one(std::string data_id,
+                                   rule_configs& to) const {
+    const auto found = co_await read_values(data_id);
+    if (!found)
+      co_return std::unexpected(found.error());
+    const auto& values = found->what->config_values();
+    changed_config made{data_id,
+                        fail(errc::invalid_argument,
+                             "the config is larger than 256 KiB; split it")};
+    if (!values.rows().empty()) {
+      to.revisions[data_id] = values.rows(0).revision();
+      if (auto ran = co_await parse(values.rows(0).content(), made.read); !ran)
+        co_return ran;
+    } else if (!values.is_too_much()) { // it was deleted meanwhile
+      to.revisions.erase(data_id);
+      co_return result<void>{};
+    }
+    if (!made.read)
+      if (auto done = co_await find_last_valid(made); !done)
+        co_return done;
+    to.changed.push_back(std::move(made));
+    co_return result<void>{};
+  }
+};
+
+} // namespace
+
+awaitable<result<rule_configs>> read_rule_configs(api::node& node,
+                                                  std::string space,
+                                                  config_revisions known,
+                                                  std::string domain_suffix) {
+  const auto partition =
+      model::config_partition(space, rule_group, node.facts().partitions);
+  const config_reader reader{frontend::store(node, {}, partition),
+                             std::move(space), std::move(domain_suffix)};
+  const std::string all;
+  const auto listed = co_await reader.read_values(all);
+  if (!listed)
+    co_return std::unexpected(listed.error());
+  if (listed->what->config_values().is_too_much())
+    co_return fail(errc::resource_exhausted, "too many configs in the group");
+  rule_configs out;
+  for (const auto& row : listed->what->config_values().rows()) {
+    out.revisions[row.data_id()] = row.revision();
+    if (known[row.data_id()] == row.revision())
+      continue;
+    if (auto done = co_await reader.read_one(row.data_id(), out); !done)
+      co_return std::unexpected(std::move(done.error()));
+  }
+  co_return out;
+}
+
+} // namespace muster::xds

@@ -1,0 +1,45 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/asio/awaitable.hpp>
+
+#include "actors/core/base/result.hpp"
+#include "protocols/xds/rules/rules.hpp"
+
+namespace muster::api {
+class node;
+} // namespace muster::api
+
+namespace muster::xds {
+
+/// The revisions of a namespace's rule configs, by data ID.
+using config_revisions = std::map<std::string, std::uint64_t>;
+
+/// A config that is new or has changed.
+struct changed_config {
+  std::string data_id;
+  result<rule_document> read;
+  /// If that is invalid: the newest valid version in the config's history, so
+  /// that all nodes agree on the rule in force, also after a restart.
+  std::optional<rule_document> last_valid = {};
+  /// The history proves that no version was ever valid.
+  bool was_never_valid = false;
+};
+
+struct rule_configs {
+  config_revisions revisions;
+  std::vector<changed_config> changed;
+};
+
+/// Reads the rule configs of a namespace that differ from `known`. It needs no
+/// leader. On a thread with an actor bridge.
+boost::asio::awaitable<result<rule_configs>>
+read_rule_configs(api::node& node, std::string space, config_revisions known,
+                  std::string domain_suffix);
+
+} // namespace muster::xds

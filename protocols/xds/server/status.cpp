@@ -1,0 +1,223 @@
+#include "protocols/xds/server/status.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/calls/questions.hpp"
+#include "protocols/common/calls/wait_for.hpp"
+#include "protocols/common/metric_list.hpp"
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/xds/server/session.hpp"
+
+namespace muster::xds {
+
+namespace {
+namespace status_api {
+
+using boost::asio::awaitable;
+using common::json_out;
+
+constexpr std::size_t clients_max = 200; // of each node
+constexpr std::size_t problems_max = 500;
+
+struct client_row {
+  bool is_accepting;
+  std::string id;
+  std::string json;
+  auto operator<=>(const client_row&) const = default;
+};
+
+struct client_list {
+  std::size_t matches = 0;
+  std::vector<client_row> rows;
+};
+
+/// Clients that reject their configuration come first.
+client_list clients_of(const event_loop& loop, std::string_view id_part) {
+  std::vector<std::tuple<bool, std::string_view, const session*>> found;
+  for (const auto* one : loop.sessions)
+    if (one->client().id.contains(id_part))
+      found.emplace_back(!one->is_rejecting(), one->client().id, one);
+  std::ranges::sort(found);
+  client_list out{found.size(), {}};
+  found.resize(std::min(found.size(), clients_max));
+  for (const auto& [is_accepting, id, one] : found) {
+    std::string json;
+    json_out to(json);
+    one->write_status(to);
+    out.rows.push_back({is_accepting, std::string(id), std::move(json)});
+  }
+  return out;
+}
+
+awaitable<std::string> describe_node(api::node& node, const hub& streams,
+                                     std::string id_part) {
+  client_list all;
+  for (std::size_t i = 0; i < streams.loop_count(); ++i) {
+    const auto start = [&](auto done) {
+      streams.on_loop(i, [id_part, done](const event_loop& loop) {
+        done(clients_of(loop, id_part));
+      });
+    };
+    auto part = co_await common::wait_for<client_list>(start);
+    all.matches += part->matches;
+    std::ranges::move(part->rows, std::back_inserter(all.rows));
+  }
+  std::ranges::sort(all.rows);
+  all.rows.resize(std::min(all.rows.size(), clients_max));
+  const auto& facts = node.facts();
+  const bool is_ipv6 = facts.advertised_ip.contains(':');
+  std::string json;
+  json_out to(json);
+  to.object()
+      .member("address",
+              (is_ipv6 ? "[" + facts.advertised_ip + "]" : facts.advertised_ip)
+                  + ":" + std::to_string(facts.http_port))
+      .member("clientCount", all.matches)
+      .key("clients")
+      .array();
+  for (const auto& row : all.rows)
+    to.raw(row.json);
+  to.end().end();
+  co_return json;
+}
+
+void write_problems(const registry_snapshot& of, json_out& to) {
+  std::size_t count = 0;
+  const auto add = [&](std::string_view source, std::string_view message) {
+    if (++count <= problems_max)
+      to.object().member("source", source).member("message", message).end();
+  };
+  to.key("problems").array();
+  for (const auto& [source, message] : *of.rule_problems)
+    add(source, message);
+  for (const auto& [service, messages] : of.service_problems)
+    for (const auto& message : messages)
+      add("service " + service, message);
+  to.end().member("problemCount", count);
+}
+
+awaitable<http::response> show(common::context& c) {
+  const auto& shared = static_cast<const api_context&>(*c.parts);
+  const std::string id_part(c.request.params().get("id").substr(0, 256));
+  const auto snapshot = shared.streams->latest();
+  std::string json;
+  json_out to(json);
+  to.object()
+      .member("ready", snapshot != nullptr)
+      .member("services", snapshot ? snapshot->services.size() : 0);
+  write_problems(snapshot ? *snapshot : registry_snapshot{}, to);
+  const auto own = co_await describe_node(c.node, *shared.streams, id_part);
+  api::front_end_answers others;
+  if (!c.node.facts().standalone) {
+    api::ask_front_ends message{c.request.meta,
+                                common::question_about(status_topic, id_part)};
+    auto asked = co_await common::ask(shared.balancer(), std::move(message));
+    if (!asked)
+      co_return common::plain_refusal({.kind = common::refusal_kind::busy,
+                                       .detail = asked.error().message,
+                                       .allow = {}},
+                                      c.request);
+    others = std::move(*asked);
+  }
+  to.key("nodes").array().raw(own);
+  for (const auto& one : others.answers)
+    to.raw(one);
+  to.end().key("silentNodes").array();
+  for (const auto& address : others.silent)
+    to.value(address);
+  to.end().end();
+  co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
+}
+
+awaitable<void> answer(api::node& node, std::shared_ptr<const hub> streams,
+                       std::string id_part,
+                       std::function<void(result<std::string>)> respond) {
+  respond(co_await describe_node(node, *streams, std::move(id_part)));
+}
+
+/// For administrators only, because it names services of all namespaces.
+constexpr common::route rows[] = {
+    {http::method::get,
+     "/v1/xds/status",
+     {common::scope::accounts, common::action::read, common::resource::fixed,
+      "console/xds"},
+     common::compat_switch::none,
+     &show}};
+
+class collector final : public prometheus::Collectable {
+public:
+  explicit collector(std::shared_ptr<const hub> of) : of_(std::move(of)) {}
+
+  std::vector<prometheus::MetricFamily> Collect() const override {
+    const auto number = [](std::uint64_t value) {
+      return static_cast<double>(value);
+    };
+    common::metric_list out;
+    out.gauge("muster_xds_streams", "Open xDS streams", number(of_->streams));
+    for (std::size_t i = 0; i < resource_type_count; ++i) {
+      const std::string type(short_name_of(static_cast<resource_type>(i)));
+      out.counter("muster_xds_responses_total", "xDS responses sent",
+                  number(of_->responses[i]), {{"type", type}});
+      out.counter("muster_xds_nack_total",
+                  "xDS responses that a client rejected", number(of_->nacks[i]),
+                  {{"type", type}});
+    }
+    for (const auto& [reason, count] :
+         {std::pair{"limit", &of_->streams_over_limit},
+          {"ack_timeout", &of_->ack_timeouts}})
+      out.counter("muster_xds_streams_dropped_total",
+                  "xDS streams ended by xds.streams-max or "
+                  "xds.ack-timeout-seconds",
+                  number(*count), {{"reason", reason}});
+    const auto snapshot = of_->latest();
+    const auto& shown = snapshot ? *snapshot : registry_snapshot{};
+    out.gauge("muster_xds_services", "Services that xDS serves",
+              number(shown.services.size()));
+    for (const auto& [source, count] :
+         {std::pair{"rule", shown.rule_problems->size()},
+          {"service", shown.service_problems.size()}})
+      out.gauge("muster_xds_problems",
+                "Problems in routing rules, and services with ignored values",
+                number(count), {{"source", source}});
+    return out.take();
+  }
+
+private:
+  const std::shared_ptr<const hub> of_;
+};
+
+} // namespace status_api
+} // namespace
+
+common::product status_product(std::shared_ptr<const api_context> shared) {
+  return {.name = "xds",
+          .context_path = "/muster",
+          .routes = status_api::rows,
+          .parts = std::move(shared)};
+}
+
+api::question_handler status_handler(api::node& node, common::io_pool& pool,
+                                     std::shared_ptr<const hub> streams) {
+  return [&node, &pool, streams = std::move(streams)](
+             std::string id_part,
+             std::function<void(result<std::string>)> respond) {
+    pool.spawn([&node, streams, id_part = std::move(id_part),
+                respond = std::move(respond)] {
+      return status_api::answer(node, streams, id_part, respond);
+    });
+  };
+}
+
+std::shared_ptr<prometheus::Collectable>
+make_metrics(std::shared_ptr<const hub> streams) {
+  return std::make_shared<status_api::collector>(std::move(streams));
+}
+
+} // namespace muster::xds
