@@ -20,6 +20,7 @@ using action = std::function<result<std::string>()>;
 void add_status(CLI::App& app, action& chosen);
 void add_health(CLI::App& app, action& chosen);
 void add_kv(CLI::App& app, action& chosen);
+void add_xds(CLI::App& app, action& chosen);
 void add_tls(CLI::App& app, action& chosen);
 void add_member(CLI::App& app, action& chosen);
 void add_migrate(CLI::App& app, action& chosen);

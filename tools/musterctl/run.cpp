@@ -57,6 +57,7 @@ int run(int argc, const char* const* argv) {
   add_naming(app, chosen);
   add_namespace(app, chosen);
   add_kv(app, chosen);
+  add_xds(app, chosen);
   add_api(app, chosen);
   add_login(app, chosen);
   add_user(app, chosen);

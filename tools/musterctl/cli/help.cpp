@@ -31,7 +31,7 @@ struct command_group {
 };
 
 std::vector<command_group> command_groups() {
-  return {{"Cluster", {"status", "health", "member", "tls"}},
+  return {{"Cluster", {"status", "health", "member", "tls", "xds"}},
           {"Data", {"config", "service", "instance", "namespace", "kv"}},
           {"Access control", {"login", "logout", "user", "role", "permission"}},
           {"Backup and migration", {"backup", "verify", "restore", "migrate"}},
@@ -47,6 +47,8 @@ constexpr auto examples = std::to_array<std::string_view>({
     "member drain 10.0.0.2:8848 --wait",
     "member remove 10.0.0.2:8848 --wait",
     "tls init --dir tls --node 10.0.0.1,10.0.0.2,10.0.0.3",
+    "xds bootstrap envoy --node 10.0.0.1,10.0.0.2,10.0.0.3",
+    "xds status",
     "config list --namespace prod --data-id 'app*'",
     "config get app.yml",
     "config put app.yml --file app.yml --validate",
