@@ -11,7 +11,7 @@ from support.api_nodes import MAX_WAIT_S, nodes
 from support.consul_api import Api, ConsulPorts
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
-from support.server import PortFamily, Server
+from support.server import SDK_OFFSET, PortFamily, Server
 from upgrade.fixtures import key_file, scratch
 
 # Nothing listens there. A feature that is switched on has its metrics even without its peer.
@@ -110,6 +110,7 @@ def node_with_everything() -> Iterator[Node]:
         stack.callback(console.release)
         (node,) = stack.enter_context(nodes(1, {
             **FEATURES, **consul.settings, "console.port": console.port,
+            "xds.enabled": "true", "xds.port": console.port + SDK_OFFSET,
             "config.encryption.key-file": key_file(folder, "interfaces")}, name="interfaces"))
         add_limits_and_mirror(node.server)
         yield Node(node.server, {

@@ -27,7 +27,7 @@ STRICT = {"security.mode": "strict", "security.initial-admin-password": PASSWORD
           "consul.acl.tokens.initial-management": MANAGEMENT, "consul.acl.tokens.dns": MANAGEMENT}
 ALL_APIS = {"storage.partitions": 2, "apollo.enabled": "true", "conflux.enabled": "true",
             "memquorum.enabled": "true", "prometheus.metrics.enabled": "true",
-            "ai.mcp.registry.enabled": "true"}
+            "ai.mcp.registry.enabled": "true", "xds.enabled": "true"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -49,9 +49,11 @@ class FullNode:
 
 def start(settings: Mapping[str, object]) -> FullNode:
     consul, side = RUNNING.enter_context(contextlib.closing(ConsulPorts())), PortFamily()
+    xds = PortFamily()
     RUNNING.callback(side.release)
+    RUNNING.callback(xds.release)
     (node,) = RUNNING.start(1, {
-        **ALL_APIS, **consul.settings, "console.port": side.port,
+        **ALL_APIS, **consul.settings, "console.port": side.port, "xds.port": xds.port,
         "ai.mcp.registry.port": side.port + SDK_OFFSET, **settings}, "strict")
     wait_until(lambda: "data in" in node.server.log_text(), MAX_WAIT_S, "all ports are open")
     return FullNode(node, {

@@ -1,0 +1,131 @@
+"""Nodes that serve xDS, and the requests that fill them."""
+
+import contextlib
+import dataclasses
+import functools
+import json
+import subprocess
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from support.api_nodes import MAX_WAIT_S
+from support.cluster import Cluster
+from support.connection import Connection
+from support.consul_api import Api, ConsulPorts
+from support.server import PortFamily, Server, wait_until
+from support.stopping import stop_cleanly
+
+
+@dataclasses.dataclass
+class Node:
+    server: Server
+    xds_port: int
+    consul: Api
+    token: str = ""
+
+    def call(self, method: str, path: str, **values: Any) -> Any:
+        headers = {"Authorization": f"Bearer {self.token}"} if self.token else {}
+        with contextlib.closing(Connection(self.server.address, MAX_WAIT_S)) as to:
+            status, text = to.call(method, path, headers, **values)
+        assert status == 200, f"{method} {path} {values}: {status} {text}"
+        return json.loads(text) if text.startswith("{") else text
+
+    def define(self, service: str, metadata: Mapping[str, str] | None = None, **more: Any) -> None:
+        """A service of persistent instances whose health no check changes."""
+        where = {key: more[key] for key in ("namespaceId", "groupName") if key in more}
+        self.call("POST", "/nacos/v3/admin/ns/service", serviceName=service, ephemeral=False,
+                  metadata=json.dumps(metadata or {}), **more)
+        self.call("PUT", "/nacos/v3/admin/ns/cluster", serviceName=service, clusterName="DEFAULT",
+                  checkPort=1, useInstancePort4Check=True, healthChecker='{"type":"NONE"}', **where)
+
+    def register(self, service: str, port: int, metadata: Mapping[str, str] | None = None,
+                 **more: Any) -> None:
+        self.call("POST", "/nacos/v3/admin/ns/instance", serviceName=service, port=port,
+                  metadata=json.dumps(metadata or {}),
+                  **{"ip": "127.0.0.1", "ephemeral": False, **more})
+
+    def deregister(self, service: str, port: int) -> None:
+        self.call("DELETE", "/nacos/v3/admin/ns/instance", serviceName=service, ip="127.0.0.1",
+                  port=port, ephemeral=False)
+
+    def put_rule(self, name: str, *documents: object) -> None:
+        content = "\n---\n".join(one if isinstance(one, str) else json.dumps(one)
+                                 for one in documents)
+        self.call("POST", "/nacos/v1/cs/configs", group="ISTIO", dataId=name, content=content)
+
+    def remove_rule(self, name: str) -> None:
+        self.call("DELETE", "/nacos/v1/cs/configs", group="ISTIO", dataId=name)
+
+    def status(self, id_part: str = "") -> Any:
+        return self.call("GET", "/muster/v1/xds/status", id=id_part)
+
+    def wait_for_problem(self, *words: str) -> None:
+        def problems() -> list[str]:
+            return [f"{one['source']}: {one['message']}" for one in self.status()["problems"]]
+        wait_until(lambda: any(all(word in one for word in words) for one in problems()),
+                   MAX_WAIT_S, lambda: f"{words} in {problems()}")
+
+    def metric(self, series: str) -> float:
+        lines = self.call("GET", "/nacos/actuator/prometheus").splitlines()
+        return float(next(line for line in lines if line.startswith(f"{series} ")).split()[-1])
+
+    def musterctl(self, *words: str, typed: str = "") -> str:
+        program = Path(self.server.binary).with_name("musterctl")
+        done = subprocess.run([program, *words], input=typed, capture_output=True, text=True,
+                              timeout=MAX_WAIT_S, check=False)
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    def bootstrap(self, client: str, *flags: str, typed: str = "") -> Any:
+        return json.loads(self.musterctl("xds", "bootstrap", client, "--node", self.server.address,
+                                         "--xds-port", str(self.xds_port), *flags, typed=typed))
+
+
+def rule(kind: str, **spec: object) -> dict[str, object]:
+    return {"apiVersion": "networking.istio.io/v1", "kind": kind, "spec": spec}
+
+
+def versions(service: str) -> dict[str, object]:
+    return rule("DestinationRule", host=service, subsets=[
+        {"name": name, "labels": {"version": name}} for name in ("v1", "v2")])
+
+
+def split(service: str, **weights: int) -> list[dict[str, object]]:
+    return [{"destination": {"host": service, "subset": name}, "weight": weight}
+            for name, weight in weights.items()]
+
+
+@contextlib.contextmanager
+def nodes(count: int, settings: Mapping[str, object]) -> Iterator[list[Node]]:
+    with contextlib.ExitStack() as stack:
+        made = []
+        for _ in range(count):
+            ports = PortFamily()
+            stack.callback(ports.release)
+            consul = stack.enter_context(contextlib.closing(ConsulPorts()))
+            server = stack.enter_context(contextlib.closing(Server(
+                name="xds", ready_s=MAX_WAIT_S,
+                settings={"xds.enabled": "true", "xds.port": ports.port, "storage.partitions": 2,
+                          "prometheus.metrics.enabled": "true", **consul.settings, **settings})))
+            made.append(Node(server, ports.port, consul.api))
+        cluster = Cluster([node.server for node in made], standalone=count == 1)
+        cluster.start()
+        if count > 1:
+            cluster.wait_all_up()
+        yield made
+        stop_cleanly(node.server for node in made)
+
+
+class SharedNode(contextlib.ExitStack):
+    """The checks that use it have services of their own."""
+
+    @functools.cached_property
+    def node(self) -> Node:
+        return self.enter_context(nodes(1, {}))[0]
+
+    def shared_nodes_stop_cleanly(self) -> None:
+        self.close()
+
+
+SHARED = SharedNode()

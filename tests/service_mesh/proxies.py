@@ -1,0 +1,178 @@
+"""A real Envoy, and backends that respond with their own name."""
+
+import collections
+import concurrent.futures
+import contextlib
+import http.client
+import http.server
+import json
+import os
+import subprocess
+import sys
+import sysconfig
+import threading
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+from typing import Any, Self
+
+import grpc
+from service_mesh.nodes import Node
+
+from support.api_nodes import MAX_WAIT_S
+from support.server import SDK_OFFSET, PortFamily, wait_until
+
+
+class Backend(http.server.ThreadingHTTPServer):
+    """`/fail-once` fails on every second request, and `/hang` never responds."""
+
+    def __init__(self, name: str) -> None:
+        self.name, self.failures, self.closing = name, 0, threading.Event()
+        super().__init__(("127.0.0.1", 0), BackendHandler)
+        self.port = self.server_port
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+    def __exit__(self, *_: object) -> None:
+        self.closing.set()
+        self.shutdown()
+        self.server_close()
+
+
+class BackendHandler(http.server.BaseHTTPRequestHandler):
+    """It closes each connection, so that a stopped backend really serves nothing."""
+
+    server: Backend
+
+    def do_GET(self) -> None:
+        if self.path == "/hang":
+            self.server.closing.wait()
+            return
+        self.server.failures += self.path == "/fail-once"
+        self.send_response(500 if self.path == "/fail-once" and self.server.failures % 2 else 200)
+        body = f"{self.server.name} {self.path} {self.headers.get('x-note', '')}".encode()
+        self.send_header("Content-Length", str(len(body)))
+        self.send_header("Connection", "close")
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+
+@contextlib.contextmanager
+def grpc_backend(name: str) -> Iterator[int]:
+    server = grpc.server(concurrent.futures.ThreadPoolExecutor(2), handlers=[
+        grpc.method_handlers_generic_handler("test.Backend", {
+            "Name": grpc.unary_unary_rpc_method_handler(lambda *_: name.encode())})])
+    port = server.add_insecure_port("127.0.0.1:0")
+    server.start()
+    try:
+        yield port
+    finally:
+        server.stop(0)
+
+
+class Envoy(contextlib.ExitStack):
+    """Started from the file that musterctl prints, after `edit` has changed it."""
+
+    def __init__(self, node: Node, *flags: str, typed: str = "",
+                 edit: Callable[[Any], None] = lambda _: None) -> None:
+        super().__init__()
+        ports = PortFamily()
+        self.callback(ports.release)
+        self.port, self.admin_port = ports.port, ports.port + SDK_OFFSET
+        self.id = f"envoy-{self.port}"
+        self._file = node.bootstrap("envoy", "--id", self.id, f"--listen=127.0.0.1:{self.port}",
+                                    f"--admin-port={self.admin_port}", *flags, typed=typed)
+        edit(self._file)
+        self._log = node.server.log_path.with_name(f"{self.id}.log")
+
+    def __enter__(self) -> Self:
+        program = Path(sysconfig.get_path("purelib")) / "envoy/_bin/envoy"
+        process = subprocess.Popen(
+            [program, "--config-yaml", json.dumps(self._file), "--concurrency", "1",
+             "--disable-hot-restart", "--log-level", "warn"],
+            stdin=subprocess.DEVNULL, stderr=self.enter_context(self._log.open("wb")))
+        self.callback(process.wait)
+        self.callback(process.kill)
+        return self
+
+    def get(self, host: str, path: str = "/", headers: Mapping[str, str] | None = None,
+            port: int = 0) -> str:
+        """The body, or else the status or the error."""
+        with contextlib.closing(http.client.HTTPConnection(
+                "127.0.0.1", port or self.port, timeout=MAX_WAIT_S)) as link:
+            try:
+                link.request("GET", path, None, {"Host": host, **(headers or {})})
+                response = link.getresponse()
+                body = response.read().decode().strip()
+            except (OSError, http.client.HTTPException) as problem:
+                return repr(problem)
+            return body if response.status == 200 else str(response.status)
+
+    def count(self, host: str, requests: int) -> collections.Counter[str]:
+        return collections.Counter(self.get(host).split()[0] for _ in range(requests))
+
+    def wait_for(self, host: str, *backends: str) -> None:
+        """Until exactly these respond."""
+        wait_until(lambda: set(self.count(host, 12)) == set(backends), MAX_WAIT_S,
+                   lambda: f"{backends}, not {self.count(host, 12)}\n{self._log.read_text()}")
+
+    def admin(self, path: str) -> str:
+        return self.get("localhost", path, port=self.admin_port)
+
+    def assert_accepted_all(self) -> None:
+        counts = self.admin("/stats?filter=update_rejected|init_fetch_timeout").splitlines()
+        assert counts and all(line.endswith(": 0") for line in counts), self._log.read_text()
+
+    @contextlib.contextmanager
+    def without_failures(self, host: str, *backends: str) -> Iterator[None]:
+        """Sends requests for as long as the block runs."""
+        seen: collections.Counter[str] = collections.Counter()
+        done = threading.Event()
+
+        def send() -> None:
+            while not done.is_set() and seen.total() < 1_000_000:
+                seen.update(self.count(host, 1))
+
+        sender = threading.Thread(target=send)
+        sender.start()
+        try:
+            yield
+        finally:
+            done.set()
+            sender.join()
+        assert seen and set(seen) <= set(backends), seen
+
+
+class GrpcClient(contextlib.ExitStack):
+    """gRPC's own xDS client. It reads its bootstrap once, so it has its own process."""
+
+    PROGRAM = """if True:
+        import grpc, sys
+        call = grpc.insecure_channel(sys.argv[1]).unary_unary("/test.Backend/Name")
+        for line in sys.stdin:
+            try:
+                print(call(b"", timeout=60, metadata=[("x-user", line.strip())]).decode())
+            except grpc.RpcError as problem:
+                print(problem.code().name)
+        """
+
+    def __init__(self, bootstrap: object, name: str) -> None:
+        super().__init__()
+        self._process = self.enter_context(subprocess.Popen(
+            [sys.executable, "-u", "-c", self.PROGRAM, f"xds:///{name}"], text=True, bufsize=1,
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+            env={**os.environ, "GRPC_XDS_BOOTSTRAP_CONFIG": json.dumps(bootstrap)}))
+        self.callback(self._process.kill)
+
+    def call(self, user: str = "nobody") -> str:
+        assert self._process.stdin and self._process.stdout
+        self._process.stdin.write(f"{user}\n")
+        return self._process.stdout.readline().strip()
+
+    def count(self, calls: int) -> collections.Counter[str]:
+        return collections.Counter(self.call() for _ in range(calls))
+
+    def wait_for(self, *backends: str) -> None:
+        wait_until(lambda: set(self.count(20)) == set(backends), MAX_WAIT_S,
+                   lambda: f"{backends}, not {self.count(20)}")
