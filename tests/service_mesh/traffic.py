@@ -59,19 +59,22 @@ def envoy_carries_traffic(web: str, *flags: str) -> None:
         assert f"{web}::127.0.0.1:{one.port}::zone::a" in envoy.admin("/clusters")
         follows_routes(node, envoy, web)
 
-        with envoy.without_failures(web, "v1", "v2", "v3"):
-            with Backend("v3") as three, contextlib.closing(GrpcConnection(
-                    "127.0.0.1", node.server.sdk_port, MAX_WAIT_S, "naming")) as sdk:
-                node.register(web, three.port, weight=6)
-                envoy.wait_for(web, "v1", "v2", "v3")
-                assert 130 <= envoy.count(web, 200)["v3"] <= 170
-                sdk.call("InstanceRequest", {
-                    "type": "registerInstance", "namespace": "public", "groupName": "SHOP",
-                    "serviceName": web, "instance": {"ip": "127.0.0.1", "port": three.port}})
-                envoy.wait_for(f"{web}.shop", "v3")
-                node.deregister(web, three.port)
+        with contextlib.ExitStack() as third:
+            port = third.enter_context(Backend("v3")).port
+            sdk = third.enter_context(contextlib.closing(GrpcConnection(
+                "127.0.0.1", node.server.sdk_port, MAX_WAIT_S, "naming")))
+            sdk.call("InstanceRequest", {
+                "type": "registerInstance", "namespace": "public", "groupName": "SHOP",
+                "serviceName": web, "instance": {"ip": "127.0.0.1", "port": port}})
+            envoy.wait_for(f"{web}.shop", "v3")
+            node.register(web, port, weight=6)
+            envoy.wait_for(web, "v1", "v2", "v3")
+            assert 145 <= envoy.count(web, 200)["v3"] <= 155
+            with envoy.without_failures(web, "v1", "v2", "v3"):
+                node.deregister(web, port)
                 envoy.wait_for(web, "v1", "v2")
-            envoy.wait_for(f"{web}.shop", "503")
+                third.close()
+                envoy.wait_for(f"{web}.shop", "503")
         envoy.assert_accepted_all()
         shown = node.musterctl("xds", "status", "--node", node.server.address, "--id", envoy.id)
         assert "Clients: 1." in shown and "envoy 1.40.0" in shown, shown
