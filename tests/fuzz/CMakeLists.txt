@@ -31,7 +31,7 @@ foreach(file content documents schema schema_pieces)
   target_sources(fuzz_schema PRIVATE "${PROJECT_SOURCE_DIR}/protocols/conflux/guards/${file}.cpp")
 endforeach()
 set_property(TARGET fuzz_schema PROPERTY LINK_LIBRARIES
-  muster_protocols_common re2::re2 ${MUSTER_YAML} ${MUSTER_TOML} muster_options)
+  muster_protocols_common muster_frontend_fields re2::re2 ${MUSTER_YAML} ${MUSTER_TOML} muster_options)
 # All of Conflux' door would be built for three files.
 foreach(part syntax schema plan)
   target_sources(fuzz_graphql PRIVATE
