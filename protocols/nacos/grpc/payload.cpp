@@ -6,13 +6,13 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/transport/grpc/wire_fields.hpp"
 
 namespace muster::nacos::remote {
 
 namespace {
 
-// Wire types of protobuf; 3 and 4 (groups) are not used by any proto3 message.
-enum wire : std::uint8_t { varint = 0, fixed64 = 1, bytes = 2, fixed32 = 5 };
+using rpc::field_reader;
 
 constexpr std::uint32_t payload_metadata = 2;
 constexpr std::uint32_t payload_body = 3;
@@ -22,68 +22,6 @@ constexpr std::uint32_t metadata_client_ip = 8;
 constexpr std::uint32_t any_value = 2;
 constexpr std::uint32_t entry_key = 1;
 constexpr std::uint32_t entry_value = 2;
-
-/// Reads one message field by field.
-class field_reader {
-public:
-  explicit field_reader(std::string_view in) : in_(in) {}
-
-  /// False at the end or at a fault.
-  bool next() {
-    std::uint64_t tag = 0;
-    if (!good_ || in_.empty() || !take_varint(tag))
-      return false;
-    number_ = static_cast<std::uint32_t>(tag >> 3U);
-    kind_ = static_cast<wire>(tag & 7U);
-    value_ = {};
-    good_ = number_ != 0 && tag >> 3U <= 0x1FFFFFFF && take_value();
-    return good_;
-  }
-  std::uint32_t number() const { return number_; }
-  /// The field's bytes; a fault if it is of another wire type.
-  std::string_view text() {
-    good_ = good_ && kind_ == bytes;
-    return value_;
-  }
-  bool good() const { return good_; }
-
-private:
-  bool take_value() {
-    std::uint64_t length = 0;
-    switch (kind_) {
-      case varint: return take_varint(length);
-      case fixed64: return take(8);
-      case fixed32: return take(4);
-      case bytes: return take_varint(length) && take(length);
-      default: return false;
-    }
-  }
-  bool take(std::uint64_t length) {
-    if (length > in_.size())
-      return false;
-    value_ = in_.substr(0, length);
-    in_.remove_prefix(length);
-    return true;
-  }
-  bool take_varint(std::uint64_t& out) {
-    out = 0;
-    for (unsigned shift = 0; shift < 64 && !in_.empty(); shift += 7) {
-      const auto byte = static_cast<std::uint8_t>(in_.front());
-      in_.remove_prefix(1);
-      out |= static_cast<std::uint64_t>(byte & 0x7FU) << shift;
-      if (byte < 0x80)
-        return true;
-    }
-    good_ = false;
-    return false;
-  }
-
-  std::string_view in_;
-  std::string_view value_;
-  std::uint32_t number_ = 0;
-  wire kind_ = varint;
-  bool good_ = true;
-};
 
 struct header_entry {
   std::string_view key;
@@ -128,13 +66,6 @@ bool parse_any(std::string_view in, envelope& into) {
   return fields.good();
 }
 
-std::size_t varint_size(std::size_t value) {
-  std::size_t n = 1;
-  for (; value >= 0x80; value >>= 7U)
-    ++n;
-  return n;
-}
-
 /// Writes into memory whose size was computed before.
 class writer {
 public:
@@ -145,7 +76,7 @@ public:
   }
   /// Tag and length of a field of `length` bytes.
   writer& head(std::uint32_t number, std::size_t length) {
-    *to_++ = static_cast<char>(number << 3U | bytes);
+    *to_++ = static_cast<char>(number << 3U | 2U);
     for (; length >= 0x80; length >>= 7U)
       *to_++ = static_cast<char>((length & 0x7FU) | 0x80U);
     *to_++ = static_cast<char>(length);
@@ -167,7 +98,7 @@ struct plan {
     // nop
   }
   static std::size_t field(std::size_t length) {
-    return 1 + varint_size(length) + length;
+    return rpc::field_size(length);
   }
   void write_head(writer& out, std::string_view type,
                   std::string_view client_ip) const {

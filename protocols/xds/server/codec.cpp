@@ -5,14 +5,12 @@
 #include <cmath>
 #include <utility>
 
-#include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/wire_format_lite.h>
-
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/transport/grpc/wire_fields.hpp"
 #include "protocols/xds/rules/names.hpp"
 #include "xds/discovery.pb.h"
 
@@ -20,9 +18,7 @@ namespace muster::xds {
 
 namespace {
 
-using google::protobuf::internal::WireFormatLite;
-using google::protobuf::io::CodedInputStream;
-using google::protobuf::io::CodedOutputStream;
+using rpc::field_size;
 
 struct type_names {
   std::string_view short_name, type_url;
@@ -46,25 +42,11 @@ constexpr std::size_t shared_body_min = 4096;
 /// copying. Returns false for a malformed message.
 template <class Visit>
 bool visit_fields(std::string_view bytes, const Visit& visit) {
-  CodedInputStream in(reinterpret_cast<const std::uint8_t*>(bytes.data()),
-                      static_cast<int>(bytes.size()));
-  while (const auto tag = in.ReadTag()) {
-    if (WireFormatLite::GetTagWireType(tag)
-        != WireFormatLite::WIRETYPE_LENGTH_DELIMITED) {
-      if (!WireFormatLite::SkipField(&in, tag))
-        return false;
-      continue;
-    }
-    int size = 0;
-    if (!in.ReadVarintSizeAsInt(&size))
-      return false;
-    const auto start = static_cast<std::size_t>(in.CurrentPosition());
-    if (!in.Skip(size))
-      return false;
-    visit(WireFormatLite::GetTagFieldNumber(tag),
-          bytes.substr(start, static_cast<std::size_t>(size)));
-  }
-  return in.ConsumedEntireMessage();
+  rpc::field_reader fields(bytes);
+  while (fields.next())
+    if (fields.is_text())
+      visit(static_cast<int>(fields.number()), fields.text());
+  return fields.good();
 }
 
 std::string_view field_of(std::string_view message, int wanted) {
@@ -124,10 +106,6 @@ result<void> read_listener_port(const wire::Struct::Value& from,
                                         "be a number from 1 to 65535");
   to.listener_port = static_cast<std::uint16_t>(port);
   return {};
-}
-
-std::size_t field_size(std::size_t size) {
-  return 1 + CodedOutputStream::VarintSize64(size) + size;
 }
 
 /// Starts a length-delimited field whose number is below 16.
