@@ -870,6 +870,9 @@
 #xds.port: 15010
 #xds.address: ""
 
+# Refuse xDS clients without TLS. xDS stays disabled unless tls.cert is set.
+#xds.tls.enabled: false
+
 # Nacos' way to enable the same server. Its port applies unless xds.enabled is
 # set.
 #istio.mcp.server.enabled: false

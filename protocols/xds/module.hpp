@@ -56,7 +56,9 @@ inline constexpr keys::row settings[] = {
     number<&own::ack_timeout_s>("xds.ack-timeout-seconds", 1, second_max),
     accepted("xds.sync-interval-ms|mesh.xds.sync.interval.ms"
              "|istio.debounce.max|istio.server.full"),
-    explained(later("xds.tls.*|mesh.xds.tls.*", "false"),
+    lenient(flag<&own::listen, &port_settings::needs_tls>(
+        "xds.tls.enabled|mesh.xds.tls.enabled")),
+    explained(later("xds.tls.*|mesh.xds.tls.*"),
               "the xDS port uses the certificate of the SDK port; set tls.*"),
     later("istio.*|mesh.*|xds.*"),
 };

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include <caf/actor_cast.hpp>
+#include <spdlog/spdlog.h>
 
 #include "actors/core/base/database_url.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
@@ -98,6 +99,13 @@ std::shared_ptr<const module_set> make_modules(const front_end_parts& from) {
     out->context.all_modules.push_back(api);
     if (!spec->is_enabled(from.chosen))
       continue;
+    // Earlier versions started with such settings, so the node still does.
+    if (lacks_certificate(*spec, from.chosen)) {
+      spdlog::error("{} stays disabled, because its port must use TLS and "
+                    "tls.cert is not set",
+                    spec->title);
+      continue;
+    }
     out->enabled.push_back({spec, api});
     out->context.enabled_modules.push_back(spec->name);
   }
@@ -224,7 +232,7 @@ private:
     wanted.address = port.address;
     wanted.port = port.port;
     wanted.tls = parts_.sdk_tls.context;
-    wanted.plain_too = parts_.sdk_tls.plain_too;
+    wanted.plain_too = parts_.sdk_tls.plain_too && !port.needs_tls;
     wanted.connections_max = s.grpc.connections_max;
     wanted.memory_bytes_max = s.memory.grpc_receive_bytes;
     wanted.calls_max =

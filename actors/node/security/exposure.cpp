@@ -170,7 +170,8 @@ exposed_api line_of(const frontend::port_spec* spec, std::string name,
     return {};
   const auto port = port_of(*spec, s);
   return {std::move(name), port.address, port.port,
-          spec->kind == frontend::port_kind::http   ? tls_of(s.tls)
+          port.needs_tls                            ? "required"
+          : spec->kind == frontend::port_kind::http ? tls_of(s.tls)
           : spec->kind == frontend::port_kind::grpc ? tls_of(s.tls_of_sdk())
                                                     : "off",
           accounts_if(has_accounts(s))};

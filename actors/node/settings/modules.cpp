@@ -4,10 +4,15 @@
 
 namespace muster {
 
+bool lacks_certificate(const frontend::module_spec& spec, const settings& s) {
+  return spec.grpc_port != nullptr && spec.grpc_port->read(s).needs_tls
+         && !s.tls_of_sdk().is_on();
+}
+
 std::vector<const frontend::module_spec*> enabled_modules(const settings& s) {
   std::vector<const frontend::module_spec*> enabled;
   for (const auto* spec : module_specs())
-    if (spec->is_enabled(s))
+    if (spec->is_enabled(s) && !lacks_certificate(*spec, s))
       enabled.push_back(spec);
   return enabled;
 }

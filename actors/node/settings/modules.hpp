@@ -14,6 +14,8 @@ std::span<const frontend::module_spec* const> module_specs();
 /// The same with their factories. Only a server links this one.
 std::span<const frontend::module_entry> module_entries();
 
+/// The module's gRPC port must use TLS, and the node has no certificate.
+bool lacks_certificate(const frontend::module_spec& spec, const settings& s);
 std::vector<const frontend::module_spec*> enabled_modules(const settings& s);
 
 /// The result refers to `s`.

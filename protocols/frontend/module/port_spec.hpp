@@ -25,6 +25,10 @@ struct port_settings {
       0;                        ///< of the shared port; 0 = as the main port
   std::string socket_path = {}; ///< empty = no Unix socket
   std::string socket_mode = "0600"; ///< octal
+
+  /// For gRPC. The port refuses plaintext, and its module stays disabled on a
+  /// node without a certificate.
+  bool needs_tls = false;
 };
 
 /// A constant, read by any thread. Modules that name the same object share the
