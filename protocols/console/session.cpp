@@ -88,7 +88,10 @@ void write_consul(json_out& out, const context& c) {
 
 std::string session_json(const context& c) {
   const auto& parts = parts_of(c);
-  const auto* apollo = parts.find_module("apollo");
+  const auto port_of = [&parts](std::string_view name) {
+    const auto* found = parts.find_module(name);
+    return found != nullptr ? found->port : std::uint16_t{0};
+  };
   const auto user = parts.to_apis->user_of(c.request);
   const auto table_snapshot = c.node.account_snapshot();
   std::string json;
@@ -105,8 +108,8 @@ std::string session_json(const context& c) {
       .member("isTls", parts.is_tls)
       .member("isStandalone", c.node.facts().standalone)
       .member("hasAudit", parts.has_audit)
-      .member("apolloPort",
-              apollo != nullptr ? apollo->port : std::uint16_t{0});
+      .member("apolloPort", port_of("apollo"))
+      .member("xdsPort", port_of("xds"));
   write_consul(out.key("consul"), c);
   out.key("permissions").array();
   if (user && table_snapshot)

@@ -51,6 +51,14 @@ public:
             .questions = questions_};
   }
 
+  std::optional<frontend::console_api>
+  console_routes(const frontend::module_context& context) const override {
+    return frontend::console_api{
+        {status_product(shared_)},
+        [](const common::route& row) { return std::optional(row.needs); },
+        declared::read_port(context.settings).port};
+  }
+
   void stop() override {
     shared_->streams->stop();
     feed_->stop();
