@@ -87,6 +87,7 @@ public:
   }
 
   void stop() override {
+    job_.value().stop();
     job_.reset();
     state_->streams->stop();
   }

@@ -206,6 +206,17 @@ TEST_CASE("the queue to a client that does not read is bounded") {
   CHECK(client.call(echo, "x").status.ok());
 }
 
+TEST_CASE("an empty queue takes a message above its limit") {
+  rpc::server_settings settings;
+  settings.streams.queued_bytes_max = 100;
+  rpc_fixture f(settings);
+  grpc_client client(f.port());
+  const auto stream = client.open(talk);
+  const std::string large(1000, 'x');
+  REQUIRE(f.wait_stream()->out->write({.text = large}));
+  CHECK(stream->receive() == large);
+}
+
 TEST_CASE("a stream's queue is charged to the budget of unsent responses") {
   static constexpr std::size_t half = std::size_t{16} << 20U;
   const auto budget = std::make_shared<common::send_budget>(2 * half);
