@@ -17,7 +17,7 @@ KIB = 1 << 10
 # For so long the CPU of one that does nothing is added up.
 IDLE_WATCH_S = 10
 # Files a server needs besides its clients' connections.
-SPARE_FILES = 300
+SPARE_FILES = 1000
 
 
 class Row:
@@ -91,7 +91,9 @@ def idle(sizes, name):
     """KiB of the server and its CPU for clients that are there and do nothing."""
     clients = min(sizes["idle"], sizes["files"] - SPARE_FILES)
     with ExitStack() as stack:
-        muster = _fresh(stack)
+        # The node divides its files between the ports.
+        unused = "server.grpc" if name == "idle-polls" else "server.http"
+        muster = _fresh(stack, lambda: Muster(settings={f"{unused}.max-connections": 100}))
         checked(loadgen.run(muster, "fill-configs", keys=1000), "fill-configs")
         loadgen.wait_until_calm(muster.pid)
         before = muster.rss_bytes()

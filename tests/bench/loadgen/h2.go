@@ -57,6 +57,11 @@ type h2 struct {
 	next   uint32
 	known  bool // the header table of the server holds our four headers
 	credit int  // bytes that the server lets us send
+
+	// These are for a connection with one stream that sends large messages.
+	streamWindow int // at the start of a stream
+	streamCredit int // added since then
+	onCredit     func() error
 }
 
 func dialH2(address string) (*h2, error) {
@@ -64,7 +69,8 @@ func dialH2(address string) (*h2, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &h2{conn: conn, reader: bufio.NewReaderSize(conn, 4096), next: 1, credit: theirWindow}
+	h := &h2{conn: conn, reader: bufio.NewReaderSize(conn, 4096), next: 1, credit: theirWindow,
+		streamWindow: theirWindow}
 	out := []byte(preface)
 	out = appendFrame(out, frameSettings, 0, 0, 12)
 	out = append(out, 0, 2, 0, 0, 0, 0) // no server push
@@ -180,6 +186,11 @@ func (h *h2) read() (f frame, err error) {
 			if err = h.control(f); err != nil {
 				return f, err
 			}
+			if h.onCredit != nil {
+				if err = h.onCredit(); err != nil {
+					return f, err
+				}
+			}
 		}
 	}
 }
@@ -196,6 +207,11 @@ func (h *h2) take(size int) error {
 func (h *h2) control(f frame) error {
 	switch {
 	case f.kind == frameSettings && f.flags&flagAck == 0:
+		for rest := f.body; len(rest) >= 6; rest = rest[6:] {
+			if binary.BigEndian.Uint16(rest) == 4 {
+				h.streamWindow = int(binary.BigEndian.Uint32(rest[2:]))
+			}
+		}
 		return h.raw(appendFrame(nil, frameSettings, flagAck, 0, 0))
 	case f.kind == framePing && f.flags&flagAck == 0:
 		return h.raw(append(appendFrame(nil, framePing, flagAck, 0, 8), f.body...))
@@ -203,6 +219,8 @@ func (h *h2) control(f frame) error {
 		h.write.Lock()
 		h.credit += int(binary.BigEndian.Uint32(f.body) & (1<<31 - 1))
 		h.write.Unlock()
+	case f.kind == frameWindowUpdate && len(f.body) == 4:
+		h.streamCredit += int(binary.BigEndian.Uint32(f.body) & (1<<31 - 1))
 	}
 	return nil
 }

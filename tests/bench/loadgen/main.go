@@ -19,6 +19,7 @@ type options struct {
 	groups   int
 	value    int
 	count    int
+	rounds   int
 	held     bool
 	pid      int
 	token    string
@@ -34,6 +35,10 @@ func run(o options) (result, error) {
 		return confluxWatch(o)
 	case "apollo-polls":
 		return apolloPolls(o)
+	case "xds-fill":
+		return xdsFill(o)
+	case "xds-delta", "xds-sotw":
+		return xdsFanout(o)
 	case "redis-get", "redis-set":
 		return redisLoad(o)
 	case "idle-polls":
@@ -74,7 +79,7 @@ func main() {
 		"log-in, etcd-put, grpc-query, grpc-publish, grpc-register, fanout, idle-polls, idle-grpc, "+
 		"fill-configs, fill-instances, hold-instances, register-chunks, "+
 		"memory-get, memory-set, redis-get, redis-set, conflux-fetch, conflux-publish, conflux-watch, "+
-		"apollo-configs, apollo-polls")
+		"apollo-configs, apollo-polls, xds-fill, xds-delta, xds-sotw")
 	flag.StringVar(&o.http, "http", "127.0.0.1:8848", "addresses of HTTP, with commas; connections take turns. Or that of Redis")
 	flag.StringVar(&o.grpc, "grpc", "127.0.0.1:9848", "address of gRPC")
 	flag.IntVar(&o.conns, "conns", 64, "connections")
@@ -83,6 +88,7 @@ func main() {
 	flag.IntVar(&o.groups, "groups", 1, "groups that the configs of HTTP are spread over")
 	flag.IntVar(&o.value, "value", 200, "bytes of a config's content")
 	flag.IntVar(&o.count, "count", 0, "so many requests instead of -seconds")
+	flag.IntVar(&o.rounds, "rounds", 10, "xds-delta, xds-sotw: changes")
 	flag.BoolVar(&o.held, "held", false, "until stdin is closed instead of -seconds")
 	flag.IntVar(&o.pid, "pid", 0, "of the server: fanout tells what CPU a notification costs it")
 	flag.StringVar(&o.token, "token", "", "access token that all requests show")
