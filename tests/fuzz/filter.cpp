@@ -9,7 +9,7 @@
 #include "protocols/frontend/filter/expression.hpp"
 #include "tests/unit/consul_filter/shapes.hpp"
 
-using muster::consul::filter::expression;
+using muster::filter::expression;
 using shapes::instance;
 
 /// An error is text. What is an expression is one in parentheses, too, and

@@ -11,7 +11,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "protocols/frontend/filter/literals.hpp"
 
-namespace muster::consul::filter {
+namespace muster::filter {
 
 namespace {
 
@@ -332,4 +332,4 @@ bool holds(const program& it, const void* value) {
   return it.holds(value);
 }
 
-} // namespace muster::consul::filter
+} // namespace muster::filter

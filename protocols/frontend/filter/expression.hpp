@@ -10,7 +10,7 @@
 #include "protocols/frontend/filter/fields.hpp"
 #include "protocols/frontend/filter/parser.hpp"
 
-namespace muster::consul::filter {
+namespace muster::filter {
 
 /// A compiled expression, with its fields resolved and its values converted.
 class program;
@@ -72,4 +72,4 @@ result<expression<T>> parse_query(std::string_view text) {
   return parsed;
 }
 
-} // namespace muster::consul::filter
+} // namespace muster::filter

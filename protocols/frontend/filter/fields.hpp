@@ -15,7 +15,7 @@
 /// Describe a struct once, by specializing `fields` next to it:
 ///
 ///     template <>
-///     struct muster::consul::filter::fields<check> : fields_of<check> {
+///     struct muster::filter::fields<check> : fields_of<check> {
 ///       static constexpr member all[] = {
 ///         field<&check::id>("CheckID"),
 ///         field<&status_text>("Status"), // a function that takes a check
@@ -28,7 +28,7 @@
 /// ways, describe a thin wrapper for each.
 ///
 /// Everything here is constant data and can be used on any thread.
-namespace muster::consul::filter {
+namespace muster::filter {
 
 /// A callback that receives the address of a value, valid during the call.
 class visitor {
@@ -167,4 +167,4 @@ struct fields_of {
   }
 };
 
-} // namespace muster::consul::filter
+} // namespace muster::filter

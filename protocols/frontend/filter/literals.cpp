@@ -13,7 +13,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 
-namespace muster::consul::filter {
+namespace muster::filter {
 
 namespace {
 
@@ -227,4 +227,4 @@ result<std::chrono::nanoseconds> read_duration(std::string_view text) {
   return nanoseconds{std::llround(text.starts_with('-') ? -sum : sum)};
 }
 
-} // namespace muster::consul::filter
+} // namespace muster::filter

@@ -11,7 +11,7 @@
 
 /// Literals in expressions and error texts, with Go's prefixes, escapes and
 /// quotes. These pure functions can run on any thread.
-namespace muster::consul::filter {
+namespace muster::filter {
 
 /// Parses an integer such as `-8`, `0x1f`, `0o17` or `1_000`. The error is the
 /// text that clients see.
@@ -31,4 +31,4 @@ std::optional<std::string> unescape(std::string_view text);
 /// `text` in double quotes, on one line.
 std::string quote(std::string_view text);
 
-} // namespace muster::consul::filter
+} // namespace muster::filter

@@ -9,7 +9,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "protocols/frontend/filter/literals.hpp"
 
-namespace muster::consul::filter {
+namespace muster::filter {
 
 namespace {
 
@@ -475,4 +475,4 @@ result<syntax_tree> parse(std::string_view text) {
   return parser(text).run();
 }
 
-} // namespace muster::consul::filter
+} // namespace muster::filter

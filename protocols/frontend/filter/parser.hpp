@@ -22,7 +22,7 @@
 ///
 /// Keywords are recognized by the whitespace around them, so a field can be
 /// called `not` or `in`.
-namespace muster::consul::filter {
+namespace muster::filter {
 
 /// An expression beyond these limits is rejected. It arrives in a request's
 /// head, which by default cannot be longer.
@@ -58,4 +58,4 @@ struct syntax_tree {
 /// expected tokens.
 result<syntax_tree> parse(std::string_view text);
 
-} // namespace muster::consul::filter
+} // namespace muster::filter

@@ -26,7 +26,7 @@ inline const naming::instance& service_of(const filtered_instance& one) {
 } // namespace muster::xds::consul_fields
 
 template <>
-struct muster::consul::filter::fields<muster::naming::instance>
+struct muster::filter::fields<muster::naming::instance>
     : fields_of<naming::instance> {
   static constexpr member all[] = {field<&naming::instance::metadata>("Meta"),
                                    field<&xds::consul_fields::tags_of>("Tags"),
@@ -35,7 +35,7 @@ struct muster::consul::filter::fields<muster::naming::instance>
 };
 
 template <>
-struct muster::consul::filter::fields<muster::xds::filtered_instance>
+struct muster::filter::fields<muster::xds::filtered_instance>
     : fields_of<xds::filtered_instance> {
   static constexpr member all[] = {
       field<&xds::consul_fields::service_of>("Service")};

@@ -14,8 +14,6 @@
 /// only values that every client accepts. Plain values, for any thread.
 namespace muster::xds {
 
-namespace filter = consul::filter;
-
 enum class balancing : std::uint8_t {
   round_robin,
   least_request,

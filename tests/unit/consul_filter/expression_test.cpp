@@ -10,7 +10,7 @@
 #include "tests/unit/consul_filter/outcome.hpp"
 #include "tests/unit/consul_filter/shapes.hpp"
 
-using namespace muster::consul::filter;
+using namespace muster::filter;
 
 TEST_CASE("rows of health are selected by node, service and checks") {
   const std::vector<row> rows{
@@ -189,7 +189,7 @@ TEST_CASE("a map can be asked itself") {
 
 // Stored records can be filtered as they are.
 template <>
-struct muster::consul::filter::fields<muster::pb::InstanceRecord>
+struct muster::filter::fields<muster::pb::InstanceRecord>
     : fields_of<muster::pb::InstanceRecord> {
   using record = muster::pb::InstanceRecord;
   static constexpr member all[] = {

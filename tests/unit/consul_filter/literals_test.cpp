@@ -10,7 +10,7 @@
 
 #include "protocols/frontend/filter/literals.hpp"
 
-using namespace muster::consul::filter;
+using namespace muster::filter;
 
 TEST_CASE("numbers may have a base and underscores") {
   using limits = std::numeric_limits<std::int64_t>;

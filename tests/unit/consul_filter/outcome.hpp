@@ -10,7 +10,7 @@
 /// error.
 template <class T>
 std::string outcome(std::string_view text, const std::vector<T>& values) {
-  const auto parsed = muster::consul::filter::expression<T>::parse(text);
+  const auto parsed = muster::filter::expression<T>::parse(text);
   if (!parsed)
     return parsed.error().message;
   std::string digits;

@@ -14,7 +14,7 @@
 #include "protocols/frontend/filter/expression.hpp"
 #include "tests/unit/consul_filter/shapes.hpp"
 
-using namespace muster::consul::filter;
+using namespace muster::filter;
 
 namespace {
 

@@ -9,7 +9,7 @@
 #include "tests/unit/consul_filter/outcome.hpp"
 #include "tests/unit/consul_filter/shapes.hpp"
 
-using namespace muster::consul::filter;
+using namespace muster::filter;
 
 namespace {
 

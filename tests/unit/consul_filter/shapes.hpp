@@ -131,7 +131,7 @@ inline std::vector<instance> instances() {
 
 } // namespace shapes
 
-namespace muster::consul::filter {
+namespace muster::filter {
 
 template <>
 struct fields<shapes::node> : fields_of<shapes::node> {
@@ -201,4 +201,4 @@ struct fields<shapes::claims> : fields_of<shapes::claims> {
                                    field<&shapes::claims::list>("list")};
 };
 
-} // namespace muster::consul::filter
+} // namespace muster::filter

@@ -23,10 +23,11 @@ struct identity {
 } // namespace muster::consul::v1
 
 template <>
-struct muster::consul::filter::fields<muster::consul::v1::identity>
-    : fields_of<v1::identity> {
-  static constexpr member all[] = {field<&v1::identity::values>("value"),
-                                   field<&v1::identity::lists>("list")};
+struct muster::filter::fields<muster::consul::v1::identity>
+    : fields_of<consul::v1::identity> {
+  static constexpr member all[] = {
+      field<&consul::v1::identity::values>("value"),
+      field<&consul::v1::identity::lists>("list")};
 };
 
 namespace muster::consul::v1 {

@@ -66,8 +66,14 @@ v1::json_test test_of(const v1::call& c) {
 
 } // namespace
 
+} // namespace muster::consul
+
+namespace muster::filter {
+
+using namespace consul;
+
 template <>
-struct filter::fields<member_row> : json_fields<member_row> {
+struct fields<member_row> : json_fields<member_row> {
   static constexpr member all[] = {
       named<"Name", v1::text_of>, named<"Addr", v1::text_of>,
       named<"Port", v1::integer_of>, named<"Tags", map_of>,
@@ -75,7 +81,7 @@ struct filter::fields<member_row> : json_fields<member_row> {
 };
 
 template <>
-struct filter::fields<intention_row> : json_fields<intention_row> {
+struct fields<intention_row> : json_fields<intention_row> {
   static constexpr member all[] = {named<"ID", v1::text_of>,
                                    named<"Description", v1::text_of>,
                                    named<"SourceNS", v1::text_of>,
@@ -89,7 +95,7 @@ struct filter::fields<intention_row> : json_fields<intention_row> {
 };
 
 template <>
-struct filter::fields<entry_row> : json_fields<entry_row> {
+struct fields<entry_row> : json_fields<entry_row> {
   static constexpr member all[] = {named<"Kind", v1::text_of>,
                                    named<"Name", v1::text_of>,
                                    named<"Meta", map_of>,
@@ -100,7 +106,7 @@ struct filter::fields<entry_row> : json_fields<entry_row> {
 };
 
 template <>
-struct filter::fields<instance_row> : json_fields<instance_row> {
+struct fields<instance_row> : json_fields<instance_row> {
   static constexpr member all[] = {
       named<"ID", v1::text_of>,     named<"Service", v1::text_of>,
       named<"Kind", v1::text_of>,   named<"Tags", v1::texts_of>,
@@ -109,7 +115,7 @@ struct filter::fields<instance_row> : json_fields<instance_row> {
 };
 
 template <>
-struct filter::fields<check_shape> : json_fields<check_shape> {
+struct fields<check_shape> : json_fields<check_shape> {
   static constexpr member all[] = {
       named<"CheckID", v1::text_of>,     named<"Name", v1::text_of>,
       named<"Status", v1::text_of>,      named<"ServiceID", v1::text_of>,
@@ -117,7 +123,7 @@ struct filter::fields<check_shape> : json_fields<check_shape> {
 };
 
 template <>
-struct filter::fields<node_summary_row> : json_fields<node_summary_row> {
+struct fields<node_summary_row> : json_fields<node_summary_row> {
   static constexpr member all[] = {named<"ID", v1::text_of>,
                                    named<"Node", v1::text_of>,
                                    named<"Address", v1::text_of>,
@@ -128,7 +134,7 @@ struct filter::fields<node_summary_row> : json_fields<node_summary_row> {
 };
 
 template <>
-struct filter::fields<service_summary_row> : json_fields<service_summary_row> {
+struct fields<service_summary_row> : json_fields<service_summary_row> {
   static constexpr member all[] = {named<"Name", v1::text_of>,
                                    named<"Kind", v1::text_of>,
                                    named<"Datacenter", v1::text_of>,
@@ -142,6 +148,10 @@ struct filter::fields<service_summary_row> : json_fields<service_summary_row> {
                                    named<"ConnectNative", v1::flag_of>,
                                    named<"ConnectedWithProxy", v1::flag_of>};
 };
+
+} // namespace muster::filter
+
+namespace muster::consul {
 
 v1::json_test v1::member_filter(const call& c) {
   return test_of<member_row>(c);

@@ -101,8 +101,14 @@ proxy proxy_of(const service& one) {
 
 } // namespace
 
+} // namespace muster::consul
+
+namespace muster::filter {
+
+using namespace consul;
+
 template <>
-struct filter::fields<pb::TaggedAddress> : fields_of<pb::TaggedAddress> {
+struct fields<pb::TaggedAddress> : fields_of<pb::TaggedAddress> {
   static constexpr member all[] = {
       field<&pb::TaggedAddress::address>("Address"),
       field<&pb::TaggedAddress::port>("Port"),
@@ -110,7 +116,7 @@ struct filter::fields<pb::TaggedAddress> : fields_of<pb::TaggedAddress> {
 };
 
 template <>
-struct filter::fields<weights> : fields_of<weights> {
+struct fields<weights> : fields_of<weights> {
   static constexpr member all[] = {
       field<&weights::passing>("Passing"),
       field<&weights::warning>("Warning"),
@@ -118,21 +124,21 @@ struct filter::fields<weights> : fields_of<weights> {
 };
 
 template <>
-struct filter::fields<connect> : fields_of<connect> {
+struct fields<connect> : fields_of<connect> {
   static constexpr member all[] = {
       field<&connect::native>("Native"),
   };
 };
 
 template <>
-struct filter::fields<gateway> : fields_of<gateway> {
+struct fields<gateway> : fields_of<gateway> {
   static constexpr member all[] = {
       field<&gateway::mode>("Mode"),
   };
 };
 
 template <>
-struct filter::fields<upstream> : fields_of<upstream> {
+struct fields<upstream> : fields_of<upstream> {
   static constexpr member all[] = {
       field<&upstream::type>("DestinationType"),
       field<&upstream::name>("DestinationName"),
@@ -143,7 +149,7 @@ struct filter::fields<upstream> : fields_of<upstream> {
 };
 
 template <>
-struct filter::fields<proxy> : fields_of<proxy> {
+struct fields<proxy> : fields_of<proxy> {
   static constexpr member all[] = {
       field<&proxy::name>("DestinationServiceName"),
       field<&proxy::id>("DestinationServiceID"),
@@ -156,7 +162,7 @@ struct filter::fields<proxy> : fields_of<proxy> {
 };
 
 template <>
-struct filter::fields<node_row> : fields_of<node_row> {
+struct fields<node_row> : fields_of<node_row> {
   static constexpr member all[] = {
       field<&of_node<&host::id>>("ID"),
       field<&of_node<&host::name>>("Node"),
@@ -168,7 +174,7 @@ struct filter::fields<node_row> : fields_of<node_row> {
 };
 
 template <>
-struct filter::fields<service_row> : fields_of<service_row> {
+struct fields<service_row> : fields_of<service_row> {
   static constexpr member all[] = {
       field<&of_service<&service::kind>>("Kind"),
       field<&of_service<&service::id>>("ID"),
@@ -187,7 +193,7 @@ struct filter::fields<service_row> : fields_of<service_row> {
 };
 
 template <>
-struct filter::fields<flat_row> : fields_of<flat_row> {
+struct fields<flat_row> : fields_of<flat_row> {
   static constexpr member all[] = {
       field<&of_node<&host::id>>("ID"),
       field<&of_node<&host::name>>("Node"),
@@ -213,7 +219,7 @@ struct filter::fields<flat_row> : fields_of<flat_row> {
 };
 
 template <>
-struct filter::fields<check_row> : fields_of<check_row> {
+struct fields<check_row> : fields_of<check_row> {
   static constexpr member all[] = {
       field<&of_check<&check::host>>("Node"),
       field<&of_check<&check::id>>("CheckID"),
@@ -232,13 +238,17 @@ struct filter::fields<check_row> : fields_of<check_row> {
 };
 
 template <>
-struct filter::fields<health_row> : fields_of<health_row> {
+struct fields<health_row> : fields_of<health_row> {
   static constexpr member all[] = {
       field<&health_row::node>("Node"),
       field<&health_row::instance>("Service"),
       field<&health_row::checks>("Checks"),
   };
 };
+
+} // namespace muster::filter
+
+namespace muster::consul {
 
 namespace v1 {
 
