@@ -5,9 +5,9 @@
 #include <charconv>
 #include <limits>
 
-#include <arpa/inet.h>
 #include <sys/un.h>
 
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/text.hpp"
 
@@ -98,9 +98,7 @@ std::optional<std::string> ip_address(std::string_view text) {
   std::string address(text);
   if (lower(text) == "localhost")
     return "127.0.0.1";
-  std::array<unsigned char, sizeof(in6_addr)> bytes{};
-  if (inet_pton(AF_INET, address.c_str(), bytes.data()) == 1
-      || inet_pton(AF_INET6, address.c_str(), bytes.data()) == 1)
+  if (muster::ip_address::parse(text))
     return address;
   return std::nullopt;
 }

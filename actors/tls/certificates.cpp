@@ -1,7 +1,5 @@
 #include "actors/tls/certificates.hpp"
 
-#include <arpa/inet.h>
-
 #include <array>
 #include <ctime>
 
@@ -12,6 +10,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/ids.hpp"
 #include "actors/core/cluster/node_role.hpp"
 
@@ -127,9 +126,7 @@ int no_pass_phrase(char*, int, int, void*) {
 } // namespace
 
 bool is_ip_address(const std::string& text) {
-  in6_addr any{};
-  return inet_pton(AF_INET, text.c_str(), &any) == 1
-         || inet_pton(AF_INET6, text.c_str(), &any) == 1;
+  return ip_address::parse(text).has_value();
 }
 
 result<identity> make_authority(const std::string& common_name,

@@ -4,9 +4,8 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include <arpa/inet.h>
-
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/outbound/syntax.hpp"
@@ -20,13 +19,8 @@ namespace {
 using ip_bytes = std::array<std::uint8_t, 16>;
 
 std::optional<ip_bytes> parse_ip(std::string_view text) {
-  const std::string bare(text.substr(0, text.find('%')));
-  ip_bytes out{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF};
-  const bool is_v6 = bare.contains(':');
-  if (inet_pton(is_v6 ? AF_INET6 : AF_INET, bare.c_str(), &out[is_v6 ? 0 : 12])
-      != 1)
-    return std::nullopt;
-  return out;
+  return ip_address::parse(text.substr(0, text.find('%')))
+      .transform(&ip_address::as_ipv6);
 }
 
 bool is_in_range(const ip_bytes& ip, std::string_view range) {

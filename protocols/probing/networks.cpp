@@ -4,8 +4,7 @@
 #include <optional>
 #include <string>
 
-#include <arpa/inet.h>
-
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/words.hpp"
@@ -24,14 +23,9 @@ constexpr std::string_view loopback_ranges = "127.0.0.0/8, ::1";
 std::optional<address> address_of(std::string_view text) {
   if (text.contains('\0'))
     return std::nullopt;
-  const bool v6 = text.contains(':');
-  const std::string bare(v6 ? text.substr(0, text.find('%')) : text);
-  auto out = ipv4_front;
-  if (inet_pton(v6 ? AF_INET6 : AF_INET, bare.c_str(),
-                &out[v6 ? 0 : ipv4_front_bits / 8])
-      != 1)
-    return std::nullopt;
-  return out;
+  return ip_address::parse(text.contains(':') ? text.substr(0, text.find('%'))
+                                              : text)
+      .transform(&ip_address::as_ipv6);
 }
 
 bool same_front(const address& a, const address& b, unsigned bits) {

@@ -4,8 +4,7 @@
 #include <cstdint>
 #include <map>
 
-#include <arpa/inet.h>
-
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/requests/params.hpp"
 
@@ -355,10 +354,8 @@ bool has_format(std::string_view format, const std::string& text) {
   const auto found = format_patterns().find(format);
   if (found != format_patterns().end())
     return RE2::FullMatch(text, found->second);
-  in6_addr address{};
-  return inet_pton(format == "ipv4" ? AF_INET : AF_INET6, text.c_str(),
-                   &address)
-         == 1;
+  const auto address = ip_address::parse(text);
+  return address && address->v6 == (format != "ipv4");
 }
 
 std::string shortened(std::string_view name) {

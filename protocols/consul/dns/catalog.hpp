@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/transport/dns/address.hpp"
+#include "actors/core/base/ip_address.hpp"
 
 /// The source of instances and nodes for the names below `consul.`.
 namespace muster::consul {
@@ -16,8 +16,8 @@ namespace muster::consul {
 /// An instance that is not critical, as DNS resolves it. The views live as long
 /// as its list.
 struct listed_instance {
-  std::optional<dns::ip_address> address; ///< unset if it has a host name
-  std::string_view host;                  ///< that name
+  std::optional<ip_address> address; ///< unset if it has a host name
+  std::string_view host;             ///< that name
   /// Set if the address is that of its node. SRV records then point to the
   /// node.
   std::string_view node;
@@ -64,11 +64,11 @@ public:
   service(std::string_view name) const = 0;
   virtual std::optional<listed_node> node(std::string_view name) const = 0;
   virtual std::optional<listed_node>
-  node_at(const dns::ip_address& address) const = 0;
+  node_at(const ip_address& address) const = 0;
   /// Returns the services with an instance at an address that belongs to no
   /// node.
   virtual std::vector<std::string>
-  services_at(const dns::ip_address& address) const = 0;
+  services_at(const ip_address& address) const = 0;
 
   /// These return the mesh endpoints of a service, and the result of a prepared
   /// query.
@@ -78,10 +78,10 @@ public:
   }
   virtual std::shared_ptr<const instance_list>
   query(std::string_view /*name*/,
-        const std::optional<dns::ip_address>& /*asker*/) const {
+        const std::optional<ip_address>& /*asker*/) const {
     return {};
   }
-  virtual std::optional<dns::ip_address>
+  virtual std::optional<ip_address>
   virtual_ip(std::string_view /*service*/) const {
     return {};
   }

@@ -67,18 +67,17 @@ public:
   std::optional<listed_node> node(std::string_view name) const override {
     std::string text(name);
     std::ranges::replace(text, '-', '.');
-    auto address = dns::ip_address::parse(text);
+    auto address = ip_address::parse(text);
     if (!address) {
       std::ranges::replace(text, '.', ':');
-      address = dns::ip_address::parse(text);
+      address = ip_address::parse(text);
     }
     auto found = address ? node_at(*address) : std::nullopt;
     return found && common::same_letters(found->name, name) ? found
                                                             : std::nullopt;
   }
 
-  std::optional<listed_node>
-  node_at(const dns::ip_address& address) const override {
+  std::optional<listed_node> node_at(const ip_address& address) const override {
     const auto there = known_->at(address);
     if (std::ranges::none_of(there, [](const auto& view) {
           return view->key.space == public_namespace;
@@ -89,7 +88,7 @@ public:
   }
 
   std::vector<std::string>
-  services_at(const dns::ip_address& /*address*/) const override {
+  services_at(const ip_address& /*address*/) const override {
     return {}; // each address is a node
   }
 

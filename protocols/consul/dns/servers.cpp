@@ -51,12 +51,12 @@ public:
 
   /// Reverse lookups resolve to the nodes of services, not to members.
   std::optional<listed_node>
-  node_at(const dns::ip_address& /*address*/) const override {
+  node_at(const ip_address& /*address*/) const override {
     return std::nullopt;
   }
 
   std::vector<std::string>
-  services_at(const dns::ip_address& /*address*/) const override {
+  services_at(const ip_address& /*address*/) const override {
     return {};
   }
 

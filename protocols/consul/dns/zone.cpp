@@ -33,7 +33,7 @@ constexpr std::size_t servers_most = 3;
 constexpr int aliases_most = 3;
 constexpr std::uint16_t priority = 1;
 
-bool wants_address(const question& what, const dns::ip_address& of) {
+bool wants_address(const question& what, const ip_address& of) {
   return what.wants(of.v6 ? record_type::aaaa : record_type::a);
 }
 
@@ -48,7 +48,7 @@ public:
 
   bool covers(const name& asked) const override {
     return domain_of(asked) != nullptr
-           || dns::ip_address::parse_reverse(asked.labels()).has_value();
+           || ip_address::parse_reverse(asked.labels()).has_value();
   }
   std::optional<reply> answer(const question& what) const override {
     return domain_of(what.asked) != nullptr ? in_domain(what, 0)
@@ -99,7 +99,7 @@ private:
   found_service find(const question& what, const meaning& asked) const;
   found_service find(const std::string& service, std::string_view tag,
                      name_kind kind = name_kind::service,
-                     const std::optional<dns::ip_address>& asker = {}) const;
+                     const std::optional<ip_address>& asker = {}) const;
   reply addresses_of(const question& what, const found_service& of,
                      int depth) const;
   reply servers_of(const question& what, const found_service& of,
@@ -164,7 +164,7 @@ reply consul_zone::of_domain(const question& what, const name& domain) const {
       continue;
     names.push_back(
         record::link(record_type::ns, domain, settings_.node_ttl, *target));
-    if (const auto address = dns::ip_address::parse(each.address))
+    if (const auto address = ip_address::parse(each.address))
       out.additional.push_back(
           {record::address(*target, settings_.node_ttl, *address),
            reply::of_all});
@@ -175,7 +175,7 @@ reply consul_zone::of_domain(const question& what, const name& domain) const {
 reply consul_zone::of_address(const question& what, const name& domain,
                               label_span labels) const {
   const auto address =
-      labels.size() == 1 ? dns::ip_address::parse_hex(labels[0]) : std::nullopt;
+      labels.size() == 1 ? ip_address::parse_hex(labels[0]) : std::nullopt;
   if (!address)
     return head(domain).nothing(what, outcome::no_such_name);
   reply out;
@@ -198,7 +198,7 @@ reply consul_zone::of_node(const question& what, const name& domain,
   if (!node)
     return head(domain).nothing(what, outcome::no_such_name);
   const auto ttl = settings_.node_ttl;
-  const auto address = dns::ip_address::parse(node->address);
+  const auto address = ip_address::parse(node->address);
   const bool asks_address =
       what.wants(record_type::a) || what.wants(record_type::aaaa);
   reply out;
@@ -219,7 +219,7 @@ reply consul_zone::of_node(const question& what, const name& domain,
 }
 
 std::optional<reply> consul_zone::backwards(const question& what) const {
-  const auto address = dns::ip_address::parse_reverse(what.asked.labels());
+  const auto address = ip_address::parse_reverse(what.asked.labels());
   if (!address)
     return std::nullopt;
   reply out;
@@ -247,7 +247,7 @@ std::optional<reply> consul_zone::backwards(const question& what) const {
 consul_zone::found_service
 consul_zone::find(const std::string& service, std::string_view tag,
                   name_kind kind,
-                  const std::optional<dns::ip_address>& asker) const {
+                  const std::optional<ip_address>& asker) const {
   found_service out;
   out.ttl = settings_.services.of(service);
   for (const auto& each : catalogs_)
@@ -326,7 +326,7 @@ reply consul_zone::addresses_of(const question& what, const found_service& of,
   const bool both =
       what.type == record_type::any || what.type == record_type::txt;
   reply out;
-  std::set<dns::ip_address> given;
+  std::set<ip_address> given;
   bool has_addresses = false;
   std::string_view host;
   for (const auto& each : of.shown) {

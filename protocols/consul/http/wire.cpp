@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/percent.hpp"
 #include "protocols/common/text/gzip.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/transport/dns/address.hpp"
 
 namespace muster::consul {
 
@@ -119,7 +119,7 @@ std::string_view caller_of(const http::request& request,
     for (auto rest = each->second; !rest.empty();) {
       const auto comma = rest.rfind(',');
       const auto named = common::trim(rest.substr(comma + 1));
-      if (!proxies.contains(from) || !dns::ip_address::parse(named))
+      if (!proxies.contains(from) || !ip_address::parse(named))
         return from;
       from = named;
       rest = rest.substr(0, comma == rest.npos ? 0 : comma);

@@ -46,13 +46,13 @@ public:
   service_zone(std::shared_ptr<dns::services> known, std::vector<name> suffixes,
                const dns_settings& s)
       : known_(std::move(known)), suffixes_(std::move(suffixes)), ttl_(s.ttl),
-        own_(dns::ip_address::parse(s.own_ip)), metadata_of_(s.metadata_of) {}
+        own_(ip_address::parse(s.own_ip)), metadata_of_(s.metadata_of) {}
 
   std::string_view product() const noexcept override { return "nacos"; }
 
   bool covers(const name& asked) const override {
     return suffix_of(asked) != nullptr
-           || dns::ip_address::parse_reverse(asked.labels()).has_value();
+           || ip_address::parse_reverse(asked.labels()).has_value();
   }
 
   std::optional<reply> answer(const question& what) const override;
@@ -101,7 +101,7 @@ private:
   const std::shared_ptr<dns::services> known_;
   const std::vector<name> suffixes_;
   const std::uint32_t ttl_;
-  const std::optional<dns::ip_address> own_;
+  const std::optional<ip_address> own_;
   const decltype(dns_settings::metadata_of) metadata_of_;
 };
 
@@ -206,7 +206,7 @@ std::optional<reply> service_zone::of_address(const question& what,
                                               label_span labels) const {
   if (labels.size() != 2 || !same_letters(labels[1], addresses))
     return std::nullopt;
-  const auto address = dns::ip_address::parse_hex(labels[0]);
+  const auto address = ip_address::parse_hex(labels[0]);
   if (!address)
     return std::nullopt;
   if (!what.wants(address->v6 ? record_type::aaaa : record_type::a))
@@ -217,7 +217,7 @@ std::optional<reply> service_zone::of_address(const question& what,
 }
 
 std::optional<reply> service_zone::backwards(const question& what) const {
-  const auto address = dns::ip_address::parse_reverse(what.asked.labels());
+  const auto address = ip_address::parse_reverse(what.asked.labels());
   if (!address)
     return std::nullopt;
   reply out;
@@ -276,7 +276,7 @@ reply service_zone::addresses_of(
     const question& what, const live_hosts& hosts,
     const std::vector<std::uint32_t>& order) const {
   reply out;
-  std::set<dns::ip_address> given;
+  std::set<ip_address> given;
   const bool v6 = what.type == record_type::aaaa;
   bool has_addresses = false;
   std::optional<live_hosts::host> by_name;

@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/naming/view.hpp"
-#include "protocols/transport/dns/address.hpp"
 #include "protocols/transport/dns/zone.hpp"
 
 namespace muster::dns {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/transport/dns/address.hpp"
+#include "actors/core/base/ip_address.hpp"
 #include "protocols/transport/dns/name.hpp"
 
 struct ldns_struct_rr;

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/naming/view.hpp"
-#include "protocols/transport/dns/address.hpp"
 
 namespace muster::api {
 class service_directory;

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/transport/dns/address.hpp"
+#include "actors/core/base/ip_address.hpp"
 #include "protocols/transport/dns/name.hpp"
 #include "protocols/transport/dns/record.hpp"
 

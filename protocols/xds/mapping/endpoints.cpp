@@ -8,9 +8,8 @@
 #include <tuple>
 #include <utility>
 
-#include <arpa/inet.h>
-
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -34,13 +33,7 @@ constexpr std::uint32_t unhealthy_status = 2;
 std::string shortest_ip(std::string_view text) {
   if (text.starts_with('[') && text.ends_with(']'))
     text = text.substr(1, text.size() - 2);
-  const int family = text.contains(':') ? AF_INET6 : AF_INET;
-  std::array<unsigned char, sizeof(in6_addr)> bytes{};
-  std::array<char, INET6_ADDRSTRLEN> out{};
-  if (text.contains('\0')
-      || ::inet_pton(family, std::string(text).c_str(), bytes.data()) != 1)
-    return {};
-  return ::inet_ntop(family, bytes.data(), out.data(), out.size());
+  return ip_address::parse(text).transform(&ip_address::text).value_or("");
 }
 
 bool is_host_name(std::string_view text) {

@@ -32,18 +32,18 @@ public:
     return std::nullopt;
   }
   std::optional<consul::listed_node>
-  node_at(const dns::ip_address& address) const override {
+  node_at(const ip_address& address) const override {
     return address.text() == "10.9.0.1" ? node("n.1") : std::nullopt;
   }
   std::vector<std::string>
-  services_at(const dns::ip_address& address) const override {
+  services_at(const ip_address& address) const override {
     return address.text() == "10.9.0.2" ? texts{"own"} : texts{};
   }
 
   std::size_t size() const override { return 2; }
   consul::listed_instance at(std::size_t i) const override {
     consul::listed_instance out;
-    out.address = dns::ip_address::parse(i == 0 ? "10.9.0.1" : "10.9.0.2");
+    out.address = ip_address::parse(i == 0 ? "10.9.0.1" : "10.9.0.2");
     out.node = i == 0 ? "n.1" : "";
     out.port = static_cast<std::uint16_t>(9000 + i);
     out.weight = i == 0 ? 7 : 3;

@@ -22,8 +22,8 @@ public:
     if (what.asked == *dns::name::parse("out.test"))
       return dns::alias(what, 5, *dns::name::parse("a.example"));
     dns::reply out;
-    out.answers.push_back(dns::record::address(
-        what.asked, 0, *dns::ip_address::parse("10.0.0.1")));
+    out.answers.push_back(
+        dns::record::address(what.asked, 0, *ip_address::parse("10.0.0.1")));
     return out;
   }
   dns::reply none(const dns::question&) const override { return {}; }
@@ -128,7 +128,7 @@ TEST_CASE("with others to ask, foreign names and aliases stay open") {
   REQUIRE(alias.open);
   std::vector<dns::record> found;
   found.push_back(dns::record::address(*dns::name::parse("a.example"), 5,
-                                       *dns::ip_address::parse("10.0.0.2")));
+                                       *ip_address::parse("10.0.0.2")));
   CHECK(read(dns.finish(std::move(*alias.open), std::move(found))).answers
         == texts{"out.test. 5 IN CNAME a.example.",
                  "a.example. 5 IN A 10.0.0.2"});

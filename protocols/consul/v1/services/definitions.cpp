@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/core/base/ip_address.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/services/agent_state.hpp"
 #include "protocols/consul/v1/services/records.hpp"
-#include "protocols/transport/dns/address.hpp"
 
 namespace muster::consul::v1 {
 
@@ -255,7 +255,7 @@ pb::HostedServiceRecord& add_service(const call& c, const json::object& given,
   auto& out = *into.add_services() = read_service(given, 400);
   check_meta(given);
   out.set_by_agent(true);
-  if (const auto ip = dns::ip_address::parse(out.address())) {
+  if (const auto ip = ip_address::parse(out.address())) {
     pb::TaggedAddress own;
     own.set_address(out.address());
     own.set_port(out.port());

@@ -56,7 +56,7 @@ std::string pack(const instances& all, bool with_critical = false) {
       one.shown.host = each->on->record->address();
       one.shown.node = each->on->record->name();
     }
-    one.shown.address = dns::ip_address::parse(one.shown.host);
+    one.shown.address = ip_address::parse(one.shown.host);
     one.shown.port = static_cast<std::uint16_t>(what.port());
     one.shown.warning = status == pb::CheckRecord::WARNING;
     one.shown.weight = static_cast<std::uint16_t>(
@@ -151,7 +151,7 @@ public:
   }
 
   list_ptr query(std::string_view name,
-                 const std::optional<dns::ip_address>& asker) const override {
+                 const std::optional<ip_address>& asker) const override {
     const auto address = asker ? asker->text() : std::string{};
     return asking([&](call& c) {
       const auto found = find_query(c, name);
@@ -162,12 +162,11 @@ public:
     });
   }
 
-  std::optional<dns::ip_address>
-  virtual_ip(std::string_view name) const override {
+  std::optional<ip_address> virtual_ip(std::string_view name) const override {
     return asking([&](call& c) {
       const auto one = find_document(c, virtual_ips, groups::lower(name));
       return one && c.shows(kind::service, groups::lower(name))
-                 ? dns::ip_address::parse(text_of(*one, "Address"))
+                 ? ip_address::parse(text_of(*one, "Address"))
                  : std::nullopt;
     });
   }
@@ -181,8 +180,7 @@ public:
     });
   }
 
-  std::optional<listed_node>
-  node_at(const dns::ip_address& address) const override {
+  std::optional<listed_node> node_at(const ip_address& address) const override {
     const auto text = address.text();
     if (auto implicit = node(v1::catalog::host_name_of(text)))
       return implicit;
@@ -199,7 +197,7 @@ public:
 
   /// Like Consul, this returns only the first service.
   std::vector<std::string>
-  services_at(const dns::ip_address& address) const override {
+  services_at(const ip_address& address) const override {
     return asking([text = address.text()](call& c) {
       std::vector<std::string> out;
       c.stored->instances_at(text, [&](const v1::catalog::instance& one) {

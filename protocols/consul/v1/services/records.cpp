@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/core/base/ip_address.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/base/record_writes.hpp"
-#include "protocols/transport/dns/address.hpp"
 
 namespace muster::consul::v1 {
 
@@ -283,7 +283,7 @@ reply register_all(call& c, pb::Registration what, reply said,
                    const std::optional<sidecar_port>& port) {
   const auto name =
       what.services().empty() ? std::string{} : what.services(0).address();
-  if (name.empty() || !c.at.resolve || dns::ip_address::parse(name))
+  if (name.empty() || !c.at.resolve || ip_address::parse(name))
     return propose(c, std::move(what), std::move(said), complete, port);
   if (const auto on = c.stored->find_host(what.host().name()))
     if (const auto was = on->services.find(what.services(0).id());

@@ -1,14 +1,14 @@
-#include "protocols/transport/dns/address.hpp"
+#include "actors/core/base/ip_address.hpp"
 
 #include <algorithm>
 
 #include <arpa/inet.h>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/words.hpp"
 
-namespace muster::dns {
+namespace muster {
 
 namespace {
 
@@ -19,7 +19,7 @@ constexpr std::size_t reverse_v6_labels = 32 + 2;
 
 std::optional<ip_address> ip_address::parse(std::string_view text) {
   std::array<char, INET6_ADDRSTRLEN> copy{};
-  if (text.size() >= copy.size())
+  if (text.size() >= copy.size() || text.contains('\0'))
     return std::nullopt;
   std::ranges::copy(text, copy.begin());
   ip_address out;
@@ -50,9 +50,9 @@ ip_address::parse_reverse(const std::vector<std::string_view>& labels) {
   ip_address out;
   out.v6 = labels.size() == reverse_v6_labels;
   if (labels.size() != (out.v6 ? reverse_v6_labels : reverse_v4_labels)
-      || !common::same_letters(labels.back(), "arpa")
-      || !common::same_letters(labels[labels.size() - 2],
-                               out.v6 ? "ip6" : "in-addr"))
+      || !ascii::equal_ignoring_case(labels.back(), "arpa")
+      || !ascii::equal_ignoring_case(labels[labels.size() - 2],
+                                     out.v6 ? "ip6" : "in-addr"))
     return std::nullopt;
   if (out.v6) {
     std::string digits;
@@ -72,6 +72,14 @@ ip_address::parse_reverse(const std::vector<std::string_view>& labels) {
   return out;
 }
 
+std::array<std::uint8_t, 16> ip_address::as_ipv6() const noexcept {
+  if (v6)
+    return bytes;
+  std::array<std::uint8_t, 16> out{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF};
+  std::copy_n(bytes.begin(), 4, out.begin() + 12);
+  return out;
+}
+
 std::string ip_address::text() const {
   std::array<char, INET6_ADDRSTRLEN> out{};
   inet_ntop(v6 ? AF_INET6 : AF_INET, bytes.data(), out.data(), out.size());
@@ -84,4 +92,4 @@ std::string ip_address::hex() const {
   return out;
 }
 
-} // namespace muster::dns
+} // namespace muster

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-namespace muster::dns {
+namespace muster {
 
-/// An IPv4 or IPv6 address as in A and AAAA records. It is trivially copyable,
-/// so lists of addresses can be stored as raw bytes.
+/// An IPv4 or IPv6 address. It is trivially copyable, so lists of addresses can
+/// be stored as raw bytes.
 struct ip_address {
   std::array<std::uint8_t, 16> bytes{}; ///< IPv4 uses the first four
   bool v6 = false;
@@ -27,8 +27,10 @@ struct ip_address {
   static std::optional<ip_address>
   parse_reverse(const std::vector<std::string_view>& labels);
 
+  /// An IPv4 address is mapped into `::ffff:0:0/96`.
+  std::array<std::uint8_t, 16> as_ipv6() const noexcept;
   std::string text() const;
   std::string hex() const;
 };
 
-} // namespace muster::dns
+} // namespace muster
