@@ -8,6 +8,7 @@ from pathlib import Path
 # This replaces the script's folder, whose packages would hide those of the same name in tests.
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
+from service_mesh import install as xds
 from traces import jaeger_build
 
 from clients.apollo import programs as apollo
@@ -27,6 +28,7 @@ STEPS: dict[str, list[Callable[[], object]]] = {
     "consul-apps": [consul.spring, consul.traefik, consul.patroni, consul.postgresql],
     "apollo-clients": [apollo.install],
     "grpc-clients": [grpc.go_client, grpc.grpcurl, grpc.java_calls],
+    "xds-clients": [xds.go_client, xds.java_client],
     "oidc-provider": [provider_program],
     "keycloak": [keycloak.install],
     "jaeger": [jaeger_build.program],

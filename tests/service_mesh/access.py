@@ -5,8 +5,9 @@ import tempfile
 from typing import Any
 
 import grpc
+from service_mesh.grpc_clients import GrpcClients, grpc_backend
 from service_mesh.nodes import SHARED, nodes
-from service_mesh.proxies import Backend, Envoy, GrpcClient, grpc_backend
+from service_mesh.proxies import Backend, Envoy
 from service_mesh.streams import CDS, EDS, RDS, Stream
 
 PASSWORD = "Initial-pass-1"
@@ -45,9 +46,9 @@ def a_client_sees_only_what_its_user_may_read() -> None:
 
             login = ("--user", "ann", "--ca", f"{at}/ca.crt")
             with (Envoy(node, *login, typed=f"{PASSWORD}\n") as envoy,
-                  GrpcClient(node.bootstrap("grpc", *login, typed=PASSWORD), "rpc") as client):
+                  GrpcClients(node, "rpc", *login, typed=PASSWORD) as clients):
                 envoy.wait_for("web", "web")
-                client.wait_for("rpc")
+                clients.wait_for("rpc")
                 assert "ssl.handshake: 1" in envoy.admin("/stats?filter=muster.ssl.handshake")
                 assert envoy.get("secret") == "404"
                 with Stream(node.xds_port, True,
@@ -59,7 +60,7 @@ def a_client_sees_only_what_its_user_may_read() -> None:
                 permission("DELETE", "web")
                 permission("DELETE", "rpc")
                 envoy.wait_for("web", "404")
-                client.wait_for("UNAVAILABLE")
+                clients.wait_for("UNAVAILABLE")
                 permission("POST", "web")
                 envoy.wait_for("web", "web")
             with Stream(node.xds_port, headers=basic(PASSWORD)) as stream:

@@ -16,12 +16,17 @@ from support.consul_api import Api, ConsulPorts
 from support.server import PortFamily, Server, wait_until
 from support.stopping import stop_cleanly
 
+# A tenth of the requests. Chance leaves this range less than once in a billion runs.
+REQUESTS, TENTH = 800, range(30, 140)
+
 
 @dataclasses.dataclass
 class Node:
     server: Server
+    xds_host: str
     xds_port: int
     consul: Api
+    all_xds_hosts: list[str]
     token: str = ""
 
     def call(self, method: str, path: str, **values: Any) -> Any:
@@ -44,10 +49,6 @@ class Node:
         self.call("POST", "/nacos/v3/admin/ns/instance", serviceName=service, port=port,
                   metadata=json.dumps(metadata or {}),
                   **{"ip": "127.0.0.1", "ephemeral": False, **more})
-
-    def deregister(self, service: str, port: int) -> None:
-        self.call("DELETE", "/nacos/v3/admin/ns/instance", serviceName=service, ip="127.0.0.1",
-                  port=port, ephemeral=False)
 
     def put_rule(self, name: str, *documents: object) -> None:
         content = "\n---\n".join(one if isinstance(one, str) else json.dumps(one)
@@ -78,8 +79,9 @@ class Node:
         return done.stdout
 
     def bootstrap(self, client: str, *flags: str, typed: str = "") -> Any:
-        return json.loads(self.musterctl("xds", "bootstrap", client, "--node", self.server.address,
-                                         "--xds-port", str(self.xds_port), *flags, typed=typed))
+        return json.loads(self.musterctl(
+            "xds", "bootstrap", client, "--node", ",".join(self.all_xds_hosts),
+            "--xds-port", str(self.xds_port), *flags, typed=typed))
 
 
 def rule(kind: str, **spec: object) -> dict[str, object]:
@@ -98,17 +100,21 @@ def split(service: str, **weights: int) -> list[dict[str, object]]:
 
 @contextlib.contextmanager
 def nodes(count: int, settings: Mapping[str, object]) -> Iterator[list[Node]]:
+    """They serve xDS on one port of 127.0.0.1, 127.0.0.2 and so on, because musterctl writes the
+    same port for all nodes into a bootstrap file."""
     with contextlib.ExitStack() as stack:
         made = []
-        for _ in range(count):
-            ports = PortFamily()
-            stack.callback(ports.release)
+        ports = PortFamily()
+        stack.callback(ports.release)
+        hosts = [f"127.0.0.{number + 1}" for number in range(count)]
+        for host in hosts:
             consul = stack.enter_context(contextlib.closing(ConsulPorts()))
             server = stack.enter_context(contextlib.closing(Server(
                 name="xds", ready_s=MAX_WAIT_S,
-                settings={"xds.enabled": "true", "xds.port": ports.port, "storage.partitions": 2,
-                          "prometheus.metrics.enabled": "true", **consul.settings, **settings})))
-            made.append(Node(server, ports.port, consul.api))
+                settings={"xds.enabled": "true", "xds.address": host, "xds.port": ports.port,
+                          "storage.partitions": 2, "prometheus.metrics.enabled": "true",
+                          **consul.settings, **settings})))
+            made.append(Node(server, host, ports.port, consul.api, hosts))
         cluster = Cluster([node.server for node in made], standalone=count == 1)
         cluster.start()
         if count > 1:

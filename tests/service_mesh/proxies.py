@@ -1,21 +1,17 @@
 """A real Envoy, and backends that respond with their own name."""
 
 import collections
-import concurrent.futures
 import contextlib
 import http.client
 import http.server
 import json
-import os
 import subprocess
-import sys
 import sysconfig
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any, Self
 
-import grpc
 from service_mesh.nodes import Node
 
 from support.api_nodes import MAX_WAIT_S
@@ -56,19 +52,6 @@ class BackendHandler(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_: object) -> None:
         pass
-
-
-@contextlib.contextmanager
-def grpc_backend(name: str) -> Iterator[int]:
-    server = grpc.server(concurrent.futures.ThreadPoolExecutor(2), handlers=[
-        grpc.method_handlers_generic_handler("test.Backend", {
-            "Name": grpc.unary_unary_rpc_method_handler(lambda *_: name.encode())})])
-    port = server.add_insecure_port("127.0.0.1:0")
-    server.start()
-    try:
-        yield port
-    finally:
-        server.stop(0)
 
 
 class Envoy(contextlib.ExitStack):
@@ -142,37 +125,3 @@ class Envoy(contextlib.ExitStack):
             done.set()
             sender.join()
         assert seen and set(seen) <= set(backends), seen
-
-
-class GrpcClient(contextlib.ExitStack):
-    """gRPC's own xDS client. It reads its bootstrap once, so it has its own process."""
-
-    PROGRAM = """if True:
-        import grpc, sys
-        call = grpc.insecure_channel(sys.argv[1]).unary_unary("/test.Backend/Name")
-        for line in sys.stdin:
-            try:
-                print(call(b"", timeout=60, metadata=[("x-user", line.strip())]).decode())
-            except grpc.RpcError as problem:
-                print(problem.code().name)
-        """
-
-    def __init__(self, bootstrap: object, name: str) -> None:
-        super().__init__()
-        self._process = self.enter_context(subprocess.Popen(
-            [sys.executable, "-u", "-c", self.PROGRAM, f"xds:///{name}"], text=True, bufsize=1,
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-            env={**os.environ, "GRPC_XDS_BOOTSTRAP_CONFIG": json.dumps(bootstrap)}))
-        self.callback(self._process.kill)
-
-    def call(self, user: str = "nobody") -> str:
-        assert self._process.stdin and self._process.stdout
-        self._process.stdin.write(f"{user}\n")
-        return self._process.stdout.readline().strip()
-
-    def count(self, calls: int) -> collections.Counter[str]:
-        return collections.Counter(self.call() for _ in range(calls))
-
-    def wait_for(self, *backends: str) -> None:
-        wait_until(lambda: set(self.count(20)) == set(backends), MAX_WAIT_S,
-                   lambda: f"{backends}, not {self.count(20)}")

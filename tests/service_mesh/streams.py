@@ -65,7 +65,8 @@ def endpoints_in(assignment: Any) -> dict[int, Any]:
 
 class Stream:
     def __init__(self, port: int, delta: bool = False, node: Mapping[str, Any] | None = None,
-                 method: str = "", headers: Mapping[str, str] | None = None) -> None:
+                 method: str = "", headers: Mapping[str, str] | None = None,
+                 host: str = "127.0.0.1") -> None:
         self.request_type, response_type = (
             (discovery_pb2.DeltaDiscoveryRequest, discovery_pb2.DeltaDiscoveryResponse) if delta
             else (discovery_pb2.DiscoveryRequest, discovery_pb2.DiscoveryResponse))
@@ -73,7 +74,7 @@ class Stream:
         self._node: Any = {"id": "raw", **(node or {})}
         self._requests: queue.Queue[Any] = queue.Queue()
         self._responses: queue.Queue[Any] = queue.Queue()
-        self._channel = grpc.insecure_channel(f"127.0.0.1:{port}",
+        self._channel = grpc.insecure_channel(f"{host}:{port}",
                                               [("grpc.max_receive_message_length", -1)])
         path = method or f"{ADS}{'Delta' if delta else 'Stream'}AggregatedResources"
         self._call = self._channel.stream_stream(

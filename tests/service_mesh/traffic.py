@@ -1,24 +1,15 @@
-"""Requests through a real Envoy and through gRPC's xDS client."""
+"""Requests through a real Envoy."""
 
 import contextlib
 from typing import Any
 
-from service_mesh.nodes import SHARED, Node, nodes, rule, split, versions
-from service_mesh.proxies import Backend, Envoy, GrpcClient, grpc_backend
+from service_mesh.nodes import REQUESTS, SHARED, TENTH, Node, nodes, rule, split, versions
+from service_mesh.proxies import Backend, Envoy
+from service_mesh.registration import NacosSdk, register_in_consul
 from service_mesh.streams import CDS, EDS, Stream
 
 from support.api_nodes import MAX_WAIT_S
-from support.grpc_connection import GrpcConnection
 from support.server import wait_until
-
-# A tenth of the requests. Chance leaves this range less than once in a billion runs.
-REQUESTS, TENTH = 800, range(30, 140)
-
-
-def register_in_consul(node: Node, service: str, name: str, port: int, **more: Any) -> None:
-    node.consul.put("/v1/catalog/register", {
-        "Node": f"host-{name}", "Address": "127.0.0.1", **more,
-        "Service": {"Service": service, "Port": port, "Meta": {"version": name}}})
 
 
 def follows_routes(node: Node, envoy: Envoy, web: str) -> None:
@@ -50,10 +41,10 @@ def follows_routes(node: Node, envoy: Envoy, web: str) -> None:
 
 def envoy_carries_traffic(web: str, *flags: str) -> None:
     node = SHARED.node
-    with Backend("v1") as one, Backend("v2") as two, Envoy(node, *flags) as envoy:
+    with (Backend("v1") as one, Backend("v2") as two, Envoy(node, *flags) as envoy,
+          NacosSdk(node) as sdk):
         envoy.wait_for(web, "404")
-        node.define(web)
-        node.register(web, one.port, {"version": "v1", "zone": "a"})
+        sdk.register(web, one.port, {"version": "v1", "zone": "a"})
         register_in_consul(node, web, "v2", two.port)
         envoy.wait_for(f"{web}.DEFAULT-GROUP.public.nacos:80", "v1", "v2")
         assert f"{web}::127.0.0.1:{one.port}::zone::a" in envoy.admin("/clusters")
@@ -61,17 +52,13 @@ def envoy_carries_traffic(web: str, *flags: str) -> None:
 
         with contextlib.ExitStack() as third:
             port = third.enter_context(Backend("v3")).port
-            sdk = third.enter_context(contextlib.closing(GrpcConnection(
-                "127.0.0.1", node.server.sdk_port, MAX_WAIT_S, "naming")))
-            sdk.call("InstanceRequest", {
-                "type": "registerInstance", "namespace": "public", "groupName": "SHOP",
-                "serviceName": web, "instance": {"ip": "127.0.0.1", "port": port}})
+            third.enter_context(NacosSdk(node)).register(web, port, group="SHOP")
             envoy.wait_for(f"{web}.shop", "v3")
-            node.register(web, port, weight=6)
+            sdk.register(web, port, weight=6)
             envoy.wait_for(web, "v1", "v2", "v3")
             assert 145 <= envoy.count(web, 200)["v3"] <= 155
             with envoy.without_failures(web, "v1", "v2", "v3"):
-                node.deregister(web, port)
+                sdk.deregister(web, port)
                 envoy.wait_for(web, "v1", "v2")
                 third.close()
                 envoy.wait_for(f"{web}.shop", "503")
@@ -160,37 +147,9 @@ def no_value_makes_envoy_reject_an_update() -> None:
         node.wait_for_problem("service bad", '"127.0.0.256", port 4, is left out')
 
 
-def grpc_follows_instances_and_routes() -> None:
-    node = SHARED.node
-    node.define("rpc", {"lb_policy": "least_request"})
-    with (grpc_backend("v1") as one, grpc_backend("v2") as two,
-          GrpcClient(node.bootstrap("grpc", "--id=rpc"), "rpc.DEFAULT_GROUP.public") as client):
-        node.register("rpc", one, {"version": "v1"}, weight=0.5)
-        register_in_consul(node, "rpc", "v2", two)
-        client.wait_for("v1", "v2")
-        node.put_rule("rpc", versions("rpc"), rule("VirtualService", hosts=["rpc"], http=[
-            {"match": [{"headers": {"x-user": {"exact": "ann"}}}], "route": split("rpc", v2=1)},
-            {"route": split("rpc", v1=90, v2=10), "timeout": "60s", "retries": {"attempts": 2}}]))
-        wait_until(lambda: {client.call("ann") for _ in range(40)} == {"v2"}, MAX_WAIT_S, "ann")
-        counts = client.count(REQUESTS)
-        assert counts["v2"] in TENTH and counts["v1"] == REQUESTS - counts["v2"], counts
-        node.remove_rule("rpc")
-        node.deregister("rpc", one)
-        client.wait_for("v2")
-        shown = [one for each in node.status("rpc")["nodes"][0]["clients"] for one in each["types"]]
-        assert len(shown) == 4 and not any("lastNack" in one for one in shown), shown
-
-
 def a_killed_node_fails_no_request() -> None:
-    def use_all_nodes(file: Any) -> None:
-        assignment = file["static_resources"]["clusters"][0]["load_assignment"]
-        assignment["endpoints"][0]["lb_endpoints"] = [
-            {"endpoint": {"address": {"socket_address": {"address": "127.0.0.1",
-                                                         "port_value": node.xds_port}}}}
-            for node in trio]
-
     def version_at(node: Node) -> list[str]:
-        with Stream(node.xds_port) as stream:
+        with Stream(node.xds_port, host=node.xds_host) as stream:
             return [stream.ask(CDS).version_info, stream.ask(EDS, ["web"]).version_info]
 
     def serving(asked: Node) -> list[Node]:
@@ -208,7 +167,7 @@ def a_killed_node_fails_no_request() -> None:
         for node in trio:
             node.wait_for_problem("invalid YAML", "the last valid version stays")
         for flags in ((), ("--delta",)):
-            with Envoy(trio[0], *flags, edit=use_all_nodes) as envoy:
+            with Envoy(trio[0], *flags) as envoy:
                 envoy.wait_for("web", "v1")
                 with envoy.without_failures("web", "v1"):
                     wait_until(lambda: len(serving(trio[0])) == 1, MAX_WAIT_S, "one stream")
@@ -230,5 +189,4 @@ def a_killed_node_fails_no_request() -> None:
 
 CHECKS = [envoy_carries_traffic_by_state_of_the_world, envoy_carries_traffic_by_delta,
           envoy_works_without_an_aggregated_stream, envoy_follows_consuls_config_entries,
-          no_value_makes_envoy_reject_an_update, grpc_follows_instances_and_routes,
-          a_killed_node_fails_no_request]
+          no_value_makes_envoy_reject_an_update, a_killed_node_fails_no_request]

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# about: a real Envoy and gRPC's xDS client carry traffic; the protocol, rules and permissions
+# about: a real Envoy and gRPC's xDS clients carry traffic; the protocol, rules and permissions
 # lane: full
-# needs: release xds-venv
+# needs: release xds-venv xds-clients nacos-sdks
 # cpu: 0.7
-# seconds: 45
+# seconds: 65
 # minutes: 15
-# covers: protocols/xds/ protocols/frontend/ proto/xds/ tools/musterctl/xds/ tests/service_mesh/
+# covers: protocols/xds/ protocols/frontend/ proto/xds/ tools/musterctl/xds/ tests/service_mesh/ tests/grpc_interop/go/ tests/clients/go/ tests/clients/harness/
 # asan: long
 # tsan: yes
 exec "$ROOT/build/xds-venv/bin/python" "$ROOT/tests/service_mesh/run.py" "$@"
