@@ -9,7 +9,7 @@ from kubernetes.control_plane import ControlPlane
 from support.server import wait_until
 
 ALL_APIS: Object = {api: {"enabled": True}
-                    for api in ("consul", "dns", "mcp", "apollo", "conflux", "memquorum")}
+                    for api in ("consul", "dns", "mcp", "xds", "apollo", "conflux", "memquorum")}
 VALUE_SETS: dict[str, Object] = {
     "defaults": {},
     "everything": ALL_APIS | {
@@ -42,12 +42,14 @@ INVALID = {
     "replicas=-1": "replicas", "replicaCount=3": "replicaCount", "security.mode=open": "mode",
     "consul.port=70000": "consul", "dns.enabled=maybe": "dns", "backup.keep=0": "keep",
     "backup.schedule=daily": "schedule", "persistence.size=10GB": "size",
-    "leaveTimeout=0": "leaveTimeout", "ingress.enabled=true": "hosts",
+    "leaveTimeout=0": "leaveTimeout", "ingress.enabled=true": "hosts", "xds.port=80": "xds",
     "seed[0].dataId=../a,seed[0].content=a": "dataId", "restore.archive=../a": "archive",
 }
 CONTRADICTORY = {
     "settings.nacos.server.main.port=80": "the chart sets nacos.server.main.port itself",
     "consul.enabled=true,consul.port=8081": "the ports console and consul are both 8081/TCP",
+    "xds.enabled=true,xds.port=8081": "the ports console and xds are both 8081/TCP",
+    "settings.xds.enabled=true": "the chart sets xds.enabled itself",
     "ingress.enabled=true,ingress.hosts[0].host=a.test,console.enabled=false":
         "needs the port console",
 }
@@ -106,10 +108,25 @@ def bad_values(control: ControlPlane) -> None:
         assert expected in (message := refusal(values)), message
 
 
+def assert_xds(objects: dict[str, Object], enabled: bool) -> None:
+    """The setting, the container, both Services and the NetworkPolicy agree."""
+    [container] = objects["StatefulSet/muster"]["spec"]["template"]["spec"]["containers"]
+    variables = {each["name"]: each.get("value") for each in container["env"]}
+    assert variables["MUSTER_XDS_ENABLED"] == json.dumps(enabled), variables
+    assert variables["MUSTER_XDS_PORT"] == "15010", variables
+    for ports in (container["ports"], objects["Service/muster"]["spec"]["ports"],
+                  objects["Service/muster-headless"]["spec"]["ports"],
+                  objects["NetworkPolicy/muster"]["spec"]["ingress"][-1]["ports"]):
+        numbers = [port.get("containerPort") or port["port"] for port in ports]
+        assert (15010 in numbers) == enabled, ports
+
+
 def value_sets(control: ControlPlane) -> None:
     control.create_namespace("dry-run")
     accepted = {name: submit(control, values) for name, values in VALUE_SETS.items()}
     assert not any(name.startswith("Secret/") for name in accepted["minimal"])
+    assert_xds(accepted["defaults"], enabled=False)
+    assert_xds(accepted["everything"], enabled=True)
 
     objects = accepted["everything"]
     ports = {port["name"]: port for port in objects["Service/muster"]["spec"]["ports"]}

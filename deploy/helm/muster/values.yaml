@@ -30,6 +30,7 @@ console: {enabled: true, port: 8081}
 consul: {enabled: false, port: 8500}
 dns: {enabled: false, port: 8600}
 mcp: {enabled: false, port: 9080}
+xds: {enabled: false, port: 15010}
 apollo: {enabled: false}
 conflux: {enabled: false}
 memquorum: {enabled: false}

@@ -55,7 +55,7 @@ labels:
 {{- with .Values -}}
 - {name: http, port: 8848, protocol: TCP}
 - {name: grpc, port: 9848, protocol: TCP}
-{{- range $api := list "console" "consul" "mcp" }}
+{{- range $api := list "console" "consul" "mcp" "xds" }}
 {{- if (get $.Values $api).enabled }}
 - {name: {{ $api }}, port: {{ (get $.Values $api).port }}, protocol: TCP}
 {{- end }}
