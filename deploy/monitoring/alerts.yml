@@ -122,3 +122,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is dropping trace spans. Check the collector."
+
+      # A rejected response is not sent again, so a single rejection must raise the alert.
+      - alert: MusterXdsUpdatesRejected
+        expr: sum by (job, instance) (increase(muster_xds_nack_total[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "An xDS client of {{ $labels.instance }} rejected an update. Run musterctl xds status."
+
+      - alert: MusterXdsProblems
+        expr: sum by (job, instance) (muster_xds_problems) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is ignoring invalid xDS rules or service values. Run musterctl xds status."

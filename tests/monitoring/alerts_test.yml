@@ -193,3 +193,27 @@ tests:
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
             exp_annotations: {summary: "ill is dropping trace spans. Check the collector."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_xds_nack_total{instance="ill",type="CDS"}', values: '0x18 1x11'}
+      - {series: 'muster_xds_nack_total{instance="ill",type="EDS"}', values: '0x30'}
+      - {series: 'muster_xds_nack_total{instance="well",type="CDS"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterXdsUpdatesRejected
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "An xDS client of ill rejected an update. Run musterctl xds status."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_xds_problems{instance="ill",source="rule"}', values: '1x30'}
+      - {series: 'muster_xds_problems{instance="ill",source="service"}', values: '0x30'}
+      - {series: 'muster_xds_problems{instance="well",source="rule"}', values: '0x18 1x11'}
+    alert_rule_test:
+      - alertname: MusterXdsProblems
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill is ignoring invalid xDS rules or service values. Run musterctl xds status."}
