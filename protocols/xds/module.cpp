@@ -54,7 +54,7 @@ public:
   std::optional<frontend::console_api>
   console_routes(const frontend::module_context& context) const override {
     return frontend::console_api{
-        {status_product(shared_)},
+        {},
         [](const common::route& row) { return std::optional(row.needs); },
         declared::read_port(context.settings).port};
   }

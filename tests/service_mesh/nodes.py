@@ -99,7 +99,8 @@ def split(service: str, **weights: int) -> list[dict[str, object]]:
 
 
 @contextlib.contextmanager
-def nodes(count: int, settings: Mapping[str, object]) -> Iterator[list[Node]]:
+def nodes(count: int, settings: Mapping[str, object],
+          env: Mapping[str, str] | None = None) -> Iterator[list[Node]]:
     """They serve xDS on one port of 127.0.0.1, 127.0.0.2 and so on, because musterctl writes the
     same port for all nodes into a bootstrap file."""
     with contextlib.ExitStack() as stack:
@@ -110,7 +111,7 @@ def nodes(count: int, settings: Mapping[str, object]) -> Iterator[list[Node]]:
         for host in hosts:
             consul = stack.enter_context(contextlib.closing(ConsulPorts()))
             server = stack.enter_context(contextlib.closing(Server(
-                name="xds", ready_s=MAX_WAIT_S,
+                name="xds", ready_s=MAX_WAIT_S, env=env,
                 settings={"xds.enabled": "true", "xds.address": host, "xds.port": ports.port,
                           "storage.partitions": 2, "prometheus.metrics.enabled": "true",
                           **consul.settings, **settings})))

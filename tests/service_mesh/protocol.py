@@ -190,7 +190,32 @@ def limits_and_bad_requests_end_the_stream() -> None:
             assert first.failure()[0] == grpc.StatusCode.UNAVAILABLE
 
 
-CHECKS = [instances_become_endpoints, metadata_and_rules_shape_the_cluster,
+def a_long_subscription_can_change_between_acks() -> None:
+    node = SHARED.node
+    missing = [f"missing-{number}" for number in range(100)]
+    for name in ("long-a", "long-b", "long-c"):
+        node.define(name)
+        node.register(name, 1)
+    with Stream(node.xds_port) as stream:
+        names = [*missing, "long-a"]
+        nonce = stream.ask(EDS, names).nonce
+        # The same names, then the same with one more, and then as many but another one.
+        for port, wanted in enumerate((names, [*names, "long-b"], [*names, "long-c"]), start=2):
+            for _ in range(2):
+                stream.send(EDS, wanted, response_nonce=nonce)
+            node.register(wanted[-1], port)
+            while True:
+                response = stream.receive()
+                nonce = response.nonce
+                if port in endpoints_in(resources_in(response).get(wanted[-1], {})):
+                    break
+                stream.send(EDS, wanted, response_nonce=nonce)
+        # The same bytes for another type are that type's own subscription.
+        assert "long-c" in resources_in(stream.ask(CDS, wanted, response_nonce="old"))
+
+
+CHECKS = [instances_become_endpoints, a_long_subscription_can_change_between_acks,
+          metadata_and_rules_shape_the_cluster,
           a_nack_is_counted_and_not_repeated, a_delta_client_gets_only_differences,
           fetch_and_health_are_unary, istio_gets_service_entries,
           limits_and_bad_requests_end_the_stream]

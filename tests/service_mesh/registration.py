@@ -20,8 +20,8 @@ class NacosSdk(contextlib.ExitStack):
 
     def __enter__(self) -> Self:
         folder = self.enter_context(workdir("xds")) / "go"
-        self._adapter = Adapter("go", INSTALLERS["go"](), self._address, folder)
-        self.callback(self._adapter.close)
+        self.adapter = Adapter("go", INSTALLERS["go"](), self._address, folder)
+        self.callback(self.adapter.close)
         return self
 
     def register(self, service: str, port: int, metadata: Mapping[str, str] | None = None,
@@ -34,7 +34,7 @@ class NacosSdk(contextlib.ExitStack):
 
     def _call(self, operation: str, service: str, group: str, port: int, **fields: object) -> None:
         # A connection holds one instance of a service, so each backend has its own client.
-        assert self._adapter.call(operation, str(port), service=service, group=group, instance={
+        assert self.adapter.call(operation, str(port), service=service, group=group, instance={
             "ip": "127.0.0.1", "port": port, "ephemeral": True, **fields})
 
 

@@ -44,6 +44,8 @@ common::product console_page(const front_end_parts& from,
     auto offered = api->console_routes(from.modules->context);
     if (!offered)
       continue;
+    // For the module's part of the main port's API, which is already listed.
+    by_product[spec->name] = offered->permission_of;
     for (auto& one : offered->routes) {
       by_product[one.name] = offered->permission_of;
       products.push_back(std::move(one));

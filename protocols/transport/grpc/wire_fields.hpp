@@ -30,6 +30,8 @@ public:
     return value_;
   }
   bool is_text() const { return kind_ == bytes; }
+  /// What follows the current field.
+  std::string_view rest() const { return in_; }
   bool good() const { return good_; }
 
 private:

@@ -86,7 +86,7 @@ result<void> subscription::replace_names(const request& from, name_pool& pool) {
   const auto before = names_;
   const bool was_wildcard = is_wildcard_;
   // The set keeps "*", so that a repeated list is recognized.
-  if (!before || !before->is_repeated_by(from.names)) {
+  if (!before || !(from.repeats_names || has_names(from.names))) {
     auto interned = pool.intern(from.names);
     if (!interned)
       return std::unexpected(std::move(interned.error()));
@@ -273,6 +273,10 @@ subscription::difference
 subscription::compare_with_client(const sync_input& in,
                                   const name_list& forced) const {
   difference out{everything(in), {}, {}};
+  // A new client whose names all exist has nothing to remove.
+  if (initial_versions_.empty() && forced.empty() && !synced_.front()
+      && !is_wildcard_ && out.changed.size() == names_->names().size())
+    return out;
   std::erase_if(out.changed, [&](const resource& one) {
     const auto known = initial_versions_.find(one.name);
     return known != initial_versions_.end() && !forced.contains(one.name)

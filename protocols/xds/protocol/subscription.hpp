@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -31,6 +32,8 @@ struct request {
   std::optional<std::string_view> rejection = {};
   /// All names of the subscription, or in delta mode the added ones.
   std::vector<std::string_view> names = {};
+  /// `names` is left empty, because it would be the subscription's own.
+  bool repeats_names = false;
   // These two are for delta mode.
   std::vector<std::string_view> removed_names = {};
   std::vector<std::pair<std::string_view, std::string_view>> initial_versions =
@@ -98,6 +101,9 @@ public:
   bool is_active() const noexcept { return names_ != nullptr; }
   bool is_wildcard() const noexcept { return is_wildcard_; }
   std::size_t name_count() const noexcept;
+  bool has_names(std::span<const std::string_view> names) const noexcept {
+    return is_active() && names_->is_repeated_by(names);
+  }
   /// When the unacknowledged response was sent, if there is one.
   std::optional<steady_time> waiting_since() const noexcept { return sent_at_; }
   /// Whether a part of the last difference did not fit into its response.

@@ -35,6 +35,7 @@ constexpr std::array<type_names, resource_type_count> known_types{{
 constexpr std::size_t node_bytes_max = std::size_t{512} << 10U;
 constexpr std::size_t client_text_max = 256;
 constexpr std::size_t scope_services_max = 1'000;
+constexpr std::size_t recognized_names_min = 64;
 /// A smaller body is cheaper to copy than to share.
 constexpr std::size_t shared_body_min = 4096;
 
@@ -64,6 +65,36 @@ struct request_layout {
 };
 constexpr request_layout full_layout{2, 4, 3, 0, 0, 5, 6};
 constexpr request_layout delta_layout{1, 2, 3, 4, 5, 6, 7};
+
+/// The end of a state-of-the-world request. Empty if it has no names.
+std::string_view from_first_name(std::string_view bytes) {
+  rpc::field_reader fields(bytes);
+  for (auto rest = bytes; fields.next(); rest = fields.rest())
+    if (std::cmp_equal(fields.number(), full_layout.names))
+      return rest;
+  return {};
+}
+
+/// Only for a request whose type and nonce follow its names, as they do when a
+/// protobuf library has written it.
+std::optional<discovery_request> parse_repeated(std::string_view bytes,
+                                                encoded_names known) {
+  const auto rest = from_first_name(bytes);
+  if (rest.size() < known.size
+      || std::hash<std::string_view>{}(rest.substr(0, known.size))
+             != known.hash)
+    return std::nullopt;
+  auto out =
+      parse_request(stream_mode::state_of_the_world, rest.substr(known.size));
+  if (!out || !out->fields.names.empty() || out->type_url.empty()
+      || out->fields.nonce.empty()
+      || !field_of(bytes.substr(0, bytes.size() - rest.size()),
+                   full_layout.error)
+              .empty())
+    return std::nullopt;
+  out->fields.repeats_names = true;
+  return std::move(*out);
+}
 
 std::string client_text(std::string_view text) {
   return to_utf8(text.substr(0, client_text_max));
@@ -168,8 +199,11 @@ std::optional<resource_type> type_named(std::string_view type_url) noexcept {
   return static_cast<resource_type>(found - known_types.begin());
 }
 
-result<discovery_request> parse_request(stream_mode mode,
-                                        std::string_view bytes) {
+result<discovery_request>
+parse_request(stream_mode mode, std::string_view bytes, encoded_names known) {
+  if (known.size != 0)
+    if (auto repeated = parse_repeated(bytes, known))
+      return std::move(*repeated);
   const auto& at = mode == stream_mode::delta ? delta_layout : full_layout;
   discovery_request out;
   auto& to = out.fields;
@@ -203,6 +237,16 @@ result<discovery_request> parse_request(stream_mode mode,
     return fail(errc::resource_exhausted,
                 "too many resource names: the limit for one type is "
                     + std::to_string(names_max));
+  if (mode == stream_mode::state_of_the_world
+      && to.names.size() >= recognized_names_min) {
+    std::size_t size = 0;
+    for (const auto name : to.names)
+      size += field_size(name.size());
+    const auto sent = from_first_name(bytes).substr(0, size);
+    if (sent.data() + sent.size()
+        == to.names.back().data() + to.names.back().size())
+      out.names_as_sent = {size, std::hash<std::string_view>{}(sent)};
+  }
   return out;
 }
 

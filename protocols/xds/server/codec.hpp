@@ -18,14 +18,24 @@ std::string_view short_name_of(resource_type type) noexcept;
 std::string_view type_url_of(resource_type type) noexcept;
 std::optional<resource_type> type_named(std::string_view type_url) noexcept;
 
+/// Every state-of-the-world ACK repeats all names. This recognizes the bytes of
+/// an earlier request's names, which is ten times cheaper than reading them.
+struct encoded_names {
+  std::size_t size = 0;
+  std::size_t hash = 0;
+};
+
 /// The views refer to the parsed bytes.
 struct discovery_request {
   request fields; ///< without its type
   std::string_view type_url;
   std::string_view node;
+  encoded_names names_as_sent; ///< empty unless they are many, and in one piece
 };
+/// Sets `request::repeats_names` if the names are the `known` ones.
 result<discovery_request> parse_request(stream_mode mode,
-                                        std::string_view bytes);
+                                        std::string_view bytes,
+                                        encoded_names known = {});
 
 /// What a client says about itself in its first request.
 struct client_info {

@@ -19,8 +19,8 @@ constexpr std::size_t type_url_bytes_max = 256;
 constexpr milliseconds first_snapshot_timeout{5'000};
 constexpr std::string_view default_source_cluster = "muster";
 
-void write_subscription(const subscription& one, std::uint64_t now_ms,
-                        steady_time now, common::json_out& to) {
+void write_subscription(const subscription& one, wall_time opened_wall,
+                        steady_time opened, common::json_out& to) {
   const auto& status = one.status();
   to.member("state", status.is_rejected    ? "rejected"
                      : one.waiting_since() ? "pending"
@@ -37,8 +37,7 @@ void write_subscription(const subscription& one, std::uint64_t now_ms,
         .object()
         .member("version", version_text(nack->version))
         .member("message", nack->message)
-        .member("time",
-                now_ms - static_cast<std::uint64_t>((now - nack->at).count()))
+        .member("time", to_unix_ms(opened_wall + (nack->at - opened)))
         .end();
 }
 
@@ -64,6 +63,7 @@ session::session(std::shared_ptr<pipeline::grpc_call> call, stream_mode mode,
       hub_(*static_cast<const api_context&>(*call_->parts()).streams),
       loop_(hub_.here()), mode_(mode), only_(only),
       opened_at_(call_->node().time().steady()),
+      opened_wall_(call_->node().time().wall()),
       state_(mode, loop_.names, stream_response_bytes_max) {
   loop_.sessions.insert(this);
   // The interval also serves the timeouts, so a stream needs no timer.
@@ -101,7 +101,10 @@ void session::on_end() {
 }
 
 result<void> session::handle(std::string_view message) {
-  auto parsed = parse_request(mode_, message);
+  auto parsed = parse_request(mode_, message, endpoint_names_);
+  if (parsed && parsed->fields.repeats_names
+      && parsed->type_url != type_url_of(resource_type::endpoints))
+    parsed = parse_request(mode_, message);
   if (!parsed)
     return std::unexpected(std::move(parsed.error()));
   const auto url = parsed->type_url;
@@ -120,6 +123,11 @@ result<void> session::handle(std::string_view message) {
       state_.on_request(parsed->fields, call_->node().time().steady());
   if (!kind)
     return std::unexpected(kind.error());
+  // The names of a stale request are ignored.
+  if (type == resource_type::endpoints && !parsed->fields.repeats_names)
+    endpoint_names_ = state_.of(*type).has_names(parsed->fields.names)
+                          ? parsed->names_as_sent
+                          : encoded_names();
   if (*kind == reply_kind::nack || *kind == reply_kind::repeated_nack)
     report_nack(*type, *kind);
   return {};
@@ -223,9 +231,6 @@ bool session::is_rejecting() const {
 }
 
 void session::write_status(common::json_out& to) const {
-  const auto& time = call_->node().time();
-  const auto now = time.steady();
-  const auto now_ms = to_unix_ms(time.wall());
   const auto& caller = call_->caller();
   to.object()
       .member("id", client().id)
@@ -235,15 +240,14 @@ void session::write_status(common::json_out& to) const {
       .member("user", caller.who ? caller.who->name : "")
       .member("namespace", client().scope.space)
       .member("mode", mode_ == stream_mode::delta ? "delta" : "sotw")
-      .member("connectedTime",
-              now_ms - static_cast<std::uint64_t>((now - opened_at_).count()));
+      .member("connectedTime", to_unix_ms(opened_wall_));
   to.key("types").array();
   for (std::size_t i = 0; i < resource_type_count; ++i) {
     const auto type = static_cast<resource_type>(i);
     if (!state_.of(type).is_active())
       continue;
     to.object().member("type", short_name_of(type));
-    write_subscription(state_.of(type), now_ms, now, to);
+    write_subscription(state_.of(type), opened_wall_, opened_at_, to);
     to.end();
   }
   to.end().end();

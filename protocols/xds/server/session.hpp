@@ -63,11 +63,13 @@ private:
   const stream_mode mode_;
   const std::optional<resource_type> only_;
   const steady_time opened_at_;
+  const wall_time opened_wall_;
   bool is_closed_ = false;
 
   scope_ptr scope_;
   std::uint64_t shown_serial_ = 0; ///< of the snapshot that `state_` has
   stream_state state_;
+  encoded_names endpoint_names_;  ///< those that `state_` has for EDS
   std::string service_entry_url_; ///< as the client spells it
   /// What the transport had no room for. Nothing more is computed meanwhile.
   std::list<rpc::message> unsent_;
