@@ -70,6 +70,8 @@ struct service_state {
     pb::OverrideRecord values;
   };
   std::vector<overlaid> overrides;
+  /// See `model::synced_instances`.
+  std::vector<std::pair<std::string, pb::InstanceRecord>> synced;
 };
 
 /// -> answer: what a partition's tables say, here or at a node that has them,

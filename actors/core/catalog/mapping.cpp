@@ -95,8 +95,8 @@ bool is_for_services(const pb::HostedServiceRecord& one) {
 
 bool is_for_catalog(const naming::hosted_instance& one) {
   const auto& shown = *one.shown;
-  return one.is_own() && shown.port != 0 && shown.enabled && shown.weight > 0
-         && !has_mark_of_copy(shown.metadata);
+  return !one.is_from_catalog() && shown.port != 0 && shown.enabled
+         && shown.weight > 0 && !has_mark_of_copy(shown.metadata);
 }
 
 void visit_changed(
@@ -150,7 +150,9 @@ pb::HostedServiceRecord service_record(std::string_view host,
       out.add_tags(std::move(tag));
   auto& meta = *out.mutable_meta();
   meta.insert(one.metadata.begin(), one.metadata.end());
-  meta[std::string(source_key)] = "nacos";
+  // A synced instance names the system that it comes from.
+  if (!one.metadata.contains("muster.source"))
+    meta[std::string(source_key)] = "nacos";
   if (one.cluster != default_cluster)
     meta["nacos-cluster"] = one.cluster;
   out.set_weight_passing(static_cast<std::uint32_t>(

@@ -66,7 +66,7 @@ std::string host_for_address(
 }
 
 bool is_overridden(const naming::hosted_instance& one) {
-  return !one.is_own() && one.shown != one.registered;
+  return one.is_from_catalog() && one.shown != one.registered;
 }
 
 /// Returns a checksum of the host's data that affects its instances.
@@ -108,7 +108,7 @@ bool merger::adds_something(const service_key& key,
                             const naming::service_view_ptr& view) {
   constexpr std::size_t scanned_max = 64;
   const auto adds = [](const naming::hosted_instance& one) {
-    return one.is_own() || is_overridden(one);
+    return !one.is_from_catalog() || is_overridden(one);
   };
   const auto before = idle_views_.extract(key);
   if (!view)

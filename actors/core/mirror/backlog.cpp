@@ -9,6 +9,7 @@
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/quota/domain.hpp"
 #include "actors/core/model/releases/mirror.hpp"
+#include "actors/core/model/sync/domain.hpp"
 
 namespace muster::mirror {
 
@@ -129,6 +130,9 @@ bool backlog::note(const pb::Command& command, log_index index) {
             model::quota_domain::number, command))
       return (limited->has_publish() || limited->has_part())
              && touch(limited->key(), {}, index);
+    if (const auto synced =
+            model::unpack<pb::SyncChange>(model::sync_domain::number, command))
+      return synced->has_config() && touch(synced->config().key(), {}, index);
     if (const auto entry =
             model::unpack<pb::AiCommand>(model::ai_domain::number, command))
       return entry->has_change() && touch(entry->change().key(), {}, index);

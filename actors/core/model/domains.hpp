@@ -23,6 +23,7 @@
 #include "actors/core/model/quota/domain.hpp"
 #include "actors/core/model/releases/domain.hpp"
 #include "actors/core/model/releases/mirror.hpp"
+#include "actors/core/model/sync/domain.hpp"
 
 namespace muster::model {
 
@@ -30,7 +31,8 @@ namespace muster::model {
 ///
 /// Some tables have no name in `table_id`: 70 to 85 belong to the catalog, and
 /// 90 and 91 hold capacities. The `Packed` domain with number N owns the ten
-/// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199.
+/// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199,
+/// and the sync domain has 200 to 202.
 /// The storage engine uses 255, and events about data in memory 20 to 22.
 using domains = domain_list<
     config_domain, memory_domain, naming_domain, catalog_domain, cluster_domain,
@@ -38,6 +40,6 @@ using domains = domain_list<
     lock_domain, checks_domain, releases_domain, release_mirror_domain,
     apollo_clients_domain, apollo_access_domain, apollo_structure_domain,
     apollo_nacos_domain, apollo_migration_domain, apollo_releases_domain,
-    apollo_items_domain, quota_domain, ai_domain, consul_domain>;
+    apollo_items_domain, quota_domain, ai_domain, consul_domain, sync_domain>;
 
 } // namespace muster::model

@@ -1,4 +1,5 @@
-// The part of service_core that lists instances from the host catalog.
+// The part of service_core that lists instances from the host catalog, and
+// those that are synced from other systems.
 #include <memory>
 #include <utility>
 
@@ -42,6 +43,18 @@ void service_core::change_catalog(catalog_changes changes, steady_time now) {
   }
   if (changed)
     touched(now);
+}
+
+void service_core::load_synced(catalog_changes all, steady_time now) {
+  std::set<std::string> gone;
+  for (const auto& [key, one] : catalog_)
+    if (one.is_synced)
+      gone.insert(key);
+  for (const auto& [key, one] : all)
+    gone.erase(key);
+  for (const auto& key : gone)
+    all.emplace_back(key, std::nullopt);
+  change_catalog(std::move(all), now);
 }
 
 /// Returns true if an instance has expired since the last call.
@@ -97,8 +110,9 @@ void service_core::merge_endpoint(const endpoint& where) {
   const auto& one = catalog_.at(candidates.begin()->second);
   auto made = std::make_shared<hosted_instance>(
       *host(one.registered, one.id, health::as_registered, nullptr));
-  made->source = has_lapsed(one) ? instance_source::catalog_lapsed
-                                 : instance_source::catalog;
+  made->source = one.is_synced     ? instance_source::synced
+                 : has_lapsed(one) ? instance_source::catalog_lapsed
+                                   : instance_source::catalog;
   shown = std::move(made);
   insert_into(merged_, shown);
 }

@@ -153,6 +153,7 @@ void service_core::load(stored_service stored, steady_time now) {
   lay_overrides_anew();
   for (const auto& i : stored.instances)
     add_persistent(i);
+  load_synced(std::move(stored.synced), now);
   // The definition may take all out of the check, or back into it.
   next_expiry_.reset();
   for (const auto& [id, c] : clients_)
@@ -189,6 +190,8 @@ void service_core::change_stored(stored_change change, steady_time now) {
   }
   for (auto& [place, values] : change.overrides)
     change_override(place, std::move(values));
+  if (!change.synced.empty())
+    change_catalog(std::move(change.synced), now);
   touched(now);
 }
 

@@ -65,11 +65,26 @@ struct instance_override {
   metadata_map metadata; ///< merged over the registered keys
 };
 
+/// An instance that is registered in the catalog of hosts, or synced from
+/// another system.
+struct catalog_instance {
+  std::string id; ///< its host and its id there
+  instance_ptr registered;
+  /// When it has been critical for too long; none: it is not critical.
+  std::optional<steady_time> lapses_at;
+  bool is_synced = false;
+};
+
+/// By keys that sort in the catalog's order. Without a value, it was removed.
+using catalog_changes
+  = std::vector<std::pair<std::string, std::optional<catalog_instance>>>;
+
 /// What partition 0 has of a service, as of one moment.
 struct stored_service {
   std::optional<service_definition> definition; ///< absent: no record
   std::vector<instance_ptr> instances;          ///< persistent ones
   std::vector<std::pair<instance_place, instance_override>> overrides;
+  catalog_changes synced = {};
 };
 
 /// What one command changed of that.
@@ -84,19 +99,8 @@ struct stored_change {
   std::vector<std::pair<instance_place, std::optional<instance_override>>>
     overrides;
   std::optional<service_definition> definition = {}; ///< absent: unchanged
+  catalog_changes synced = {};
 };
-
-/// An instance that is registered in the catalog of hosts.
-struct catalog_instance {
-  std::string id; ///< its host and its id there
-  instance_ptr registered;
-  /// When it has been critical for too long; none: it is not critical.
-  std::optional<steady_time> lapses_at;
-};
-
-/// By keys that sort in the catalog's order. Without a value, it was removed.
-using catalog_changes
-  = std::vector<std::pair<std::string, std::optional<catalog_instance>>>;
 
 /// What a client is told about its heart-beat.
 struct beat_result {
@@ -305,6 +309,7 @@ private:
   std::optional<steady_time> idle_at() const noexcept;
   void lay_overrides_anew();
   bool has_lapsed(const catalog_instance& one) const noexcept;
+  void load_synced(catalog_changes all, steady_time now);
   void merge_own_hosts();
   void merge_endpoint(const endpoint& where);
   void add_catalog(service_view& view);

@@ -43,6 +43,8 @@ enum class instance_source : std::uint8_t {
   catalog,
   /// There, and critical for so long that only operators are shown it.
   catalog_lapsed,
+  /// In another system, such as Kubernetes. The client ID is `SOURCE/OBJECT`.
+  synced,
 };
 
 /// An instance in a service's list: who published it, and the values to show
@@ -62,6 +64,8 @@ struct hosted_instance {
   instance_source source = instance_source::own;
 
   bool is_own() const noexcept { return source == instance_source::own; }
+  bool is_synced() const noexcept { return source == instance_source::synced; }
+  bool is_from_catalog() const noexcept { return !is_own() && !is_synced(); }
 };
 
 using hosted_ptr = std::shared_ptr<const hosted_instance>;

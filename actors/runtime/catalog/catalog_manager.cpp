@@ -37,7 +37,6 @@ struct exchange_instances {};
 /// Sent by a service that has a new view or needs to read the catalog.
 struct service_view_event {
   service_key key;
-  bool has_view = false;
   trace_context cause = {};
 };
 
@@ -141,7 +140,7 @@ public:
     rows_.on_down(m);
   }
   void on_service_update(const service_view_event& m) {
-    note_cause((m.has_view ? unseen_ : untold_)[m.key], m.cause);
+    note_cause(unseen_[m.key], m.cause);
     exchange();
   }
   void end_pause() {
@@ -433,11 +432,7 @@ api::catalog_ptr catalog_of(const node_context& node, std::string_view space) {
 void tell_catalog(const node_context& node, const service_key& key,
                   const trace_context& cause) {
   if (has_catalog(node.naming, key.space))
-    send(node, {key, true, cause});
-}
-
-void notify_catalog_retired(const node_context& node, const service_key& key) {
-  send(node, {key, false});
+    send(node, {key, cause});
 }
 
 } // namespace muster::runtime

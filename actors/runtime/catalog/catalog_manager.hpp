@@ -19,8 +19,6 @@ api::catalog_manager_actor spawn_catalog_manager(caf::actor_system& system,
 /// A service calls this after it has published a view.
 void tell_catalog(const node_context& node, const service_key& key,
                   const trace_context& cause = {});
-/// A retired service calls this, because its successor must read the catalog.
-void notify_catalog_retired(const node_context& node, const service_key& key);
 
 /// A request to the catalog's actor. It responds with `api::done` when the
 /// merged catalog contains all views that were reported before.

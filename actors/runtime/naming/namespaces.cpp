@@ -80,6 +80,13 @@ public:
     return self_->delegate(found->second.actor, m);
   }
 
+  /// Nobody repeats the message for a service that was stored during the start.
+  caf::result<api::service_opened> open_service(const api::open_service& m) {
+    if (!ready_ && !self_->current_sender())
+      missed_.insert(m.key);
+    return pass<api::service_opened>(m.key.space, m);
+  }
+
   /// A namespace that is not here has no services: no need to make it.
   caf::result<api::service_page> list(const api::list_services& m) {
     if (ready_ && !spaces_.contains(m.space))
@@ -121,6 +128,7 @@ private:
   backoff find_delay_{milliseconds{500}};
   /// Namespaces that are still bringing up what is stored.
   std::size_t opening_ = 0;
+  std::set<service_key> missed_;
   bool ready_ = false;
 };
 
@@ -183,6 +191,8 @@ void namespaces::opened() {
   if (--opening_ > 0)
     return;
   ready_ = true;
+  for (const auto& key : std::exchange(missed_, {}))
+    caf::anon_send(root_actor{self_}, api::open_service{{}, key});
   if (node_.naming_ready)
     node_.naming_ready();
 }
@@ -230,9 +240,7 @@ run_namespaces(root_actor::stateful_pointer<holder<namespaces>> self,
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
   using api::done;
   return {
-    [&s](const api::open_service& m) {
-      return s.pass<api::service_opened>(m.key.space, m);
-    },
+    [&s](const api::open_service& m) { return s.open_service(m); },
     [&s](const api::open_config_group& m) {
       return s.pass<api::config_group_actor>(m.space, m);
     },

@@ -521,10 +521,10 @@ bool service::follows_events() const {
 }
 
 void service::on_event(const model::event& e) {
+  if (retired_)
+    return open_successor(parts_.node, core_.key());
   if (std::holds_alternative<model::row_changed>(e.what)) {
-    if (retired_) {
-      notify_catalog_retired(parts_.node, core_.key());
-    } else if (loaded_) {
+    if (loaded_) {
       follow_catalog(parts_.node, in_catalog_, core_);
       if (e.trace.is_sampled() && core_.dirty())
         view_cause_ = e.trace;
@@ -733,8 +733,8 @@ void service::ask_to_retire() {
 /// goes to its successor.
 void service::retire() {
   retired_ = true;
-  if (core_.has_hosts()) // of the catalog, since it asked
-    notify_catalog_retired(parts_.node, core_.key());
+  if (core_.has_hosts()) // since it asked
+    open_successor(parts_.node, core_.key());
   run_waiting();
   monitored_.add(parts_.parent);
   self_->delayed_send(self_, rules_.request_timeout, retired_long_enough{});

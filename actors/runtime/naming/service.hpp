@@ -19,15 +19,18 @@ struct service_parts {
 };
 
 /// The owner of one service and its slot; takes over from `slot->view()`. Put
-/// its handle into the slot before anybody else runs, so that no event passes it
-/// by. It loads what is stored, tells its parent `service_up`, and then serves;
-/// requests that come earlier wait. The caller monitors it.
+/// its handle into the slot before anybody else runs, so that no event passes
+/// it by. It loads what is stored, tells its parent `service_up`, and then
+/// serves; requests that come earlier wait. The caller monitors it.
 api::service_actor spawn_service(caf::actor_system& system,
                                  service_parts parts);
 
 /// What partition 0 said, in the core's form.
 naming::stored_service to_stored(const api::service_state& state);
 naming::stored_change to_stored(const model::service_delta& delta);
+
+/// For a retired service that learns of a change, which no reader would see.
+void open_successor(const node_context& node, const service_key& key);
 
 /// Gives the core what has changed in the catalog's service of its name. `seen`
 /// is that service as of the last call, or null.

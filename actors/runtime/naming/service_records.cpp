@@ -2,9 +2,12 @@
 
 #include <utility>
 
+#include <caf/send.hpp>
+
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/model/naming/delta.hpp"
+#include "actors/core/model/sync/tables.hpp"
 
 namespace muster::runtime {
 
@@ -30,19 +33,26 @@ naming::service_definition to_definition(const pb::ServiceRecord& record) {
   return out;
 }
 
-naming::instance_ptr to_instance(const pb::InstanceRecord& record) {
+naming::instance_ptr to_instance(const pb::InstanceRecord& record,
+                                 bool ephemeral = false) {
   auto out = std::make_shared<naming::instance>();
   out->ip = record.ip();
   out->port = static_cast<std::uint16_t>(record.port());
   out->weight = record.weight();
   out->healthy = record.healthy();
   out->enabled = record.enabled();
-  out->ephemeral = false;
+  out->ephemeral = ephemeral;
   out->cluster = record.cluster();
   out->instance_id = record.instance_id();
   out->metadata = to_metadata(record.metadata());
   out->app = record.app();
   return out;
+}
+
+/// Like an instance from the catalog, it is shown as ephemeral.
+naming::catalog_instance to_synced(const std::string& key,
+                                   const pb::InstanceRecord& record) {
+  return {model::owner_of_synced(key), to_instance(record, true), {}, true};
 }
 
 naming::instance_override to_override(const pb::OverrideRecord& record) {
@@ -72,6 +82,8 @@ naming::stored_service to_stored(const api::service_state& state) {
   for (const auto& o : state.overrides)
     out.overrides.emplace_back(naming::instance_place{o.ip, o.port, o.cluster},
                                to_override(o.values));
+  for (const auto& [key, record] : state.synced)
+    out.synced.emplace_back(key, to_synced(key, record));
   return out;
 }
 
@@ -90,7 +102,18 @@ naming::stored_change to_stored(const model::service_delta& delta) {
     out.overrides.emplace_back(naming::instance_place{o.ip, o.port, o.cluster},
                                o.values ? std::optional(to_override(*o.values))
                                         : std::nullopt);
+  for (const auto& [key, bytes] : delta.synced) {
+    pb::InstanceRecord record;
+    const bool exists = !bytes.empty() && record.ParseFromString(bytes);
+    out.synced.emplace_back(key, exists ? std::optional(to_synced(key, record))
+                                        : std::nullopt);
+  }
   return out;
+}
+
+void open_successor(const node_context& node, const service_key& key) {
+  if (const auto spaces = node.namespaces())
+    caf::anon_send(spaces, api::open_service{{}, key});
 }
 
 void follow_catalog(node_context& node,

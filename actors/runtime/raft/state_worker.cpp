@@ -20,6 +20,7 @@
 #include "actors/core/model/config/queries.hpp"
 #include "actors/core/model/difference.hpp"
 #include "actors/core/model/naming/queries.hpp"
+#include "actors/core/model/sync/tables.hpp"
 #include "actors/runtime/node/context.hpp"
 #include "actors/runtime/partition/partition_wire.hpp"
 #include "actors/runtime/raft/state_worker.hpp"
@@ -549,6 +550,7 @@ api::service_state service_of(const state_reader& state, const service_key& key,
   found.index = index;
   found.record = model::service(state, key);
   found.instances = model::instances(state, key);
+  found.synced = model::synced_instances(state, key);
   for (auto& o : model::overrides(state, key))
     found.overrides.push_back(
         {std::move(o.ip), o.port, std::move(o.cluster), std::move(o.values)});

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/config/type_of_name.hpp"
 #include "protocols/common/calls/node_calls.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/words.hpp"
@@ -143,16 +144,6 @@ awaitable<reply> read(const effects& by, v1::call& c, const config_path& path) {
   co_return found.finish(values.revision() * index_step + partition.value);
 }
 
-std::string type_of(std::string_view data_id) {
-  auto suffix = v1::groups::lower(
-      data_id.substr(std::min(data_id.rfind('.'), data_id.size())));
-  for (const auto* known :
-       {".json", ".xml", ".yaml", ".html", ".properties", ".toml"})
-    if (suffix == known)
-      return suffix.substr(1);
-  return suffix == ".yml" ? "yaml" : "text";
-}
-
 void check_content(const config_path& path, std::string_view content,
                    std::uint64_t flags) {
   if (!v1::is_made_of(path.group + path.data_id, "-_:.")
@@ -194,7 +185,7 @@ void set_content(pb::ConfigValueWrite& value, std::string_view content,
     refuse(400, "Unknown Nacos namespace " + v1::quote(key.namespace_id()));
   value.set_content(std::string(content));
   value.set_md5(common::md5_hex(content));
-  value.set_type(type_of(key.data_id()));
+  value.set_type(muster::config::type_of_name(key.data_id()));
 }
 
 awaitable<reply> write(const effects& by, v1::call& c, const config_path& path,

@@ -347,7 +347,8 @@ reply service_zone::texts_of(const question& what,
   const auto allowed =
       metadata_of_ ? metadata_of_(service.key) : metadata_access{};
   for (const auto i : order) {
-    if (!(service.hosts[hosts[i].at]->is_own() ? allowed.own : allowed.catalog))
+    if (!(service.hosts[hosts[i].at]->is_from_catalog() ? allowed.catalog
+                                                        : allowed.own))
       continue;
     const auto& metadata = hosts.instance(hosts[i]).metadata;
     std::vector<std::string> texts;

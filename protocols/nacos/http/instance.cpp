@@ -91,7 +91,7 @@ or_error<void> check_removal(const naming::service_view& view,
   if (stays == nullptr)
     return {};
   if (!stays->is_own())
-    return refuse(belongs_to_consul(*stays));
+    return refuse(belongs_to_other_api(*stays));
   if (stays->shown->ephemeral != ephemeral)
     return {}; // it is not the one that is meant
   return refuse({400, wire_code::instance_error,
@@ -444,7 +444,11 @@ awaitable<response> instance_beat_v2(context& c) {
   co_return co_await do_beat(c, naming_names::v2_grouped);
 }
 
-api_error belongs_to_consul(const naming::hosted_instance& host) {
+api_error belongs_to_other_api(const naming::hosted_instance& host) {
+  if (host.is_synced())
+    return {400, wire_code::instance_error,
+            "the instance is synced from " + host.client_id
+                + "; change it there, or disable it here"};
   return {400, wire_code::instance_error,
           "the instance is registered through Consul's API (node/service id: "
               + host.client_id

@@ -23,8 +23,8 @@ awaitable<http::response> service_update_console(context& c);
 awaitable<http::response> service_remove_admin(context& c);
 awaitable<http::response> service_get_admin(context& c);
 
-/// Returns the 400 error for a change that only Consul's API can make.
-api_error belongs_to_consul(const naming::hosted_instance& host);
+/// Returns the 400 error for a change that only the instance's source can make.
+api_error belongs_to_other_api(const naming::hosted_instance& host);
 
 /// Returns the clusters that are in the definition or have instances.
 std::set<std::string_view> cluster_names(const naming::service_view& view);

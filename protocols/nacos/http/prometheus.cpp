@@ -44,7 +44,8 @@ void add_by_space(metric_list& to, std::string_view name, std::string_view help,
 }
 
 std::string_view kind_of(const naming::hosted_instance& host) {
-  return !host.is_own()                      ? "catalog"
+  return host.is_synced()                    ? "synced"
+         : !host.is_own()                    ? "catalog"
          : !host.shown->ephemeral            ? "persistent"
          : host.client_id.ends_with("#true") ? "heartbeat"
                                              : "connection";
@@ -60,7 +61,8 @@ void add_services(metric_list& to, const service_views& views) {
   }
   add_by_space(to, "muster_services", "Services of the cluster",
                std::move(counts));
-  for (const auto* kind : {"catalog", "connection", "heartbeat", "persistent"})
+  for (const auto* kind :
+       {"catalog", "connection", "heartbeat", "persistent", "synced"})
     for (const bool healthy : {false, true})
       to.gauge("muster_instances", "Instances of the cluster",
                instances[{kind, healthy}],

@@ -103,7 +103,7 @@ or_error<command_ptr> health_command(context& c, const service_key& key) {
   if (!host)
     return refuse(host.error());
   if (!(*host)->is_own())
-    return refuse(belongs_to_consul(**host));
+    return refuse(belongs_to_other_api(**host));
   const auto& one = *(*host)->registered;
   const auto checker =
       parse_checker(shown_cluster(c, *view, one.cluster).health_checker);

@@ -1,6 +1,7 @@
 #include "protocols/nacos/naming/overview.hpp"
 
-#include <algorithm>
+#include <functional>
+#include <set>
 
 #include "actors/core/catalog/names.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
@@ -11,15 +12,17 @@ namespace muster::nacos::naming_admin {
 
 namespace {
 
-const char* api_name_of(bool is_own) {
-  return is_own ? "nacos" : "consul";
+std::string_view api_name_of(const naming::hosted_instance& host) {
+  if (host.is_synced())
+    return std::string_view(host.client_id).substr(0, host.client_id.find('/'));
+  return host.is_own() ? "nacos" : "consul";
 }
 
 /// Names the mechanism that keeps the instance registered.
 const char* kind_of(const naming::hosted_instance& host) {
   const auto& one = *host.registered;
   if (!host.is_own())
-    return "catalog";
+    return host.is_synced() ? "synced" : "catalog";
   if (!one.ephemeral)
     return "persistent";
   return host.client_id == http_client_id(one.ip, one.port, true)
@@ -30,12 +33,12 @@ const char* kind_of(const naming::hosted_instance& host) {
 } // namespace
 
 void write_apis(common::json_out& out, const naming::service_view& view) {
+  std::set<std::string_view, std::greater<>> names;
+  for (const auto& host : view.hosts)
+    names.insert(api_name_of(*host));
   out.key("doors").array();
-  for (const bool is_own : {true, false})
-    if (std::ranges::any_of(view.hosts, [is_own](const auto& host) {
-          return host->is_own() == is_own;
-        }))
-      out.value(api_name_of(is_own));
+  for (const auto name : names)
+    out.value(name);
   out.end();
 }
 
@@ -58,12 +61,13 @@ void write_overview(common::json_out& out, const service_key& service,
       .member("healthy", one.healthy)
       .member("enabled", one.enabled)
       .member("weight", one.weight)
-      .member("door", api_name_of(host.is_own()))
+      .member("door", api_name_of(host))
       .member("kind", kind_of(host))
       .member("clientId", host.client_id);
+  if (host.is_from_catalog())
+    out.member("consulService", catalog::name_in_catalog(service.view()));
   if (!host.is_own())
-    out.member("consulService", catalog::name_in_catalog(service.view()))
-        .member("inMaintenance", !host.registered->enabled);
+    out.member("inMaintenance", !host.registered->enabled);
   write_metadata(out.key("metadata"), one.metadata);
   write_metadata(out.key("registeredMetadata"), host.registered->metadata);
   out.end();

@@ -19,6 +19,7 @@
 #include "actors/api/errors.hpp"
 #include "actors/core/model/answer.hpp"
 #include "actors/core/model/naming/queries.hpp"
+#include "actors/core/model/sync/tables.hpp"
 #include "actors/runtime/client/spawn_connection.hpp"
 #include "actors/runtime/naming/namespaces.hpp"
 #include "actors/runtime/node/context.hpp"
@@ -56,6 +57,7 @@ inline api::service_state load(const meta_state& meta, const service_key& key) {
   out.index = meta.applied;
   out.record = model::service(meta.tables, key);
   out.instances = model::instances(meta.tables, key);
+  out.synced = model::synced_instances(meta.tables, key);
   for (auto& o : model::overrides(meta.tables, key))
     out.overrides.push_back({o.ip, o.port, o.cluster, o.values});
   return out;

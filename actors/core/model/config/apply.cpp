@@ -55,8 +55,8 @@ applied config_domain::apply(const apply_step& step,
   auto stored = config_table::get(step.state, key);
   if (!stored
       || manager_with(&config_manager::description, stored->description()))
-    if (const auto* manager = manager_of(step.state, key))
-      return step.refuse(errc::failed_precondition, manager->refusal);
+    if (auto refusal = refusal_of_manager(step.state, key))
+      return step.refuse(errc::failed_precondition, std::move(*refusal));
   if (stored && !command.cas_md5().empty()
       && command.cas_md5() != stored->md5())
     return step.refuse(errc::aborted,
@@ -93,8 +93,8 @@ applied config_domain::apply(const apply_step& step,
 applied config_domain::apply(const apply_step& step,
                              const pb::ConfigRemove& command) {
   const auto key = key_of(command.key());
-  if (const auto* manager = manager_of(step.state, key))
-    return step.refuse(errc::failed_precondition, manager->refusal);
+  if (auto refusal = refusal_of_manager(step.state, key))
+    return step.refuse(errc::failed_precondition, std::move(*refusal));
   auto stored = config_table::get(step.state, key);
   if (!stored)
     return step.done(0, false);

@@ -93,8 +93,8 @@ void touch_a_gray(const apply_step& step, std::string_view config) {
 applied config_domain::apply(const apply_step& step,
                              const pb::GrayPublish& command) {
   const auto config = key_of(command.key());
-  if (const auto* manager = manager_of(step.state, config))
-    return step.refuse(errc::failed_precondition, manager->refusal);
+  if (auto refusal = refusal_of_manager(step.state, config))
+    return step.refuse(errc::failed_precondition, std::move(*refusal));
   const auto key = gray_key(config, command.name());
   auto stored = gray_table::get(step.state, key);
   const auto versions_max = command.max_versions() > 0 ? command.max_versions()
@@ -121,8 +121,8 @@ applied config_domain::apply(const apply_step& step,
 applied config_domain::apply(const apply_step& step,
                              const pb::GrayRemove& command) {
   const auto config = key_of(command.key());
-  if (const auto* manager = manager_of(step.state, config))
-    return step.refuse(errc::failed_precondition, manager->refusal);
+  if (auto refusal = refusal_of_manager(step.state, config))
+    return step.refuse(errc::failed_precondition, std::move(*refusal));
   const auto key = gray_key(config, command.name());
   auto stored = gray_table::get(step.state, key);
   if (!stored)

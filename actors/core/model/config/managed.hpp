@@ -1,5 +1,7 @@
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "actors/core/model/state_view.hpp"
@@ -9,7 +11,8 @@
 /// approvals.
 namespace muster::model {
 
-/// Maps the key of each managed config to its manager's mark.
+/// Maps the key of each managed config to its manager's mark, and to what
+/// completes the manager's refusal.
 inline constexpr table_id managed_config_table{157};
 
 struct config_manager {
@@ -26,12 +29,16 @@ inline constexpr config_manager conflux_manager{
 inline constexpr config_manager apollo_manager{
     "apollo", "Apollo", "Managed by Apollo",
     "this config is managed by Apollo: change it there"};
+inline constexpr config_manager kubernetes_manager{
+    "kubernetes", "Kubernetes", "Managed by Kubernetes",
+    "this config is managed by Kubernetes: change "};
 
-/// Returns the manager whose `member` equals `text`, or null.
+/// Returns the manager whose `member` is the start of `text`, or null.
 inline const config_manager* manager_with(const char* config_manager::*member,
                                           std::string_view text) {
-  for (const auto* one : {&conflux_manager, &apollo_manager})
-    if (text == one->*member)
+  for (const auto* one :
+       {&conflux_manager, &apollo_manager, &kubernetes_manager})
+    if (text.starts_with(one->*member))
       return one;
   return nullptr;
 }
@@ -41,6 +48,18 @@ inline const config_manager* manager_of(const state_reader& state,
                                         std::string_view config) {
   const auto mark = state.get(managed_config_table, config);
   return mark ? manager_with(&config_manager::mark, *mark) : nullptr;
+}
+
+/// Says where to change a managed config. Returns nullopt for an ordinary one.
+inline std::optional<std::string> refusal_of_manager(const state_reader& state,
+                                                     std::string_view config) {
+  const auto mark = state.get(managed_config_table, config);
+  const auto* manager =
+      mark ? manager_with(&config_manager::mark, *mark) : nullptr;
+  if (manager == nullptr)
+    return std::nullopt;
+  return manager->refusal
+         + mark->substr(std::string_view(manager->mark).size());
 }
 
 } // namespace muster::model

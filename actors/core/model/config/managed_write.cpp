@@ -58,9 +58,9 @@ void managed_write::gather(const applied& one) {
   }
 }
 
-applied managed_write::finish(bool keeps_name) {
+applied managed_write::finish(bool keeps_name, const std::string& owner) {
   if (keeps_name)
-    step_.state.put(managed_config_table, key_, by_.mark);
+    step_.state.put(managed_config_table, key_, by_.mark + owner);
   else
     step_.state.erase(managed_config_table, key_);
   auto out = step_.done(0, false);

@@ -44,7 +44,8 @@ public:
   /// Publishes unless the config already has this content and type.
   void publish(pb::ConfigPublish formal);
 
-  applied finish(bool keeps_name);
+  /// `owner` completes the manager's refusal.
+  applied finish(bool keeps_name, const std::string& owner = {});
 
 private:
   void gather(const applied& one);

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "muster/record.pb.h"
@@ -30,6 +31,9 @@ struct service_delta {
   std::vector<endpoint> endpoints;
   std::vector<override_row> overrides;
   std::optional<pb::ServiceRecord> definition; ///< none: it is unchanged
+  /// By the keys of `synced_instances`. The value is a serialized
+  /// `InstanceRecord`, or empty if the instance was removed.
+  std::vector<std::pair<std::string, std::string>> synced;
 };
 
 } // namespace muster::model

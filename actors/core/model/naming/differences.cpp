@@ -4,6 +4,7 @@
 #include "actors/core/model/naming/domain.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "actors/core/model/row_differences.hpp"
+#include "actors/core/model/sync/tables.hpp"
 
 /// Finds the services that changed when a snapshot replaced commands.
 namespace muster::model {
@@ -25,7 +26,8 @@ void naming_domain::differences(const state_reader& before,
                                 const state_reader& after,
                                 const change_sink& tell) {
   for (const auto table :
-       {table_id::service, table_id::instance, table_id::instance_override}) {
+       {table_id::service, table_id::instance, table_id::instance_override,
+        synced_instances_table}) {
     std::optional<service_key> told;
     visit_row_differences(
         before, after, table,

@@ -1,7 +1,10 @@
 #include "actors/core/model/naming/queries.hpp"
 
+#include <algorithm>
+
 #include "actors/core/model/naming/domain.hpp"
 #include "actors/core/model/naming/tables.hpp"
+#include "actors/core/model/sync/tables.hpp"
 
 namespace muster::model {
 
@@ -29,6 +32,17 @@ std::vector<service_key> stored_services(const state_reader& state,
                 found.push_back(parse_service_key(key));
                 return true;
               });
+  scan_prefix(state, synced_instances_table, prefix,
+              [&](std::string_view row, std::string_view) {
+                auto& key = found.emplace_back();
+                std::string source, object;
+                if (!key_codec::decode(row, key.space, key.group, key.service,
+                                       source, object))
+                  corrupt("the key of synced instances does not parse");
+                return true;
+              });
+  std::ranges::sort(found);
+  found.erase(std::ranges::unique(found).begin(), found.end());
   return found;
 }
 
