@@ -21,6 +21,12 @@ public:
   static result<std::shared_ptr<const trust_store>>
   read(std::string_view setting, const std::string& file);
 
+  /// The same from PEM texts. With `certificate` and `key`, connections also
+  /// present that client certificate.
+  static result<std::shared_ptr<const trust_store>>
+  from_pem(std::string_view authorities, std::string_view certificate,
+           std::string_view key);
+
   /// The system's CAs. The first call reads them from disk, so make it at
   /// startup rather than on an I/O thread.
   static const result<std::shared_ptr<const trust_store>>& of_system();
