@@ -899,6 +899,56 @@
 # A stream ends if its client takes longer to acknowledge a response.
 #xds.ack-timeout-seconds: 30
 
+## Kubernetes sync
+
+# Import Services and ConfigMaps from Kubernetes, and export services and
+# configs to it. Give all members the same k8s.sync settings.
+#k8s.sync.enabled: false
+
+# Use the current context of this file, instead of the pod's service account.
+#k8s.sync.outside-cluster: false
+#k8s.sync.kube-config: /.kube/config
+#k8s.sync.service-account-dir: /var/run/secrets/kubernetes.io/serviceaccount
+
+# The name of that Kubernetes cluster in metadata, metrics and the status.
+#k8s.sync.cluster-name: default
+
+# Further clusters, as NAME or NAME=CONTEXT, from k8s.sync.kube-config.
+#k8s.sync.contexts: ""
+
+# How often everything is listed and compared, in addition to the watches.
+#k8s.sync.resync-seconds: 300
+
+# Import Services: from these namespaces (all but kube-* if empty), and with
+# this label selector. Without by-default, only annotated ones are imported.
+#k8s.sync.services: true
+#k8s.sync.namespaces: ""
+#k8s.sync.selector: ""
+#k8s.sync.by-default: true
+
+# A list of KUBERNETES_NAMESPACE=NAMESPACE[/GROUP]. Others keep their name.
+#k8s.sync.namespace-map: default=public
+
+# Also copy the labels of pods, and import ExternalName Services.
+#k8s.sync.pod-labels: false
+#k8s.sync.external-names: false
+
+# The services to export, as a list of
+# [NAMESPACE/][GROUP@@]SERVICE[=KUBERNETES_NAMESPACE], with * for any text.
+#k8s.sync.export: ""
+#k8s.sync.export-namespace: default
+
+# Marks the exported objects. Two Muster clusters that export to one Kubernetes
+# namespace need different values.
+#k8s.sync.owner: muster
+
+# A list of KUBERNETES_NAMESPACE=NAMESPACE[/GROUP]. Only these namespaces can
+# write and read configs, and only those named here.
+#k8s.sync.config-namespaces: ""
+
+# Project configs into Secrets too, not only into ConfigMaps.
+#k8s.sync.secrets: false
+
 ## Logging
 
 # Log level: trace, debug, info, warn, error or off.

@@ -6,7 +6,8 @@ set(MUSTER_MODULES
   protocols/apollo
   protocols/conflux
   protocols/memquorum
-  protocols/xds)
+  protocols/xds
+  protocols/k8s)
 set(MUSTER_MODULES ${MUSTER_MODULES} PARENT_SCOPE)
 muster_module_list(specs entries ${MUSTER_MODULES})
 muster_library(muster_module_specs SOURCES ${specs} DEPS muster_setting_rows)

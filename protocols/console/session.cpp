@@ -109,7 +109,8 @@ std::string session_json(const context& c) {
       .member("isStandalone", c.node.facts().standalone)
       .member("hasAudit", parts.has_audit)
       .member("apolloPort", port_of("apollo"))
-      .member("xdsPort", port_of("xds"));
+      .member("xdsPort", port_of("xds"))
+      .member("hasKubernetes", parts.find_module("k8s") != nullptr);
   write_consul(out.key("consul"), c);
   out.key("permissions").array();
   if (user && table_snapshot)

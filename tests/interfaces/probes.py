@@ -111,6 +111,7 @@ def node_with_everything() -> Iterator[Node]:
         (node,) = stack.enter_context(nodes(1, {
             **FEATURES, **consul.settings, "console.port": console.port,
             "xds.enabled": "true", "xds.port": console.port + SDK_OFFSET,
+            "k8s.sync.enabled": "true", "k8s.sync.service-account-dir": folder,
             "config.encryption.key-file": key_file(folder, "interfaces")}, name="interfaces"))
         add_limits_and_mirror(node.server)
         yield Node(node.server, {

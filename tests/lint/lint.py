@@ -154,6 +154,16 @@ for part, more in (("protocol", ()),
 DIRECTIONS["protocols/xds/"] = (
     ("actors/core/", "actors/api/", "protocols/common/", "protocols/transport/grpc/",
      "protocols/xds/", "xds/"), CAF + GRPC + DISK + ("boost/beast",))
+DIRECTIONS["protocols/k8s/client/"] = (
+    ("actors/core/base/", "protocols/outbound/", "protocols/k8s/client/"),
+    CAF + GRPC + DISK + ("boost/beast", "spdlog/"))
+DIRECTIONS["protocols/k8s/rules/"] = (
+    ("actors/core/", "muster/", "protocols/common/text/", "protocols/k8s/rules/",
+     "protocols/k8s/client/object.hpp", "protocols/k8s/client/api_request.hpp"),
+    CAF + GRPC + NET + DISK + UI + ("thread",))
+DIRECTIONS["protocols/k8s/"] = (
+    ("actors/core/", "actors/api/", "protocols/common/", "protocols/k8s/", "muster/"),
+    CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/frontend/module/"] = (
     ("actors/core/", "actors/api/", "protocols/common/"), CAF + GRPC + DISK + ("boost/beast",))
 
@@ -179,7 +189,8 @@ CONFINED = {
                 "actors/sealing/README.md", "protocols/apollo/module.cpp")),
     "apollo": ("(?i)apollo", SERVER_FILES, (*MODULE_LISTS, RECOVERY, "actors/core/",
                                            "protocols/console/")),
-    "xds": (r"\bxds(?:\.\w|::|/)", SERVER_FILES, MODULE_LISTS),
+    "xds": (r"\bxds(?:\.\w|::|/)", SERVER_FILES, (*MODULE_LISTS, "protocols/console/web/")),
+    "k8s": (r"\bk8s(?:\.\w|::|/)", WIRING, MODULE_LISTS),
     "consul": ("(?i)consul", WIRING, (*MODULE_LISTS, EXAMPLES, RECOVERY)),
     "dns": (r"\bdns(?:\.\w|::|/)", ("actors/node/", "actors/settings/"), (EXAMPLES,)),
 }

@@ -27,7 +27,8 @@ STRICT = {"security.mode": "strict", "security.initial-admin-password": PASSWORD
           "consul.acl.tokens.initial-management": MANAGEMENT, "consul.acl.tokens.dns": MANAGEMENT}
 ALL_APIS = {"storage.partitions": 2, "apollo.enabled": "true", "conflux.enabled": "true",
             "memquorum.enabled": "true", "prometheus.metrics.enabled": "true",
-            "ai.mcp.registry.enabled": "true", "xds.enabled": "true"}
+            "ai.mcp.registry.enabled": "true", "xds.enabled": "true",
+            "k8s.sync.enabled": "true", "k8s.sync.service-account-dir": "/nonexistent"}
 
 
 @dataclasses.dataclass(frozen=True)

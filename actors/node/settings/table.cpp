@@ -446,7 +446,6 @@ constexpr row rows[] = {
   later_secret("config.encryption.*"),
   later("core.config.plugin.*|config.plugin.*"),
   later("plugin.visibility.*|extension.ai.*|ai.*"),
-  later_secret("k8s.*"),
   later("lock.*"),
   later("locality-weight|replication-factor|cross-dc-replication"
         "|cross-dc-sync-delay-secs"),

@@ -1,0 +1,3 @@
+# Used by the server and by musterctl, so it has no actors.
+muster_library(muster_k8s_client PCH net DEPS muster_outbound Boost::json)
+target_link_libraries(muster_k8s_client PRIVATE yaml-cpp)

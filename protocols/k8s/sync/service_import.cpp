@@ -1,0 +1,232 @@
+// Services and EndpointSlices become instances.
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/model/naming/tables.hpp"
+#include "protocols/k8s/rules/instances.hpp"
+#include "protocols/k8s/sync/import_task.hpp"
+
+namespace muster::k8s {
+
+using boost::asio::awaitable;
+
+namespace {
+
+/// No object has a colon in its name.
+constexpr std::string_view external_suffix = ":external";
+constexpr int batch_instances_min = 1'000;
+
+/// The slices that refer to each Service or pod.
+class slice_index {
+public:
+  void set(const std::string& slice, std::set<std::string> objects) {
+    auto& known = objects_[slice];
+    for (const auto& one : known)
+      slices_.erase({one, slice});
+    known = std::move(objects);
+    for (const auto& one : known)
+      slices_.emplace(one, slice);
+    if (known.empty())
+      objects_.erase(slice);
+  }
+
+  void add_slices_of(const std::string& object,
+                     std::set<std::string>& to) const {
+    for (auto at = slices_.lower_bound({object, {}});
+         at != slices_.end() && at->first == object; ++at)
+      to.insert(at->second);
+  }
+
+private:
+  std::map<std::string, std::set<std::string>> objects_;
+  std::set<std::pair<std::string, std::string>> slices_;
+};
+
+class service_import final : public import_task {
+public:
+  explicit service_import(task_parts with)
+      : import_task(std::move(with), false),
+        services_(
+            follow({"/api/v1/services", rules().selector}, &read_service)),
+        slices_(follow({.path = "/apis/discovery.k8s.io/v1/endpointslices",
+                        .fallback_path = "/api/v1/endpoints"},
+                       &read_slice)) {
+    if (rules().imports_pod_labels)
+      pods_ = follow({.path = "/api/v1/pods", .is_metadata_only = true},
+                     &read_pod_labels);
+  }
+
+private:
+  awaitable<result<void>> reconcile(frontend::job_round& round) override;
+  void take_events();
+  void check_annotations(const std::string& id);
+  void report(const std::string& service,
+              const result<pb::SyncChange::Instances>& wanted);
+  void mark_all();
+  void plan(const std::string& id, bool is_by_event);
+  awaitable<result<void>> flush(frontend::job_round& round);
+
+  const std::shared_ptr<collection<service_object>> services_;
+  const std::shared_ptr<collection<slice_object>> slices_;
+  std::shared_ptr<collection<label_map>> pods_;
+  slice_index by_service_, by_pod_;
+
+  /// The slices to look at. Those of watch events go first.
+  std::set<std::string> changed_, listed_;
+  pb::SyncChange batch_;
+  int batch_weight_ = 0;
+};
+
+void service_import::report(const std::string& service,
+                            const result<pb::SyncChange::Instances>& wanted) {
+  set_problems(service, wanted
+                            ? std::vector<std::string>()
+                            : std::vector{wanted.error().message
+                                          + "; its instances are not updated"});
+}
+
+/// A Service may have no slice yet.
+void service_import::check_annotations(const std::string& id) {
+  const auto* service = services_->find(id);
+  report(id, service == nullptr
+                 ? pb::SyncChange::Instances()
+                 : instances_of(rules(), namespace_in(id), *service,
+                                {std::string(name_in(id)), {}}, {}));
+}
+
+void service_import::take_events() {
+  changed_.merge(slices_->take_changed());
+  for (const auto& id : services_->take_changed()) {
+    by_service_.add_slices_of(id, changed_);
+    changed_.insert(id + std::string(external_suffix));
+    check_annotations(id);
+  }
+  if (pods_)
+    for (const auto& id : pods_->take_changed())
+      by_pod_.add_slices_of(id, changed_);
+}
+
+void service_import::mark_all() {
+  for (const auto& [id, one] : slices_->objects())
+    listed_.insert(listed_.end(), id);
+  for (const auto& [id, one] : services_->objects()) {
+    if (!one.external_name.empty())
+      listed_.insert(id + std::string(external_suffix));
+    if (!one.annotations.empty())
+      check_annotations(id);
+  }
+  for (const auto& [id, one] : stored().entries())
+    listed_.insert(id);
+  forget_problems_unless(
+      [this](const auto& id) { return services_->find(id) != nullptr; });
+}
+
+void service_import::plan(const std::string& id, bool is_by_event) {
+  const bool is_external = id.ends_with(external_suffix);
+  const auto space = namespace_in(id);
+  const auto* slice = slices_->find(id);
+  const auto service_id = is_external ? id.substr(0, id.rfind(':'))
+                          : slice != nullptr
+                              ? std::string(space) + '/' + slice->service
+                              : std::string();
+  const auto* service = services_->find(service_id);
+  by_service_.set(id, slice != nullptr ? std::set{service_id}
+                                       : std::set<std::string>());
+  std::set<std::string> pods;
+  const pod_lookup labels_of = [&](const std::string& pod) {
+    return pods_ ? pods_->find(*pods.insert(pod).first) : nullptr;
+  };
+  result<pb::SyncChange::Instances> wanted;
+  // An ExternalName Service may have slices from before it became one.
+  if (service != nullptr && is_external != service->external_name.empty()
+      && (!is_external || rules().imports_external_names)) {
+    wanted = instances_of(rules(), space, *service,
+                          is_external ? slice_of_external(
+                              std::string(name_in(service_id)), *service)
+                                      : *slice,
+                          labels_of);
+    report(service_id, wanted);
+  }
+  by_pod_.set(id, std::move(pods));
+  const bool is_missing =
+      service == nullptr && (!is_by_event || stored().is_missing(id));
+  stored().set_missing(id, is_missing);
+  const auto* known = stored().find(id);
+  if (is_missing || !wanted
+      || (wanted->instances().empty()
+              ? known == nullptr
+              : known != nullptr && known->digest == wanted->digest()))
+    return;
+  wanted->set_object(id);
+  batch_weight_ += std::max(1, wanted->instances_size());
+  *batch_.add_instances() = std::move(*wanted);
+}
+
+awaitable<result<void>> service_import::flush(frontend::job_round& round) {
+  auto change = std::exchange(batch_, {});
+  batch_weight_ = 0;
+  result<void> done;
+  for (const auto& one : change.instances())
+    if (done && !one.instances().empty())
+      done = co_await create_namespace(round, one.service().namespace_id());
+  if (done && !change.instances().empty())
+    done = co_await write(round, partition_id{0}, change);
+  for (const auto& one : change.instances())
+    if (!done)
+      listed_.insert(one.object());
+    else if (one.instances().empty())
+      stored().erase(one.object());
+    else
+      stored().put(one.object(),
+                   {one.object(), text_of(model::to_service_key(one.service())),
+                    one.digest(),
+                    static_cast<std::size_t>(one.instances_size())});
+  co_return done;
+}
+
+awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
+  const auto loaded = co_await load(round);
+  if (!loaded)
+    co_return std::unexpected(loaded.error());
+  if (std::ranges::count(lists(), 0U) != 0)
+    co_return result<void>{};
+  if (take_new_lists() || *loaded)
+    mark_all();
+  const auto compared = lists();
+  // An object is planned once per batch, because the ledger lags behind it.
+  for (take_events(); !changed_.empty() || !listed_.empty(); take_events()) {
+    const bool is_by_event = !changed_.empty();
+    auto& due = is_by_event ? changed_ : listed_;
+    const auto until = now() + milliseconds{20};
+    result<void> done;
+    while (done && !due.empty() && batch_weight_ < batch_instances_min
+           && now() < until) {
+      plan(due.extract(due.begin()).value(), is_by_event);
+      done = co_await yield(round);
+    }
+    if (done)
+      done = co_await flush(round);
+    if (!done)
+      co_return done;
+  }
+  // A newer list has caused another round, which knows all that is missing.
+  if (compared != lists())
+    co_return result<void>{};
+  const auto gone = stored().removable(compared);
+  for (const auto& id : gone) {
+    batch_.add_instances()->set_object(id);
+    if (batch_.instances_size() < batch_instances_min)
+      continue;
+    if (auto done = co_await flush(round); !done)
+      co_return done;
+  }
+  co_return co_await flush(round);
+}
+
+} // namespace
+
+std::shared_ptr<task> make_service_import(task_parts parts) {
+  return std::make_shared<service_import>(std::move(parts));
+}
+
+} // namespace muster::k8s

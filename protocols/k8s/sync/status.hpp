@@ -1,0 +1,27 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include <prometheus/collectable.h>
+
+#include "protocols/common/calls/questions.hpp"
+#include "protocols/common/requests/route.hpp"
+
+/// What operators see and do: the routes and the metrics.
+namespace muster::k8s {
+
+class clusters;
+
+struct api_context final : common::product_parts {
+  std::shared_ptr<clusters> sync;
+  std::function<api::balancer_actor()> balancer;
+};
+
+common::product status_product(std::shared_ptr<const api_context> shared);
+/// Other members ask these of the leader.
+common::topic_handlers leader_questions(const std::shared_ptr<clusters>& sync);
+std::shared_ptr<prometheus::Collectable>
+make_metrics(std::shared_ptr<const clusters> sync);
+
+} // namespace muster::k8s
