@@ -3,12 +3,15 @@ find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp" "*/*.cpp" "migrate/apollo/*.cpp")
 list(FILTER sources EXCLUDE REGEX "/tool/main\\.cpp$")
 muster_library(muster_ctl SOURCES ${sources} PCH json BATCH 24
-  DEPS muster_core muster_accounts muster_outbound muster_version
+  DEPS muster_core muster_accounts muster_outbound muster_k8s_client muster_version
   CLI11::CLI11 OpenSSL::Crypto Boost::headers Boost::json)
 target_link_libraries(muster_ctl PRIVATE muster_storage_postgres
   muster_settings muster_storage_mysql muster_tls yaml-cpp)
 add_subdirectory(backup/archive)
 target_link_libraries(muster_ctl PRIVATE muster_ctl_archive)
+add_subdirectory(operator/plan)
+add_subdirectory(operator/run)
+target_link_libraries(muster_ctl PRIVATE muster_operator)
 add_executable(musterctl tool/main.cpp)
 target_link_libraries(musterctl PRIVATE muster_ctl muster_options)
 set_target_properties(musterctl PROPERTIES

@@ -58,6 +58,8 @@ int run(int argc, const char* const* argv) {
   add_namespace(app, chosen);
   add_kv(app, chosen);
   add_xds(app, chosen);
+  add_k8s(app, chosen);
+  add_operator(app, chosen);
   add_api(app, chosen);
   add_login(app, chosen);
   add_user(app, chosen);

@@ -31,7 +31,8 @@ struct command_group {
 };
 
 std::vector<command_group> command_groups() {
-  return {{"Cluster", {"status", "health", "member", "tls", "xds"}},
+  return {{"Cluster",
+           {"status", "health", "member", "tls", "xds", "k8s", "operator"}},
           {"Data", {"config", "service", "instance", "namespace", "kv"}},
           {"Access control", {"login", "logout", "user", "role", "permission"}},
           {"Backup and migration", {"backup", "verify", "restore", "migrate"}},
@@ -49,6 +50,7 @@ constexpr auto examples = std::to_array<std::string_view>({
     "tls init --dir tls --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "xds bootstrap envoy --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "xds status",
+    "operator --image registry.example.com/muster:0.3.0",
     "config list --namespace prod --data-id 'app*'",
     "config get app.yml",
     "config put app.yml --file app.yml --validate",

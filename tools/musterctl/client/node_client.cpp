@@ -300,6 +300,16 @@ result<node_client> node_client::of_user(const node_options& wanted) {
   return open(wanted, true);
 }
 
+result<node_client> node_client::direct(const std::string& node,
+                                        outbound::trust_store_ptr trusted) {
+  auto where = address_in(node);
+  if (!where)
+    return std::unexpected(where.error());
+  node_client out(std::move(*where));
+  out.trusted_ = std::move(trusted);
+  return out;
+}
+
 result<node_client> node_client::at(const std::string& node) const {
   auto where = address_in(node);
   if (!where)

@@ -83,6 +83,10 @@ public:
   static result<node_client> of_nobody(const node_options& wanted);
   /// Authenticates with MUSTER_TOKEN, or else with the node's saved login.
   static result<node_client> of_user(const node_options& wanted);
+  /// Ignores saved logins and variables. Without `trusted`, it uses no TLS.
+  static result<node_client>
+  direct(const std::string& node,
+         std::shared_ptr<const outbound::trust_store> trusted);
 
   /// Returns a client for another node of the cluster, with the same login.
   result<node_client> at(const std::string& node) const;

@@ -1,0 +1,153 @@
+// musterctl k8s
+#include <memory>
+#include <string>
+
+#include <CLI/CLI.hpp>
+#include <boost/json/value.hpp>
+
+#include "actors/core/base/utc_text.hpp"
+#include "protocols/k8s/client/object.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/conflux/documents.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
+
+namespace muster::ctl {
+
+namespace {
+namespace k8s_commands {
+
+using k8s::items_at;
+
+struct k8s_request {
+  node_options at;
+  std::string format = "table";
+  std::string filter;
+  bool lists_items = false;
+  std::string cluster;
+};
+
+result<boost::json::value> call(const k8s_request& wanted,
+                                const node_request& request) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto response = node->send(request);
+  if (!response)
+    return std::unexpected(response.error());
+  if (response->status == 404 && !response->body.starts_with("{\"message\""))
+    return fail(errc::failed_precondition,
+                "the Kubernetes sync is not enabled on " + node->name()
+                    + "; start the node with --k8s.sync.enabled=true");
+  if (response->status != 200)
+    return std::unexpected(node->failure(*response));
+  return object_in(response->body);
+}
+
+std::string field(const boost::json::value& of, std::string_view name) {
+  return conflux::text_at(of, name);
+}
+
+std::string notes_of(const boost::json::value& task,
+                     const std::string& cluster) {
+  std::string out;
+  const auto note = [&](const std::string& text) {
+    out += printable(cluster + ", " + field(task, "name") + ": " + text) + '\n';
+  };
+  if (const auto& last = k8s::value_at(task, {"lastError"}); !last.is_null())
+    note("last error at "
+         + utc_text(static_cast<std::uint64_t>(k8s::number_at(last, {"time"})))
+         + 'Z' + ": " + field(last, "message"));
+  if (k8s::number_at(task, {"held"}) != 0)
+    note(field(task, "held")
+         + " are kept although Kubernetes does not list them; if they are "
+           "really gone, run `musterctl k8s prune "
+         + cluster + '`');
+  for (const auto& one : items_at(task, {"problems"}))
+    note(field(one, "object") + ": " + field(one, "message"));
+  return out;
+}
+
+std::string status_as_text(const boost::json::value& status,
+                           const k8s_request& wanted) {
+  text_table tasks{{"cluster", "task", "state", "synced", "problems", "lag"},
+                   {}};
+  text_table items{{"cluster", "task", "from", "to", "count"}, {}};
+  std::string notes;
+  bool has_more = false;
+  for (const auto& cluster : items_at(status, {"clusters"}))
+    for (const auto& task : items_at(cluster, {"tasks"})) {
+      const auto name = field(cluster, "name");
+      tasks.rows.push_back({name, field(task, "name"), field(task, "state"),
+                            field(task, "synced"), field(task, "problemCount"),
+                            field(task, "lagMs") + " ms"});
+      notes += notes_of(task, name);
+      const auto rows = items_at(task, {"items"});
+      for (const auto& one : rows)
+        items.rows.push_back({name, field(task, "name"), field(one, "from"),
+                              field(one, "to"), field(one, "count")});
+      has_more |=
+          std::cmp_less(rows.size(), k8s::number_at(task, {"itemCount"}));
+    }
+  for (const auto& one : items_at(status, {"formerClusters"}))
+    notes += printable(conflux::text_of(one))
+             + " is no longer in the settings; `musterctl k8s prune` removes "
+               "what was imported from it.\n";
+  auto out = k8s::flag_at(status, {"running"})
+                 ? as_table(tasks)
+                 : "No member runs the sync at the moment.\n";
+  if (wanted.lists_items || !wanted.filter.empty())
+    out += '\n' + as_table(items)
+           + (has_more ? "There are more; select them with --filter.\n" : "");
+  return notes.empty() ? out : out + '\n' + notes;
+}
+
+result<std::string> print_status(const k8s_request& wanted) {
+  const auto status = call(wanted, {.path = "/muster/v1/k8s/status",
+                                    .query = {{"filter", wanted.filter}}});
+  if (!status)
+    return std::unexpected(status.error());
+  return wanted.format == "table"
+             ? status_as_text(*status, wanted)
+             : conflux::shown_as(wanted.format, *status, {});
+}
+
+result<std::string> prune(const k8s_request& wanted) {
+  const auto done = call(wanted, {.method = "POST",
+                                  .path = "/muster/v1/k8s/prune",
+                                  .query = {{"cluster", wanted.cluster}}});
+  if (!done)
+    return std::unexpected(done.error());
+  return printable(wanted.cluster + ": " + field(*done, "message")) + '\n';
+}
+
+} // namespace k8s_commands
+} // namespace
+
+void add_k8s(CLI::App& app, action& chosen) {
+  const auto wanted = std::make_shared<k8s_commands::k8s_request>();
+  auto* group = app.add_subcommand("k8s", "Inspect the sync with Kubernetes");
+  group->require_subcommand(1);
+  add_node_options(*group, wanted->at);
+
+  auto* status = group->add_subcommand(
+      "status", "Show what is synced, the lag, problems and the last error");
+  status->add_flag("--items", wanted->lists_items, "List the synced objects");
+  status->add_option("--filter", wanted->filter,
+                     "List the objects whose names contain this text");
+  add_output_option(*status, wanted->format);
+  status->callback([wanted, &chosen] {
+    chosen = [wanted] { return k8s_commands::print_status(*wanted); };
+  });
+
+  auto* pruning = group->add_subcommand(
+      "prune", "Remove the imports that a Kubernetes cluster no longer lists");
+  pruning->add_option("cluster", wanted->cluster, "The cluster's name")
+      ->required();
+  pruning->callback([wanted, &chosen] {
+    chosen = [wanted] { return k8s_commands::prune(*wanted); };
+  });
+}
+
+} // namespace muster::ctl

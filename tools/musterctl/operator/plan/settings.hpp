@@ -1,0 +1,25 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace muster::k8s_operator {
+
+/// What the administrator who installs the operator decides. The author of a
+/// MusterCluster cannot change it.
+struct operator_settings {
+  std::string space = {}; ///< the Kubernetes namespace
+  std::string image = {}; ///< for a spec that names none
+  /// Repositories that a spec can use, in addition to that of `image`.
+  std::vector<std::string> repositories = {};
+  std::vector<std::string> pull_secrets = {};
+  std::string cluster_domain = "cluster.local";
+
+  /// The members of this one cluster sync with Kubernetes. They run with the
+  /// service account, and get the variables, which are `NAME=VALUE`.
+  std::string sync_cluster = {};
+  std::string sync_account = {};
+  std::vector<std::string> sync_variables = {};
+};
+
+} // namespace muster::k8s_operator
