@@ -37,6 +37,39 @@ memquorum: {enabled: false}
 # The ports of Apollo (HTTP only), Conflux and MemQuorum.
 shared: {httpPort: 8080, grpcPort: 9090}
 
+# Two-way sync with this Kubernetes cluster: deploy/docs/apis/kubernetes.md
+sync:
+  enabled: false
+  # The name of this Kubernetes cluster in metadata, metrics and the status.
+  clusterName: default
+  # With operator.enabled: the name of the one MusterCluster that syncs.
+  musterCluster: ""
+  # Services become Muster services. This needs a ClusterRole.
+  services:
+    enabled: true
+    # Patterns. If empty, all namespaces except kube-*.
+    namespaces: []
+    selector: ""
+    # If false, only Services with the annotation muster.io/sync: "true".
+    byDefault: true
+    # Other namespaces keep their name.
+    namespaceMap: [default=public]
+    podLabels: false
+    externalNames: false
+  # Muster services become Services.
+  export:
+    # [NAMESPACE/][GROUP@@]SERVICE[=KUBERNETES_NAMESPACE], with * for any text.
+    services: []
+    # If empty, the release's namespace.
+    namespace: ""
+  configs:
+    # KUBERNETES_NAMESPACE=NAMESPACE[/GROUP]. Only these namespaces can write and read configs.
+    namespaces: []
+    # Also project configs into Secrets. Muster can then read all Secrets of those namespaces.
+    secrets: false
+    # Refuse other writers of projected keys. This needs Kubernetes 1.30.
+    protect: true
+
 # Any other settings of musterd, such as `log.format: json`. A change restarts the pods one by one.
 # They are stored in a ConfigMap, so pass secrets with extraEnv instead.
 settings: {}
@@ -113,6 +146,21 @@ restore:
   # The name of an archive in the backup claim. While it is set, no node runs, and a Job restores
   # the archive to a new claim for the first pod. Follow the steps in the manual.
   archive: ""
+
+# Installs the operator instead of a cluster: deploy/docs/getting-started/operator.md
+operator:
+  enabled: false
+  # The definition of MusterCluster is cluster-wide, so only one release can install it.
+  installCRD: true
+  # One is the leader, and the others stand by.
+  replicas: 2
+  # Seconds after which a standby takes over from a leader that has failed.
+  leaseSeconds: 15
+  # Image repositories that a MusterCluster can use, in addition to image.repository.
+  allowedRepositories: []
+  resources:
+    requests: {cpu: 20m, memory: 64Mi}
+    limits: {memory: 256Mi}
 
 # Resources of the pods that run musterctl: backups, restores and the metrics account.
 jobResources:

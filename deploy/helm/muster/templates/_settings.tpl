@@ -28,6 +28,37 @@ memquorum.enabled: "{{ .memquorum.enabled }}"
 shared.http-port: "{{ .shared.httpPort }}"
 shared.grpc-port: "{{ .shared.grpcPort }}"
 {{- end }}
+{{- include "muster.syncSettings" . }}
+{{- end }}
+
+{{- define "muster.syncSettings" -}}
+{{- with .Values.sync }}
+{{- if .enabled }}
+k8s.sync.enabled: "true"
+k8s.sync.cluster-name: {{ quote .clusterName }}
+k8s.sync.owner: {{ include "muster.syncOwner" $ | quote }}
+k8s.sync.services: "{{ .services.enabled }}"
+k8s.sync.namespaces: {{ join "," .services.namespaces | quote }}
+k8s.sync.selector: {{ quote .services.selector }}
+k8s.sync.by-default: "{{ .services.byDefault }}"
+k8s.sync.namespace-map: {{ join "," .services.namespaceMap | quote }}
+k8s.sync.pod-labels: "{{ .services.podLabels }}"
+k8s.sync.external-names: "{{ .services.externalNames }}"
+k8s.sync.export: {{ join "," .export.services | quote }}
+k8s.sync.export-namespace: {{ include "muster.exportNamespace" $ | quote }}
+k8s.sync.config-namespaces: {{ join "," .configs.namespaces | quote }}
+k8s.sync.secrets: "{{ .configs.secrets }}"
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Distinguishes this release's exported objects from those of other releases. */}}
+{{- define "muster.syncOwner" -}}
+{{ printf "%s.%s" (include "muster.name" .) .Release.Namespace | trunc 63 | trimSuffix "-" }}
+{{- end }}
+
+{{- define "muster.exportNamespace" -}}
+{{ .Values.sync.export.namespace | default .Release.Namespace }}
 {{- end }}
 
 {{/* The settings that come from the Secret, as a YAML map of setting: key. */}}

@@ -1,3 +1,4 @@
+{{- if not .Values.operator.enabled }}
 {{- $name := include "muster.name" . -}}
 apiVersion: v1
 kind: ConfigMap
@@ -30,4 +31,5 @@ data:
   {{- range $index, $config := . }}
   config-{{ $index }}: {{ toRawJson $config.content }}
   {{- end }}
+{{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if not .Values.operator.enabled }}
 {{- $name := include "muster.name" . -}}
 apiVersion: v1
 kind: ServiceAccount
@@ -25,3 +26,4 @@ metadata:
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
 subjects:
   - {kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace | quote }}}
+{{- end }}

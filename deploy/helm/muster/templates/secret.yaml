@@ -1,4 +1,4 @@
-{{- if not .Values.existingSecret }}
+{{- if not (or .Values.existingSecret .Values.operator.enabled) }}
 {{- $stored := (lookup "v1" "Secret" .Release.Namespace (include "muster.name" .)).data | default dict }}
 {{- /* All keys exist from the start, so that a rollback removes none. The suffix satisfies the password rules. */}}
 {{- $generated := dict

@@ -1,3 +1,4 @@
+{{- if not .Values.operator.enabled }}
 {{- $name := include "muster.name" . }}
 {{- $service := .Values.service -}}
 apiVersion: v1
@@ -43,3 +44,4 @@ spec:
     - {name: {{ .name }}, port: {{ .port }}, protocol: {{ .protocol }}}
     {{- end }}
     - {name: cluster, port: 9849, protocol: TCP}
+{{- end }}

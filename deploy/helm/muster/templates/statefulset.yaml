@@ -1,3 +1,4 @@
+{{- if not .Values.operator.enabled }}
 {{- $name := include "muster.name" . }}
 {{- $secrets := include "muster.secretSettings" . | fromYaml }}
 {{- $ports := include "muster.clientPorts" . | fromYamlArray }}
@@ -125,3 +126,4 @@ spec:
       metadata:
         name: data
       spec: {{- include "muster.claimSpec" .Values.persistence | nindent 8 }}
+{{- end }}
