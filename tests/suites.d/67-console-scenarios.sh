@@ -7,5 +7,5 @@
 # minutes: 20
 # covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
 # covers: protocols/apollo/ tests/apollo/shared.py tests/oidc/ tests/ldap/certificates.py
-# covers: tests/clients/harness/
+# covers: tests/clients/harness/ protocols/xds/server/status.cpp protocols/k8s/sync/
 exec "$ROOT/build/console-venv/bin/python" "$ROOT/tests/console/run.py" --alone "$@"

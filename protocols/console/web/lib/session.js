@@ -14,7 +14,9 @@ import { read, send } from "./api.js";
  * @property {boolean} isTls
  * @property {boolean} isStandalone
  * @property {boolean} hasAudit
+ * @property {boolean} hasKubernetes the sync with Kubernetes is enabled
  * @property {number} apolloPort 0 if the Apollo API is disabled
+ * @property {number} xdsPort 0 if xDS is disabled
  * @property {{port: number, hasAcl: boolean, configPrefix: string, token: string} | null} consul
  *   null if the Consul API is not offered here. `token` is a fingerprint of the
  *   entered token, or empty

@@ -23,6 +23,8 @@ export function areas() {
   const members = { path: "/muster/v1/cluster/members" };
   const audit = { path: "/nacos/v3/console/audit/logs" };
   const spaces = { path: "/nacos/v3/console/core/namespace" };
+  const xds = { path: "/muster/v1/xds/status" };
+  const k8s = { path: "/muster/v1/k8s/status" };
   const isAbsent = !session.consul;
   return [
     { name: "overview", label: t("Overview"), need: status },
@@ -32,6 +34,14 @@ export function areas() {
     { name: "kv", label: t("Consul KV"), isAbsent, need: { path: "/v1/kv/" } },
     { name: "sessions", label: t("Consul sessions"), isAbsent, need: { path: "/v1/session/list" } },
     { name: "apollo", label: t("Apollo apps"), hasStyle: true, isAbsent: !session.apolloPort },
+    { name: "xds", label: t("xDS clients"), hasStyle: true, isAbsent: !session.xdsPort, need: xds },
+    {
+      name: "k8s",
+      label: "Kubernetes",
+      hasStyle: true,
+      isAbsent: !session.hasKubernetes,
+      need: k8s,
+    },
     { name: "accounts", label: t("Accounts") },
     {
       name: "audit",

@@ -6,6 +6,7 @@ export default {
   Namespaces: "命名空间",
   "Consul KV": "Consul 键值",
   "Consul sessions": "Consul 会话",
+  "xDS clients": "xDS 客户端",
   Accounts: "账户",
   "Audit log": "审计日志",
   Cluster: "集群",

@@ -219,8 +219,8 @@ export function trafficButton(key, current, enables) {
 }
 
 /**
- * The server refuses to remove instances that belong to a connection or to
- * Consul.
+ * The server refuses to remove instances that belong to a connection, to Consul
+ * or to Kubernetes.
  * @param {Instance} one
  */
 export const isRemovable = (one) => one.kind === "persistent" || one.kind === "beats";

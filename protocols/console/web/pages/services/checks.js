@@ -138,6 +138,15 @@ export function checksCard(page, key, one, signal) {
       body,
       note(t("This instance is not probed. It stays registered as long as its SDK is connected.")),
     );
+  } else if (one.kind === "synced") {
+    fill(
+      body,
+      note(
+        t(
+          "This instance is not probed. It is healthy while Kubernetes reports it as ready, and only Kubernetes can remove it.",
+        ),
+      ),
+    );
   } else if (!session.consul) {
     fill(
       body,

@@ -31,7 +31,7 @@ const columns = () => [
       ),
     width: "clamp(100px, 15vw, 200px)",
   },
-  { title: t("Source"), cell: (row) => doorBadges(row.doors), width: "clamp(132px, 12vw, 160px)" },
+  { title: t("Source"), cell: (row) => doorBadges(row.doors), width: "clamp(132px, 15vw, 196px)" },
 ];
 
 /**

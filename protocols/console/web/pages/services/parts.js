@@ -5,7 +5,7 @@ import { t } from "../../lib/words.js";
 
 /** @typedef {{namespaceId: string, groupName: string, serviceName: string}} Key */
 /** @typedef {Record<string, string>} Metadata */
-/** @typedef {"nacos" | "consul"} Door */
+/** @typedef {"nacos" | "consul" | "k8s"} Door */
 
 /**
  * @typedef {object} Summary
@@ -35,10 +35,11 @@ import { t } from "../../lib/words.js";
  * @property {boolean} enabled
  * @property {number} weight
  * @property {Door} door
- * @property {"persistent" | "beats" | "connection" | "catalog"} kind
- * @property {string} clientId for Consul instances, `node/service id`
+ * @property {"persistent" | "beats" | "connection" | "catalog" | "synced"} kind
+ * @property {string} clientId for Consul instances, `node/service id`; for
+ *   imported ones, `k8s/cluster/namespace/object`
  * @property {string} [consulService]
- * @property {boolean} [inMaintenance] only the Consul API can end it
+ * @property {boolean} [inMaintenance] only the instance's source can end it
  * @property {Metadata} metadata
  * @property {Metadata} registeredMetadata without the operators' overrides
  */
@@ -99,9 +100,12 @@ export const placeOf = (key, { clusterName, ip, port }) => ({ ...key, clusterNam
 /** @param {import("../../lib/dom.js").Child[]} all */
 export const inRow = (...all) => h("span", { class: "row" }, ...all);
 
+/** The names are short, because three of them can share a table cell. */
+const sourceNames = { nacos: "Nacos", consul: "Consul", k8s: "K8s" };
+
 /** @param {Door[]} doors */
 export const doorBadges = (doors) =>
-  doors.length ? inRow(doors.map((door) => badge(door === "nacos" ? "Nacos" : "Consul"))) : "–";
+  doors.length ? inRow(doors.map((door) => badge(sourceNames[door]))) : "–";
 
 /** @param {Summary} service */
 export function healthBadge({ ipCount: all, healthyInstanceCount: healthy }) {
@@ -124,4 +128,5 @@ export const kindOf = (one) =>
     beats: t("Heartbeats"),
     connection: t("SDK connection"),
     catalog: t("Catalog"),
+    synced: t("Imported"),
   })[one.kind];

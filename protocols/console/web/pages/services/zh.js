@@ -32,10 +32,15 @@ export default {
   Group: "分组",
   Healthy: "健康",
   Heartbeats: "临时（心跳）",
+  Imported: "已导入",
   Instances: "实例",
+  "Kubernetes cluster": "Kubernetes 集群",
+  "Kubernetes object": "Kubernetes 对象",
   "This instance has no health checks.": "没有健康检查。",
   "This instance is not probed. It is healthy as long as it sends heartbeats.":
     "不做探测：只要持续收到心跳即为健康。",
+  "This instance is not probed. It is healthy while Kubernetes reports it as ready, and only Kubernetes can remove it.":
+    "不做探测：Kubernetes 报告其就绪即为健康，且只有 Kubernetes 能移除它。",
   "This instance is not probed. It stays registered as long as its SDK is connected.":
     "不做探测：实例随 SDK 的连接存续。",
   "This instance is not probed. Its health is set manually.": "不做探测：健康状态由人工设置。",
