@@ -136,3 +136,10 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is ignoring invalid xDS rules or service values. Run musterctl xds status."
+
+      - alert: MusterKubernetesSyncBehind
+        expr: muster_k8s_lag_seconds > 60 or muster_k8s_held_removals > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.task }} is behind the Kubernetes cluster {{ $labels.cluster }}. Run musterctl k8s status."

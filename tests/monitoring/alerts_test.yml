@@ -217,3 +217,18 @@ tests:
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
             exp_annotations: {summary: "ill is ignoring invalid xDS rules or service values. Run musterctl xds status."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_k8s_lag_seconds{cluster="ill",task="import-services"}', values: '0+60x30'}
+      - {series: 'muster_k8s_lag_seconds{cluster="well",task="import-services"}', values: '0.01x30'}
+      - {series: 'muster_k8s_held_removals{cluster="ill",task="import-configs"}', values: '3x30'}
+      - {series: 'muster_k8s_held_removals{cluster="well",task="import-configs"}', values: '0x18 3 0x10'}
+    alert_rule_test:
+      - alertname: MusterKubernetesSyncBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {cluster: ill, task: import-services, severity: warning}
+            exp_annotations: {summary: "import-services is behind the Kubernetes cluster ill. Run musterctl k8s status."}
+          - exp_labels: {cluster: ill, task: import-configs, severity: warning}
+            exp_annotations: {summary: "import-configs is behind the Kubernetes cluster ill. Run musterctl k8s status."}
