@@ -226,3 +226,31 @@ def compatible_mode(control: ControlPlane, node: Node) -> None:
                                      {}, "dataId=a&group=b&content=c") == (200, "true"),
                      "a write without credentials succeeds")
         assert len(release.run_backup("backup-now")) == 1
+
+
+def a_pod_calls_a_vm(control: ControlPlane, node: Node) -> None:
+    """The first steps of the manual's page on the sync."""
+    sync = {"enabled": True, "services": {"namespaces": ["sync"]},
+            "export": {"services": ["billing"]}}
+    with (Release(control, node, "sync", {"replicas": 1, "sync": sync}) as release,
+          Server(host=node.network.gateway, name="vm") as vm):
+        release.apply()
+        release.settle(1)
+        address, headers = release.endpoints()[0], release.credentials()
+        status, text = request(address, 8848, "POST", "/nacos/v3/admin/ns/instance", headers,
+                               f"serviceName=billing&ip={vm.host}&port={vm.port}&ephemeral=false")
+        assert status == 200, text
+        host = "billing.sync.svc.cluster.local"
+        release.wait(lambda: node.network.resolve(host) == [vm.host], "the exported Service")
+        pod = release.get("statefulsets", "muster")["spec"]["template"]["spec"]
+        caller = {key: pod["containers"][0][key] for key in ("name", "image", "securityContext")}
+        control.api.call("POST", path_of("pods", "sync"), {"metadata": {"name": "caller"}, "spec": {
+            "restartPolicy": "Never", "enableServiceLinks": False,
+            "securityContext": pod["securityContext"], "containers": [
+                {**caller, "command": ["/usr/bin/musterctl", "health", f"--node={host}:{vm.port}"]}
+            ]}})
+        release.wait(lambda: release.get("pods", "caller")["status"]["phase"] == "Succeeded",
+                     lambda: f"the pod reaches the VM: {release.log('caller')}")
+        release.wait(lambda: address in request(
+            address, 8848, "GET", "/nacos/v1/ns/instance/list?serviceName=muster&namespaceId=sync",
+            headers)[1], "the chart's own Service is imported")

@@ -14,6 +14,8 @@ VALUE_SETS: dict[str, Object] = {
     "defaults": {},
     "everything": ALL_APIS | {
         "replicas": 5, "backup": {"enabled": True, "storageClass": "slow"},
+        "sync": {"enabled": True, "export": {"services": ["a", "b=default"]},
+                 "configs": {"namespaces": ["default=public"], "secrets": True}},
         "serviceMonitor": {"enabled": True, "labels": {"release": "prometheus"}},
         "service": {"type": "NodePort", "port": 80, "nodePort": 30848, "annotations": {"a": "b"}},
         "ingress": {"enabled": True, "className": "nginx", "annotations": {"a": "b"},

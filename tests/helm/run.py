@@ -21,7 +21,7 @@ from support.checks import run_checks
 MANIFESTS = [manifests.lint, manifests.bad_values, manifests.value_sets]
 DEFAULT = [lifecycle.scale_upgrade_and_back_up]
 LONG = [lifecycle.retained_claims, lifecycle.single_node, lifecycle.no_second_cluster,
-        lifecycle.restore, lifecycle.compatible_mode]
+        lifecycle.restore, lifecycle.compatible_mode, lifecycle.a_pod_calls_a_vm]
 
 
 def bound(check: Callable[..., None], *arguments: object) -> Callable[[], None]:

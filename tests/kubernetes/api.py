@@ -39,6 +39,9 @@ class Api:
         self._idle.append(connection)
         return json.loads(text) if text.startswith(b"{") else {}
 
+    def forget_connections(self) -> None:
+        self._idle = []
+
     def get(self, path: str) -> Object:
         return self.call("GET", path)
 
@@ -83,7 +86,26 @@ class Api:
         return response
 
 
+class RetryingApi(Api):
+    """Waits for an API server that is restarting, as the kubelet does."""
+
+    def __init__(self, api: Api) -> None:
+        vars(self).update(vars(api), _idle=[])
+
+    def call(self, method: str, path: str, body: Object | None = None) -> Object:
+        deadline = time.monotonic() + 120
+        while True:
+            try:
+                return super().call(method, path, body)
+            except (OSError, http.client.HTTPException) as error:
+                if time.monotonic() > deadline or (isinstance(error, ApiError)
+                                                   and error.status not in (503, 504)):
+                    raise
+            time.sleep(0.2)
+
+
 def path_of(resource: str, namespace: str, name: str = "") -> str:
     group = {"statefulsets": "apis/apps/v1", "jobs": "apis/batch/v1", "cronjobs": "apis/batch/v1",
+             "leases": "apis/coordination.k8s.io/v1", "musterclusters": "apis/muster.io/v1alpha1",
              "endpointslices": "apis/discovery.k8s.io/v1"}.get(resource, "api/v1")
     return f"/{group}/namespaces/{namespace}/{resource}/{name}".rstrip("/")

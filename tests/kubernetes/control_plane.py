@@ -14,6 +14,7 @@ from support.server import ROOT, wait_until
 
 LOGS = Path(os.environ.get("MUSTER_TEST_LOGS", ROOT / "build/test-logs"))
 PORT = 6443
+ETCD = "http://127.0.0.1:2379"
 # Each controller costs CPU time, and those for nodes would evict the pods of the stand-in.
 CONTROLLERS = ("statefulset", "job", "endpointslice", "disruption", "garbagecollector",
                "serviceaccount", "root-ca-cert-publisher", "pvc-protection")
@@ -70,6 +71,14 @@ class ControlPlane:
                      path_of("configmaps", name, "kube-root-ca.crt")):
             self._wait_for(path)
 
+    def restart_api_server(self) -> None:
+        """All watches end, and the new process no longer has their versions."""
+        killed = self._processes.pop("kube-apiserver")
+        killed.kill()
+        killed.wait()
+        self.api.forget_connections()
+        self._start_api_server()
+
     def _create_credentials(self) -> Api:
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
                         "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj", "/CN=kube",
@@ -87,21 +96,24 @@ class ControlPlane:
         return Api(self.address, PORT, ca, token)
 
     def _start_all(self) -> None:
-        etcd = "http://127.0.0.1:2379"
-        self._start("etcd", "--data-dir=etcd", f"--listen-client-urls={etcd}",
-                    f"--advertise-client-urls={etcd}", "--listen-peer-urls=http://127.0.0.1:2380")
-        self._start("kube-apiserver", f"--etcd-servers={etcd}", f"--bind-address={self.address}",
+        self._start("etcd", "--data-dir=etcd", f"--listen-client-urls={ETCD}",
+                    f"--advertise-client-urls={ETCD}", "--listen-peer-urls=http://127.0.0.1:2380")
+        self._start_api_server()
+        self._start("kube-controller-manager", "--kubeconfig=kubeconfig", "--secure-port=0",
+                    "--leader-elect=false", "--root-ca-file=ca.pem",
+                    f"--controllers={','.join(self._controllers)}")
+
+    def _start_api_server(self) -> None:
+        self._start("kube-apiserver", f"--etcd-servers={ETCD}", f"--bind-address={self.address}",
                     f"--advertise-address={self.address}", f"--secure-port={PORT}",
                     "--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.96.0.0/24",
                     "--tls-cert-file=ca.pem", "--tls-private-key-file=key.pem",
-                    "--token-auth-file=tokens.csv", "--authorization-mode=RBAC",
+                    "--token-auth-file=tokens.csv", "--client-ca-file=ca.pem",
+                    "--authorization-mode=RBAC",
                     f"--service-account-issuer=https://{self.address}:{PORT}",
                     "--service-account-key-file=ca.pem",
                     "--service-account-signing-key-file=key.pem")
         self._wait_for("/readyz")
-        self._start("kube-controller-manager", "--kubeconfig=kubeconfig", "--secure-port=0",
-                    "--leader-elect=false", "--root-ca-file=ca.pem",
-                    f"--controllers={','.join(self._controllers)}")
 
     def _start(self, name: str, *arguments: str) -> None:
         with (LOGS / f"{name}.log").open("ab") as log:

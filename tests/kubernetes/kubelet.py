@@ -5,6 +5,7 @@ read-only root, HTTP probes and grace period. It ignores placement rules, resour
 profiles and NetworkPolicies, and it does not refresh mounted Secrets and ConfigMaps.
 """
 
+import contextlib
 import http.client
 import os
 import threading
@@ -12,7 +13,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Self
 
-from kubernetes.api import Object
+from kubernetes.api import Object, RetryingApi
 from kubernetes.control_plane import ControlPlane
 from kubernetes.network import Network
 from kubernetes.pod import NODE, Image, Node, Pod
@@ -25,8 +26,8 @@ class Kubelet:
         # Containers run as other users, and must be able to read their files.
         os.umask(0o022)
         (folder / "root").mkdir(parents=True)
-        self.node = Node(control.api, network, Volumes(control.api, folder / "volumes"), images,
-                         folder)
+        api = RetryingApi(control.api)
+        self.node = Node(api, network, Volumes(api, folder / "volumes"), images, folder)
         self._pods: dict[str, Pod] = {}
         self._threads: list[threading.Thread] = []
         self._slices: dict[str, Object] = {}
@@ -46,14 +47,20 @@ class Kubelet:
             thread.join()
 
     def _follow(self, path: str, handle: Callable[[str, Object], None]) -> None:
-        reason = "closed"
+        known: dict[str, Object] = {}
         try:
-            for event in self.node.api.watch(path):
-                handle(*event)
-        except (OSError, ValueError, http.client.HTTPException) as error:
-            reason = repr(error)
-        if not self.node.stopping.is_set():
-            self.node.problems.append(f"kubelet: the watch of {path} ended: {reason}")
+            while not self.node.stopping.is_set():
+                # A new watch does not report what was deleted since the last one ended.
+                listed = {each["metadata"]["uid"] for each in self.node.api.get(path)["items"]}
+                for uid in known.keys() - listed:
+                    handle("DELETED", known.pop(uid))
+                with contextlib.suppress(OSError, ValueError, http.client.HTTPException):
+                    for event, changed in self.node.api.watch(path):
+                        known[changed["metadata"]["uid"]] = changed
+                        handle(event, changed)
+                self.node.stopping.wait(0.2)
+        except (OSError, http.client.HTTPException) as error:
+            self.node.problems.append(f"kubelet: cannot list {path}: {error!r}")
 
     def _on_pod(self, event: str, pod: Object) -> None:
         about = pod["metadata"]

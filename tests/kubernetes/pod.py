@@ -4,10 +4,12 @@ import contextlib
 import dataclasses
 import http.client
 import json
+import ssl
 import subprocess
 import sys
 import threading
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 from kubernetes.api import Api, ApiError, Object, path_of
@@ -43,6 +45,10 @@ class Node:
     problems: list[str] = dataclasses.field(default_factory=list)
     # Pods with these names, as NAMESPACE/NAME, stay Pending.
     unschedulable: set[str] = dataclasses.field(default_factory=set)
+    # The containers of these pods are killed, and stay down until the name is removed.
+    killed: set[str] = dataclasses.field(default_factory=set)
+    # By namespace: called with a pod's name just before its container gets SIGTERM.
+    before_stop: dict[str, Callable[[str], None]] = dataclasses.field(default_factory=dict)
     stopping: threading.Event = dataclasses.field(default_factory=threading.Event)
 
     def problems_in(self, namespace: str) -> list[str]:
@@ -73,6 +79,12 @@ class Probe:
     def _request(self, target: Object, timeout: int) -> bool:
         port = self._ports.get(target["port"], target["port"])
         connection = http.client.HTTPConnection(self._address, port, timeout=timeout)
+        if target["scheme"] == "HTTPS":
+            # The kubelet does not verify the certificate.
+            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
+            connection = http.client.HTTPSConnection(self._address, port, timeout=timeout,
+                                                     context=tls)
         try:
             connection.request("GET", target["path"])
             return 200 <= connection.getresponse().status < 400
@@ -142,11 +154,14 @@ class Pod:
             time.sleep(3 * TICK_S)
         return False
 
-    def _report(self, phase: str, address: str, *, ready: bool) -> None:
+    def _report(self, phase: str, address: str, *, ready: bool, waiting: bool = False) -> None:
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        state = "terminated" if phase != "Running" else "waiting" if waiting else "running"
         self._call("PATCH", "/status", {
             "metadata": {"uid": self._pod["metadata"]["uid"]},
             "status": {"phase": phase, "podIP": address, "podIPs": [{"ip": address}],
+                       "containerStatuses": [{"name": self._container["name"], "ready": ready,
+                                              "state": {state: {}}}],
                        "conditions": [{"type": "Ready", "status": str(ready),
                                        "lastTransitionTime": now}]}})
 
@@ -162,7 +177,11 @@ class Pod:
                 process.kill()
             code = process.wait()
             self._note(f"exit code {code}")
-            if policy == "Always" and not self._node.stopping.is_set() and (
+            if self.name in self._node.killed:
+                self._report("Running", sandbox.address, ready=False, waiting=True)
+                while self.name in self._node.killed and not self._ending():
+                    time.sleep(TICK_S)
+            elif policy == "Always" and not self._node.stopping.is_set() and (
                     code or not self._ending()):
                 self._node.problems.append(f"{self.name} exited with {code}; see {self._log}")
             if self._ending() or policy == "Never" or (policy == "OnFailure" and not code):
@@ -175,7 +194,12 @@ class Pod:
                                         for kind in ("startup", "liveness", "readiness"))
         reported, signalled = None, False
         while process.poll() is None and not self._node.stopping.is_set():
+            if self.name in self._node.killed:
+                return
             if self._kill_at is not None and not signalled:
+                namespace, name = self.name.split("/")
+                if observe := self._node.before_stop.get(namespace):
+                    observe(name)
                 self._note("SIGTERM")
                 process.terminate()
                 signalled = True

@@ -17,6 +17,8 @@ def read_data(api: Api, resource: str, namespace: str, name: str) -> dict[str, s
 
 
 def field_of(pod: Object, path: str) -> str:
+    if key := re.fullmatch(r"metadata\.(annotations|labels)\['(.+)'\]", path):
+        return pod["metadata"][key[1]][key[2]]
     section, name = path.split(".")
     return pod[section][name]
 
@@ -115,6 +117,14 @@ class Volumes:
         about = next(value for key, value in volume.items() if key != "name")
         _write_files(folder, _files_of(self._api, pod, volume), about["defaultMode"], group)
         return folder, True
+
+    def renew_token(self, pod: Object) -> None:
+        """Replaces the service account's token, as the kubelet does before it expires."""
+        for volume in pod["spec"]["volumes"]:
+            if volume["name"].startswith("kube-api-access-"):
+                folder = self._folder / pod["metadata"]["uid"] / volume["name"] / "..data"
+                (folder / "draft").write_text(_files_of(self._api, pod, volume)["token"])
+                (folder / "draft").replace(folder / "token")
 
     def _bind(self, namespace: str, name: str, group: int) -> Path:
         """Like a storage class that waits for the first consumer, and formats with ext4."""

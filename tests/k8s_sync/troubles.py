@@ -1,0 +1,89 @@
+"""The sync through failures of the real API server and of Muster's leader."""
+
+import base64
+import json
+
+from k8s_sync.objects import (
+    addresses,
+    becomes,
+    config,
+    endpoint_slice,
+    service,
+    states,
+    tasks,
+    wait_for_error,
+)
+from k8s_sync.world import WORLD
+from service_mesh.nodes import Node, nodes
+
+from kubernetes.control_plane import PORT
+
+LISTS = 'muster_k8s_lists_total{cluster="default",task="import-services"}'
+
+
+def leader() -> Node:
+    return next(node for node in WORLD.nodes if node.metric(
+        'muster_job_active{name="k8s-default-import-services"}'))
+
+
+def create(name: str, address: str) -> None:
+    WORLD.create("services", service(name))
+    WORLD.create("endpointslices", endpoint_slice(name, address))
+
+
+def a_new_leader_writes_only_what_has_changed() -> None:
+    for name in ("stays", "stays-too", "goes"):
+        create(name, "10.7.3.1")
+    WORLD.create("configmaps", {"data": {"stays": "1"}, "metadata": {
+        "name": "stays", "annotations": {"muster.io/sync": "true"}}})
+    killed = leader()
+    other = next(node for node in WORLD.nodes if node is not killed)
+    becomes(lambda: (addresses(other, "goes"), config(other, "stays")), (["10.7.3.1:8080"], "1"))
+    killed.server.kill9()
+    WORLD.delete("services", "goes")
+    becomes(lambda: addresses(other, "goes"), [])
+    becomes(lambda: states(other), {"synced"})
+    writes = {name: one["writes"] for name, one in tasks(other).items() if one["writes"]}
+    assert writes == {"import-services": 1}, writes
+    create("new", "10.7.3.2")
+    killed.server.start()
+    becomes(lambda: addresses(killed, "new") + addresses(killed, "stays"),
+            ["10.7.3.2:8080", "10.7.3.1:8080"])
+
+
+def the_sync_outlasts_a_restart_and_a_revoked_token() -> None:
+    for name in ("kept", "kept-too", "lost"):
+        create(name, "10.7.4.1")
+    node = WORLD.nodes[0]
+    becomes(lambda: addresses(node, "lost"), ["10.7.4.1:8080"])
+    lists = sum(each.metric(LISTS) for each in WORLD.nodes)
+    WORLD.delete("secrets", "first", "muster")
+    WORLD.control.restart_api_server()
+    WORLD.delete("services", "lost")
+    wait_for_error(node, "401")
+    assert "failing" in states(node) and addresses(node, "lost") and addresses(node, "kept")
+    assert "401" in node.musterctl("k8s", "--node", node.server.address, "status")
+    WORLD.issue_token("second")
+    becomes(lambda: addresses(node, "lost"), [])
+    assert addresses(node, "kept")
+    # The new process no longer has the version of the watch.
+    becomes(lambda: sum(each.metric(LISTS) for each in WORLD.nodes) > lists, True)
+
+
+def a_kubeconfig_can_have_a_client_certificate() -> None:
+    folder = WORLD.control.folder
+    key = base64.b64encode((folder / "key.pem").read_bytes()).decode()
+    (folder / "by-certificate").write_text(json.dumps({
+        "current-context": "c",
+        "contexts": [{"name": "c", "context": {"cluster": "c", "user": "u"}}],
+        "clusters": [{"name": "c", "cluster": {"server": f"https://{WORLD.address}:{PORT}",
+                                               "certificate-authority": "ca.pem"}}],
+        "users": [{"name": "u", "user": {"client-certificate": "ca.pem",
+                                         "client-key-data": key}}]}))
+    with nodes(1, {"nacos.k8s.sync.enabled": "true", "nacos.k8s.sync.outsideCluster": "true",
+                   "nacos.k8s.sync.kubeConfig": folder / "by-certificate"}) as (node,):
+        wait_for_error(node, 'User "kube" cannot list')
+
+
+CHECKS = [a_kubeconfig_can_have_a_client_certificate, a_new_leader_writes_only_what_has_changed,
+          the_sync_outlasts_a_restart_and_a_revoked_token]
