@@ -92,8 +92,9 @@ def idle(sizes, name):
     clients = min(sizes["idle"], sizes["files"] - SPARE_FILES)
     with ExitStack() as stack:
         # The node divides its files between the ports.
-        unused = "server.grpc" if name == "idle-polls" else "server.http"
-        muster = _fresh(stack, lambda: Muster(settings={f"{unused}.max-connections": 100}))
+        http, grpc = (clients, 0) if name == "idle-polls" else (0, clients)
+        muster = _fresh(stack, lambda: Muster(settings={
+            "server.http.max-connections": http + 100, "server.grpc.max-connections": grpc + 100}))
         checked(loadgen.run(muster, "fill-configs", keys=1000), "fill-configs")
         loadgen.wait_until_calm(muster.pid)
         before = muster.rss_bytes()
