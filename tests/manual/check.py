@@ -38,7 +38,8 @@ TUTORIALS = [README, *sorted(DOCS.glob("getting-started/*.md")), *sorted(DOCS.gl
 # These pages count as if each of their blocks were marked as not run.
 NOT_RUN = {DOCS / "getting-started/three-machines.md": "needs three hosts with systemd",
            DOCS / "getting-started/containers.md": "needs Docker",
-           DOCS / "getting-started/kubernetes.md": "needs a Kubernetes cluster"}
+           DOCS / "getting-started/kubernetes.md": "needs a Kubernetes cluster",
+           DOCS / "getting-started/operator.md": "needs a Kubernetes cluster"}
 
 
 def expect_none(problems: Iterable[str]) -> None:
