@@ -225,6 +225,8 @@ def a_consumer_of_a_deleted_topic_is_replaced() -> None:
         becomes(shares, [1, 1])
         # Without a majority the node cannot write, so it leaves the group.
         os.kill(peer.server.pid, signal.SIGSTOP)
+        # Its threads run on for a moment, and could still acknowledge the writes.
+        os.waitid(os.P_PID, peer.server.pid, os.WSTOPPED)
         topic.produce(sets("k", "later", range(4), 2))
         becomes(lambda: "rejoining the consumer group" in node.server.log_text(), True)
         os.kill(peer.server.pid, signal.SIGCONT)
