@@ -34,9 +34,10 @@ namespace {
 /// instances between the services and the catalog.
 struct look_at_sessions {};
 struct exchange_instances {};
-/// Sent by a service that has a new view or needs to read the catalog.
+/// A service has a new view, or has yet to read the catalog.
 struct service_view_event {
   service_key key;
+  bool has_view = false;
   trace_context cause = {};
 };
 
@@ -140,7 +141,7 @@ public:
     rows_.on_down(m);
   }
   void on_service_update(const service_view_event& m) {
-    note_cause(unseen_[m.key], m.cause);
+    note_cause((m.has_view ? unseen_ : untold_)[m.key], m.cause);
     exchange();
   }
   void end_pause() {
@@ -432,7 +433,7 @@ api::catalog_ptr catalog_of(const node_context& node, std::string_view space) {
 void tell_catalog(const node_context& node, const service_key& key,
                   const trace_context& cause) {
   if (has_catalog(node.naming, key.space))
-    send(node, {key, cause});
+    send(node, {key, true, cause});
 }
 
 } // namespace muster::runtime
