@@ -171,7 +171,8 @@ TEST_CASE("later and refused settings are never silent") {
     const char* argument;
     bool warns;
   } rows[] = {
-      {"--nacos.k8s.sync.enabled=true", true},
+      {"--nacos.k8s.sync.enabled=true", false},
+      {"--nacos.k8s.sync.other=true", true},
       {"--nacos.core.auth.system.type=ldap", false},
       {"--nacos.core.auth.system.type=oauth", false},
       {"--nacos.core.protocol.raft.data.election_timeout_ms=5000", true},
