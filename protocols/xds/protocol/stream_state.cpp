@@ -30,6 +30,7 @@ void stream_state::set_view(view_ptr latest) {
 void stream_state::replace_view(const view_ptr& latest) {
   settled_ = target_ = latest_ = latest;
   has_target_clusters_ = true;
+  old_clusters_since_.reset();
 }
 
 result<void> stream_state::advance(steady_time now, const response_sink& send) {
@@ -41,6 +42,7 @@ result<void> stream_state::advance(steady_time now, const response_sink& send) {
   while (take_step(now, send)) {
     settled_ = std::exchange(target_, latest_);
     has_target_clusters_ = settled_ == target_;
+    old_clusters_since_.reset();
   }
   return {};
 }
@@ -73,7 +75,19 @@ bool stream_state::take_step(steady_time now, const response_sink& send) {
   sync(routes, routing);
   return has_target_clusters_ && !listeners.waiting_since()
          && !routes.waiting_since()
-         && (settled_ != latest_ || target_ != latest_);
+         && (settled_ != latest_ || target_ != latest_)
+         && !still_uses_old_clusters(now);
+}
+
+/// gRPC acknowledges routes before it has their clusters, and keeps using the
+/// old routes until it has them.
+bool stream_state::still_uses_old_clusters(steady_time now) {
+  if (!of(resource_type::routes).is_active()
+      || !of(resource_type::cluster).names_removed(settled_, target_, *latest_))
+    return false;
+  if (!old_clusters_since_)
+    old_clusters_since_ = now;
+  return now - *old_clusters_since_ < unsubscribe_timeout;
 }
 
 std::optional<steady_time> stream_state::waiting_since() const {

@@ -17,11 +17,16 @@ namespace muster::xds {
 ///
 /// 1. New and changed clusters, with their endpoints.
 /// 2. Listeners and routes, once the client has acknowledged the clusters.
-/// 3. Removal of the old clusters, once it has acknowledged the routes.
+/// 3. Removal of the old clusters, once it has acknowledged the routes. A
+///    client that names its clusters must also have unsubscribed from them.
 ///
 /// Endpoint changes do not wait for these steps.
 class stream_state {
 public:
+  /// How long step 3 waits for a client to unsubscribe. A long call, or a route
+  /// to a service that was deleted, can keep it subscribed.
+  static constexpr milliseconds unsubscribe_timeout{5'000};
+
   /// `names` must outlive it. A larger difference than `response_bytes_max` is
   /// sent in several responses, if the mode and the type allow that.
   stream_state(stream_mode mode, name_pool& names,
@@ -48,6 +53,7 @@ public:
 
 private:
   bool take_step(steady_time now, const response_sink& send);
+  bool still_uses_old_clusters(steady_time now);
 
   name_pool& names_;
   const std::size_t response_bytes_max_;
@@ -62,6 +68,8 @@ private:
   /// The clusters take several responses. Envoy asks for its listeners after
   /// the first one, and must wait for the others.
   bool are_clusters_partial_ = false;
+  /// When step 3 began to wait for the client to unsubscribe.
+  std::optional<steady_time> old_clusters_since_;
 };
 
 } // namespace muster::xds

@@ -232,6 +232,17 @@ void subscription::add_candidates(const view_layers& of,
   }
 }
 
+bool subscription::names_removed(const view_ptr& before, const view_ptr& after,
+                                 const resource_view& latest) const {
+  if (!is_active() || is_wildcard_ || before == after)
+    return false;
+  std::vector<std::string_view> names;
+  add_candidates({before, after}, latest, names);
+  return std::ranges::any_of(names, [&](std::string_view name) {
+    return look_up({before}, name) && !look_up({after}, name);
+  });
+}
+
 std::vector<resource> subscription::everything(const sync_input& in) const {
   std::vector<resource> out;
   std::vector<std::string_view> others = names_->names();

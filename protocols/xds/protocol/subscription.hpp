@@ -98,6 +98,11 @@ public:
   /// one and no response is unacknowledged.
   void sync(const sync_input& in);
 
+  /// Whether the client asks by name for something that `before` has and
+  /// `after` lacks.
+  bool names_removed(const view_ptr& before, const view_ptr& after,
+                     const resource_view& latest) const;
+
   bool is_active() const noexcept { return names_ != nullptr; }
   bool is_wildcard() const noexcept { return is_wildcard_; }
   std::size_t name_count() const noexcept;

@@ -75,7 +75,7 @@ struct server {
   }
   std::vector<reply> replies() {
     std::vector<reply> out;
-    REQUIRE(state.advance({}, [&out](const response& what) {
+    REQUIRE(state.advance(now, [&out](const response& what) {
       out.push_back({what.type,
                      std::to_string(what.nonce),
                      {},
@@ -96,6 +96,7 @@ struct server {
       client_scope{.caller = access::anybody(), .listener_port = 15001});
   registry_snapshot next;
   view_ptr view;
+  steady_time now;
   stream_state state;
 };
 
@@ -319,6 +320,42 @@ TEST_CASE("an alias follows the changes of its service") {
   last = muster.ask({endpoints, last.nonce}).at(0);
   CHECK(last.resources.at("public/DEFAULT_GROUP@@a").empty());
   CHECK(muster.ask({endpoints, last.nonce}).at(0).removed == aliases);
+}
+
+TEST_CASE("a named cluster stays until the client has left it") {
+  server muster(stream_mode::state_of_the_world);
+  service_routing routing;
+  routing.subsets["v1"] = {};
+  routing.routes.push_back({.targets = {{xds_test::key_named("a"), "v1"}}});
+  muster.put("a", {xds_test::at("10.0.0.1")}, &routing);
+  CHECK(muster.replies().empty());
+  const std::string name(outbound_name);
+  auto table = muster.ask({routes, "", {name}}).at(0);
+  muster.take({routes, table.nonce, {name}});
+  const auto subset = *clusters_in(table.resources.at(name)).begin();
+  auto last = muster.ask({cluster, "", {subset}}).at(0);
+  muster.take({cluster, last.nonce, {subset}});
+
+  muster.put("a", {xds_test::at("10.0.0.1")});
+  table = muster.replies().at(0);
+  const auto whole = *clusters_in(table.resources.at(name)).begin();
+  REQUIRE(whole != subset);
+  CHECK(muster.ask({routes, table.nonce, {name}}).empty());
+  last = muster.ask({cluster, last.nonce, {subset, whole}}).at(0);
+  CHECK(last.resources.size() == 2);
+  CHECK(muster.ask({cluster, last.nonce, {subset, whole}}).empty());
+
+  SUBCASE("it unsubscribes, and later changes do not wait") {
+    CHECK(muster.ask({cluster, last.nonce, {whole}}).empty());
+    muster.put("a", {xds_test::at("10.0.0.1")}, &routing);
+    CHECK(muster.replies().at(0).type == routes);
+  }
+  SUBCASE("it stays subscribed") {
+    muster.now += stream_state::unsubscribe_timeout;
+    last = muster.replies().at(0);
+    CHECK(last.resources.size() == 1);
+    CHECK(last.resources.contains(whole));
+  }
 }
 
 TEST_CASE("equal subscriptions share their names, within a memory limit") {
