@@ -24,6 +24,16 @@ enum class member_state : std::uint8_t {
   draining
 };
 
+/// What a node's settings ask of the placement.
+struct placement_wishes {
+  /// Of equally near nodes, those with the greatest weight are asked.
+  double weight = 1;
+  /// The greatest number of all members applies.
+  std::uint32_t replicas = 3;
+  bool prefers_to_lead = false;
+  bool operator==(const placement_wishes&) const = default;
+};
+
 struct member {
   node_id id;
   std::string host{};
@@ -37,6 +47,7 @@ struct member {
   std::string datacenter{};
   std::string region{};
   std::string zone{};
+  placement_wishes wishes{};
   /// Partitions, except 0, that it shows from tables of its own, in order.
   std::vector<std::uint64_t> shows{};
   /// It takes part in comparisons of tables.

@@ -79,6 +79,7 @@ void membership_core::heard(node_id from, const member_facts& facts,
   put(m->datacenter, facts.datacenter);
   put(m->region, facts.region);
   put(m->zone, facts.zone);
+  put(m->wishes, facts.wishes);
   put(m->shows, facts.shows);
   put(m->compares, facts.compares);
   put(m->command_set, facts.command_set);

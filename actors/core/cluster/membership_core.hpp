@@ -17,6 +17,7 @@ struct member_facts {
   std::string datacenter{};
   std::string region{};
   std::string zone{};
+  placement_wishes wishes{};
   bool serving = false;
   bool draining = false;
   /// Partitions, except 0, that it shows from tables of its own, in order.

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "actors/core/cluster/zones.hpp"
 #include "actors/core/raft/members.hpp"
 
 namespace muster::cluster {
@@ -71,7 +72,17 @@ private:
     return found != load_.end() ? found->second : 0;
   }
 
+  /// How many of `voters` are in the zone of `node`, which must be known.
+  std::size_t in_zone_of(node_id node, const node_set& voters) const {
+    const auto& zone = find(node)->zone;
+    return static_cast<std::size_t>(std::ranges::count_if(
+        voters, [&](node_id n) { return find(n)->zone == zone; }));
+  }
+
+  std::size_t meta_voter_count() const;
   void choose_voters();
+  void spread(node_set& voters) const;
+  bool move_vote(node_id from, node_id to);
   node_set voters_for(const placed_group& g, std::size_t count) const;
   void even_votes();
   bool step(const placed_group& g, const node_set& voters);
@@ -80,6 +91,7 @@ private:
   raft::configuration next(const placed_group& g, const node_set& voters) const;
   bool may_vote(const placed_group& g, const node_set& voters) const;
   void even_leaders();
+  bool move_to_preferred(load_map& led);
   bool move_leader(load_map& led, std::vector<node_id>& leaders);
   void dismiss();
   void forget();
@@ -116,16 +128,66 @@ node_set rebalancing::voters_for(const placed_group& g,
   }
   while (chosen.size() > count)
     chosen.erase(*std::ranges::max_element(chosen, {}, [&](node_id n) {
-      return std::tuple{!lives(n), n != g.leader, load_of(n), n};
+      return std::tuple{!lives(n), in_zone_of(n, chosen), n != g.leader,
+                        load_of(n), n};
     }));
-  std::ranges::sort(fresh, {}, [&](node_id n) {
-    return std::pair{load_of(n), n};
-  });
-  for (const auto* some : {&fresh, &rest})
-    for (const auto n : *some)
-      if (chosen.size() < count)
-        chosen.insert(n);
+  while (chosen.size() < count && !fresh.empty()) {
+    const auto best = std::ranges::min_element(fresh, {}, [&](node_id n) {
+      return std::tuple{in_zone_of(n, chosen), load_of(n), n};
+    });
+    chosen.insert(*best);
+    fresh.erase(best);
+  }
+  for (const auto n : rest)
+    if (chosen.size() < count)
+      chosen.insert(n);
+  spread(chosen);
   return chosen;
+}
+
+/// Moves votes from a zone to one that has at least two fewer.
+void rebalancing::spread(node_set& voters) const {
+  for (;;) {
+    std::vector<node_id> others;
+    for (const auto& [n, load] : load_)
+      if (!voters.contains(n))
+        others.push_back(n);
+    if (others.empty() || voters.empty())
+      return;
+    const auto from = *std::ranges::max_element(voters, {}, [&](node_id n) {
+      return std::tuple{in_zone_of(n, voters), !lives(n), load_of(n), n};
+    });
+    const auto to = *std::ranges::min_element(others, {}, [&](node_id n) {
+      return std::tuple{in_zone_of(n, voters), load_of(n), n};
+    });
+    if (in_zone_of(from, voters) < in_zone_of(to, voters) + 2)
+      return;
+    voters.erase(from);
+    voters.insert(to);
+  }
+}
+
+/// Three voters survive the loss of a zone in some clusters where more do not,
+/// such as one with 3, 1 and 1 nodes. All nodes have partition 0 either way.
+std::size_t rebalancing::meta_voter_count() const {
+  constexpr std::size_t fewest = 3;
+  std::map<std::string_view, std::size_t> sizes;
+  std::size_t all = 0;
+  for (const auto& n : nodes_)
+    if (stays(n) && !n.lost) {
+      ++sizes[n.zone];
+      ++all;
+    }
+  const auto survives = [&](std::size_t voters) {
+    std::size_t room = 0;
+    for (const auto& [zone, size] : sizes)
+      room += std::min(size, spare_voters(voters));
+    return room >= voters;
+  };
+  const auto most = std::min(all, rules_.meta_voters);
+  return most > fewest && !survives(most) && survives(fewest)
+             ? fewest
+             : rules_.meta_voters;
 }
 
 void rebalancing::choose_voters() {
@@ -137,7 +199,7 @@ void rebalancing::choose_voters() {
   for (const auto& g : groups_) {
     const bool meta = g.group.value == 0;
     wanted_.push_back(
-        voters_for(g, meta ? rules_.meta_voters : rules_.data_voters));
+        voters_for(g, meta ? meta_voter_count() : rules_.data_voters));
     if (meta)
       continue;
     const node_set before(g.members.voters.begin(), g.members.voters.end());
@@ -148,22 +210,40 @@ void rebalancing::choose_voters() {
   }
 }
 
+/// Moves a vote in the first group whose spread over the zones allows that.
+bool rebalancing::move_vote(node_id from, node_id to) {
+  const bool is_same_zone = find(from)->zone == find(to)->zone;
+  for (std::size_t i = 0; i < groups_.size(); ++i) {
+    auto& voters = wanted_[i];
+    if (groups_[i].group.value == 0 || !voters.contains(from)
+        || voters.contains(to)
+        || (!is_same_zone
+            && in_zone_of(to, voters) >= in_zone_of(from, voters)))
+      continue;
+    voters.erase(from);
+    voters.insert(to);
+    --load_[from];
+    ++load_[to];
+    return true;
+  }
+  return false;
+}
+
 /// As long as one has two votes more than another, it gives one away.
 void rebalancing::even_votes() {
-  while (!load_.empty()) {
-    const auto by_load = [](const auto& l) { return l.second; };
-    const auto least = std::ranges::min_element(load_, {}, by_load);
-    const auto most = std::ranges::max_element(load_, {}, by_load);
-    if (most->second < least->second + 2)
-      return;
-    std::size_t i = 0;
-    while (groups_[i].group.value == 0 || !wanted_[i].contains(most->first)
-           || wanted_[i].contains(least->first))
-      ++i; // there is one: the other has fewer
-    wanted_[i].erase(most->first);
-    wanted_[i].insert(least->first);
-    --most->second;
-    ++least->second;
+  std::vector<node_id> order;
+  for (const auto& [n, load] : load_)
+    order.push_back(n);
+  const auto move_one = [&] {
+    std::ranges::sort(order, {},
+                      [this](node_id n) { return std::pair{load_of(n), n}; });
+    for (auto from = order.rbegin(); from != order.rend(); ++from)
+      for (auto to = order.begin(); load_of(*to) + 2 <= load_of(*from); ++to)
+        if (move_vote(*from, *to))
+          return true;
+    return false;
+  };
+  while (move_one()) {
   }
 }
 
@@ -266,10 +346,31 @@ bool rebalancing::move_leader(load_map& led, std::vector<node_id>& leaders) {
   return false;
 }
 
+/// `led` has the nodes that should lead. Returns whether a leader moves.
+bool rebalancing::move_to_preferred(load_map& led) {
+  const auto before = out_.moves.size();
+  for (const auto& g : groups_) {
+    if (led.contains(g.leader) || out_.moves.size() >= rules_.transfers_max)
+      continue;
+    std::optional<node_id> best;
+    for (const auto n : g.members.voters)
+      if (led.contains(n) && g.caught_up.contains(n)
+          && (!best || led[n] < led[*best]))
+        best = n;
+    if (!best)
+      continue;
+    ++led[*best];
+    out_.moves.push_back({g.group, g.leader, *best});
+  }
+  return out_.moves.size() != before;
+}
+
 void rebalancing::even_leaders() {
+  const bool has_preferred = std::ranges::any_of(
+      nodes_, [](const auto& n) { return is_home(n) && n.prefers_to_lead; });
   load_map led;
   for (const auto& n : nodes_)
-    if (is_home(n))
+    if (is_home(n) && (n.prefers_to_lead || !has_preferred))
       led[n.id] = 0;
   std::vector<node_id> leaders;
   for (const auto& g : groups_) {
@@ -277,6 +378,8 @@ void rebalancing::even_leaders() {
     if (const auto l = led.find(g.leader); l != led.end())
       ++l->second;
   }
+  if (has_preferred && move_to_preferred(led))
+    return;
   while (!led.empty() && out_.moves.size() < rules_.transfers_max
          && move_leader(led, leaders)) {
   }

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "actors/core/base/ids.hpp"
@@ -33,6 +34,8 @@ struct placed_node {
   /// Groups that it leads as their only voter, though others lead them, too: it
   /// was started without them.
   std::set<partition_id> alone{};
+  std::string zone{}; ///< see `zone_of`
+  bool prefers_to_lead = false;
 };
 
 /// A group, as its leader reports it (`as_placed`).
@@ -93,8 +96,10 @@ struct placement_steps {
 /// The next steps. Done or lost, the same question is asked again a moment
 /// later. Every step leaves a group with a majority of living voters, and gives
 /// a vote only to who has caught up; a leader that is to lose its vote hands
-/// over before. In the end votes are even among living nodes that stay, and
-/// leaders as even as votes allow. `groups` are all there are.
+/// over before. In the end each group's votes are spread over the zones, votes
+/// are as even among living nodes that stay as that allows, and leaders as even
+/// as votes allow. If some nodes prefer to lead, they lead where they vote.
+/// `groups` are all there are.
 placement_steps rebalance(const std::vector<placed_node>& nodes,
                           const std::vector<placed_group>& groups,
                           const placement_rules& rules);

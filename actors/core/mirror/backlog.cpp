@@ -7,6 +7,7 @@
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/quota/domain.hpp"
 #include "actors/core/model/releases/mirror.hpp"
 #include "actors/core/model/sync/domain.hpp"
@@ -133,6 +134,9 @@ bool backlog::note(const pb::Command& command, log_index index) {
     if (const auto synced =
             model::unpack<pb::SyncChange>(model::sync_domain::number, command))
       return synced->has_config() && touch(synced->config().key(), {}, index);
+    if (const auto copied = model::unpack<pb::federation::Change>(
+            model::federation_domain::number, command))
+      return copied->has_config() && note_copy(copied->config(), index);
     if (const auto entry =
             model::unpack<pb::AiCommand>(model::ai_domain::number, command))
       return entry->has_change() && touch(entry->change().key(), {}, index);
@@ -157,6 +161,15 @@ bool backlog::note(const pb::Command& command, log_index index) {
   default:
     return false;
   }
+}
+
+bool backlog::note_copy(const pb::federation::ConfigCopy& copy,
+                        log_index index) {
+  if (copy.removes_grays())
+    widen();
+  for (const auto& gray : copy.config().grays())
+    touch(copy.key(), gray.name(), index);
+  return touch(copy.key(), {}, index);
 }
 
 bool backlog::note_config_change(const pb::Command& command, log_index index) {

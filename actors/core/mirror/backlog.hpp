@@ -10,6 +10,10 @@
 
 #include "actors/core/model/import/records.hpp"
 
+namespace muster::pb::federation {
+class ConfigCopy;
+} // namespace muster::pb::federation
+
 namespace muster::mirror {
 
 /// Tracks what a mirror is missing, given that it has one partition up to some
@@ -55,6 +59,7 @@ public:
                std::uint64_t partitions) const;
 
 private:
+  bool note_copy(const pb::federation::ConfigCopy& copy, log_index index);
   bool note_config_change(const pb::Command& command, log_index index);
   bool touch(const pb::ConfigKey& key, const std::string& gray,
              log_index index);

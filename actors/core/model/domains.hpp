@@ -16,6 +16,7 @@
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/values.hpp"
 #include "actors/core/model/consul/domain.hpp"
+#include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/import/domain.hpp"
 #include "actors/core/model/lock/domain.hpp"
 #include "actors/core/model/memory/domain.hpp"
@@ -32,14 +33,16 @@ namespace muster::model {
 /// Some tables have no name in `table_id`: 70 to 85 belong to the catalog, and
 /// 90 and 91 hold capacities. The `Packed` domain with number N owns the ten
 /// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199,
-/// and the sync domain has 200 to 202.
-/// The storage engine uses 255, and events about data in memory 20 to 22.
-using domains = domain_list<
-    config_domain, memory_domain, naming_domain, catalog_domain, cluster_domain,
-    account_domain, config_value_domain, import_domain, config_admin_domain,
-    lock_domain, checks_domain, releases_domain, release_mirror_domain,
-    apollo_clients_domain, apollo_access_domain, apollo_structure_domain,
-    apollo_nacos_domain, apollo_migration_domain, apollo_releases_domain,
-    apollo_items_domain, quota_domain, ai_domain, consul_domain, sync_domain>;
+/// the sync domain has 200 to 202, and the federation 203 to 212. The storage
+/// engine uses 255, and events about data in memory 20 to 23, 25 and 26.
+using domains =
+    domain_list<config_domain, memory_domain, naming_domain, catalog_domain,
+                cluster_domain, account_domain, config_value_domain,
+                import_domain, config_admin_domain, lock_domain, checks_domain,
+                releases_domain, release_mirror_domain, apollo_clients_domain,
+                apollo_access_domain, apollo_structure_domain,
+                apollo_nacos_domain, apollo_migration_domain,
+                apollo_releases_domain, apollo_items_domain, quota_domain,
+                ai_domain, consul_domain, sync_domain, federation_domain>;
 
 } // namespace muster::model

@@ -1,5 +1,5 @@
 // The part of service_core that lists instances from the host catalog, and
-// those that are synced from other systems.
+// those that are synced from other systems and datacenters.
 #include <memory>
 #include <utility>
 
@@ -50,11 +50,53 @@ void service_core::load_synced(catalog_changes all, steady_time now) {
   for (const auto& [key, one] : catalog_)
     if (one.is_synced)
       gone.insert(key);
+  for (const auto& [key, one] : remote_)
+    gone.insert(key);
   for (const auto& [key, one] : all)
     gone.erase(key);
   for (const auto& key : gone)
     all.emplace_back(key, std::nullopt);
-  change_catalog(std::move(all), now);
+  change_synced(std::move(all), now);
+}
+
+void service_core::change_synced(catalog_changes changes, steady_time now) {
+  catalog_changes local;
+  for (auto& each : changes) {
+    if (each.first.starts_with(remote_source_prefix)) {
+      change_remote(each.first, each.second);
+      touched(now);
+    } else {
+      local.push_back(std::move(each));
+    }
+  }
+  change_catalog(std::move(local), now);
+}
+
+/// Overrides do not apply, because operators make them at the instance's home.
+void service_core::change_remote(const std::string& key,
+                                 const std::optional<catalog_instance>& one) {
+  if (const auto was = remote_.extract(key))
+    remote_hosts_.erase(locate(remote_hosts_, was.mapped()).index());
+  if (!one)
+    return;
+  const auto shown = filled_in(one->registered);
+  auto made = std::make_shared<const hosted_instance>(
+      hosted_instance{shown, shown, one->id, nullptr, instance_source::remote});
+  insert_into(remote_hosts_, made);
+  remote_.emplace(key, std::move(made));
+}
+
+void service_core::add_remote(service_view& view) const {
+  if (remote_.empty())
+    return;
+  view.remote = remote_hosts_;
+  if (!std::exchange(view.kind_fixed, true))
+    view.kind_is_open = true;
+  const auto chosen = definition_.metadata.find(remote_use_key);
+  view.uses_remote =
+      chosen == definition_.metadata.end()
+          ? rules_.remote
+          : remote_use_named(chosen->second).value_or(rules_.remote);
 }
 
 /// Returns true if an instance has expired since the last call.

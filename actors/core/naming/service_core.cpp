@@ -191,7 +191,7 @@ void service_core::change_stored(stored_change change, steady_time now) {
   for (auto& [place, values] : change.overrides)
     change_override(place, std::move(values));
   if (!change.synced.empty())
-    change_catalog(std::move(change.synced), now);
+    change_synced(std::move(change.synced), now);
   touched(now);
 }
 
@@ -517,6 +517,7 @@ service_view_ptr service_core::publish_view(wall_time now) {
   view->kind_fixed = kind_fixed_;
   view->hosts = hosts_;
   add_catalog(*view);
+  add_remote(*view);
   dirty_ = false;
   return view;
 }

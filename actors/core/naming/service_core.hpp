@@ -48,6 +48,7 @@ struct service_rules {
   /// Kept overrides of an instance that is not there.
   milliseconds override_kept{60'000};
   std::size_t batch_max = 1'000;
+  remote_use remote = remote_use::failover;
 };
 
 /// Where an instance is within its service; what overrides are keyed by.
@@ -232,7 +233,7 @@ public:
 
   const service_key& key() const noexcept { return key_; }
   bool has_hosts() const noexcept {
-    return !hosts_.empty() || !catalog_.empty();
+    return !hosts_.empty() || !catalog_.empty() || !remote_.empty();
   }
   bool has_record() const noexcept { return has_record_; }
   /// Whether a registration or a record has fixed the kind: the service exists.
@@ -310,6 +311,10 @@ private:
   void lay_overrides_anew();
   bool has_lapsed(const catalog_instance& one) const noexcept;
   void load_synced(catalog_changes all, steady_time now);
+  void change_synced(catalog_changes changes, steady_time now);
+  void change_remote(const std::string& key,
+                     const std::optional<catalog_instance>& one);
+  void add_remote(service_view& view) const;
   void merge_own_hosts();
   void merge_endpoint(const endpoint& where);
   void add_catalog(service_view& view);
@@ -342,6 +347,9 @@ private:
   host_list merged_;
   host_list merged_own_;
   std::set<endpoint> outdated_;
+  /// The instances of other datacenters, by key and as a view lists them.
+  std::map<std::string, hosted_ptr> remote_;
+  host_list remote_hosts_;
   /// Those of the catalog that lapse until then are shown so.
   steady_time lapsed_until_{};
   /// Clients that others have to hear of, removals among them.

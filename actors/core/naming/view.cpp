@@ -1,7 +1,11 @@
 #include "actors/core/naming/view.hpp"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
+#include <utility>
+
+#include "actors/core/base/ascii.hpp"
 
 namespace muster::naming {
 
@@ -88,6 +92,41 @@ selected select(const service_view& view, const selection& wanted) {
                   <= view.definition.protect_threshold
                        * static_cast<double>(out.hosts.size());
   return out;
+}
+
+selected select_with_remote(const service_view& view, const selection& wanted) {
+  auto out = select(view, wanted);
+  const auto takes_traffic = [](const hosted_ptr& host) {
+    return host->shown->healthy && host->shown->weight > 0;
+  };
+  if (view.remote.empty() || view.uses_remote == remote_use::off
+      || (view.uses_remote == remote_use::failover
+          && std::ranges::any_of(out.hosts, takes_traffic)))
+    return out;
+  std::set<std::pair<std::string_view, std::uint16_t>> taken;
+  for (const auto& host : out.hosts)
+    taken.emplace(host->shown->ip, host->shown->port);
+  const bool all = trimmed(wanted.clusters).empty();
+  for (const auto& host : view.remote) {
+    const auto& shown = *host->shown;
+    if ((!all && !names_cluster(wanted.clusters, shown.cluster))
+        || (!shown.healthy && wanted.healthy_only)
+        || !taken.emplace(shown.ip, shown.port).second)
+      continue;
+    out.hosts.push_back(host);
+    // Protection would send traffic to failed instances instead of these.
+    out.protect = out.protect && !takes_traffic(host);
+  }
+  return out;
+}
+
+std::optional<remote_use> remote_use_named(std::string_view name) {
+  for (const auto& [word, use] :
+       {std::pair{"failover", remote_use::failover},
+        std::pair{"merge", remote_use::merge}, std::pair{"off", remote_use::off}})
+    if (ascii::equal_ignoring_case(trimmed(name), word))
+      return use;
+  return std::nullopt;
 }
 
 } // namespace muster::naming

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,7 +46,20 @@ enum class instance_source : std::uint8_t {
   catalog_lapsed,
   /// In another system, such as Kubernetes. The client ID is `SOURCE/OBJECT`.
   synced,
+  /// In another datacenter. Only `service_view::remote` has such instances.
+  remote,
 };
+
+/// When clients get the instances of other datacenters.
+enum class remote_use : std::uint8_t { failover, merge, off };
+std::optional<remote_use> remote_use_named(std::string_view name);
+/// The service metadata that overrides the node's default.
+inline constexpr std::string_view remote_use_key = "muster.federation";
+/// The metadata of a remote instance: its home, and that the link is down.
+inline constexpr std::string_view datacenter_key = "muster.datacenter";
+inline constexpr std::string_view stale_key = "muster.stale";
+/// The sync domain stores remote instances under sources that start with this.
+inline constexpr std::string_view remote_source_prefix = "dc/";
 
 /// An instance in a service's list: who published it, and the values to show
 /// after health and operator overrides were laid over the registered ones.
@@ -65,7 +79,10 @@ struct hosted_instance {
 
   bool is_own() const noexcept { return source == instance_source::own; }
   bool is_synced() const noexcept { return source == instance_source::synced; }
-  bool is_from_catalog() const noexcept { return !is_own() && !is_synced(); }
+  bool is_remote() const noexcept { return source == instance_source::remote; }
+  bool is_from_catalog() const noexcept {
+    return !is_own() && !is_synced() && !is_remote();
+  }
 };
 
 using hosted_ptr = std::shared_ptr<const hosted_instance>;
@@ -106,6 +123,9 @@ struct service_view {
   /// All instances, disabled ones and doubles included, sorted by (cluster, ip,
   /// port, client id). Shares what is unchanged with the previous view.
   host_list hosts;
+  /// The instances of other datacenters, in the same order.
+  host_list remote;
+  remote_use uses_remote = remote_use::failover;
   render_cache rendered;
 };
 
@@ -134,5 +154,9 @@ struct selected {
 /// for services made by hand: healthy/total <= threshold shows all as healthy).
 /// Of hosts that are equal in every field only the first is shown.
 selected select(const service_view& view, const selection& wanted);
+
+/// The same for clients, which also get remote hosts as `uses_remote` says.
+/// These follow the local ones, and never repeat an address and port.
+selected select_with_remote(const service_view& view, const selection& wanted);
 
 } // namespace muster::naming

@@ -15,6 +15,20 @@ namespace muster::model {
 /// completes the manager's refusal.
 inline constexpr table_id managed_config_table{157};
 
+/// Maps the namespaces whose configs are copies from another datacenter to the
+/// text that refuses a write. Its keys are prefixes of config keys.
+inline constexpr table_id read_only_namespace_table{203};
+inline constexpr std::string_view namespace_refusal_start =
+    "this namespace is ";
+
+/// Returns nullopt if the config's namespace accepts writes.
+inline std::optional<std::string>
+refusal_of_namespace(const state_reader& state, std::string_view config) {
+  constexpr std::string_view end_of_part("\0\1", 2);
+  return state.get(read_only_namespace_table,
+                   config.substr(0, config.find(end_of_part) + 2));
+}
+
 struct config_manager {
   const char* mark;
   const char* name;
@@ -43,6 +57,12 @@ inline const config_manager* manager_with(const char* config_manager::*member,
   return nullptr;
 }
 
+/// Whether `text` is a result of `refusal_of_manager`.
+inline bool says_where_to_write(std::string_view text) {
+  return text.starts_with(namespace_refusal_start)
+         || manager_with(&config_manager::refusal, text) != nullptr;
+}
+
 /// Returns null for an ordinary config.
 inline const config_manager* manager_of(const state_reader& state,
                                         std::string_view config) {
@@ -50,9 +70,11 @@ inline const config_manager* manager_of(const state_reader& state,
   return mark ? manager_with(&config_manager::mark, *mark) : nullptr;
 }
 
-/// Says where to change a managed config. Returns nullopt for an ordinary one.
+/// Says where to change a managed config or a copy. Returns nullopt for others.
 inline std::optional<std::string> refusal_of_manager(const state_reader& state,
                                                      std::string_view config) {
+  if (auto refusal = refusal_of_namespace(state, config))
+    return refusal;
   const auto mark = state.get(managed_config_table, config);
   const auto* manager =
       mark ? manager_with(&config_manager::mark, *mark) : nullptr;

@@ -30,6 +30,8 @@ bool managed_write::is_late(std::uint64_t revision) const {
 }
 
 bool managed_write::is_foreign() const {
+  if (refusal_of_namespace(step_.state, key_))
+    return true;
   if (const auto* manager = manager_of(step_.state, key_))
     return manager != &by_;
   return count_grays(step_.state, key_) > 0

@@ -145,10 +145,13 @@ verdict judge(const state_reader& state, const imported& one) {
   if (writes(said) && one.policy() == imported::COMPARE_ONLY)
     return make_verdict(verdict::KEPT,
                         "depends on a record that was not imported");
-  if (writes(said) && (one.has_config() || one.has_gray()))
+  if (writes(said) && (one.has_config() || one.has_gray())) {
+    if (refusal_of_namespace(state, key_of(one.key())))
+      return make_verdict(verdict::KEPT, "has its home in another datacenter");
     if (const auto* manager = manager_of(state, key_of(one.key())))
       return make_verdict(verdict::KEPT,
                           std::string("is managed by ") + manager->name);
+  }
   // Such a user could never log in, not even through a company directory.
   if (writes(said) && one.has_user() && one.user().password_hash().empty())
     return make_verdict(verdict::REFUSED, "the source has no password hash");

@@ -99,6 +99,8 @@ applied change_config(const apply_step& step, const std::string& source,
   if (const auto last = noted ? parse_count(*noted) : 0;
       last > change.revision() && last - change.revision() < lateness_max_ms)
     return step.refuse(errc::aborted, "the config has a newer change");
+  if (auto refusal = refusal_of_namespace(step.state, write.key()))
+    return step.refuse(errc::already_exists, std::move(*refusal));
   if (!step.state.get(synced_entry_table, key)) {
     if (!change.has_content())
       return step.done(0, false);
@@ -167,6 +169,27 @@ synced_instances(const state_reader& state, const service_key& key) {
   return out;
 }
 
+page<pb::SyncedEntry> synced_entries(const state_reader& state,
+                                     std::string_view source, bool of_configs,
+                                     std::string_view from, std::size_t limit) {
+  return sync_rows::entry_table::read(
+      state, sync_rows::entry_prefix(source, of_configs), from, limit);
+}
+
+pb::SyncChange::Instances stored_instances(const state_reader& state,
+                                           std::string_view source,
+                                           const pb::SyncedEntry& entry) {
+  pb::SyncChange::Instances out;
+  out.set_object(entry.id());
+  out.set_digest(entry.digest());
+  *out.mutable_service() = entry.service();
+  if (auto stored = sync_rows::instances_table::get(
+          state,
+          key_of(entry.service()) + key_codec::encode(source, entry.id())))
+    out.mutable_instances()->Swap(stored->mutable_instances());
+  return out;
+}
+
 std::string owner_of_synced(std::string_view key) {
   std::string owner;
   key_codec::take(key, owner);
@@ -221,9 +244,8 @@ void sync_domain::query(const state_reader& state, const pb::SyncRead& what,
                         pb::SyncFound& answer) {
   if (what.source().empty())
     return sync_rows::list_sources(state, answer);
-  auto found = sync_rows::entry_table::read(
-      state, sync_rows::entry_prefix(what.source(), what.of_configs()),
-      what.from(), sync_rows::page_entries_max);
+  auto found = synced_entries(state, what.source(), what.of_configs(),
+                              what.from(), sync_rows::page_entries_max);
   for (auto& [key, entry] : found.rows)
     *answer.add_entries() = std::move(entry);
   answer.set_next(std::move(found.next));

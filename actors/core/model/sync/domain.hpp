@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "actors/core/model/domain_list.hpp"
+#include "actors/core/model/table.hpp"
 #include "muster/sync.pb.h"
 
 namespace muster::model {
@@ -27,5 +28,14 @@ struct sync_domain {
   static void query(const state_reader& state, const pb::SyncRead& what,
                     pb::SyncFound& answer);
 };
+
+/// One page of what a source has stored.
+page<pb::SyncedEntry> synced_entries(const state_reader& state,
+                                     std::string_view source, bool of_configs,
+                                     std::string_view from, std::size_t limit);
+/// The change that would store the instances of `entry` again.
+pb::SyncChange::Instances stored_instances(const state_reader& state,
+                                           std::string_view source,
+                                           const pb::SyncedEntry& entry);
 
 } // namespace muster::model

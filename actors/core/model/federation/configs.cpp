@@ -1,0 +1,320 @@
+// Copies of other datacenters' configs, in the config partitions.
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "actors/core/federation/entries.hpp"
+#include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/records.hpp"
+#include "actors/core/model/federation/rules.hpp"
+
+namespace muster::model::federated {
+
+namespace {
+namespace config_copies {
+
+using marker_table = table<marker_table_id, wire::Home>;
+using received_table = table<received_table_id, wire::Received>;
+using conflict_table = table<conflict_table_id, wire::Conflict>;
+
+/// No command is on its way for longer, so beyond this a clock was wrong.
+constexpr std::uint64_t lateness_max_ms = 60'000;
+
+template <class Record>
+Record portable(Record record) {
+  record.clear_id();
+  record.clear_revision();
+  if constexpr (requires { record.clear_gray_count(); })
+    record.clear_gray_count();
+  return record;
+}
+
+wire::Config load(const state_reader& state, std::string_view key) {
+  wire::Config out;
+  auto formal = config_table::get(state, key);
+  if (!formal || formal->gray_count() > 0)
+    scan_prefix(
+        state, gray_table::id, key,
+        [&](std::string_view row, std::string_view value) {
+          auto& gray = *out.add_grays();
+          if (!key_codec::decode(row.substr(key.size()), *gray.mutable_name()))
+            corrupt("gray key does not parse");
+          *gray.mutable_record() = portable(gray_table::parse(value));
+          return true;
+        });
+  if (formal)
+    *out.mutable_formal() = portable(std::move(*formal));
+  return out;
+}
+
+std::uint64_t digest_of(wire::Config config) {
+  if (!config.has_formal() && config.grays().empty())
+    return 0;
+  // The MD5 stands for the content.
+  if (config.has_formal())
+    config.mutable_formal()->clear_content();
+  for (auto& gray : *config.mutable_grays())
+    gray.mutable_record()->clear_content();
+  return federation::digest_of(to_bytes(config));
+}
+
+const pb::GrayRecord* gray_named(const wire::Config& in,
+                                 std::string_view name) {
+  const auto found =
+      std::ranges::find(in.grays(), name, &wire::Config::Gray::name);
+  return found != in.grays().end() ? &found->record() : nullptr;
+}
+
+/// Replaces one config. All changed versions share one history row, which the
+/// last one fills.
+class replacement {
+public:
+  replacement(const apply_step& step, const wire::ConfigCopy& copy)
+      : step_(step), key_(key_of(copy.key())), wanted_(copy.config()),
+        remover_("datacenter " + copy.home()) {
+    change_.key = to_config_key(copy.key());
+  }
+
+  applied run(const wire::Config& was) {
+    for (const auto& gray : was.grays())
+      if (gray_named(wanted_, gray.name()) == nullptr) {
+        gray_table::erase(step_.state, gray_key(key_, gray.name()));
+        write_history(step_, key_, "D", remover_, {},
+                      to_history(pb::GrayRecord(gray.record()), gray.name()));
+        change_.content_changed = true;
+      }
+    for (const auto& gray : wanted_.grays())
+      put_gray(gray.name(), gray.record());
+    if (wanted_.has_formal())
+      put_formal(wanted_.formal());
+    else
+      remove_formal();
+    auto out = step_.done(0, true);
+    change_.now = load_config(step_.state, change_.key);
+    step_.tell(out, std::move(change_));
+    return out;
+  }
+
+private:
+  void put_gray(const std::string& name, pb::GrayRecord record) {
+    const auto key = gray_key(key_, name);
+    const auto was = gray_table::get(step_.state, key);
+    if (!was || to_bytes(portable(*was)) != to_bytes(record))
+      write_history(step_, key_, was ? "U" : "I", record.user(),
+                    record.source_ip(), to_history(was.value_or(record), name));
+    change_.content_changed |= !was || !same_delivery(*was, record);
+    record.set_id(was ? was->id() : step_.new_id());
+    record.set_revision(step_.index.value);
+    gray_table::put(step_.state, key, record);
+  }
+
+  void put_formal(pb::ConfigRecord record) {
+    const auto was = config_table::get(step_.state, key_);
+    if (!was || to_bytes(portable(*was)) != to_bytes(record))
+      write_history(step_, key_, was ? "U" : "I", record.user(),
+                    record.source_ip(), to_history(was.value_or(record)));
+    change_.created = !was;
+    change_.content_changed |= !was || was->content() != record.content();
+    record.set_id(was ? was->id() : step_.new_id());
+    record.set_revision(step_.index.value);
+    record.set_gray_count(count_grays(step_.state, key_));
+    config_table::put(step_.state, key_, record, was);
+  }
+
+  void remove_formal() {
+    auto was = config_table::get(step_.state, key_);
+    if (!was)
+      return;
+    config_table::erase(step_.state, key_, *was);
+    change_.removed = change_.content_changed = true;
+    // As at its home, the history must not bypass a new access key.
+    if (was->description() == apollo_manager.description)
+      history_table::erase_prefix(step_.state, key_);
+    else
+      write_history(step_, key_, "D", remover_, {},
+                    to_history(std::move(*was)));
+  }
+
+  const apply_step& step_;
+  const std::string key_;
+  const wire::Config& wanted_;
+  const std::string remover_;
+  config_changed change_;
+};
+
+/// Whether the stored version, with the digest `own`, was written here and has
+/// not reached the home.
+bool is_unreplicated(std::uint64_t own, const wire::ConfigCopy& copy,
+                     const std::optional<wire::Received>& received,
+                     const wire::Home& home) {
+  if (own == copy.base() || (received && received->epoch() == home.epoch()))
+    return false;
+  return home.was_home() || (own != 0 && !received);
+}
+
+void keep(const apply_step& step, const wire::ConfigCopy& copy,
+          const wire::Config& own) {
+  wire::Conflict kept;
+  *kept.mutable_key() = copy.key();
+  kept.set_id(step.new_id());
+  kept.set_time_ms(step.time_ms);
+  kept.set_home(copy.home());
+  if (own.has_formal() || !own.grays().empty())
+    *kept.mutable_config() = own;
+  conflict_table::put(step.state,
+                      key_of(copy.key()) + key_codec::encode(kept.id()), kept);
+}
+
+std::string_view config_in_row(std::string_view row) {
+  auto rest = row;
+  config_key parts;
+  if (!key_codec::take(rest, parts.space) || !key_codec::take(rest, parts.group)
+      || !key_codec::take(rest, parts.data_id))
+    corrupt("a config's key does not parse");
+  return row.substr(0, row.size() - rest.size());
+}
+
+/// The config keys of one page, from three tables. Sets `next` unless that is
+/// the last page.
+std::vector<std::string> page_of_keys(const state_reader& state,
+                                      const wire::Read::Rows& what,
+                                      std::string& next) {
+  std::set<std::string> keys;
+  for (const auto table :
+       {config_table::id, gray_table::id, received_table_id}) {
+    std::size_t rows = 0;
+    std::size_t bytes = 0;
+    state.scan(table, std::max(what.from(), what.prefix()),
+               [&](std::string_view row, std::string_view value) {
+                 if (!row.starts_with(what.prefix()))
+                   return false;
+                 auto key = *keys.emplace(config_in_row(row)).first;
+                 bytes += value.size();
+                 if (++rows < page_rows_max && bytes < page_bytes_max)
+                   return true;
+                 // This sorts after the key and its gray versions.
+                 ++key.back();
+                 if (next.empty() || key < next)
+                   next = std::move(key);
+                 return false;
+               });
+  }
+  return {keys.begin(), next.empty() ? keys.end() : keys.lower_bound(next)};
+}
+
+} // namespace config_copies
+} // namespace
+
+applied mark_homes(const apply_step& step, const wire::Change::Homes& given) {
+  using config_copies::marker_table;
+  const std::string start(namespace_refusal_start);
+  for (const auto& home : given.homes()) {
+    const auto key = key_codec::encode(home.space());
+    if (const auto was = marker_table::get(step.state, key);
+        was && was->revision() > home.revision())
+      continue;
+    marker_table::put(step.state, key, home);
+    if (!home.datacenter().empty())
+      step.state.put(
+          read_only_namespace_table, key,
+          start + "a read-only copy: change the config in its home datacenter, "
+              + home.datacenter());
+    else if (!home.heir().empty())
+      step.state.put(read_only_namespace_table, key,
+                     start + "moving to the datacenter " + home.heir()
+                         + ": change the config there");
+    else
+      step.state.erase(read_only_namespace_table, key);
+  }
+  return step.done(0, true);
+}
+
+applied copy_config(const apply_step& step, const wire::ConfigCopy& copy) {
+  using namespace config_copies;
+  const auto home = marker_table::get(
+      step.state, key_codec::encode(copy.key().namespace_id()));
+  if (!home || home->datacenter().empty() || home->datacenter() != copy.home()
+      || home->epoch() != copy.epoch())
+    return step.refuse(errc::aborted, "the namespace has another home");
+  const auto key = key_of(copy.key());
+  const auto received = received_table::get(step.state, key);
+  if (received && received->time_ms() > step.time_ms
+      && received->time_ms() - step.time_ms < lateness_max_ms)
+    return step.refuse(errc::aborted, "the config has a newer change");
+  const auto was = load(step.state, key);
+  if (!copy.removes_grays()
+      && std::ranges::any_of(was.grays(), [&](const auto& gray) {
+           return gray_named(copy.config(), gray.name()) == nullptr;
+         }))
+    return step.refuse(errc::out_of_range, "the copy removes gray versions");
+
+  const auto own = digest_of(was);
+  wire::Received now;
+  now.set_epoch(copy.epoch());
+  now.set_digest(digest_of(copy.config()));
+  now.set_time_ms(step.time_ms);
+  // A former home must not mistake a copied removal for one of its own.
+  if (now.digest() == 0 && !home->was_home())
+    received_table::erase(step.state, key);
+  else
+    received_table::put(step.state, key, now);
+  if (own == now.digest())
+    return step.done(0, false);
+  if (is_unreplicated(own, copy, received, *home))
+    keep(step, copy, was);
+  return replacement(step, copy).run(was);
+}
+
+applied discard_conflict(const apply_step& step, const wire::Conflict& named) {
+  const auto key = key_of(named.key()) + key_codec::encode(named.id());
+  const bool existed = step.state.get(conflict_table_id, key).has_value();
+  step.state.erase(conflict_table_id, key);
+  return step.done(0, existed);
+}
+
+void read_configs(const state_reader& state, const wire::Read::Rows& what,
+                  wire::Found& answer) {
+  using namespace config_copies;
+  const auto keys =
+      what.keys().empty()
+          ? page_of_keys(state, what, *answer.mutable_next())
+          : std::vector<std::string>(what.keys().begin(), what.keys().end());
+  std::size_t bytes = 0;
+  for (const auto& key : keys) {
+    auto config = load(state, key);
+    auto& row = *answer.add_configs();
+    row.set_key(key);
+    if (what.with_bodies())
+      row.set_body(config.SerializeAsString());
+    row.set_digest(digest_of(std::move(config)));
+    if (auto received = received_table::get(state, key))
+      *row.mutable_received() = std::move(*received);
+    bytes += row.body().size();
+    if (!what.keys().empty() && bytes > page_bytes_max)
+      break;
+  }
+}
+
+void read_conflicts(const state_reader& state, const wire::Read::Rows& what,
+                    wire::Found& answer) {
+  std::size_t bytes = 0;
+  state.scan(conflict_table_id, std::max(what.from(), what.prefix()),
+             [&](std::string_view key, std::string_view value) {
+               if (!key.starts_with(what.prefix()))
+                 return false;
+               if (std::cmp_equal(answer.conflicts_size(), page_rows_max)
+                   || bytes > page_bytes_max) {
+                 answer.set_next(std::string(key));
+                 return false;
+               }
+               bytes += value.size();
+               auto& one = *answer.add_conflicts() =
+                   config_copies::conflict_table::parse(value);
+               if (!what.with_bodies() && one.has_config())
+                 one.mutable_config()->Clear();
+               return true;
+             });
+}
+
+} // namespace muster::model::federated
