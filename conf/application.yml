@@ -252,10 +252,22 @@
 # considered down.
 #core.member.fail-access-cnt: 3
 
-# Location of this node, visible to the other members.
+# Location of this node. The replicas of each partition are spread over the
+# zones.
 #datacenter: ""
 #region: ""
 #zone: ""
+
+# Of equally near replicas, a node without one reads from that with the greatest
+# weight.
+#locality-weight: 1
+
+# Replicas of each config partition: 3 or 5. The greatest value of all members
+# applies. It can be changed by a reload.
+#cluster.replicas: 3
+
+# The zone or datacenter whose nodes should lead. If empty, all nodes do.
+#cluster.leader-zone: ""
 
 ## Authentication
 
@@ -743,6 +755,9 @@
 # no limit.
 #dns.requests-per-address: 0
 
+# List the instances whose metadata `zone` is this node's zone first.
+#dns.prefer-zone: true
+
 # Domain of Consul names, such as web.service.consul, and an optional second
 # domain.
 #dns.domain: consul
@@ -948,6 +963,34 @@
 
 # Project configs into Secrets too, not only into ConfigMaps.
 #k8s.sync.secrets: false
+
+## Links to other datacenters
+
+# Open the port for linked clusters. This needs the setting datacenter. An empty
+# address means server.address.
+#federation.enabled: false
+#federation.port: 9850
+#federation.address: ""
+
+# Where other datacenters reach this cluster, as a list of HOST or HOST:PORT. If
+# empty, the hosts of all members are used.
+#federation.advertise: ""
+
+# When clients get remote instances: failover, merge or off. The service
+# metadata muster.federation overrides it.
+#federation.naming: failover
+
+# Seconds without contact until remote data is marked as stale, and until remote
+# services are removed.
+#federation.stale-after-seconds: 60
+#federation.forget-after-seconds: 259200
+
+# Seconds between comparisons of a copy with its home.
+#federation.compare-every-seconds: 3600
+
+# How many changed services and configs a node remembers for other datacenters.
+# One that has missed more compares its copy instead.
+#federation.journal-keys: 100000
 
 ## Logging
 

@@ -14,6 +14,9 @@ namespace muster::api::memory_rows {
 inline constexpr table_id service_view_table{20};
 inline constexpr table_id catalog_table{21};
 inline constexpr table_id config_group_table{22};
+inline constexpr table_id config_key_table{23};
+inline constexpr table_id merged_catalog_table{25};
+inline constexpr table_id remote_catalog_table{26};
 
 /// A service has a new view, or has left `node::services`.
 inline row_selector all_service_views() {
@@ -44,6 +47,26 @@ inline model::row_changed config_row(const config_key& of) {
 }
 inline const std::string& namespace_of(const model::row_changed& row) {
   return *row.record;
+}
+
+/// Any config of the partition has changed. The row's key is the config's.
+inline row_selector all_configs(partition_id in) {
+  return row_selector::whole_table(in, config_key_table);
+}
+inline model::row_changed config_key_row(const config_key& of) {
+  return {config_key_table, key_codec::encode(of.space, of.group, of.data_id)};
+}
+
+/// `node::merged_catalog` may have changed.
+inline row_selector merged_catalog() {
+  return row_selector::whole_table(partition_id{0}, merged_catalog_table);
+}
+
+/// The copy of another datacenter's catalog has changed. `name` is a watch name
+/// of core/catalog/watched_rows.hpp.
+inline row_selector remote_catalog(std::string name) {
+  return row_selector::one_key(partition_id{0}, remote_catalog_table,
+                               std::move(name));
 }
 
 } // namespace muster::api::memory_rows

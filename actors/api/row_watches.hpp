@@ -59,6 +59,8 @@ public:
                        std::vector<row_selector> all) = 0;
   /// Sends `interrupted` to every subscriber, even while the actor is down.
   virtual void interrupt() = 0;
+  /// Reports a row of `memory_rows` that a module holds, in partition 0.
+  virtual void report(const model::row_changed& row) = 0;
 };
 
 } // namespace muster::api

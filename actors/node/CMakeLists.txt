@@ -7,7 +7,8 @@ set(MUSTER_MODULES
   protocols/conflux
   protocols/memquorum
   protocols/xds
-  protocols/k8s)
+  protocols/k8s
+  protocols/federation)
 set(MUSTER_MODULES ${MUSTER_MODULES} PARENT_SCOPE)
 muster_module_list(specs entries ${MUSTER_MODULES})
 muster_library(muster_module_specs SOURCES ${specs} DEPS muster_setting_rows)

@@ -16,6 +16,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/breakers/breaker.hpp"
+#include "actors/core/base/text.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/node/accounts.hpp"
@@ -78,6 +79,15 @@ cluster::member member_of(const cluster::placed_member& who,
           .cluster_port = port(cluster_port_offset)};
 }
 
+cluster::placement_wishes wishes_of(const settings& s) {
+  const auto& own = s.cluster;
+  return {.weight = parse_number<double>(own.locality_weight).value_or(1),
+          .replicas = parse_number<std::uint32_t>(own.replicas).value_or(3),
+          .prefers_to_lead = !own.leader_zone.empty()
+                             && (own.leader_zone == own.zone
+                                 || own.leader_zone == own.datacenter)};
+}
+
 runtime::cluster_options cluster_of(const settings& s,
                                     const cluster::start_plan& plan) {
   runtime::cluster_options o;
@@ -86,6 +96,7 @@ runtime::cluster_options cluster_of(const settings& s,
   o.self.datacenter = s.cluster.datacenter;
   o.self.region = s.cluster.region;
   o.self.zone = s.cluster.zone;
+  o.self.wishes = wishes_of(s);
   for (const auto& each : plan.others)
     o.peers.push_back(member_of(each, s));
   o.moved = plan.moved;
@@ -123,6 +134,8 @@ runtime::node_options node_of(const settings& s, node_id self,
     o.naming.catalog_tags = sharing.tags;
     o.naming.catalog_spaces = catalog::read_tags(sharing.namespaces);
   }
+  o.naming.service.remote = naming::remote_use_named(s.naming.remote_use)
+                              .value_or(naming::remote_use::failover);
   o.naming.service.expire_instances = s.naming.expire_instances;
   o.naming.service.empty_kept = s.naming.empty_service_expire;
   o.naming.service.forget_empty = s.naming.empty_service_auto_clean;
@@ -457,6 +470,15 @@ application::prepare_renewal(const settings& s) {
       old->renew(*renewed);
     p.chosen.server.drain_timeout = drain;
   };
+}
+
+void application::take_placement(const settings& s) {
+  // The node's own labels change only with a restart.
+  auto wanted = parts_->chosen;
+  wanted.cluster.locality_weight = s.cluster.locality_weight;
+  wanted.cluster.replicas = s.cluster.replicas;
+  wanted.cluster.leader_zone = s.cluster.leader_zone;
+  parts_->node->set_wishes(wishes_of(wanted));
 }
 
 void application::read_keys_again() {

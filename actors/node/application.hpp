@@ -43,6 +43,9 @@ public:
   /// that does not do is `failed_precondition`, and nothing has changed.
   result<std::function<void()>> prepare_renewal(const settings& s);
 
+  /// Announces the placement settings of `s` to the other members.
+  void take_placement(const settings& s);
+
   /// Reads the file of the keys that encrypt what is stored, if there is one.
   void read_keys_again();
 

@@ -8,6 +8,7 @@
 
 #include <prometheus/metric_family.h>
 
+#include "actors/core/cluster/zones.hpp"
 #include "actors/api/jobs.hpp"
 #include "protocols/common/metric_list.hpp"
 
@@ -177,6 +178,7 @@ public:
     }
     all.push_back(members());
     all.push_back(leaderless());
+    all.push_back(zone_dependent());
     all.push_back(serving());
     for (auto& family : job_metrics(node_.job_host()))
       all.push_back(std::move(family));
@@ -211,6 +213,21 @@ private:
       family.metric.push_back(std::move(one));
     }
     return family;
+  }
+
+  MetricFamily zone_dependent() const {
+    ClientMetric one;
+    const auto members = node_.members();
+    for (std::uint64_t p = 0; p <= node_.facts().partitions; ++p)
+      if (const auto group = node_.group(partition_id{p});
+          group.leader == members->self && group.voters
+          && cluster::critical_zone(*members, *group.voters))
+        ++one.gauge.value;
+    return {"muster_raft_zone_dependent_partitions",
+            "Partitions led by this node that would lose their majority with "
+            "one zone",
+            MetricType::Gauge,
+            {std::move(one)}};
   }
 
   MetricFamily members() const {

@@ -20,16 +20,13 @@ constexpr std::string_view clients_tls = "muster.tls.";
 constexpr std::string_view sdk_port_tls = "muster.remote.server.rpc.tls.";
 /// This cannot be reloaded, because listeners read it at startup.
 constexpr std::string_view plain_too = ".compatibility";
-constexpr std::array<std::string_view, 9> changeable{
-    "muster.log.level",
-    "muster.log.format",
-    "muster.log.file",
-    "muster.log.file-size",
-    "muster.log.file-count",
-    "muster.log.console",
-    "muster.log.journal",
-    "muster.logs.file.enabled",
-    "muster.server.shutdown.drain-timeout"};
+constexpr std::array<std::string_view, 12> changeable{
+    "muster.cluster.leader-zone", "muster.cluster.replicas",
+    "muster.locality-weight",     "muster.log.level",
+    "muster.log.format",          "muster.log.file",
+    "muster.log.file-size",       "muster.log.file-count",
+    "muster.log.console",         "muster.log.journal",
+    "muster.logs.file.enabled",   "muster.server.shutdown.drain-timeout"};
 
 std::string joined(const std::vector<std::string>& names) {
   std::string out;
@@ -130,6 +127,7 @@ void reload(application& app, loaded_settings& running,
   (*commit)();
   app.limit_rules().read();
   app.read_keys_again();
+  app.take_placement(fresh->values);
   const auto changes = difference(running, *fresh);
   const bool level_changed = logging::level() != log.level;
   const auto told =

@@ -1,5 +1,6 @@
 #include "protocols/consul/module.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,12 +19,14 @@
 #include "protocols/consul/dns/servers.hpp"
 #include "protocols/consul/dns/zone.hpp"
 #include "protocols/consul/http/effects.hpp"
+#include "protocols/consul/http/forwarding.hpp"
 #include "protocols/consul/http/routes.hpp"
 #include "protocols/consul/v1/acl/resolution.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
 #include "protocols/consul/v1/services/dns_catalog.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/outbound/trust_store.hpp"
 #include "protocols/probing/networks.hpp"
 
@@ -57,6 +60,7 @@ std::shared_ptr<v1::api_context> make_context(const module_context& node) {
   for (const auto& name : {node.datacenter, own.datacenter})
     if (!name.empty())
       out->datacenter = name;
+  out->others = [all = node.datacenters] { return all->linked.load(); };
   out->node_name = own.node_name;
   out->node_id = own.node_id;
   out->node_meta = declared::parse_node_meta(own.node_meta).value();
@@ -173,6 +177,8 @@ public:
     if (!proxies)
       return std::unexpected(proxies.error());
     parts_->proxies = std::move(*proxies);
+    if (auto joined = join_datacenters(context); !joined)
+      return joined;
     // Read now, so that the first login does not do it on an I/O thread.
     if (own.acl_enabled)
       outbound::trust_store::of_system();
@@ -206,6 +212,8 @@ public:
   void stop() override {
     catalog_jobs_.reset();
     parts_->stops = true;
+    if (parts_->watchers)
+      parts_->watchers->stop();
     parts_->downloads.request_stop();
     if (checks_)
       checks_->stop();
@@ -267,6 +275,23 @@ public:
   }
 
 private:
+  result<void> join_datacenters(const module_context& context) {
+    if (std::ranges::count(context.enabled_modules, "federation") == 0)
+      return {};
+    if (!context.datacenter.empty()
+        && context_->datacenter != context.datacenter)
+      return fail(errc::failed_precondition,
+                  "with federation.enabled, consul.datacenter must be empty or "
+                  "equal to datacenter");
+    parts_->datacenters = context.datacenters;
+    parts_->watchers = std::make_shared<frontend::watch_group>(context.watches);
+    const auto& own = context.settings.of<api_settings>().http;
+    context.datacenters->serve = forwarded_requests_to(
+        own.address.empty() ? context.server_address : own.address, own.port,
+        context.has_tls);
+    return {};
+  }
+
   /// Also for a disabled module, which still resolves the cluster's tokens.
   std::shared_ptr<const v1::api_context>
   shared_context(const module_context& context) {
@@ -280,6 +305,7 @@ private:
     const auto& own = context.settings.of<api_settings>();
     auto& node = context.jobs.node;
     auto wanted = zone_settings(own);
+    wanted.near_zone = zones.near_zone;
     if (own.enabled) {
       wanted.datacenter = context_->datacenter;
       const auto whole = v1::make_dns_catalog(

@@ -56,6 +56,8 @@ public:
     const auto& node = context.jobs.node;
     frontend::dns_zones zones{
         std::make_shared<services>(node.services(), node.time())};
+    if (context.settings.of<api_settings>().prefers_zone)
+      zones.near_zone = context.zone;
     for (auto* each : context.all_modules)
       if (auto added = each->add_dns_zone(context, zones); !added)
         return added;

@@ -25,6 +25,7 @@ struct api_settings {
   std::string upstream;
   std::chrono::milliseconds upstream_timeout{2000};
   std::uint32_t requests_per_address = 0; ///< per second; 0 = no limit
+  bool prefers_zone = true;
 };
 
 namespace declared {
@@ -46,6 +47,7 @@ inline constexpr keys::row settings[] = {
     number<&api_settings::upstream_timeout>("dns.upstream-timeout", 10, 60'000),
     number<&api_settings::requests_per_address>("dns.requests-per-address", 0,
                                                 many),
+    flag<&api_settings::prefers_zone>("dns.prefer-zone"),
     later("dns.*"),
 };
 

@@ -36,7 +36,6 @@ inline constexpr keys::row settings[] = {
     text<&api_settings::kafka_group>("memquorum.kafka.group"),
     file<&api_settings::kafka_properties_file>(
         "memquorum.kafka.properties-file"),
-    refused("memquorum.replication.factor", "3"),
     accepted("memquorum.startup.delay"),
 };
 
@@ -45,6 +44,7 @@ inline constexpr std::string_view variable_prefixes[] = {"MEMQUORUM_",
 
 inline constexpr frontend::setting_alias aliases[] = {
     {"memquorum.node.port", "shared.grpc-port"},
+    {"memquorum.replication.factor", "cluster.replicas"},
     {"memquorum.shards.total", "storage.partitions"},
     {"memquorum.engine.total-shards", "storage.partitions"},
 };

@@ -6,6 +6,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "actors/core/cluster/zones.hpp"
 #include "protocols/common/calls/census.hpp"
 #include "protocols/common/calls/questions.hpp"
 #include "protocols/common/metric_list.hpp"
@@ -47,6 +48,7 @@ constexpr std::pair<std::string_view, std::string_view> sums[] = {
     {"tablesUndecided", "muster_table_comparisons_undecided_total"},
     {"auditLost", "muster_audit_lost_total"},
     {"mirrorLagSeconds", "muster_db_lag_seconds"},
+    {"zoneDependent", "muster_raft_zone_dependent_partitions"},
 };
 
 /// The numbers of the partitions whose gauge is above 0.
@@ -87,6 +89,7 @@ void write_members(json_out& out, const api::node& node) {
         .member("address", each.address())
         .member("state", cluster::name_of(each.state))
         .member("version", each.version)
+        .member("zone", cluster::zone_of(each))
         .member("isSelf", each.id == members->self)
         .member("isLeader", each.id == leader)
         .end();

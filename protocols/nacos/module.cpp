@@ -112,6 +112,7 @@ public:
                                   resource_name(naming_type, service.view())),
           .catalog = !*of_catalog || (*of_catalog)(service)};
     };
+    wanted.near_zone = to.near_zone;
     auto zone = make_dns_zone(to.services, wanted);
     if (!zone)
       return std::unexpected(zone.error());

@@ -6,6 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include <unistd.h>
+
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
@@ -357,6 +359,32 @@ awaitable<outcome<void>> connection::start_tls(const std::string& host,
     co_return s.failed(failure::kind::certificate,
                        X509_verify_cert_error_string(verified));
   co_return s.failed(failure::kind::tls, ec);
+}
+
+awaitable<outcome<void>> connection::accept_tls(int socket,
+                                                const trust_store& with) {
+  auto& s = *state_;
+  error_code ec;
+  s.socket.assign(tcp::v6(), socket, ec);
+  if (ec) {
+    ::close(socket);
+    co_return s.failed(failure::kind::no_resources, ec);
+  }
+  if (s.ended)
+    co_return s.failed(failure::kind::cancelled, std::string());
+  s.is_connected = true;
+  s.socket.set_option(tcp::no_delay(true), ec);
+  s.tls.emplace(s.socket, with.context());
+  co_await s.tls->async_handshake(asio::ssl::stream_base::server,
+                                  storing_error(ec));
+  if (ec)
+    co_return s.failed(failure::kind::tls, ec);
+  co_return outcome<void>();
+}
+
+const X509* connection::peer_certificate() const {
+  return state_->tls ? SSL_get0_peer_certificate(state_->tls->native_handle())
+                     : nullptr;
 }
 
 awaitable<outcome<void>> connection::write(std::string_view bytes) {

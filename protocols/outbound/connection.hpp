@@ -11,6 +11,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <openssl/types.h>
 
 #include "actors/core/base/clock.hpp"
 #include "protocols/outbound/failure.hpp"
@@ -50,6 +51,13 @@ public:
   /// TLS 1.2 or later, with a server whose certificate names `host`.
   boost::asio::awaitable<outcome<void>> start_tls(const std::string& host,
                                                   const tls_options& how);
+
+  /// Instead of `connect` and `start_tls`: takes over an accepted socket, and
+  /// runs the server's side of the handshake with the context of `with`.
+  boost::asio::awaitable<outcome<void>> accept_tls(int socket,
+                                                   const trust_store& with);
+  /// The other side's certificate, or null. It lives as long as the connection.
+  const X509* peer_certificate() const;
 
   boost::asio::awaitable<outcome<void>> write(std::string_view bytes);
   /// Appends what arrives next and returns its size; 0 at the end of the

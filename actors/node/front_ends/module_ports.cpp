@@ -24,6 +24,7 @@
 #include "actors/settings/values.hpp"
 #include "muster/peer.pb.h"
 #include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/datacenters.hpp"
 #include "protocols/console/session.hpp"
 #include "protocols/nacos/http/metric_names.hpp"
 
@@ -85,6 +86,9 @@ frontend::module_context module_context_of(const front_end_parts& from) {
           .grpc_port = port_of(frontend::shared_grpc_port, s).port,
           .main_port = main_port_context_of(from),
           .datacenter = s.cluster.datacenter,
+          .zone = s.cluster.zone,
+          .datacenters = std::make_shared<common::datacenters>(),
+          .has_tls = s.tls.is_on(),
           .config_bytes_max = s.config.content_bytes_max,
           .configured_log_level = s.log.level,
           .enabled_modules = {},

@@ -78,6 +78,10 @@ struct settings : keys::setting_groups {
     /// Members compare a partition's tables after so many writes; 0 = never.
     std::uint32_t compare_every = 10'000;
     std::string datacenter, region, zone; ///< of this node
+    std::string locality_weight = "1"; ///< a decimal number
+    std::string replicas = "3";
+    /// The zone or datacenter whose nodes lead; empty: all nodes do.
+    std::string leader_zone;
 
     bool has_tls() const noexcept { return !tls_ca.empty(); }
     bool uses_own_ca() const noexcept {
@@ -165,6 +169,8 @@ struct settings : keys::setting_groups {
     /// Changes of one service are merged for this long before they are pushed.
     /// Nacos' 500; Muster's own default is 50.
     milliseconds push_delay{50};
+    /// When clients get other datacenters' instances: failover, merge or off.
+    std::string remote_use = "failover";
     bool empty_service_auto_clean = true; ///< false: existing services stay
     milliseconds empty_service_expire{60000};
     /// A client of heart-beats that is silent for so long goes with all it

@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/base/text.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/node_row_kinds.hpp"
 
@@ -9,6 +10,11 @@
 /// which member.
 namespace muster::keys {
 namespace {
+
+std::optional<double> parse_weight(std::string_view text) {
+  const auto weight = parse_number<double>(text);
+  return weight && *weight >= 0 && *weight <= 10'000 ? weight : std::nullopt;
+}
 
 using namespace kinds;
 using frontend::port_settings;
@@ -79,6 +85,12 @@ constexpr row rows[] = {
   text<&s::cluster, &s::cluster_group::datacenter>("datacenter"),
   text<&s::cluster, &s::cluster_group::region>("region"),
   text<&s::cluster, &s::cluster_group::zone>("zone"),
+  // Released versions ignored these two, and started with any value.
+  lenient(parsed<parse_weight, &s::cluster, &s::cluster_group::locality_weight>(
+    "locality-weight", "a number from 0 to 10000")),
+  lenient(choice<&s::cluster, &s::cluster_group::replicas>(
+    "cluster.replicas|replication-factor", "3|5")),
+  text<&s::cluster, &s::cluster_group::leader_zone>("cluster.leader-zone"),
   number<&s::server, &s::server_group::drain_timeout>(
     "server.shutdown.drain-timeout", 1, 600),
   number<&s::http, &s::http_group::workers>("server.http.workers", 0, 256),
@@ -203,6 +215,8 @@ constexpr row rows[] = {
   flag<&s::naming, &s::naming_group::expire_instances>("naming.expireInstance"),
   number<&s::naming, &s::naming_group::push_delay>(
     "naming.push.pushTaskDelay", 0, 60000),
+  choice<&s::naming, &s::naming_group::remote_use>(
+    "federation.naming", "failover|merge|off"),
   flag<&s::naming, &s::naming_group::empty_service_auto_clean>(
     "naming.empty-service.auto-clean"),
   number<&s::naming, &s::naming_group::empty_service_expire>(
@@ -447,8 +461,7 @@ constexpr row rows[] = {
   later("core.config.plugin.*|config.plugin.*"),
   later("plugin.visibility.*|extension.ai.*|ai.*"),
   later("lock.*"),
-  later("locality-weight|replication-factor|cross-dc-replication"
-        "|cross-dc-sync-delay-secs"),
+  later("cross-dc-replication|cross-dc-sync-delay-secs"),
 
   // -- the mirror: obeyed if db.url names a PostgreSQL ----------------------
   database(hidden_text<&s::database, &s::database_group::url>(

@@ -198,6 +198,7 @@ void catalog_manager::show(const catalog::table_snapshot& now,
   merge(changed ? *changed : pb::Rows::default_instance());
   wake(changed);
   report_catalog(node_, changed);
+  report_merged_catalog(node_);
   cause_ = {};
   exchange();
   tell_if_ready();
@@ -302,6 +303,7 @@ void catalog_manager::exchange() {
   }
   merge({});
   merge_spaces();
+  report_merged_catalog(node_);
   cause_ = of_unread_rows;
   for (const auto& [key, cause] : std::exchange(untold_, {}))
     tell_service(key, cause);

@@ -14,6 +14,7 @@
 
 #include "actors/core/cluster/member_name.hpp"
 #include "actors/core/cluster/record.hpp"
+#include "actors/core/cluster/zones.hpp"
 #include "actors/core/raft/members.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "muster/command.pb.h"
@@ -133,6 +134,7 @@ private:
   static void close(const question_ptr& q);
   std::vector<cluster::placed_node>
   nodes_of(const pb::MembershipRecord& record) const;
+  void warn_of_zones(const cluster::member_list& members, const reported& now);
   bool go_on(const record_ptr& record, const reported& now);
   void obey(const pb::GroupOrder& what, const owed_reply& to);
   void dismissed(partition_id partition,
@@ -153,6 +155,7 @@ private:
   std::optional<placement_parts> parts_;
   /// Looks in a row that ordered something.
   unsigned hurried_ = 0;
+  std::set<std::string> critical_zones_; ///< as last logged
 };
 
 // -- what this node knows -----------------------------------------------------
@@ -422,10 +425,31 @@ placement_state::nodes_of(const pb::MembershipRecord& record) const {
               : each.state() == pb::MemberRecord::DRAINING ? wish::drain
                                                            : wish::leave;
     n.alive = id == parts_->self || (m && is_alive(*m));
+    n.zone = m ? cluster::zone_of(*m) : std::string();
+    n.prefers_to_lead = m && m->wishes.prefers_to_lead;
     n.lost = m && m->state == api::member_state::down && patience.count() > 0
              && parts_->context.time.wall() - m->changed >= patience;
   }
   return out;
+}
+
+void placement_state::warn_of_zones(const cluster::member_list& members,
+                                    const reported& now) {
+  std::set<std::string> zones;
+  for (const auto& g : now.groups) {
+    // A learner of another partition is about to get a vote.
+    if (!g.settled || (g.group.value != 0 && !g.members.learners.empty()))
+      return;
+    if (auto zone = cluster::critical_zone(members, g.members.voters))
+      zones.insert(std::move(*zone));
+  }
+  for (const auto& zone : zones)
+    if (!critical_zones_.contains(zone))
+      spdlog::warn("some partitions would lose their majority with the zone "
+                   "'{}'; the cluster needs more members in other zones, and "
+                   "at least three zones",
+                   zone);
+  critical_zones_ = std::move(zones);
 }
 
 /// True if something was ordered.
@@ -440,8 +464,14 @@ bool placement_state::go_on(const record_ptr& record, const reported& now) {
     each.bound = of(now.bound, each.id);
     each.alone = of(now.alone, each.id);
   }
-  const auto steps =
-      cluster::rebalance(nodes, now.groups, parts_->settings.rules);
+  auto rules = parts_->settings.rules;
+  const auto members = parts_->context.members.load();
+  for (const auto& each : members->all)
+    rules.data_voters =
+        std::max<std::size_t>(rules.data_voters, each.wishes.replicas);
+  const auto steps = cluster::rebalance(nodes, now.groups, rules);
+  if (steps.changes.empty() && steps.moves.empty() && steps.dismissals.empty())
+    warn_of_zones(*members, now);
   for (const auto& each : steps.changes) {
     pb::GroupOrder out;
     out.set_group(each.group.value);

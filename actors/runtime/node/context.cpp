@@ -24,10 +24,14 @@ void route(node_context& node, const model::event& event,
   if (change.created || change.removed)
     if (const auto to = node.owners.space(change.key.space))
       caf::anon_send(to, event);
-  if (node.watches != nullptr)
-    node.watches->publish_if_watched(
-        event.partition, api::memory_rows::config_group_table,
-        [&change] { return api::memory_rows::config_row(change.key); });
+  if (node.watches == nullptr)
+    return;
+  node.watches->publish_if_watched(
+      event.partition, api::memory_rows::config_group_table,
+      [&change] { return api::memory_rows::config_row(change.key); });
+  node.watches->publish_if_watched(
+      event.partition, api::memory_rows::config_key_table,
+      [&change] { return api::memory_rows::config_key_row(change.key); });
 }
 
 /// One row of the instance table for each address that has changed, keyed

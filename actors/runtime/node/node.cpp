@@ -110,17 +110,22 @@ struct node::impl {
     return list;
   }
 
+  /// Null until the settings are reloaded.
+  std::atomic<std::shared_ptr<const cluster::placement_wishes>> wishes;
+
   cluster::member_facts own_facts() const {
     const auto now = current_state();
     const auto& self = options.cluster->self;
     const auto record = context.cluster.load();
     const auto* own = record ? cluster::find(*record, self.id) : nullptr;
+    const auto reloaded = wishes.load();
     return {.boot = boot,
             .version = options.facts.version,
             .sdk_port = options.facts.sdk_port,
             .datacenter = self.datacenter,
             .region = self.region,
             .zone = self.zone,
+            .wishes = reloaded ? *reloaded : self.wishes,
             .serving = now == api::node_state::serving,
             .draining = now == api::node_state::draining
                         || (own && own->state() != pb::MemberRecord::ACTIVE),
@@ -357,6 +362,10 @@ result<void> node::leave(milliseconds at_most) {
   if (!i.options.cluster)
     return {};
   return leave_cluster(i.system, i.context, i.handles, at_most);
+}
+
+void node::set_wishes(const cluster::placement_wishes& wishes) {
+  impl_->wishes = std::make_shared<const cluster::placement_wishes>(wishes);
 }
 
 void node::drain() {

@@ -122,6 +122,8 @@ public:
   api::group_facts group(partition_id partition) const override;
   api::catalog_manager_actor catalog_manager() const override;
   result<void> set_log_level(std::string_view name) override;
+  /// The other members learn of them with the next hello. Any thread.
+  void set_wishes(const cluster::placement_wishes& wishes);
   api::namespaces_actor namespaces() const override;
   result<api::connection_actor>
   connect(api::client_info info, std::shared_ptr<api::push_sink> sink) override;

@@ -1,6 +1,7 @@
 #include "actors/runtime/partition/partition_proxy.hpp"
 
 #include <algorithm>
+#include <map>
 #include <functional>
 #include <optional>
 #include <random>
@@ -13,6 +14,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/cluster/zones.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/queries.hpp"
 #include "actors/core/model/describe.hpp"
@@ -172,13 +174,12 @@ leader_forwarder_parts partition_proxy_state::forwarder_parts() {
 
 // -- other nodes --------------------------------------------------------------
 
-/// One that shows the partition: the same while it can, one of the own zone
-/// rather than another, and others for other partitions.
+/// One that shows the partition: the same while it can, else the nearest with
+/// the greatest weight, and others for other partitions.
 node_id partition_proxy_state::server() {
   const auto members = parts_.context.members.load();
   const auto& own = members->own();
-  std::vector<node_id> near;
-  std::vector<node_id> all;
+  std::map<std::pair<int, double>, std::vector<node_id>> ranked;
   bool left_is_there = false;
   for (const auto& m : members->all) {
     if (m.id == parts_.self || m.state == api::member_state::down
@@ -190,15 +191,14 @@ node_id partition_proxy_state::server() {
       left_is_there = true;
       continue;
     }
-    all.push_back(m.id);
-    if (m.zone == own.zone && m.region == own.region)
-      near.push_back(m.id);
+    ranked[{cluster::distance(own, m), -m.wishes.weight}].push_back(m.id);
   }
-  const auto& some = near.empty() ? all : near;
-  if (!some.empty())
+  if (!ranked.empty()) {
+    const auto& some = ranked.begin()->second;
     server_ = some[(parts_.self.value + parts_.partition.value) % some.size()];
-  else if (left_is_there)
+  } else if (left_is_there) {
     server_ = left_; // perhaps it answers again
+  }
   return server_;
 }
 

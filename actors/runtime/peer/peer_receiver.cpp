@@ -373,12 +373,16 @@ caf::behavior peer_receiver(receiver_ptr self, const peer_parts& parts) {
 } // namespace
 
 cluster::member_facts facts_of(const pb::PeerHello& hello) {
+  cluster::placement_wishes wishes;
+  if (hello.has_replicas())
+    wishes = {hello.weight(), hello.replicas(), hello.prefers_to_lead()};
   return {.boot = hello.boot(),
           .version = hello.version(),
           .sdk_port = static_cast<std::uint16_t>(hello.sdk_port()),
           .datacenter = hello.datacenter(),
           .region = hello.region(),
           .zone = hello.zone(),
+          .wishes = wishes,
           .serving = hello.serving(),
           .draining = hello.draining(),
           .shows = {hello.shows().begin(), hello.shows().end()},
@@ -473,6 +477,9 @@ peer_parts peers_of(const supervisor_parts& parts) {
     out.set_datacenter(now.datacenter);
     out.set_region(now.region);
     out.set_zone(now.zone);
+    out.set_weight(now.wishes.weight);
+    out.set_replicas(now.wishes.replicas);
+    out.set_prefers_to_lead(now.wishes.prefers_to_lead);
     out.set_serving(now.serving);
     out.set_draining(now.draining);
     out.mutable_shows()->Assign(now.shows.begin(), now.shows.end());

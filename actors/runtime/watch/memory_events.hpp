@@ -42,4 +42,13 @@ inline void report_catalog(const node_context& node, const pb::Rows* changed) {
         });
 }
 
+inline void report_merged_catalog(const node_context& node) {
+  if (node.watches != nullptr)
+    node.watches->publish_if_watched(
+        meta_partition, api::memory_rows::merged_catalog_table, [] {
+          return model::row_changed{api::memory_rows::merged_catalog_table,
+                                    "services"};
+        });
+}
+
 } // namespace muster::runtime

@@ -33,6 +33,9 @@ public:
   void restore(const api::row_subscriber_ptr& who,
                std::vector<api::row_selector> all) override;
   void interrupt() override;
+  void report(const model::row_changed& row) override {
+    publish({partition_id{0}, {}, row}, row);
+  }
 
   /// For the write path, once the change is visible. An unwatched row costs no
   /// message, lock or allocation, unless its hash collides with a watched one.

@@ -42,8 +42,9 @@ inline bool is_large_service(const naming::service_view* view) {
     return bytes;
   };
   return view != nullptr
-         && is_large_list(view->hosts, bytes_of, view->rendered,
-                          service_slot::is_large);
+         && (view->remote.size() > large_list_rows
+             || is_large_list(view->hosts, bytes_of, view->rendered,
+                              service_slot::is_large));
 }
 
 } // namespace muster::common

@@ -46,6 +46,10 @@ public:
   virtual std::optional<listed_node> described_node(std::size_t /*i*/) const {
     return {};
   }
+  /// The metadata `zone` of the instance, or else of its node.
+  virtual std::string_view zone(std::size_t /*i*/) const { return {}; }
+  /// Set if the instances are in another datacenter.
+  virtual std::string_view datacenter() const { return {}; }
   /// A prepared query's options: the TTL of its answers, and whether their
   /// order matters.
   virtual std::optional<std::uint32_t> ttl() const { return {}; }
@@ -83,6 +87,11 @@ public:
   }
   virtual std::optional<ip_address>
   virtual_ip(std::string_view /*service*/) const {
+    return {};
+  }
+  /// The catalog of a linked datacenter, by its name in lower case, or null.
+  virtual std::shared_ptr<const catalog>
+  of_datacenter(std::string_view /*name*/) const {
     return {};
   }
 };

@@ -48,6 +48,12 @@ public:
                                   });
   }
 
+  std::string_view zone(std::size_t i) const override {
+    const auto& metadata = hosts_.instance(hosts_[shown_[i]]).metadata;
+    const auto found = metadata.find("zone");
+    return found != metadata.end() ? found->second : std::string_view();
+  }
+
 private:
   const dns::live_hosts hosts_;
   std::vector<std::uint32_t> shown_;

@@ -80,13 +80,21 @@ private:
             name::below("ns", domain).value_or(domain),
             {.minimum = settings_.negative_ttl}};
   }
-  std::optional<name> node_name_in(std::string_view node,
-                                   const name& domain) const {
-    return name::below(std::string(node) + ".node." + settings_.datacenter,
+  /// A prepared query may have failed over to another datacenter.
+  std::string datacenter_of(const instance_list* list) const {
+    return list == nullptr || list->datacenter().empty()
+               ? settings_.datacenter
+               : std::string(list->datacenter());
+  }
+  std::optional<name> node_name_in(std::string_view node, const name& domain,
+                                   const instance_list* list = nullptr) const {
+    return name::below(std::string(node) + ".node." + datacenter_of(list),
                        domain);
   }
 
   reply in_domain(const question& what, int depth) const;
+  std::optional<reply> in_other_datacenter(const question& what,
+                                           label_span labels, int depth) const;
   std::optional<reply> backwards(const question& what) const;
   reply of_domain(const question& what, const name& domain) const;
   reply of_address(const question& what, const name& domain,
@@ -123,11 +131,13 @@ reply consul_zone::in_domain(const question& what, int depth) const {
   if (what.type == record_type::soa || what.type == record_type::ns)
     return of_domain(what, domain);
   const auto all = what.asked.labels();
-  const auto asked =
-      read_name(label_span(all).first(all.size() - known.labels().size()),
-                settings_.datacenter);
-  if (!asked)
-    return head(domain).nothing(what, outcome::no_such_name);
+  const auto labels = label_span(all).first(all.size() - known.labels().size());
+  const auto asked = read_name(labels, settings_.datacenter);
+  if (!asked) {
+    auto found = in_other_datacenter(what, labels, depth);
+    return found ? std::move(*found)
+                 : head(domain).nothing(what, outcome::no_such_name);
+  }
   switch (asked->kind) {
   case name_kind::addr:
     return of_address(what, domain, asked->labels);
@@ -149,6 +159,26 @@ reply consul_zone::in_domain(const question& what, int depth) const {
     break;
   }
   return of_service(what, domain, *asked, depth);
+}
+
+std::optional<reply> consul_zone::in_other_datacenter(const question& what,
+                                                      label_span labels,
+                                                      int depth) const {
+  if (labels.size() < 2 || catalogs_.empty())
+    return std::nullopt;
+  for (const auto label : labels.last(2)) { // `.dc` may follow the name
+    const auto datacenter = ascii::lower(label);
+    auto other = catalogs_.front()->of_datacenter(datacenter);
+    if (!other || !read_name(labels, datacenter))
+      continue;
+    auto wanted = settings_;
+    wanted.datacenter = datacenter;
+    wanted.near_zone.clear();
+    return consul_zone({std::move(other)}, servers_, domains_,
+                       std::move(wanted))
+        .in_domain(what, depth);
+  }
+  return std::nullopt;
 }
 
 /// The SOA and NS records are the same for every name in the domain.
@@ -293,8 +323,13 @@ reply consul_zone::of_service(const question& what, const name& domain,
   auto found = find(what, asked);
   if (found.shown.empty())
     return head(domain).nothing(what, outcome::no_such_name);
-  if (!found.lists.front()->is_sorted())
+  if (!found.lists.front()->is_sorted()) {
     std::ranges::shuffle(found.shown, what.order);
+    if (!settings_.near_zone.empty())
+      std::ranges::stable_partition(found.shown, [this](const candidate& one) {
+        return one.in->zone(one.at) == settings_.near_zone;
+      });
+  }
   reply out;
   switch (what.type) {
   case record_type::srv:
@@ -359,8 +394,8 @@ reply consul_zone::servers_of(const question& what, const found_service& of,
     const auto target =
         !one.address       ? name::parse(one.host)
         : one.node.empty() ? dns::address_name(
-              *one.address, "addr." + settings_.datacenter, domain)
-                           : node_name_in(one.node, domain);
+              *one.address, "addr." + datacenter_of(each.in), domain)
+                           : node_name_in(one.node, domain, each.in);
     if (!target || !given.emplace(std::string(target->wire()), one.port).second)
       continue;
     if (out.answers.size() == most) {
@@ -383,7 +418,7 @@ reply consul_zone::servers_of(const question& what, const found_service& of,
         out.external_targets.push_back({std::move(*resolved.follow), at});
     }
     if (const auto node = each.in->described_node(each.at))
-      if (const auto owner = node_name_in(node->name, domain))
+      if (const auto owner = node_name_in(node->name, domain, each.in))
         for (const auto& text : node->texts)
           out.additional.push_back(
               {record::txt(*owner, of.ttl, std::span(&text, 1)), at});

@@ -38,7 +38,8 @@ struct dns_settings {
   std::size_t small_answers_max = 3;
   /// Limits A and AAAA records on any transport. 0 means unlimited.
   std::size_t addresses_max = 0;
-  bool tell_cut = false; ///< set TC when records are omitted
+  bool tell_cut = false;      ///< set TC when records are omitted
+  std::string near_zone = {}; ///< see `frontend::dns_zones`
 };
 
 /// Returns the domain's name servers.

@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 
+#include "actors/api/memory_rows.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
 #include "protocols/common/calls/ask.hpp"
@@ -12,6 +13,7 @@
 #include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/consul/http/config_keys.hpp"
 #include "protocols/consul/http/effects.hpp"
+#include "protocols/consul/http/forwarding.hpp"
 #include "protocols/consul/http/key_transfer.hpp"
 #include "protocols/consul/http/monitoring.hpp"
 #include "protocols/consul/http/wire.hpp"
@@ -19,8 +21,10 @@
 #include "protocols/consul/v1/acl/slow_tokens.hpp"
 #include "protocols/consul/v1/base/blocking.hpp"
 #include "protocols/consul/v1/endpoints.hpp"
+#include "protocols/consul/v1/services/datacenters.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::consul {
 
@@ -118,7 +122,10 @@ bool reads_many_rows(const v1::endpoint& to, const v1::call& c) {
   if (!to.pattern.starts_with("/v1/health/service/")
       && !to.pattern.starts_with("/v1/catalog/service/"))
     return true;
-  const auto& services = c.of_namespace ? c.of_namespace : c.merged;
+  const auto other = v1::find_datacenter(c, c.get("dc"));
+  const auto& services = other            ? other->services
+                         : c.of_namespace ? c.of_namespace
+                                          : c.merged;
   const auto found = services->find_service(c.name);
   // A name with a Nacos group is resolved by the handler.
   return found ? has_large_listing(*found) : c.name.contains("@@");
@@ -193,6 +200,7 @@ private:
                      steady_time deadline);
   awaitable<reply> take_over(handed_over what);
   awaitable<bool> watch(inbox& with, std::vector<std::string> names);
+  awaitable<bool> wait(inbox& with, steady_time until);
   void add_query_headers(reply& to) const;
 
   common::context& from_;
@@ -204,6 +212,8 @@ private:
   bool is_of_configs_ = false;
   bool is_expensive_ = false;
   std::shared_ptr<const http::live_answer> live_;
+  /// Replaces the inbox of a query that waits for another datacenter's copy.
+  std::unique_ptr<frontend::watcher> of_copy_;
 };
 
 std::optional<reply> exchange::read() {
@@ -222,6 +232,8 @@ std::optional<reply> exchange::read() {
   call_.body = request.body;
   is_expensive_ = is_expensive(to_, call_, request.query);
   call_.accept = request.header("Accept");
+  call_.is_forwarded =
+      by_.parts.watchers && request.has_header(forwarded_header);
   call_.from = caller_of(request, by_.parts.proxies);
   if (call_.at.acl_enabled)
     call_.secret = secret_of(request, query_);
@@ -399,6 +411,11 @@ awaitable<void> exchange::settle(reply& said) {
 
 awaitable<reply> exchange::take_over(handed_over what) {
   try {
+    if (what == handed_over::other_datacenter) {
+      if (requires_token() && !v1::resolve_token(call_, call_.secret))
+        v1::refuse(403, "ACL not found");
+      co_return co_await forward(from_, call_, options_);
+    }
     is_of_configs_ = what == handed_over::config;
     if (is_of_configs_ && (call_.has("keys") || call_.has("recurse")))
       co_return co_await serve_in_worker(&serve_config);
@@ -421,6 +438,11 @@ awaitable<reply> exchange::take_over(handed_over what) {
 }
 
 awaitable<bool> exchange::watch(inbox& with, std::vector<std::string> names) {
+  if (of_copy_) {
+    for (auto& name : names)
+      of_copy_->watch(api::memory_rows::remote_catalog(std::move(name)));
+    co_return true;
+  }
   if (!is_of_configs_) {
     const auto done =
         co_await with.watch(from_.node.catalog_manager(), std::move(names));
@@ -439,6 +461,18 @@ awaitable<bool> exchange::watch(inbox& with, std::vector<std::string> names) {
   co_return done.has_value();
 }
 
+/// Returns false if the watches are lost.
+awaitable<bool> exchange::wait(inbox& with, steady_time until) {
+  if (of_copy_) {
+    co_await of_copy_->wait(until, &from_.client);
+    co_return true;
+  }
+  co_await with.wait(until, from_.client);
+  with.take_configs();
+  with.take_overflow();
+  co_return !with.take_lost();
+}
+
 awaitable<void> exchange::hold(reply& said) {
   const v1::blocking_query query(options_.index, said, now());
   if (query.is_news(said, now()))
@@ -449,17 +483,20 @@ awaitable<void> exchange::hold(reply& said) {
   const auto until = now() + options_.wait
                      + milliseconds(1 + v1::draw_number() % (spread + 1));
   const auto news = common::actor_bridge::here().open_inbox();
+  if (call_.remote)
+    of_copy_ = std::make_unique<frontend::watcher>(by_.parts.watchers);
+  const auto wake = [&] { of_copy_ ? of_copy_->wake() : news->wake(); };
   // Each thread resolves a token to its own object; this is the I/O thread's.
   auto token = call_.who;
   std::optional<interval_hook> guard;
   if (call_.at.acl_enabled || needs_leader())
-    guard.emplace(*from_.admission->monitor(), [this, &news, &token] {
+    guard.emplace(*from_.admission->monitor(), [this, &wake, &token] {
       if (!has_leader() && needs_leader()) {
-        news->wake();
+        wake();
       } else if (call_.at.acl_enabled) {
         const auto current = token_now(from_.node, call_.at, call_.secret);
         if (!current.has_value() || *current != token)
-          news->wake();
+          wake();
       }
     });
   bool is_watching = false;
@@ -468,14 +505,13 @@ awaitable<void> exchange::hold(reply& said) {
     // A waiting request retains neither its response nor the snapshots.
     auto names = std::exchange(said, {}).watches;
     call_.stored = call_.merged = call_.of_namespace = nullptr;
+    call_.remote = nullptr;
     if (!is_watching) { // register first, compare second
       is_watching = co_await watch(*news, std::move(names));
       latest = is_watching ? now() : std::min(latest, now() + watch_pause);
     }
-    co_await news->wait(latest, from_.client);
-    is_watching &= !news->take_lost();
-    news->take_configs();
-    news->take_overflow();
+    const bool has_watches = co_await wait(*news, latest);
+    is_watching &= has_watches;
     const bool needs_preparing = !has_leader() && !from_.client_gone();
     if (!needs_preparing && decide_if_cheap(said)) {
       token = call_.who;
@@ -489,8 +525,9 @@ awaitable<void> exchange::hold(reply& said) {
     }
     if (said.effect.index() != 0)
       co_await settle(said);
-  } while (!query.is_news(said, now()) && now() < until
-           && !from_.client_gone());
+  } while (!query.is_news(said, now()) && now() < until && !from_.client_gone()
+           && !(of_copy_ && of_copy_->group().is_stopped()));
+  of_copy_.reset();
   said.index = query.index_to_tell(said);
 }
 
@@ -498,10 +535,15 @@ void exchange::add_query_headers(reply& to) const {
   auto& all = to.headers;
   all.reserve(all.size() + 10);
   all.emplace_back("X-Consul-Index", std::to_string(to.index));
-  all.emplace_back("X-Consul-KnownLeader", has_leader() ? "true" : "false");
+  const auto& copy = call_.remote;
+  const bool is_old_copy = copy && copy->is_stale;
+  all.emplace_back("X-Consul-KnownLeader",
+                   has_leader() && !is_old_copy ? "true" : "false");
   // For a read that is not stale, the leader has just confirmed the state.
   all.emplace_back("X-Consul-LastContact",
-                   options_.is_stale && !from_.node.facts().standalone
+                   copy && (options_.is_stale || is_old_copy)
+                       ? std::to_string(copy->lag_ms)
+                   : options_.is_stale && !from_.node.facts().standalone
                        ? std::to_string(group().last_contact.count())
                        : "0");
   all.emplace_back("X-Consul-Query-Backend", "blocking-query");

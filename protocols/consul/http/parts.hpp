@@ -8,10 +8,15 @@
 
 #include <boost/asio/thread_pool.hpp>
 
+#include "protocols/common/calls/datacenters.hpp"
 #include "protocols/common/limits/limits.hpp"
 #include "protocols/common/requests/route.hpp"
 #include "protocols/consul/v1/base/context.hpp"
 #include "protocols/probing/networks.hpp"
+
+namespace muster::frontend {
+class watch_group;
+} // namespace muster::frontend
 
 namespace muster::consul {
 
@@ -29,6 +34,9 @@ struct http_parts : common::product_parts {
   /// Sends the node's log lines to a listener for as long as the listener
   /// exists.
   std::function<void(std::weak_ptr<const log_listener>)> listen_to_log;
+  /// These two are null without federation.
+  std::shared_ptr<const common::datacenters> datacenters;
+  std::shared_ptr<frontend::watch_group> watchers;
 
   /// The pool for blocking work. Work is rejected when no permit is left.
   mutable boost::asio::thread_pool workers{4};

@@ -6,6 +6,7 @@
 
 #include "protocols/consul/v1/acl/resolution.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/consul/v1/services/datacenters.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
 
 namespace muster::consul::v1 {
@@ -85,11 +86,18 @@ reply dispatch(const endpoint& to, call& c) {
       refuse_enterprise(c, "ns", "Namespaces");
     if (to.is(scoped))
       refuse_enterprise(c, "partition", "Partitions");
-    if (!to.pattern.starts_with("/v1/agent/"))
-      c.require_datacenter(c.get("dc"));
+    c.remote = nullptr;
+    const bool is_remote = !to.pattern.starts_with("/v1/agent/")
+                           && is_for_other(c, c.get("dc"))
+                           && !to.pattern.ends_with("/datacenters");
+    // The other datacenter checks the token.
+    if (is_remote && !is_served_by_copy(to, c))
+      return forwarded(c, to.pattern);
     c.checked = action::none;
     admit(to, c);
     enter_namespace(to, c);
+    if (is_remote)
+      enter_copy(c, c.remote);
     auto said = to.handle(c);
     if (skips_check(to, c, said))
       refuse(500, "internal error: the handler of " + std::string(to.pattern)

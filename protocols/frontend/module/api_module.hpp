@@ -27,6 +27,7 @@
 
 namespace muster::common {
 class oidc_log_in;
+struct datacenters;
 } // namespace muster::common
 
 /// A product as the node runs it. See README.md.
@@ -95,6 +96,9 @@ struct module_context {
   main_port_context main_port;
 
   std::string datacenter; ///< may be empty
+  std::string zone;       ///< may be empty
+  std::shared_ptr<common::datacenters> datacenters;
+  bool has_tls; ///< on the HTTP ports
   std::size_t config_bytes_max;
   std::string configured_log_level;
   std::vector<std::string_view> enabled_modules; ///< their names
@@ -174,5 +178,24 @@ public:
     return {};
   }
 };
+
+/// The checks of all modules, for a request that gives access to all data.
+inline backup_check guard_of_all_data(const module_context& context) {
+  std::vector<backup_check> checks;
+  for (auto* each : context.all_modules)
+    if (auto check = each->guard_backups(context))
+      checks.push_back(std::move(check));
+  return [checks = std::move(checks),
+          on = context.auth](const http::request& asked) -> result<void> {
+    if (on.metrics && !on.any())
+      return fail(errc::permission_denied,
+                  "only the metrics require a login, so no administrator can "
+                  "log in for a backup: set core.auth.admin.enabled");
+    for (const auto& check : checks)
+      if (auto passed = check(asked); !passed)
+        return passed;
+    return {};
+  };
+}
 
 } // namespace muster::frontend

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "actors/core/model/keys.hpp"
@@ -20,6 +21,8 @@ struct dns_zones {
 
   /// An index of all services, which the zones share.
   std::shared_ptr<dns::services> services;
+  /// Answers list the instances with this `zone` metadata first. May be empty.
+  std::string near_zone = {};
   /// A query goes to the first zone that knows the name.
   std::vector<std::shared_ptr<const dns::zone>> all = {};
   /// Whether any zone is allowed to show the metadata of a service's catalog

@@ -138,7 +138,7 @@ void write_service_info(json_out& out, const naming::service_view& view,
                         const naming::selection& wanted,
                         const list_form& form) {
   const auto grouped = grouped_name(view.key);
-  const auto chosen = naming::select(view, wanted);
+  const auto chosen = naming::select_with_remote(view, wanted);
   write_head(out, view.key.view(), grouped, wanted.clusters, form);
   for (const auto& host : chosen.hosts)
     write_instance(out, *host->shown, grouped, chosen.protect, form.with_valid);

@@ -46,7 +46,8 @@ public:
   service_zone(std::shared_ptr<dns::services> known, std::vector<name> suffixes,
                const dns_settings& s)
       : known_(std::move(known)), suffixes_(std::move(suffixes)), ttl_(s.ttl),
-        own_(ip_address::parse(s.own_ip)), metadata_of_(s.metadata_of) {}
+        near_zone_(s.near_zone), own_(ip_address::parse(s.own_ip)),
+        metadata_of_(s.metadata_of) {}
 
   std::string_view product() const noexcept override { return "nacos"; }
 
@@ -101,6 +102,7 @@ private:
   const std::shared_ptr<dns::services> known_;
   const std::vector<name> suffixes_;
   const std::uint32_t ttl_;
+  const std::string near_zone_;
   const std::optional<ip_address> own_;
   const decltype(dns_settings::metadata_of) metadata_of_;
 };
@@ -254,6 +256,12 @@ reply service_zone::of_service(const question& what, const name& domain,
   auto order = dns::drawn_by_weight(weights, what.order);
   for (auto& at : order)
     at = members[at];
+  if (!near_zone_.empty())
+    std::ranges::stable_partition(order, [&](std::uint32_t at) {
+      const auto& metadata = hosts.instance(hosts[at]).metadata;
+      const auto found = metadata.find("zone");
+      return found != metadata.end() && found->second == near_zone_;
+    });
   switch (what.type) {
   case record_type::a:
   case record_type::aaaa:

@@ -27,6 +27,7 @@ struct dns_settings {
   std::string own_ip = {};
   /// Called for each TXT query, on any thread. If null, all metadata is shown.
   std::function<metadata_access(const service_key&)> metadata_of = {};
+  std::string near_zone = {}; ///< see `frontend::dns_zones`
 };
 
 /// Creates one zone for all suffixes, which also serves reverse lookups of

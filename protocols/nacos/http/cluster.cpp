@@ -35,6 +35,8 @@ void write(json_out& out, const member& m) {
         std::pair{"zone", &m.zone}})
     if (!value->empty())
       out.member(name, *value);
+  if (m.wishes.weight != 1)
+    out.member("localityWeight", m.wishes.weight);
   out.end().member("address", address);
   out.key("abilities").object();
   out.key("remoteAbility")

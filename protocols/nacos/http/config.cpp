@@ -161,8 +161,7 @@ awaitable<or_error<void>> publish(context& c, family of) {
   auto error = configs::write_error(done.error());
   // Nacos has no such refusal, and "false" would not say where to go instead.
   if (of == family::config_v1
-      && !model::manager_with(&model::config_manager::refusal,
-                              done.error().message)) {
+      && !model::says_where_to_write(done.error().message)) {
     error.text = "false";
     error.as = api_error::form::fixed;
   }

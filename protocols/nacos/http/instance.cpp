@@ -422,7 +422,7 @@ awaitable<response> instance_list_v3(context& c) {
     out.array();
     if (view) {
       const auto wanted = selection_of(c.request.params(), "clusterName");
-      const auto chosen = naming::select(*view, wanted);
+      const auto chosen = naming::select_with_remote(*view, wanted);
       for (const auto& host : chosen.hosts)
         write_instance(out, *host->shown, grouped_name(key->group, key->name),
                        chosen.protect);

@@ -97,7 +97,8 @@ std::optional<service_key> push_book::end(place which) {
 bool push_book::is_news(const subscription& one,
                         const naming::service_view& view) const noexcept {
   // "Nobody knows it" and "it has no hosts" are the same list.
-  return one.told < view.version && (one.told != 0 || !view.hosts.empty());
+  return one.told < view.version
+         && (one.told != 0 || !view.hosts.empty() || !view.remote.empty());
 }
 
 std::vector<push_of> push_book::tell(const naming::service_view_ptr& view,

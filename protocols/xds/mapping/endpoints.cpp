@@ -121,7 +121,19 @@ std::vector<endpoint> endpoints_of(const naming::service_view& service,
       problems.push_back("the instance " + filter::quote(one.ip) + ", port "
                          + std::to_string(one.port) + ", " + std::string(what));
   };
-  const auto shown = naming::select(service, {});
+  auto shown = naming::select(service, {});
+  const bool has_remote =
+      !service.remote.empty() && service.uses_remote != naming::remote_use::off;
+  // The client fails over by itself, so it always gets the remote instances.
+  if (has_remote) {
+    shown.hosts.insert(shown.hosts.end(), service.remote.begin(),
+                       service.remote.end());
+    shown.protect =
+        shown.protect && std::ranges::none_of(service.remote, [](auto& host) {
+          return host->shown->healthy;
+        });
+  }
+  const auto priority_max = envoy_priority_max - (has_remote ? 1 : 0);
   std::vector<endpoint> out;
   out.reserve(shown.hosts.size());
   for (const auto& host : shown.hosts) {
@@ -144,9 +156,14 @@ std::vector<endpoint> endpoints_of(const naming::service_view& service,
       const auto priority = parse_number<std::uint32_t>(text);
       if (!priority)
         report(one, "has a priority that is not a whole number");
-      made.priority = std::min(priority.value_or(0), envoy_priority_max);
+      made.priority = std::min(priority.value_or(0), priority_max);
     }
     made.place = locality_of(one, service.definition.metadata);
+    if (host->is_remote()) {
+      made.place.region = value_in(one.metadata, naming::datacenter_key);
+      if (service.uses_remote == naming::remote_use::failover)
+        made.priority = envoy_priority_max;
+    }
     out.push_back(std::move(made));
   }
   drop_duplicates(out);

@@ -92,7 +92,8 @@ std::string encode_service_entry(const naming::service_view& service,
   std::vector<std::string> reported_elsewhere;
   auto all = endpoints_of(service, reported_elsewhere);
   std::erase_if(all, [](const endpoint& one) {
-    return !one.is_healthy || one.is_host_name;
+    // A ServiceEntry has no priorities.
+    return !one.is_healthy || one.is_host_name || one.source->is_remote();
   });
   if (all.empty())
     return {};

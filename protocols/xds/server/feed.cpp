@@ -281,9 +281,9 @@ awaitable<bool> feed::encode(service_key key) {
   service_ptr made;
   std::vector<std::string> problems;
   std::function<void()> work = [&] { made = encode_service(input, problems); };
-  const auto bytes = (input.view ? input.view->hosts.size() : 0)
-                     * (1 + (routing ? routing->subsets.size() : 0))
-                     * bytes_per_instance;
+  const auto bytes =
+      (input.view ? input.view->hosts.size() + input.view->remote.size() : 0)
+      * (1 + (routing ? routing->subsets.size() : 0)) * bytes_per_instance;
   if (const auto ran =
           co_await common::offload_if_large(bytes, std::move(work));
       !ran)

@@ -129,7 +129,7 @@ reply authorize(call& c) {
   return answer(out);
 }
 
-/// There is only one datacenter, so replication is always disabled.
+/// Tokens stay in their datacenter, so replication is always disabled.
 reply replication(call& /*c*/) {
   constexpr std::string_view never = "0001-01-01T00:00:00Z";
   return answer({{"Enabled", false},

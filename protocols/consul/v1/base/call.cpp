@@ -69,11 +69,6 @@ bool call::tells_filtered() const {
   return is_filtered && who && who->caller.who->name != acl::anonymous;
 }
 
-void call::require_datacenter(std::string_view wanted) const {
-  if (!wanted.empty() && wanted != at.datacenter)
-    refuse(500, "No path to datacenter");
-}
-
 reply&& reply::of(const catalog::table_snapshot& in,
                   std::string_view group) && {
   index = std::max({index, in.index_of(group), std::uint64_t{1}});

@@ -73,6 +73,10 @@ struct call {
   catalog::table_snapshot_ptr merged = {};
   /// The catalog of the namespace in `ns`, or null if it is not exposed.
   catalog::table_snapshot_ptr of_namespace = {};
+  /// The other datacenter that the request is for, or null.
+  std::shared_ptr<const catalog::remote_datacenter> remote = {};
+  /// The request comes from another datacenter, so it cannot reach a third.
+  bool is_forwarded = false;
   /// Null if ACLs are disabled or the route needs no token.
   std::shared_ptr<const token> who = {};
   std::string_view secret = {}; ///< of the token, as the request has it
@@ -99,7 +103,9 @@ struct call {
   bool shows(kind of, std::string_view thing = {});
   /// Whether `is_filtered` must be reported to the client.
   bool tells_filtered() const;
-  void require_datacenter(std::string_view wanted) const;
+  std::string_view datacenter() const {
+    return remote ? remote->name : at.datacenter;
+  }
 };
 
 /// The result of an effect.
@@ -131,6 +137,7 @@ struct download {
 /// Requests that only the surrounding server can handle.
 enum class handed_over : std::uint8_t {
   config,
+  other_datacenter,
   key_transfer,
   machine,
   metrics,

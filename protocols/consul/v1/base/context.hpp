@@ -8,6 +8,7 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/core/catalog/remote.hpp"
 #include "actors/core/consul_acl/permissions.hpp"
 
 namespace muster::consul::v1 {
@@ -19,6 +20,8 @@ inline constexpr std::string_view spoken_version = "1.20.1";
 /// Shared by all requests on all threads, and set up before the first request.
 struct api_context {
   std::string datacenter = "dc1";
+  /// Returns the linked datacenters. It and its result may be null.
+  std::function<std::shared_ptr<const muster::catalog::remote_list>()> others;
   std::string node_name; ///< empty: derived from this node's address
   std::string node_id;   ///< empty: derived from this node's address
   std::map<std::string, std::string> node_meta;

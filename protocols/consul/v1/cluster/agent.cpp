@@ -7,6 +7,7 @@
 #include "protocols/consul/v1/base/json_filters.hpp"
 #include "protocols/consul/v1/cluster/coordinates.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/consul/v1/services/datacenters.hpp"
 
 namespace muster::consul::v1 {
 
@@ -44,7 +45,7 @@ json::object server(const call& c, const cluster::member& one,
   return out;
 }
 
-json::object stats(const cluster_view& now) {
+json::object stats(const call& c, const cluster_view& now) {
   const bool leads = now.leader == now.members->self;
   const auto* leader = now.members->find(now.leader);
   return {
@@ -53,7 +54,7 @@ json::object stats(const cluster_view& now) {
       {"consul",
        {{"leader", leads ? "true" : "false"},
         {"leader_addr", leader ? server_address(*leader) : ""},
-        {"known_datacenters", "1"},
+        {"known_datacenters", std::to_string(other_datacenters(c).size() + 1)},
         {"server", "true"}}},
       {"raft",
        {{"state", leads ? "Leader" : "Follower"},
@@ -87,7 +88,7 @@ reply self(call& c) {
        {"Member", is_server ? server(c, now.members->own(), host.name())
                             : member(c, host.name(), host.address(),
                                      {{"role", "node"}, {"id", host.id()}})},
-       {"Stats", stats(now)},
+       {"Stats", stats(c, now)},
        {"Meta", json::object(host.meta().begin(), host.meta().end())},
        {"xDS", nullptr}});
 }

@@ -10,6 +10,7 @@
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/consul/v1/services/datacenters.hpp"
 
 namespace muster::consul::v1 {
 
@@ -67,9 +68,15 @@ reply datacenters(call& c) {
   const auto members = c.cluster().members;
   for (const auto& each : members->all)
     all.push_back(placed(server_name(c, each), origin()));
-  return answer(json::array(1, json::object{{"Datacenter", c.at.datacenter},
-                                            {"AreaID", "wan"},
-                                            {"Coordinates", all}}));
+  json::array out;
+  const auto add_area = [&out](std::string_view name, const json::array& with) {
+    out.push_back(json::object{
+        {"Datacenter", name}, {"AreaID", "wan"}, {"Coordinates", with}});
+  };
+  add_area(c.at.datacenter, all);
+  for (const auto& other : other_datacenters(c))
+    add_area(other->name, {});
+  return answer(out);
 }
 
 /// Erases coordinates whose node is gone. One sweep reads all of them, so the

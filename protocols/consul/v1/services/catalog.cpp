@@ -6,6 +6,7 @@
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
+#include "protocols/consul/v1/services/datacenters.hpp"
 #include "protocols/consul/v1/services/filters.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
 #include "protocols/consul/v1/services/records.hpp"
@@ -47,7 +48,8 @@ bool is_stored_so(const call& c, const pb::Registration& what) {
 
 reply put(call& c) {
   const auto given = read_body(c, register_fields);
-  c.require_datacenter(text_of(given, "Datacenter"));
+  if (is_for_other(c, text_of(given, "Datacenter")))
+    return forwarded(c, "/v1/catalog/register");
   pb::Registration what;
   const auto& host = *what.mutable_host() = read_host(given);
   what.set_keeps_host(flag_of(given, "SkipNodeUpdate"));
@@ -102,7 +104,8 @@ std::string service_meant(const call& c, const pb::Deregistration& what) {
 
 reply erase(call& c) {
   const auto given = read_body(c, deregister_fields);
-  c.require_datacenter(text_of(given, "Datacenter"));
+  if (is_for_other(c, text_of(given, "Datacenter")))
+    return forwarded(c, "/v1/catalog/deregister");
   pb::CatalogChange change;
   auto& what = *change.mutable_deregistration();
   what.set_host(text_of(given, "Node"));
@@ -118,7 +121,10 @@ reply erase(call& c) {
 }
 
 reply datacenters(call& c) {
-  return answer(json::array(1, json::string(c.at.datacenter)));
+  json::array all(1, json::string(c.at.datacenter));
+  for (const auto& other : other_datacenters(c))
+    all.emplace_back(other->name);
+  return answer(all);
 }
 
 reply nodes(call& c) {
@@ -127,7 +133,7 @@ reply nodes(call& c) {
     out.array();
     for (const auto* each : select_hosts(c))
       if (fits(*each->record))
-        write_node(out, *each->record, c.at.datacenter);
+        write_node(out, *each->record, c.datacenter());
     out.end();
   });
   return json_reply(std::move(body)).of(*c.merged, groups::all_hosts);
@@ -173,7 +179,7 @@ reply service(call& c) {
     out.array();
     for (const auto* each : select_instances(c, InMesh))
       if (fits(*each))
-        write_flat(out, *each, c.at.datacenter);
+        write_flat(out, *each, c.datacenter());
     out.end();
   });
   return of_service(c, json_reply(std::move(body)), InMesh)
@@ -192,7 +198,7 @@ reply node(call& c) {
     c.count_as_checked();
   if (on && c.shows(kind::node, on->record->name()))
     body = written([&](json_out& out) {
-      write_node(out.object().key("Node"), *on->record, c.at.datacenter);
+      write_node(out.object().key("Node"), *on->record, c.datacenter());
       if (AsList && on->services.empty() && c.get("filter").empty()) {
         out.member_raw("Services", "null").end();
         return;

@@ -5,6 +5,7 @@
 
 #include "actors/core/catalog/names.hpp"
 #include "protocols/consul/v1/acl/resolution.hpp"
+#include "protocols/consul/v1/services/datacenters.hpp"
 #include "protocols/consul/v1/services/queries.hpp"
 #include "protocols/consul/v1/services/records.hpp"
 
@@ -69,7 +70,8 @@ std::string pack(const instances& all, bool with_critical = false) {
 class packed_list : public instance_list {
 public:
   packed_list(const call& c, render_cache::bytes entries)
-      : table_snapshots_{c.stored, c.merged}, entries_(std::move(entries)) {}
+      : table_snapshots_{c.stored, c.merged}, remote_(c.remote),
+        entries_(std::move(entries)) {}
   packed_list(const call& c, std::string entries)
       : packed_list(c,
                     std::make_shared<const std::string>(std::move(entries))) {}
@@ -83,6 +85,16 @@ public:
     const auto& on = *get(i).of->on->record;
     return on.meta().empty() ? std::nullopt : std::optional(listed(on));
   }
+  std::string_view zone(std::size_t i) const override {
+    const auto& one = *get(i).of;
+    for (const auto* meta : {&one.what->meta(), &one.on->record->meta()})
+      if (const auto found = meta->find("zone"); found != meta->end())
+        return found->second;
+    return {};
+  }
+  std::string_view datacenter() const override {
+    return remote_ ? remote_->name : std::string_view();
+  }
 
 private:
   entry get(std::size_t i) const {
@@ -92,13 +104,14 @@ private:
   }
 
   std::array<catalog::table_snapshot_ptr, 2> table_snapshots_;
+  remote_ptr remote_;
   render_cache::bytes entries_;
 };
 
 class query_list final : public packed_list {
 public:
   query_list(call& c, const json::object& query)
-      : packed_list(c, pack(run_query(c, query, {}), true)),
+      : packed_list(c, pack(run_query(c, query, {}).found, true)),
         service_(text_of(object_of(query, "Service"), "Service")),
         ttl_(read_duration(text_of(object_of(query, "DNS"), "TTL"))) {}
 
@@ -125,8 +138,17 @@ public:
   using list_ptr = std::shared_ptr<const instance_list>;
 
   dns_catalog(std::shared_ptr<const api_context> at,
-              std::function<void(call&)> refresh)
-      : at_(std::move(at)), refresh_(std::move(refresh)) {}
+              std::function<void(call&)> refresh, remote_ptr of = {})
+      : at_(std::move(at)), refresh_(std::move(refresh)),
+        remote_(std::move(of)) {}
+
+  std::shared_ptr<const consul::catalog>
+  of_datacenter(std::string_view name) const override {
+    auto other = find_datacenter({*at_, none_}, name);
+    return other
+               ? std::make_shared<dns_catalog>(at_, refresh_, std::move(other))
+               : nullptr;
+  }
 
   list_ptr service(std::string_view name) const override {
     return asking([&](call& c) -> list_ptr {
@@ -232,6 +254,8 @@ private:
         return {};
       if (at_->acl_enabled)
         c.who = token_of_dns(c);
+      if (remote_)
+        enter_copy(c, remote_);
       return read(c);
     } catch (...) {
       return {};
@@ -240,6 +264,7 @@ private:
 
   const std::shared_ptr<const api_context> at_;
   const std::function<void(call&)> refresh_;
+  const remote_ptr remote_; ///< null for this datacenter
   const common::params none_;
 };
 

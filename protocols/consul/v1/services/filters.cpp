@@ -253,8 +253,8 @@ namespace muster::consul {
 namespace v1 {
 
 test<host> node_filter(const call& c) {
-  return read_filter<host>(c, [&at = c.at](const host& one) {
-    return node_row{&one, at.datacenter};
+  return read_filter<host>(c, [dc = c.datacenter()](const host& one) {
+    return node_row{&one, dc};
   });
 }
 
@@ -269,20 +269,20 @@ test<check> check_filter(const call& c) {
 }
 
 test<catalog::instance> health_filter(const call& c) {
-  return read_filter<catalog::instance>(c, [&at = c.at](
-                                               const catalog::instance& one) {
-    health_row out{{one.on->record.get(), at.datacenter}, {one.what.get()}, {}};
-    for (const auto* each : catalog::checks_of(one))
-      out.checks.push_back({each});
-    return out;
-  });
+  return read_filter<catalog::instance>(
+      c, [dc = c.datacenter()](const catalog::instance& one) {
+        health_row out{{one.on->record.get(), dc}, {one.what.get()}, {}};
+        for (const auto* each : catalog::checks_of(one))
+          out.checks.push_back({each});
+        return out;
+      });
 }
 
 test<catalog::instance> flat_filter(const call& c) {
-  return read_filter<catalog::instance>(c, [&at = c.at](
-                                               const catalog::instance& one) {
-    return flat_row{{one.on->record.get(), at.datacenter}, {one.what.get()}};
-  });
+  return read_filter<catalog::instance>(
+      c, [dc = c.datacenter()](const catalog::instance& one) {
+        return flat_row{{one.on->record.get(), dc}, {one.what.get()}};
+      });
 }
 
 } // namespace v1

@@ -41,7 +41,7 @@ std::string list(call& c, bool in_mesh, bool only_passing) {
     for (const auto* each : select_instances(c, in_mesh))
       if ((!only_passing || status_of(*each) == pb::CheckRecord::PASSING)
           && fits(*each))
-        write_health(out, *each, c.at.datacenter);
+        write_health(out, *each, c.datacenter());
     out.end();
   });
 }

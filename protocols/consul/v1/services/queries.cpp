@@ -11,6 +11,7 @@
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/base/record_writes.hpp"
+#include "protocols/consul/v1/services/datacenters.hpp"
 #include "protocols/consul/v1/services/views.hpp"
 #include "protocols/frontend/filter/expression.hpp"
 
@@ -273,21 +274,20 @@ reply execute(call& c) {
   const auto query = find_query(c, c.name);
   if (!query)
     return not_found(c);
-  auto found = run_query(c, *query, c.get("near"));
+  auto [found, failovers] = run_query(c, *query, c.get("near"));
   if (limit > 0 && std::ssize(found) > *limit)
     found.resize(static_cast<std::size_t>(*limit));
   json::array nodes;
   for (const auto* each : found)
     nodes.push_back(parse_object(written(
-        [&](json_out& out) { write_health(out, *each, c.at.datacenter); })));
-  // Consul also skips datacenters that it does not know.
+        [&](json_out& out) { write_health(out, *each, c.datacenter()); })));
   return at_once(c,
                  {{"Service", text_of(object_of(*query, "Service"), "Service")},
                   {"Nodes", nodes},
                   {"DNS", object_of(*query, "DNS")},
-                  {"Datacenter", c.at.datacenter},
+                  {"Datacenter", c.datacenter()},
                   {"PeerName", ""},
-                  {"Failovers", 0}});
+                  {"Failovers", failovers}});
 }
 
 bool fits(const json::object& wanted, const catalog::instance& one) {
@@ -311,6 +311,30 @@ bool fits(const json::object& wanted, const catalog::instance& one) {
          && text_of(wanted, "Peer").empty();
 }
 
+/// The nearest ones and then the named ones, without unknown or repeated ones.
+std::vector<remote_ptr> failover_targets(const call& c,
+                                         const json::object& failover) {
+  if (failover.empty())
+    return {};
+  auto out = other_datacenters(c);
+  const auto nearest =
+      std::max<std::int64_t>(integer_of(failover, "NearestN"), 0);
+  out.resize(std::min(out.size(), static_cast<std::size_t>(nearest)));
+  auto names = texts_of(failover, "Datacenters");
+  if (const auto* targets = failover.if_contains("Targets");
+      targets != nullptr && targets->is_array())
+    for (const auto& one : targets->get_array())
+      if (one.is_object())
+        names.push_back(text_of(one.get_object(), "Datacenter"));
+  for (const auto& name : names)
+    if (auto known = find_datacenter(c, name);
+        known && std::ranges::count(out, name, [](const remote_ptr& one) {
+                   return one->name;
+                 }) == 0)
+      out.push_back(std::move(known));
+  return out;
+}
+
 constexpr auto read = reads(kind::query);
 constexpr auto write = writes(kind::query);
 constexpr unsigned asks = blocks | discovers;
@@ -321,7 +345,7 @@ constexpr endpoint table[] = {
     {"PUT", "/v1/query/{id}", update, write},
     {"DELETE", "/v1/query/{id}", erase, write},
     {"GET", "/v1/query/{name}/execute", execute, reads(kind::service), asks,
-     "no other datacenter to fail over to"},
+     "fails over to the services that linked datacenters export"},
     {"GET", "/v1/query/{name}/explain", explain, read, asks},
 };
 
@@ -347,7 +371,8 @@ std::optional<json::object> find_query(const call& c, std::string_view name) {
               : std::nullopt;
 }
 
-instances run_query(call& c, const json::object& query, std::string_view near) {
+query_result run_query(call& c, const json::object& query,
+                       std::string_view near) {
   auto by = c;
   if (const auto secret = text_of(query, "Token");
       c.at.acl_enabled && !secret.empty())
@@ -355,15 +380,29 @@ instances run_query(call& c, const json::object& query, std::string_view near) {
   if (c.at.acl_enabled && !by.who)
     refuse(403, "ACL not found");
   const auto& wanted = object_of(query, "Service");
-  auto out =
-      instances_of(by, text_of(wanted, "Service"),
-                   flag_of(wanted, "Connect") || c.get("connect") == "true");
+  const auto look = [&] {
+    auto all =
+        instances_of(by, text_of(wanted, "Service"),
+                     flag_of(wanted, "Connect") || c.get("connect") == "true");
+    std::erase_if(
+        all, [&](const auto* one) { return !query_api::fits(wanted, *one); });
+    return all;
+  };
+  query_result out{look()};
+  if (out.found.empty())
+    for (const auto& other :
+         query_api::failover_targets(c, object_of(wanted, "Failover"))) {
+      enter_copy(c, other);
+      enter_copy(by, other);
+      out = {look(), out.failovers + 1};
+      if (!out.found.empty())
+        break;
+    }
   c.is_filtered = by.is_filtered;
   c.count_as_checked(); // with the query's token
-  std::erase_if(
-      out, [&](const auto* one) { return !query_api::fits(wanted, *one); });
-  std::ranges::shuffle(out, std::minstd_rand(draw_number()));
-  sort_near(c, near.empty() ? text_of(wanted, "Near") : std::string(near), out);
+  std::ranges::shuffle(out.found, std::minstd_rand(draw_number()));
+  sort_near(c, near.empty() ? text_of(wanted, "Near") : std::string(near),
+            out.found);
   return out;
 }
 

@@ -136,7 +136,7 @@ std::vector<const catalog::host*> select_hosts(call& c) {
 std::shared_ptr<const catalog::host> select_host(const call& c) {
   if (auto known = c.merged->find_host(c.named("Missing node name")))
     return known;
-  if (c.of_namespace)
+  if (c.of_namespace || c.remote)
     return nullptr;
   auto record = std::make_shared<const pb::HostRecord>(agent_host(c));
   if (!common::same_letters(c.name, record->name())

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "protocols/federation/site.hpp"
+
+namespace prometheus {
+class Collectable;
+} // namespace prometheus
+
+namespace muster::federation {
+
+/// `conflicts` is nullopt if they cannot be counted.
+std::string status_json(const site& here, const wire::State& state,
+                        std::optional<std::size_t> conflicts);
+
+std::shared_ptr<prometheus::Collectable> make_metrics(site_ptr here);
+
+} // namespace muster::federation

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <string>
+
+#include "protocols/federation/export/exporter.hpp"
+#include "protocols/federation/link/channel.hpp"
+
+namespace muster::federation {
+
+/// Sends this cluster's changes to a follower, after the Welcome for `state`.
+/// It ends when the connection fails or the follower has to connect again.
+boost::asio::awaitable<void> stream_to(channel& with, const std::string& peer,
+                                       site& here, exporter& source,
+                                       const wire::State& state);
+
+} // namespace muster::federation

@@ -1,0 +1,14 @@
+#pragma once
+
+#include <string>
+
+#include "protocols/federation/records.hpp"
+
+namespace muster::federation {
+
+/// Makes the namespaces that a peer claims read-only copies, except for those
+/// with configs of another origin. Returns the state afterwards.
+async<wire::State> adopt_claims(const records& stored, const std::string& peer,
+                                const wire::Welcome& from);
+
+} // namespace muster::federation

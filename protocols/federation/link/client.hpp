@@ -1,0 +1,30 @@
+#pragma once
+
+#include <memory>
+#include <stop_token>
+#include <string>
+
+#include "protocols/federation/link/channel.hpp"
+
+namespace muster::federation {
+
+struct opened_call {
+  std::unique_ptr<channel> with;
+  wire::Welcome welcome;
+};
+
+/// Sends `hello`, which needs only its purpose, to a node of a linked cluster.
+/// It tries each address once. The other side's refusal is
+/// `failed_precondition`.
+async<opened_call> call(site& here, const wire::Site& own, const wire::Link& to,
+                        wire::Hello hello, std::stop_token stop);
+
+/// For `common::datacenters::forward`. `here` is null once the module is gone.
+async<common::forwarded_message>
+forward_request(site_ptr here, std::string datacenter,
+                common::forwarded_message request, std::stop_token stop);
+
+wire::Http to_wire(common::forwarded_message from);
+common::forwarded_message from_wire(const wire::Http& from);
+
+} // namespace muster::federation

@@ -1,0 +1,61 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "protocols/federation/site.hpp"
+#include "protocols/frontend/store/store.hpp"
+
+namespace muster::federation {
+
+using frontend::consistency;
+
+/// A position in a scan of all config partitions.
+struct scan_position {
+  std::uint64_t partition = 1;
+  std::string from = {};
+  bool is_done = false;
+};
+
+/// Reads and writes the module's stored records. A small value, which must
+/// outlive its calls, as must their arguments.
+class records {
+public:
+  explicit records(api::node& node) : node_(&node) {}
+  /// Its writes are fenced by the round's term.
+  explicit records(const frontend::job_round& round)
+      : node_(&round.node()), round_(&round) {}
+
+  frontend::store at(std::uint64_t partition) const;
+  std::uint64_t partition_of(std::string_view space,
+                             std::string_view group) const;
+
+  async<wire::Found> read(const wire::Read& what, std::uint64_t partition = 0,
+                          consistency level = consistency::linearizable) const;
+  async<model::outcome> write(const wire::Change& what,
+                              std::uint64_t partition = 0) const;
+
+  async<wire::State> state(consistency level = consistency::linearizable) const;
+  async<void> change_home(const wire::HomeChange& what) const;
+  /// Makes all config partitions enforce these homes.
+  async<void> mark(const std::vector<wire::Home>& homes) const;
+
+  /// The next page of a namespace's configs, without their bodies.
+  async<wire::Found> configs(const std::string& space,
+                             scan_position& position) const;
+  /// The digests of the copy of a datacenter's catalog, by service name.
+  async<listing> catalog(const std::string& datacenter,
+                         consistency level) const;
+  /// Lists at most `most`, without their content. `space` may be empty.
+  async<std::vector<wire::Conflict>> conflicts(const std::string& space,
+                                               std::size_t most) const;
+
+private:
+  void advance(scan_position& position, const wire::Found& page) const;
+
+  api::node* node_;
+  const frontend::job_round* round_ = nullptr;
+};
+
+} // namespace muster::federation
