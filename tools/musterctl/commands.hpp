@@ -22,6 +22,7 @@ void add_health(CLI::App& app, action& chosen);
 void add_kv(CLI::App& app, action& chosen);
 void add_xds(CLI::App& app, action& chosen);
 void add_k8s(CLI::App& app, action& chosen);
+void add_federation(CLI::App& app, action& chosen);
 void add_operator(CLI::App& app, action& chosen);
 void add_tls(CLI::App& app, action& chosen);
 void add_member(CLI::App& app, action& chosen);

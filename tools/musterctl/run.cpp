@@ -59,6 +59,7 @@ int run(int argc, const char* const* argv) {
   add_kv(app, chosen);
   add_xds(app, chosen);
   add_k8s(app, chosen);
+  add_federation(app, chosen);
   add_operator(app, chosen);
   add_api(app, chosen);
   add_login(app, chosen);

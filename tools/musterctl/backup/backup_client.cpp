@@ -73,6 +73,15 @@ result<backup_client> backup_client::open(const node_options& wanted) {
   std::random_device device;
   out.id_ =
       std::to_string(std::uniform_int_distribution<std::uint64_t>()(device));
+  auto tokens = product_tokens();
+  if (!tokens)
+    return std::unexpected(tokens.error());
+  out.headers_ = std::move(*tokens);
+  return out;
+}
+
+result<parameters> product_tokens() {
+  parameters out;
   for (const auto& [variable, header] :
        {std::pair{"CONSUL_HTTP_TOKEN", "X-Consul-Token"},
         std::pair{"APOLLO_TOKEN", "X-Apollo-Token"}}) {
@@ -83,7 +92,7 @@ result<backup_client> backup_client::open(const node_options& wanted) {
                              [](char c) { return c >= ' ' && c < 127; }))
       return fail(errc::invalid_argument,
                   std::string(variable) + " is not a valid token");
-    out.headers_.emplace_back(header, token);
+    out.emplace_back(header, token);
   }
   return out;
 }

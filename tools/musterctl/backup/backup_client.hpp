@@ -57,4 +57,8 @@ private:
   parameters headers_;
 };
 
+/// The headers with Consul's and Apollo's tokens from the environment, which
+/// requests for all data need.
+result<parameters> product_tokens();
+
 } // namespace muster::ctl

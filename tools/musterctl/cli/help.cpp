@@ -32,7 +32,8 @@ struct command_group {
 
 std::vector<command_group> command_groups() {
   return {{"Cluster",
-           {"status", "health", "member", "tls", "xds", "k8s", "operator"}},
+           {"status", "health", "member", "federation", "tls", "xds", "k8s",
+            "operator"}},
           {"Data", {"config", "service", "instance", "namespace", "kv"}},
           {"Access control", {"login", "logout", "user", "role", "permission"}},
           {"Backup and migration", {"backup", "verify", "restore", "migrate"}},

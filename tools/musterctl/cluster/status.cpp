@@ -46,6 +46,8 @@ result<std::string> show_status(const status_request& wanted) {
       from.exposure = *exposure;
     else
       warn("cannot list the enabled APIs: " + exposure.error().message);
+    if (const auto links = ask_json(*node, "/muster/v1/federation/status"))
+      from.federation = *links;
   } else {
     warn("cannot list the members: " + status.error().message);
   }

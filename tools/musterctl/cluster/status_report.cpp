@@ -45,6 +45,8 @@ json::array members_in(const json::value& status) {
                      {"state", doc::member(each, "state")},
                      {"version", doc::member(each, "version")},
                      {"leaderCount", nullptr}};
+    if (const auto zone = doc::text_at(each, "zone"); !zone.empty())
+      row["zone"] = zone;
     if (!metrics.is_null())
       row["leaderCount"] = doc::list_of(doc::member(metrics, "leads")).size();
     out.push_back(std::move(row));
@@ -97,8 +99,14 @@ json::array warnings_in(const status_sources& from,
   if (is_positive(from.status, "servicesDown"))
     out.emplace_back("services without a healthy instance: "
                      + doc::text_at(from.status, "servicesDown"));
-  for (const auto& each : doc::list_of(doc::member(from.exposure, "warnings")))
-    out.push_back(each);
+  if (std::ranges::any_of(
+          doc::list_of(doc::member(from.status, "figures")),
+          [](const auto& each) { return is_positive(each, "zoneDependent"); }))
+    out.emplace_back("the loss of one zone would stop some partitions; add "
+                     "members in other zones");
+  for (const auto* source : {&from.federation, &from.exposure})
+    for (const auto& each : doc::list_of(doc::member(*source, "warnings")))
+      out.push_back(each);
   return out;
 }
 
@@ -132,6 +140,8 @@ boost::json::object status_report(const status_sources& from) {
   for (const auto* name : {"partitions", "configs", "services", "instances"})
     out[name] = conflux::member(from.status, name);
   out["members"] = members;
+  if (!from.federation.is_null())
+    out["links"] = conflux::member(from.federation, "links");
   out["apis"] = conflux::member(from.exposure, "apis");
   out["warnings"] = status_parts::warnings_in(from, members);
   return out;
@@ -142,19 +152,27 @@ std::string status_text(const boost::json::value& report) {
     const auto text = printable(conflux::text_at(report, name));
     return text.empty() ? "unknown" : text;
   };
+  const auto& members = conflux::member(report, "members");
+  std::vector<std::pair<const char*, const char*>> columns{
+      {"member", "address"},
+      {"state", "state"},
+      {"version", "version"},
+      {"partitions led", "leaderCount"}};
+  if (std::ranges::any_of(conflux::list_of(members), [](const auto& each) {
+        return !conflux::text_at(each, "zone").empty();
+      }))
+    columns.emplace_back("zone", "zone");
   auto out =
       "Node:           " + field("node") + "\nHealth:         "
       + (field("ready") == "true" ? "ready"
                                   : "not ready: " + field("notReadyReason"))
-      + "\nSecurity mode:  " + field("securityMode")
-      + "\nPartitions:     " + field("partitions")
-      + "\nData:           configs " + field("configs") + ", services "
-      + field("services") + ", instances " + field("instances") + '\n'
-      + status_parts::table_of(conflux::member(report, "members"),
-                               {{"member", "address"},
-                                {"state", "state"},
-                                {"version", "version"},
-                                {"partitions led", "leaderCount"}})
+      + "\nSecurity mode:  " + field("securityMode") + "\nPartitions:     "
+      + field("partitions") + "\nData:           configs " + field("configs")
+      + ", services " + field("services") + ", instances " + field("instances")
+      + '\n' + status_parts::table_of(members, columns)
+      + status_parts::table_of(
+          conflux::member(report, "links"),
+          {{"link", "name"}, {"state", "state"}, {"lag in ms", "lagMs"}})
       + status_parts::table_of(conflux::member(report, "apis"),
                                {{"API", "name"},
                                 {"address", "address"},

@@ -10,9 +10,10 @@ namespace muster::ctl {
 /// The responses of one node.
 struct status_sources {
   std::string node;
-  boost::json::value health;   ///< /health/ready
-  boost::json::value status;   ///< /muster/v1/cluster/status
-  boost::json::value exposure; ///< null if it could not be read
+  boost::json::value health;     ///< /health/ready
+  boost::json::value status;     ///< /muster/v1/cluster/status
+  boost::json::value exposure;   ///< null if it could not be read
+  boost::json::value federation; ///< null if it is disabled
 };
 
 /// The report, as `--output json` prints it.

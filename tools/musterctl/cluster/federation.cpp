@@ -1,0 +1,287 @@
+// musterctl federation
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <boost/json/value.hpp>
+
+#include "actors/core/base/utc_text.hpp"
+#include "tools/musterctl/backup/backup_client.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/conflux/documents.hpp"
+#include "tools/musterctl/io/contents.hpp"
+
+namespace muster::ctl {
+
+namespace {
+namespace federation_commands {
+
+namespace doc = conflux;
+using boost::json::value;
+
+struct wishes {
+  node_options at;
+  std::string format = "table";
+  std::string subject, home, space, shown_id, discarded_id;
+  std::vector<std::string> services, configs;
+  bool has_requests = false;
+  bool is_forced = false;
+};
+using output = result<std::string>;
+
+result<value> call(const wishes& wanted, const std::string& method,
+                   const std::string& route, parameters given = {}) {
+  const auto node = node_client::of_user(wanted.at);
+  auto tokens = product_tokens();
+  if (!node || !tokens)
+    return std::unexpected(node ? tokens.error() : node.error());
+  node_request request{.method = method,
+                       .path = "/muster/v1/federation/" + route,
+                       .headers = std::move(*tokens),
+                       .at_most = milliseconds{120'000},
+                       .answer_bytes_max = file_bytes_max};
+  (method == "POST" ? request.form : request.query) = std::move(given);
+  const auto response = node->send(request);
+  if (!response)
+    return std::unexpected(response.error());
+  if (response->status == 404 && !response->body.starts_with("{\"message\""))
+    return fail(errc::failed_precondition,
+                "federation is not enabled on " + node->name()
+                    + "; start every node with --federation.enabled=true and "
+                      "--muster.datacenter=NAME");
+  if (response->status != 200)
+    return std::unexpected(node->failure(*response));
+  return object_in(response->body);
+}
+
+output line_of(const result<value>& done, const char* field = "message") {
+  if (!done)
+    return std::unexpected(done.error());
+  return printable(doc::text_at(*done, field)) + '\n';
+}
+
+const boost::json::array& items_in(const value& of, const char* name) {
+  return doc::list_of(doc::member(of, name));
+}
+
+std::string joined(const value& of, const char* name) {
+  std::string out;
+  for (const auto& one : items_in(of, name))
+    out += (out.empty() ? "" : ", ") + doc::text_of(one);
+  return out.empty() ? "none" : printable(out);
+}
+
+std::string status_as_text(const value& status) {
+  const auto yes_no = [](const value& of) {
+    return doc::text_at(of, "takesRequests") == "true" ? "yes" : "no";
+  };
+  auto out =
+      "Datacenter:          " + printable(doc::text_at(status, "datacenter"))
+      + "\nAddresses:           " + joined(status, "addresses")
+      + "\nExported services:   " + joined(status, "services")
+      + "\nForwarded requests:  " + yes_no(status) + '\n';
+  text_table links{{"link", "state", "lag", "round trip", "takes requests"},
+                   {}};
+  for (const auto& one : items_in(status, "links"))
+    links.rows.push_back({doc::text_at(one, "name"), doc::text_at(one, "state"),
+                          doc::text_at(one, "lagMs") + " ms",
+                          doc::text_at(one, "roundTripMs") + " ms",
+                          yes_no(one)});
+  out +=
+      links.rows.empty() ? "\nThere are no links.\n" : '\n' + as_table(links);
+  text_table spaces{{"namespace", "home"}, {}};
+  for (const auto& one : items_in(status, "namespaces"))
+    spaces.rows.push_back(
+        {doc::text_at(one, "namespace"), doc::text_at(one, "home")});
+  if (!spaces.rows.empty())
+    out += '\n' + as_table(spaces);
+  if (!items_in(status, "warnings").empty())
+    out += "\nWarnings:\n";
+  for (const auto& one : items_in(status, "warnings"))
+    out += "  - " + printable(doc::text_of(one)) + '\n';
+  return out;
+}
+
+output print_status(const wishes& wanted) {
+  const auto status = call(wanted, "GET", "status");
+  if (!status)
+    return std::unexpected(status.error());
+  return wanted.format == "table" ? status_as_text(*status)
+                                  : doc::shown_as(wanted.format, *status, {});
+}
+
+output print_token(const wishes& wanted) {
+  return line_of(call(wanted, "POST", "token"), "token");
+}
+
+output add_link(const wishes& wanted) {
+  constexpr std::size_t token_bytes_max = std::size_t{64} << 10U;
+  auto token = wanted.subject.contains("muster-link-")
+                       && wanted.subject.size() > 255 // longer than a file name
+                   ? output(wanted.subject)
+                   : read_file(wanted.subject);
+  if (token && token->size() > token_bytes_max)
+    return fail(errc::invalid_argument, "this file is too large to be a token");
+  return token ? line_of(call(wanted, "POST", "links", {{"link", *token}}))
+               : token;
+}
+
+output remove_link(const wishes& wanted) {
+  return line_of(
+      call(wanted, "DELETE", "links", {{"datacenter", wanted.subject}}));
+}
+
+template <bool Adds>
+output change_exports(const wishes& wanted) {
+  parameters given;
+  for (const auto& one : wanted.services)
+    given.emplace_back("services", one);
+  for (const auto& one : wanted.configs)
+    given.emplace_back("configs", one);
+  if (wanted.has_requests)
+    given.emplace_back("requests", "true");
+  if (given.empty())
+    return fail(errc::invalid_argument,
+                "name what to change with --services, --configs or --requests");
+  return line_of(
+      call(wanted, Adds ? "POST" : "DELETE", "exports", std::move(given)));
+}
+
+output promote(const wishes& wanted) {
+  return line_of(call(wanted, "POST", "promote",
+                      {{"namespace", wanted.subject},
+                       {"force", wanted.is_forced ? "true" : "false"}}));
+}
+
+output follow(const wishes& wanted) {
+  return line_of(call(wanted, "POST", "follow",
+                      {{"namespace", wanted.subject}, {"home", wanted.home}}));
+}
+
+output conflicts_as_text(const value& found, bool shows_content) {
+  const auto& all = items_in(found, "conflicts");
+  if (all.empty())
+    return "There are no conflicts.\n";
+  if (shows_content) {
+    const auto& content = doc::member(all.front(), "content");
+    if (content.is_null())
+      return fail(errc::not_found, "this conflict is a removal, or has only "
+                                   "gray versions; see --output json");
+    return for_output(doc::text_of(content));
+  }
+  text_table rows{
+      {"id", "namespace", "group", "data ID", "local change", "replaced at"},
+      {}};
+  for (const auto& one : all)
+    rows.rows.push_back(
+        {doc::text_at(one, "id"), doc::text_at(one, "namespace"),
+         doc::text_at(one, "group"), doc::text_at(one, "dataId"),
+         doc::text_at(one, "removed") == "true" ? "removal" : "write",
+         utc_text(static_cast<std::uint64_t>(doc::number_at(one, "time")))
+             + 'Z'});
+  return as_table(rows)
+         + (doc::text_at(found, "hasMore") == "true"
+                ? "There are more; they are listed once these are discarded.\n"
+                : "");
+}
+
+output conflicts(const wishes& wanted) {
+  parameters given{{"namespace", wanted.space}};
+  if (!wanted.discarded_id.empty()) {
+    const bool is_all = wanted.discarded_id == "all";
+    given.emplace_back(is_all ? "all" : "id",
+                       is_all ? "true" : wanted.discarded_id);
+    return line_of(call(wanted, "DELETE", "conflicts", std::move(given)));
+  }
+  if (!wanted.shown_id.empty())
+    given.emplace_back("id", wanted.shown_id);
+  const auto found = call(wanted, "GET", "conflicts", std::move(given));
+  if (!found)
+    return std::unexpected(found.error());
+  if (wanted.format != "table")
+    return doc::shown_as(wanted.format, *found, {});
+  return conflicts_as_text(*found, !wanted.shown_id.empty());
+}
+
+void add_export_options(CLI::App& to, wishes& wanted) {
+  to.add_option(
+      "--services", wanted.services,
+      "NAMESPACE or NAMESPACE/[GROUP@@]SERVICE, in which * is any text");
+  to.add_option("--configs", wanted.configs,
+                "A namespace whose configs have their home here");
+  to.add_flag("--requests", wanted.has_requests,
+              "Forwarded Consul requests, such as those for keys");
+}
+
+void add_conflict_options(CLI::App& to, wishes& wanted) {
+  to.add_option("--namespace", wanted.space, "Only those of this namespace");
+  auto* show = to.add_option("--show", wanted.shown_id,
+                             "Print the content with this ID");
+  to.add_option("--discard", wanted.discarded_id,
+                "Delete the one with this ID, or all that are listed (`all`)")
+      ->excludes(show);
+  add_output_option(to, wanted.format);
+}
+
+} // namespace federation_commands
+} // namespace
+
+void add_federation(CLI::App& app, action& chosen) {
+  namespace run = federation_commands;
+  const auto wanted = std::make_shared<run::wishes>();
+  auto* group =
+      app.add_subcommand("federation", "Link clusters in several datacenters");
+  group->require_subcommand(1);
+  add_node_options(*group, wanted->at);
+  const auto command =
+      [&](const char* name, const char* help,
+          run::output (*work)(const run::wishes&)) -> CLI::App& {
+    auto* made = group->add_subcommand(name, help);
+    made->callback([wanted, work, &chosen] {
+      chosen = [wanted, work] { return work(*wanted); };
+    });
+    return *made;
+  };
+
+  add_output_option(command("status", "Show the links, exports and warnings",
+                            &run::print_status),
+                    wanted->format);
+  command("token", "Print a token with which another cluster links itself",
+          &run::print_token);
+  command("add", "Link this cluster to the one that made a token",
+          &run::add_link)
+      .add_option("token", wanted->subject,
+                  "The token, or its file; the default is standard input");
+  command("remove", "Remove a link and the copies of its services",
+          &run::remove_link)
+      .add_option("datacenter", wanted->subject, "The other datacenter")
+      ->required();
+  run::add_export_options(command("export",
+                                  "Share data with all linked clusters",
+                                  &run::change_exports<true>),
+                          *wanted);
+  run::add_export_options(
+      command("unexport", "Stop sharing data", &run::change_exports<false>),
+      *wanted);
+  auto& promoting = command(
+      "promote", "Make this cluster the home of a namespace", &run::promote);
+  promoting.add_option("namespace", wanted->subject, "Its ID")->required();
+  promoting.add_flag("--force", wanted->is_forced,
+                     "Do not wait for the current home and its last writes");
+  auto& following =
+      command("follow", "Replace a namespace's configs with another cluster's",
+              &run::follow);
+  following.add_option("namespace", wanted->subject, "Its ID")->required();
+  following
+      .add_option("--home", wanted->home, "The datacenter that exports it")
+      ->required();
+  run::add_conflict_options(
+      command("conflicts", "List local writes that a namespace's home replaced",
+              &run::conflicts),
+      *wanted);
+}
+
+} // namespace muster::ctl
