@@ -137,6 +137,27 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is ignoring invalid xDS rules or service values. Run musterctl xds status."
 
+      - alert: MusterDatacenterBehind
+        expr: max by (job, datacenter) (muster_federation_lag_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The copy of the datacenter {{ $labels.datacenter }} is out of date. Run musterctl federation status."
+
+      - alert: MusterFederationNeedsOperator
+        expr: max by (job) (muster_federation_conflicts) > 0 or max by (job) (muster_federation_problems) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Local writes were replaced, or data cannot be copied. Run musterctl federation status."
+
+      - alert: MusterZoneIsCritical
+        expr: max by (job) (muster_raft_zone_dependent_partitions) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of one zone would stop some partitions. Add members in other zones."
+
       - alert: MusterKubernetesSyncBehind
         expr: muster_k8s_lag_seconds > 60 or muster_k8s_held_removals > 0
         for: 5m

@@ -110,7 +110,8 @@ std::string session_json(const context& c) {
       .member("hasAudit", parts.has_audit)
       .member("apolloPort", port_of("apollo"))
       .member("xdsPort", port_of("xds"))
-      .member("hasKubernetes", parts.find_module("k8s") != nullptr);
+      .member("hasKubernetes", parts.find_module("k8s") != nullptr)
+      .member("hasFederation", parts.find_module("federation") != nullptr);
   write_consul(out.key("consul"), c);
   out.key("permissions").array();
   if (user && table_snapshot)

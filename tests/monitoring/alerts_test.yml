@@ -220,6 +220,34 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'muster_federation_lag_seconds{job="a",datacenter="ill"}', values: '0+60x30'}
+      - {series: 'muster_federation_lag_seconds{job="a",datacenter="well"}', values: '0.5x30'}
+      - {series: 'muster_federation_conflicts{job="a"}', values: '2x30'}
+      - {series: 'muster_federation_problems{job="b",datacenter="ill"}', values: '1x30'}
+      - {series: 'muster_federation_conflicts{job="c"}', values: '0x30'}
+      - {series: 'muster_raft_zone_dependent_partitions{job="a"}', values: '4x30'}
+      - {series: 'muster_raft_zone_dependent_partitions{job="b"}', values: '0x15 4x3 0x10'}
+    alert_rule_test:
+      - alertname: MusterDatacenterBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, datacenter: ill, severity: warning}
+            exp_annotations: {summary: "The copy of the datacenter ill is out of date. Run musterctl federation status."}
+      - alertname: MusterFederationNeedsOperator
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, severity: warning}
+            exp_annotations: {summary: "Local writes were replaced, or data cannot be copied. Run musterctl federation status."}
+          - exp_labels: {job: b, severity: warning}
+            exp_annotations: {summary: "Local writes were replaced, or data cannot be copied. Run musterctl federation status."}
+      - alertname: MusterZoneIsCritical
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, severity: warning}
+            exp_annotations: {summary: "The loss of one zone would stop some partitions. Add members in other zones."}
+
+  - interval: 1m
+    input_series:
       - {series: 'muster_k8s_lag_seconds{cluster="ill",task="import-services"}', values: '0+60x30'}
       - {series: 'muster_k8s_lag_seconds{cluster="well",task="import-services"}', values: '0.01x30'}
       - {series: 'muster_k8s_held_removals{cluster="ill",task="import-configs"}', values: '3x30'}

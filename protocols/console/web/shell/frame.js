@@ -42,6 +42,12 @@ export function areas() {
       isAbsent: !session.hasKubernetes,
       need: k8s,
     },
+    {
+      name: "datacenters",
+      label: t("Datacenters"),
+      isAbsent: !session.hasFederation,
+      need: { path: "/muster/v1/federation/status" },
+    },
     { name: "accounts", label: t("Accounts") },
     {
       name: "audit",

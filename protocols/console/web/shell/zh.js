@@ -7,6 +7,7 @@ export default {
   "Consul KV": "Consul 键值",
   "Consul sessions": "Consul 会话",
   "xDS clients": "xDS 客户端",
+  Datacenters: "数据中心",
   Accounts: "账户",
   "Audit log": "审计日志",
   Cluster: "集群",
