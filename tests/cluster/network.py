@@ -160,11 +160,10 @@ table ip relayed {
 class Relayed(Namespaces):
     """Namespaces whose nodes reach each other through `relay`."""
 
-    def __init__(self, count):
+    def __init__(self, count, port=PORT + CLUSTER_OFFSET):
         super().__init__(count)
         self.relay = Relay(0)
         self._stack.callback(self.relay.close)
-        port = PORT + CLUSTER_OFFSET
         for pid in self._pids:
             lines = []
             for host, _, _ in self.places:

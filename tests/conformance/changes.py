@@ -46,6 +46,7 @@ CHANGES = [
            body={"dataId": "audited", "group": "G", "content": "text"}),
     Change(r"muster DELETE .*/backup/pins", "console/backup", "?backup=1"),
     Change(r"k8s POST .*/k8s/prune", "console/k8s", "?cluster=default"),
+    Change(r"federation POST .*/federation/(token|exports)", "console/federation", "?services=a"),
     Change(r"consul (PUT|DELETE) /v1/kv/\{key...\}", "/v1/kv/a", body="text"),
     Change(r"apollo POST /openapi/v1/apps", "apollo",
            body={"app": {"appId": "a", "name": "a", "orgId": "o", "orgName": "o",

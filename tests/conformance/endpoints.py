@@ -198,7 +198,7 @@ def node_with(settings: Mapping[str, object], has_majority: bool = True) -> Iter
             settings={**dict.fromkeys(switches, "true"),
                       **{setting: ports[name] for name, setting in listeners},
                       "storage.partitions": 2, "prometheus.metrics.enabled": "true",
-                      "server.ip": HOST, **settings})))
+                      "server.ip": HOST, "muster.datacenter": "dc1", **settings})))
         server.start(wait=has_majority)
         wait_until(lambda: "data in" in server.log_text(), MAX_WAIT_S, server.log_tail)
         yield Node(server, ports)

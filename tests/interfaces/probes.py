@@ -11,7 +11,7 @@ from support.api_nodes import MAX_WAIT_S, nodes
 from support.consul_api import Api, ConsulPorts
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
-from support.server import SDK_OFFSET, PortFamily, Server
+from support.server import CLUSTER_OFFSET, SDK_OFFSET, PortFamily, Server
 from upgrade.fixtures import key_file, scratch
 
 # Nothing listens there. A feature that is switched on has its metrics even without its peer.
@@ -111,6 +111,8 @@ def node_with_everything() -> Iterator[Node]:
         (node,) = stack.enter_context(nodes(1, {
             **FEATURES, **consul.settings, "console.port": console.port,
             "xds.enabled": "true", "xds.port": console.port + SDK_OFFSET,
+            "federation.enabled": "true", "federation.port": console.port + CLUSTER_OFFSET,
+            "muster.datacenter": "dc1",
             "k8s.sync.enabled": "true", "k8s.sync.service-account-dir": folder,
             "config.encryption.key-file": key_file(folder, "interfaces")}, name="interfaces"))
         add_limits_and_mirror(node.server)

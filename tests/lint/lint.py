@@ -164,6 +164,10 @@ DIRECTIONS["protocols/k8s/rules/"] = (
 DIRECTIONS["protocols/k8s/"] = (
     ("actors/core/", "actors/api/", "protocols/common/", "protocols/k8s/", "muster/"),
     CAF + GRPC + DISK + ("boost/beast",))
+DIRECTIONS["protocols/federation/"] = (
+    ("actors/core/", "actors/api/", "actors/accounts/random.hpp", "actors/accounts/sha256.hpp",
+     "actors/tls/", "protocols/common/", "protocols/federation/", "protocols/outbound/",
+     "protocols/transport/net/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/frontend/module/"] = (
     ("actors/core/", "actors/api/", "protocols/common/"), CAF + GRPC + DISK + ("boost/beast",))
 
@@ -230,7 +234,7 @@ DIRECT_STORE_ACCESS_ALLOWED = (
 CAF_ADAPTERS = ("protocols/common/calls/actor_bridge.cpp",)
 # Envelopes, and the data that products share. Any other generated header belongs to one product.
 SHARED_PROTOBUFS = {f"muster/{name}.pb.h" for name in
-                    ("audit", "catalog", "command", "import", "lock", "query", "record")}
+                    ("audit", "catalog", "command", "import", "lock", "query", "record", "sync")}
 LOCK = re.compile(r"\b(?:std|boost|caf)::(?:\w+::)*(?:\w*mutex|\w*spinlock|condition_variable\w*"
                   r"|\w+_semaphore|atomic_flag|once_flag)\b"
                   r"|\bpthread_(?:mutex|rwlock|spinlock|cond)_t\b")

@@ -28,7 +28,8 @@ STRICT = {"security.mode": "strict", "security.initial-admin-password": PASSWORD
 ALL_APIS = {"storage.partitions": 2, "apollo.enabled": "true", "conflux.enabled": "true",
             "memquorum.enabled": "true", "prometheus.metrics.enabled": "true",
             "ai.mcp.registry.enabled": "true", "xds.enabled": "true",
-            "k8s.sync.enabled": "true", "k8s.sync.service-account-dir": "/nonexistent"}
+            "k8s.sync.enabled": "true", "k8s.sync.service-account-dir": "/nonexistent",
+            "federation.enabled": "true", "muster.datacenter": "dc1"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,7 +56,8 @@ def start(settings: Mapping[str, object]) -> FullNode:
     RUNNING.callback(xds.release)
     (node,) = RUNNING.start(1, {
         **ALL_APIS, **consul.settings, "console.port": side.port, "xds.port": xds.port,
-        "ai.mcp.registry.port": side.port + SDK_OFFSET, **settings}, "strict")
+        "ai.mcp.registry.port": side.port + SDK_OFFSET,
+        "federation.port": xds.port + SDK_OFFSET, **settings}, "strict")
     wait_until(lambda: "data in" in node.server.log_text(), MAX_WAIT_S, "all ports are open")
     return FullNode(node, {
         "http": node.server.port, "console": side.port, "mcp": side.port + SDK_OFFSET,

@@ -50,5 +50,12 @@ else
   echo 'FAIL: founding and joining'
   failed=$((failed + 1))
 fi
+if MUSTER_FEDERATION_SEED=$first MUSTER_FEDERATION_SEEDS=$((200 * times)) \
+  "$ROOT/build/release/tests/sim/sim_test" -tc='federation*'; then
+  passed=$((passed + 1))
+else
+  echo 'FAIL: federation'
+  failed=$((failed + 1))
+fi
 printf '%s passed, %s failed, 0 skipped\n' $passed $failed
 [ $failed = 0 ]

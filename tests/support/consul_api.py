@@ -44,10 +44,11 @@ class Api:
     token: str = ""
     source: str = "127.0.0.1"
     timeout_s: float = MAX_WAIT_S
+    host: str = "127.0.0.1"
 
     @property
     def address(self) -> str:
-        return f"127.0.0.1:{self.port}"
+        return f"{self.host}:{self.port}"
 
     def but(self, **changes: Any) -> "Api":
         return dataclasses.replace(self, **changes)
@@ -59,7 +60,7 @@ class Api:
             body = (body if isinstance(body, str) else json.dumps(body)).encode()
         token = {"X-Consul-Token": self.token} if self.token else {}
         source = None if self.source == "127.0.0.1" else (self.source, 0)
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, self.timeout_s, source)
+        connection = http.client.HTTPConnection(self.host, self.port, self.timeout_s, source)
         connection.connect()
         # A refusal may come, and the connection end, before all of a big body is sent.
         with contextlib.suppress(BrokenPipeError, ConnectionResetError):

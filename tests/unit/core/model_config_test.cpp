@@ -335,11 +335,12 @@ TEST_CASE_FIXTURE(model_fixture, "history: trim by time, bounded") {
   CHECK(load()->formal->content == "9");
 }
 
-TEST_CASE_FIXTURE(model_fixture, "config: an update costs one read") {
+TEST_CASE_FIXTURE(model_fixture,
+                  "config: an update reads the config and its namespace's home") {
   apply(publish("one"));
   state.gets = state.scans = state.puts = 0;
   apply(publish("two"));
-  CHECK(state.gets == 1);
+  CHECK(state.gets == 2);
   CHECK(state.scans == 0);
   CHECK(state.puts == 3);
 }

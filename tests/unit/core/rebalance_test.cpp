@@ -421,3 +421,31 @@ TEST_CASE("rebalance: any cluster settles by safe steps, and is even then") {
     CHECK(w.spread([&](node_id n) { return w.leads(n); }) <= 2);
   }
 }
+
+TEST_CASE("rebalance: no zone has a majority where the nodes allow that") {
+  const std::vector<std::pair<std::string, std::size_t>> layouts{
+      {"abc", 3},     {"aabbcc", 3},    {"aaabc", 3}, {"aaaaabbc", 3},
+      {"aabbcc", 5},  {"aaabbbccc", 5}, {"abcde", 5}, {"aaabcd", 3}};
+  std::uint64_t seed = 0;
+  for (const auto& layout : layouts) {
+    const auto& zones = layout.first;
+    CAPTURE(zones);
+    auto w = world_of(zones.size(), 16, ++seed);
+    REQUIRE(w.settle()); // without zones, as before an upgrade
+    w.rules.data_voters = layout.second;
+    for (std::size_t n = 0; n < zones.size(); ++n) {
+      w.nodes[n].zone = zones.substr(n, 1);
+      w.nodes[n].prefers_to_lead = zones[n] == 'b';
+    }
+    REQUIRE(w.settle());
+    for (const auto& g : w.groups) {
+      std::map<char, std::size_t> votes;
+      for (const auto n : g.members.voters)
+        ++votes[zones[n.value - 1]];
+      for (const auto& each : votes)
+        CHECK(2 * each.second < g.members.voters.size());
+      CHECK((g.group.value == 0 || g.members.voters.size() == layout.second));
+      CHECK((!votes.contains('b') || zones[g.leader.value - 1] == 'b'));
+    }
+  }
+}

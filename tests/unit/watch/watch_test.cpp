@@ -63,6 +63,7 @@ struct spied_watches final : api::row_watches {
     real.restore(who, std::move(all));
   }
   void interrupt() override { real.interrupt(); }
+  void report(const model::row_changed& row) override { real.report(row); }
 
   api::row_watches& real;
   std::atomic<api::row_subscriber_ptr> subscriber;

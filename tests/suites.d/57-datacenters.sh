@@ -1,0 +1,12 @@
+# shellcheck shell=bash
+# about: zones, and linked datacenters through cuts, killed leaders and restores; beside a real Consul
+# lane: full
+# needs: release consul-server
+# cpu: 0.5
+# seconds: 120
+# minutes: 25
+# covers: protocols/federation/ protocols/consul/ actors/core/federation/ actors/core/model/federation/
+# covers: actors/core/cluster/ tools/musterctl/cluster/ tests/datacenters/
+# asan: long
+# tsan: yes
+exec python3 "$ROOT/tests/datacenters/run.py" "$@"
