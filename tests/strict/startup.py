@@ -131,7 +131,9 @@ def report_matches_what_anonymous_callers_get() -> None:
             assert (subject in apis[name]["anonymousRead"]) == bool(statuses - {401, 403}), (
                 f"{subject}: {statuses}, but {apis[name]}")
         log = node.server.log_text()
-        assert all(f"{name} on {api['address']}; TLS: off" in log for name, api in apis.items())
+        for name, api in apis.items():
+            tls = "required" if name == "Federation" else "off"
+            assert f"{name} on {api['address']}; TLS: {tls}" in log, name
         assert PASSWORD not in log and MANAGEMENT not in log
     assert report["mode"] == "strict" and not report["warnings"], report
     assert [name for name, api in apis.items() if api["anonymousRead"] + api["anonymousWrite"]] == [
