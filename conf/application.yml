@@ -154,7 +154,7 @@
 
 ## Circuit breakers
 
-# Failures in a row to reach a system (PostgreSQL, LDAP, OpenID Connect, the
+# Failures in a row to reach a system (SQL mirror, LDAP, OpenID Connect, the
 # KMS, a webhook, the trace collector or a member) that open its breaker.
 # Calls then fail at once, except for trial calls. With 0 no breaker opens.
 #breaker.failure-threshold: 5
@@ -614,12 +614,16 @@
 # Number of changes to a partition after which its Raft log is compacted.
 #raft.snapshot-threshold: 50000
 
-## PostgreSQL mirror
+## SQL mirror
 
-# A PostgreSQL database that mirrors configs and accounts in the Nacos tables:
+# A database that mirrors configs and accounts in the Nacos tables, such as
 # jdbc:postgresql://HOST:5432/DATABASE. An empty cluster imports its contents.
 # Empty disables the mirror.
 #db.url: ""
+
+# Allow db.url to be jdbc:mysql://HOST:3306/DATABASE. Stop any Nacos that uses
+# the database first, because Muster writes to it.
+#db.mysql.enabled: false
 
 # Additional hosts. Muster uses the one that accepts writes.
 #db.url.1: ""

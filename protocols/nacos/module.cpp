@@ -133,7 +133,7 @@ private:
         context.config_bytes_max);
     api_->retention_days = port.history_days;
     api_->console_ui_enabled = port.has_console_page;
-    api_->datasource_platform = port.mirrors_to_postgres ? "postgresql" : "";
+    api_->datasource_platform = port.mirror_product;
     api_->authn = context.authenticator;
     api_->asks_who = context.auth.any();
     api_->log_in_by = port.login_type;

@@ -1,135 +1,148 @@
 #include "storage/mysql/connection.hpp"
 
-#include <cstdint>
-#include <cstdlib>
-#include <ctime>
-#include <filesystem>
 #include <set>
 
-#include <errmsg.h>
-#include <mysql.h>
-
 #include "actors/core/base/text.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "storage/mysql/link.hpp"
 
 namespace muster::storage::mysql {
 
 namespace {
 
-constexpr unsigned connect_timeout_s = 10;
-constexpr unsigned answer_timeout_s = 300;
+/// The server must wait to send more rows while a batch is being imported.
+constexpr const char* reader_rules =
+    "SET net_write_timeout = 600, group_concat_max_len = 1048576";
+/// Without a strict mode, the server would truncate content silently. The last
+/// setting releases the cursors that a frozen node has locked.
+constexpr const char* writer_rules =
+    "SET sql_mode = 'STRICT_ALL_TABLES,ANSI_QUOTES,NO_BACKSLASH_ESCAPES,"
+    "NO_ENGINE_SUBSTITUTION', autocommit = 1, innodb_lock_wait_timeout = 5, "
+    "lock_wait_timeout = 5, wait_timeout = 60";
+/// The name of a lock is global, and has at most 64 characters.
+constexpr const char* name_lock =
+    "SET @claim = LEFT(CONCAT('muster ', DATABASE()), 64)";
 
-/// The C library silently treats an unknown zone as UTC.
-void use_time_zone(const std::string& given) {
-  const auto zone = posix_time_zone(given);
-  std::error_code ignored;
-  const bool is_offset =
-      zone.starts_with("UTC")
-      && zone.find_first_not_of("+-:0123456789", 3) == zone.npos;
-  if (!is_offset
-      && !std::filesystem::is_regular_file("/usr/share/zoneinfo/" + zone,
-                                           ignored))
-    throw state_error{{errc::invalid_argument, "unknown time zone " + given}};
-  ::setenv("TZ", zone.c_str(), 1); // NOLINT(concurrency-mt-unsafe): one thread
+sql::column_type type_of(const sql::row& column) {
+  constexpr std::int64_t widest = 1'000'000;
+  const auto& type = column.at("type");
+  // The width of a TEXT column is in bytes.
+  const auto width = parse_number<std::int64_t>(column.at("width")).value_or(0)
+                     / (type.ends_with("text") ? 4 : 1);
+  return {.width = width > widest ? 0 : static_cast<int>(width),
+          .is_timestamp = type == "datetime" || type == "timestamp",
+          .lacks_emoji = column.at("charset") != "utf8mb4"};
 }
 
-/// Converts "2024-01-31 10:00:00.123", in the process's time zone.
-std::string unix_ms_of(const std::string& local) {
-  std::tm parts{};
-  const char* rest = ::strptime(local.c_str(), "%Y-%m-%d %H:%M:%S", &parts);
-  if (rest == nullptr)
-    return {};
-  parts.tm_isdst = -1;
-  std::string fraction = *rest == '.' ? rest + 1 : "";
-  fraction.resize(3, '0');
-  return std::to_string(std::mktime(&parts) * 1000
-                        + parse_number<int>(fraction).value_or(0));
-}
-
-/// In order of strictness.
-enum class tls_mode : std::uint8_t {
-  disabled,
-  preferred,
-  required,
-  verify_ca,
-  verify_identity
-};
-
-tls_mode tls_mode_of(const database_url& url) {
-  // Connector/C 3.3 checks the chain without the host name if it has a CA file.
-  // In all other cases the only way to check the chain is to check both.
-  const auto chain = !url.tls_ca.empty() && MARIADB_PACKAGE_VERSION_ID < 30400
-                         ? tls_mode::verify_ca
-                         : tls_mode::verify_identity;
-  const std::pair<std::string_view, tls_mode> modes[] = {
-      {"", url.tls_ca.empty() ? tls_mode::preferred : chain},
-      {"disable", tls_mode::disabled},
-      {"prefer", tls_mode::preferred},
-      {"require", tls_mode::required},
-      {"verify-ca", chain},
-      {"verify-full", tls_mode::verify_identity}};
-  for (const auto& [name, mode] : modes)
-    if (url.tls_mode == name)
-      return mode;
-  throw state_error{{errc::invalid_argument,
-                     "invalid sslMode \"" + url.tls_mode
-                         + "\": use DISABLED, PREFERRED, REQUIRED, VERIFY_CA "
-                           "or VERIFY_IDENTITY"}};
-}
-
-class connection final : public sql::session {
+class connection final : public sql::writer {
 public:
-  void open(const database_url& url) {
-    const auto mode = tls_mode_of(url);
-    bool is_connected = connect(url, mode);
-    // Old servers offer only TLS versions that OpenSSL no longer accepts.
-    if (const auto why = mysql_errno(link_.get());
-        !is_connected && mode == tls_mode::preferred
-        && (why == CR_SSL_CONNECTION_ERROR || why == CR_SERVER_LOST)) {
-      link_.reset(mysql_init(nullptr));
-      is_connected = connect(url, tls_mode::disabled);
-    }
-    if (!is_connected)
-      failed();
-    if (mode >= tls_mode::required
-        && mysql_get_ssl_cipher(link_.get()) == nullptr)
+  connection(const database_url& url, const host_port& at, purpose to,
+             const std::stop_token& stop)
+      : link_(url, at, to, stop) {
+    run(reader_rules);
+    if (to == purpose::read)
+      return;
+    run(writer_rules);
+    run(name_lock);
+    const auto server =
+        run("SELECT @@read_only AS is_replica, @@max_allowed_packet AS most")
+            .at(0);
+    if (server.at("is_replica") != "0" && server.at("is_replica") != "OFF")
       throw state_error{
-          {errc::unavailable,
-           "MySQL: sslMode requires TLS, but the server has no TLS"}};
-    // The server must wait to send more rows while a batch is being imported.
-    run("SET net_write_timeout = 600, group_concat_max_len = 1048576");
-    run("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-    run("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
-    select("SHOW TABLES", [this](const sql::row& each) {
-      tables_.insert(each.begin()->second);
-    });
+          {errc::unavailable, "MySQL: " + at.host + " is read-only"}};
+    packet_bytes_max_ = parse_number<std::size_t>(server.at("most"))
+                            .value_or(packet_bytes_max_);
   }
 
-  bool has_table(const std::string& name) override {
-    return tables_.contains(name);
+  std::vector<sql::row> run(const std::string& statements) override {
+    // The server would close the connection.
+    if (statements.size() + 1 >= packet_bytes_max_)
+      throw state_error{{errc::out_of_range,
+                         "MySQL: the row is too large for max_allowed_packet"}};
+    std::vector<sql::row> rows;
+    if (!statements.empty())
+      select(statements,
+             [&rows](const sql::row& each) { rows.push_back(each); });
+    return rows;
   }
 
   void select(const std::string& query,
               const sql::row_visitor& visit) override {
-    run(query);
-    const std::unique_ptr<MYSQL_RES, decltype(&mysql_free_result)> rows{
-        mysql_use_result(link_.get()), &mysql_free_result};
-    if (!rows)
-      failed();
-    const auto* fields = mysql_fetch_fields(rows.get());
-    while (auto* values = mysql_fetch_row(rows.get())) {
-      const auto* sizes = mysql_fetch_lengths(rows.get());
-      sql::row one;
-      for (unsigned i = 0; i < mysql_num_fields(rows.get()); ++i) {
-        auto& value = one[fields[i].name];
-        value.assign(values[i] != nullptr ? values[i] : "", sizes[i]);
-        if (fields[i].type == MYSQL_TYPE_DATETIME
-            || fields[i].type == MYSQL_TYPE_TIMESTAMP)
-          value = unix_ms_of(value);
-      }
-      visit(one);
-    }
-    if (mysql_errno(link_.get()) != 0)
-      failed();
+    link_.run(query, visit);
+  }
+
+  void select_keys(const std::string& query,
+                   const sql::row_visitor& visit) override {
+    select(query, visit);
+  }
+
+  void begin(isolation level) override {
+    run(level == isolation::read_committed
+            ? "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; START "
+              "TRANSACTION"
+            : "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; "
+              "START TRANSACTION WITH CONSISTENT SNAPSHOT");
+  }
+
+  bool lock_schema(bool waits) override {
+    const auto rows = run(waits ? "SELECT GET_LOCK(@claim, 5) AS is_mine"
+                                : "SELECT GET_LOCK(@claim, 0) AS is_mine");
+    return rows.at(0).at("is_mine") == "1";
+  }
+
+  void unlock_schema() override { run("SELECT RELEASE_LOCK(@claim)"); }
+
+  bool has_table(const std::string& name) override {
+    if (tables_.empty())
+      select("SHOW TABLES", [this](const sql::row& each) {
+        tables_.insert(each.begin()->second);
+      });
+    return tables_.contains(name);
+  }
+
+  sql::schema describe(const std::vector<std::string>& tables) override {
+    tables_.clear();
+    std::string names;
+    for (const auto& name : tables)
+      names.append(names.empty() ? "" : ", ").append(quote(name));
+    const auto chosen =
+        " WHERE table_schema = DATABASE() AND table_name IN (" + names + ")";
+    const auto unfit =
+        run("SELECT table_name AS name FROM information_schema.tables" + chosen
+            + " AND engine IN ('MyISAM', 'Aria', 'MEMORY')");
+    if (!unfit.empty())
+      throw state_error{{errc::failed_precondition,
+                         "MySQL: the table " + unfit.front().at("name")
+                             + " has no transactions; convert it to InnoDB"}};
+    sql::schema out;
+    for (const auto& each :
+         run("SELECT table_name AS owner, column_name AS name, data_type AS "
+             "type, "
+             "character_maximum_length AS width, character_set_name AS charset "
+             "FROM information_schema.columns"
+             + chosen))
+      out[each.at("owner")][each.at("name")] = type_of(each);
+    return out;
+  }
+
+  void define(const std::string& statements) override {
+    run(statements);
+    tables_.clear();
+    begin(isolation::read_committed);
+  }
+
+  /// AUTO_INCREMENT follows explicit IDs by itself.
+  void advance_sequence(const std::string& /*table*/,
+                        const std::string& /*column*/) override {}
+
+  /// `writer_rules` make the quote the only special character.
+  std::string quote(const std::string& text) override {
+    if (!is_utf8(text))
+      throw state_error{{errc::out_of_range, "MySQL: a value is not UTF-8"}};
+    std::string out = "'";
+    for (const char c : text)
+      out.append(c == '\'' ? 2 : 1, c);
+    return out + '\'';
   }
 
   /// `select` converts it.
@@ -137,73 +150,73 @@ public:
     return column;
   }
 
+  std::string timestamp_of(const std::string& unix_ms) const override {
+    return '\''
+           + link_.times().text_of(
+               parse_number<std::int64_t>(unix_ms).value_or(0))
+           + '\'';
+  }
+
   std::string joined(const std::string& column,
                      const std::string& order) const override {
     return "GROUP_CONCAT(" + column + " ORDER BY " + order + ")";
   }
 
+  /// The first comparison can use an index, but may ignore case.
+  std::string equals(const std::string& column,
+                     const std::string& literal) const override {
+    return column + " = " + literal + " AND CAST(CONVERT(" + column
+           + " USING utf8mb4) AS BINARY) = CAST(" + literal + " AS BINARY)";
+  }
+
+  /// Only the form for several tables turns a subquery into a join.
+  std::string delete_from(const std::string& table) const override {
+    return "DELETE " + table + " FROM " + table;
+  }
+
+  sql::type_names types() const override {
+    return {.keys_need_width = true,
+            .text = "longtext",
+            .serial = "bigint NOT NULL AUTO_INCREMENT",
+            .local_time = "datetime(3) NOT NULL DEFAULT CURRENT_TIMESTAMP(3)",
+            .instant = "timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP",
+            .table_options = " ENGINE = InnoDB ROW_FORMAT = DYNAMIC "
+                             "CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"};
+  }
+
 private:
-  bool connect(const database_url& url, tls_mode mode) {
-    const unsigned tcp = MYSQL_PROTOCOL_TCP;
-    const unsigned never = 0;
-    set(MYSQL_OPT_PROTOCOL, &tcp);
-    set(MYSQL_OPT_LOCAL_INFILE, &never);
-    set(MYSQL_OPT_CONNECT_TIMEOUT, &connect_timeout_s);
-    set(MYSQL_OPT_READ_TIMEOUT, &answer_timeout_s);
-    set(MYSQL_OPT_WRITE_TIMEOUT, &answer_timeout_s);
-    set(MYSQL_SET_CHARSET_NAME, "utf8mb4");
-    const auto checks_name =
-        static_cast<my_bool>(mode == tls_mode::verify_identity);
-    set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &checks_name);
-    if (mode != tls_mode::disabled)
-      ask_for_tls(url, mode);
-    const auto& at = url.hosts.front();
-    return mysql_real_connect(link_.get(), at.host.c_str(), url.user.c_str(),
-                              url.password.text.c_str(), url.name.c_str(),
-                              at.port, nullptr, 0)
-           != nullptr;
-  }
-
-  void ask_for_tls(const database_url& url, tls_mode mode) {
-    const my_bool yes = 1;
-    set(MYSQL_OPT_SSL_ENFORCE, &yes);
-    if (mode != tls_mode::preferred && !url.tls_ca.empty())
-      set(MYSQL_OPT_SSL_CA, url.tls_ca.c_str());
-    for (const auto& [option, file] :
-         {std::pair{MYSQL_OPT_SSL_CERT, &url.tls_certificate},
-          {MYSQL_OPT_SSL_KEY, &url.tls_key}})
-      if (!file->empty())
-        set(option, file->c_str());
-  }
-
-  void set(mysql_option option, const void* value) {
-    if (mysql_options(link_.get(), option, value) != 0)
-      failed();
-  }
-
-  void run(const std::string& statement) {
-    if (mysql_real_query(link_.get(), statement.data(), statement.size()) != 0)
-      failed();
-  }
-
-  [[noreturn]] void failed() const {
-    throw state_error{
-        {errc::unavailable, std::string("MySQL: ") + mysql_error(link_.get())}};
-  }
-
-  std::unique_ptr<MYSQL, decltype(&mysql_close)> link_{mysql_init(nullptr),
-                                                       &mysql_close};
-  std::set<std::string> tables_;
+  link link_;
+  std::size_t packet_bytes_max_ = std::size_t{1} << 20U;
+  std::set<std::string> tables_; ///< empty until it is needed
 };
 
 } // namespace
 
+std::unique_ptr<sql::writer> open_writer(const database_url& url,
+                                         const std::stop_token& stop) {
+  error why{errc::unavailable, {}};
+  for (const auto& host : url.hosts) {
+    auto made = sql::guarded([&] {
+      return std::make_unique<connection>(url, host, purpose::write, stop);
+    });
+    if (made)
+      return std::move(*made);
+    why.message.append(why.message.empty() ? "" : "; ")
+        .append(made.error().message);
+    if (made.error().code != errc::unavailable)
+      why.code = made.error().code;
+    if (stop.stop_requested())
+      break;
+  }
+  throw state_error{std::move(why)};
+}
+
 result<std::unique_ptr<sql::session>> open_snapshot(const database_url& url) {
   return sql::guarded([&]() -> std::unique_ptr<sql::session> {
-    if (!url.time_zone.empty())
-      use_time_zone(url.time_zone);
-    auto made = std::make_unique<connection>();
-    made->open(url);
+    auto made = std::make_unique<connection>(url, url.hosts.front(),
+                                             purpose::read, std::stop_token{});
+    made->run("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; "
+              "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
     return made;
   });
 }

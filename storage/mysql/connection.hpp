@@ -1,16 +1,19 @@
 #pragma once
 
 #include <memory>
+#include <stop_token>
 
 #include "actors/core/base/database_url.hpp"
-#include "storage/sql/session.hpp"
+#include "storage/sql/writer.hpp"
 
 namespace muster::storage::mysql {
 
+/// Connects to the first host that is not read-only, as
+/// `mirror_database::opener`.
+std::unique_ptr<sql::writer> open_writer(const database_url& url,
+                                         const std::stop_token& stop);
+
 /// Opens a read-only snapshot of the database at the URL's first host.
-///
-/// Most servers do not know time zone names, so this sets the process's time
-/// zone to the URL's. Call it while no other thread is running.
 result<std::unique_ptr<sql::session>> open_snapshot(const database_url& url);
 
 } // namespace muster::storage::mysql

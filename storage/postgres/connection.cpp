@@ -1,25 +1,19 @@
 #include "storage/postgres/connection.hpp"
 
 #include <array>
-#include <atomic>
-#include <condition_variable>
 #include <cstdlib>
 #include <ctime>
 #include <filesystem>
 #include <fstream>
-#include <future>
-#include <thread>
-
-#include <fcntl.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include <pqxx/connection>
 #include <pqxx/except>
 #include <pqxx/nontransaction>
 #include <pqxx/result>
 
+#include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "storage/sql/watchdog.hpp"
 
 namespace muster::storage::postgres {
 
@@ -34,12 +28,18 @@ constexpr const char* session_rules =
     "SET lock_timeout = '5s'; SET idle_in_transaction_session_timeout = '60s';";
 /// For a server that does not even report its statement timeout.
 constexpr auto answer_timeout = 65s;
-constexpr auto stop_poll_interval = 100ms;
 /// Each row may hold many megabytes of content.
 constexpr std::size_t whole_rows_at_once = 32;
+constexpr std::size_t keys_at_once = 2'000;
+/// Appends the key of the advisory lock that is held while a schema is claimed.
+std::string with_claim_key(std::string call) {
+  return call.append("(hashtext(concat('muster_mirror ', current_schema())))");
+}
 constexpr std::size_t zone_file_bytes_max = std::size_t{64} << 10U;
 
-std::string options_of(const database_url& url, connection::purpose to) {
+enum class purpose : std::uint8_t { read, write };
+
+std::string options_of(const database_url& url, purpose to) {
   std::string out = "application_name=muster client_encoding=UTF8 "
                     "connect_timeout=5 keepalives_idle=10 "
                     "keepalives_interval=5 tcp_user_timeout=30000";
@@ -66,7 +66,7 @@ std::string options_of(const database_url& url, connection::purpose to) {
   add("sslrootcert", url.tls_ca);
   add("sslcert", url.tls_certificate);
   add("sslkey", url.tls_key);
-  if (to == connection::purpose::write)
+  if (to == purpose::write)
     add("target_session_attrs", "read-write");
   return out;
 }
@@ -132,20 +132,12 @@ auto translated(const Call& call) {
   }
 }
 
-/// libpq cannot be interrupted while it connects, so this uses a thread that
-/// shares no state and can be detached.
 std::unique_ptr<pqxx::connection> connect(const std::string& options,
                                           const std::stop_token& stop) {
-  std::packaged_task attempt(
-      [options] { return std::make_unique<pqxx::connection>(options); });
-  auto made = attempt.get_future();
-  std::jthread worker(std::move(attempt));
-  while (made.wait_for(stop_poll_interval) != std::future_status::ready)
-    if (stop.stop_requested()) {
-      worker.detach();
-      failed(errc::cancelled, "the node is shutting down");
-    }
-  auto out = made.get();
+  auto out = sql::connect_until(stop, [options] {
+    return translated(
+        [&] { return std::make_unique<pqxx::connection>(options); });
+  });
   // Deprecated because libpqxx 7 never reconnects, but version 6 does by
   // default.
 #pragma GCC diagnostic push
@@ -155,105 +147,167 @@ std::unique_ptr<pqxx::connection> connect(const std::string& options,
   return out;
 }
 
-} // namespace
+class connection final : public sql::writer {
+public:
+  connection(const database_url& url, purpose to, const std::stop_token& stop)
+      : server_(connect(options_of(url, to), stop)),
+        watchdog_(server_->sock(), stop) {
+    const auto zone = url.time_zone.empty() ? host_time_zone()
+                                            : posix_time_zone(url.time_zone);
+    run(session_rules + ("SET TIME ZONE " + quote(zone)));
+    if (!url.schema.empty())
+      run("SELECT set_config('search_path', " + quote(url.schema) + ", false)");
+  }
 
-/// A watchdog thread ends a blocked call by shutting down the socket.
-struct connection::link {
-  link(const std::string& options, const std::stop_token& stop)
-      : server(connect(options, stop)) {
-    // Duplicate the descriptor, because libpq may close its own at any time.
-    const int socket = ::fcntl(server->sock(), F_DUPFD_CLOEXEC, 0);
-    if (socket < 0)
-      failed(errc::unavailable, "too many open files");
-    watchdog = std::jthread([this, socket, stop](const std::stop_token& end) {
-      std::mutex mutex;
-      std::condition_variable_any pause;
-      std::unique_lock lock(mutex);
-      while (!pause.wait_for(lock, end, stop_poll_interval,
-                             [&end] { return end.stop_requested(); }))
-        if (stop.stop_requested() || steady_clock::now() > deadline.load())
-          ::shutdown(socket, SHUT_RDWR);
-      ::close(socket);
+  std::vector<sql::row> run(const std::string& statements) override {
+    return translated([&] {
+      watchdog_.expire_at(steady_clock::now() + answer_timeout);
+      const auto found = pqxx::nontransaction(*server_).exec(statements);
+      watchdog_.relax();
+      std::vector<sql::row> rows;
+      for (const auto& each : found) {
+        auto& one = rows.emplace_back();
+        for (const auto& field : each)
+          one[field.name()].assign(field.c_str(), field.size());
+      }
+      return rows;
     });
   }
 
-  std::unique_ptr<pqxx::connection> server;
-  std::atomic<steady_clock::time_point> deadline{
-      steady_clock::time_point::max()};
-  std::jthread watchdog;
+  void select(const std::string& query,
+              const sql::row_visitor& visit) override {
+    stream(query, whole_rows_at_once, visit);
+  }
+
+  void select_keys(const std::string& query,
+                   const sql::row_visitor& visit) override {
+    stream(query, keys_at_once, visit);
+  }
+
+  void begin(isolation level) override {
+    run(level == isolation::read_committed
+            ? "BEGIN ISOLATION LEVEL READ COMMITTED"
+            : "BEGIN ISOLATION LEVEL REPEATABLE READ");
+  }
+
+  bool lock_schema(bool waits) override {
+    return !run(with_claim_key(waits ? "SELECT pg_advisory_lock"
+                                     : "SELECT 1 WHERE pg_try_advisory_lock"))
+                .empty();
+  }
+
+  void unlock_schema() override {
+    run(with_claim_key("SELECT pg_advisory_unlock"));
+  }
+
+  bool has_table(const std::string& name) override {
+    return !run("SELECT 1 WHERE to_regclass(" + quote(name) + ") IS NOT NULL")
+                .empty();
+  }
+
+  sql::schema describe(const std::vector<std::string>& tables) override {
+    std::string names;
+    for (const auto& name : tables)
+      names.append(names.empty() ? "" : ",").append(name);
+    sql::schema out;
+    for (const auto& each :
+         run("SELECT name, attname, CASE WHEN atttypid IN ('varchar'::regtype, "
+             "'bpchar'::regtype) THEN greatest(atttypmod - 4, 0) END AS width, "
+             "(SELECT typcategory FROM pg_type WHERE oid = atttypid) AS "
+             "category "
+             "FROM unnest('{"
+             + names
+             + "}'::text[]) name JOIN pg_attribute ON attrelid = "
+               "to_regclass(name) WHERE attnum > 0 AND NOT attisdropped"))
+      out[each.at("name")][each.at("attname")] = {
+          .width = parse_number<int>(each.at("width")).value_or(0),
+          .is_timestamp = each.at("category") == "D"};
+    return out;
+  }
+
+  void define(const std::string& statements) override { run(statements); }
+
+  void advance_sequence(const std::string& table,
+                        const std::string& column) override {
+    run("SELECT setval(name, used) FROM (SELECT pg_get_serial_sequence('"
+        + table + "', '" + column + "')::regclass AS name, max(" + column
+        + ")::bigint AS used FROM " + table + ") s WHERE used > nextval(name)");
+  }
+
+  std::string quote(const std::string& text) override {
+    if (text.contains('\0') || !is_utf8(text))
+      failed(errc::out_of_range, "a value has a NUL byte or is not UTF-8");
+    return translated([&] { return server_->quote(text); });
+  }
+
+  std::string as_unix_ms(const std::string& column) const override {
+    return "(extract(epoch FROM date_trunc('milliseconds', " + column
+           + "::timestamptz)) * 1000)::bigint";
+  }
+
+  std::string timestamp_of(const std::string& unix_ms) const override {
+    return "to_timestamp(" + unix_ms + " / 1000.0)";
+  }
+
+  std::string joined(const std::string& column,
+                     const std::string& order) const override {
+    return "string_agg(" + column + ", ',' ORDER BY " + order + ")";
+  }
+
+  std::string equals(const std::string& column,
+                     const std::string& literal) const override {
+    return column + " = " + literal;
+  }
+
+  std::string delete_from(const std::string& table) const override {
+    return "DELETE FROM " + table;
+  }
+
+  sql::type_names types() const override {
+    return {.text = "text",
+            .serial = "bigserial",
+            .local_time = "timestamp(3) NOT NULL DEFAULT now()",
+            .instant = "timestamptz NOT NULL DEFAULT now()",
+            .table_options = ""};
+  }
+
+private:
+  void stream(const std::string& query, std::size_t rows_at_once,
+              const sql::row_visitor& visit) {
+    run("DECLARE reading NO SCROLL CURSOR FOR " + query);
+    for (bool has_more = true; has_more;) {
+      const auto rows =
+          run("FETCH " + std::to_string(rows_at_once) + " FROM reading");
+      for (const auto& each : rows)
+        visit(each);
+      has_more = rows.size() == rows_at_once;
+    }
+    run("CLOSE reading");
+  }
+
+  std::unique_ptr<pqxx::connection> server_;
+  sql::watchdog watchdog_;
 };
 
-connection::connection(const database_url& url, purpose to,
-                       const std::stop_token& stop)
-    : link_(translated(
-        [&] { return std::make_unique<link>(options_of(url, to), stop); })) {
-  const auto zone =
-      url.time_zone.empty() ? host_time_zone() : posix_time_zone(url.time_zone);
-  run(session_rules + ("SET TIME ZONE " + quote(zone)));
-  if (!url.schema.empty())
-    run("SELECT set_config('search_path', " + quote(url.schema) + ", false)");
-}
+} // namespace
 
-connection::~connection() = default;
-
-std::vector<sql::row> connection::run(const std::string& statements) {
-  return translated([&] {
-    link_->deadline = steady_clock::now() + answer_timeout;
-    const auto found = pqxx::nontransaction(*link_->server).exec(statements);
-    link_->deadline = steady_clock::time_point::max();
-    std::vector<sql::row> rows;
-    for (const auto& each : found) {
-      auto& one = rows.emplace_back();
-      for (const auto& field : each)
-        one[field.name()].assign(field.c_str(), field.size());
-    }
-    return rows;
-  });
-}
-
-std::string connection::quote(const std::string& text) {
-  if (text.contains('\0') || !is_utf8(text))
-    failed(errc::out_of_range, "a value has a NUL byte or is not UTF-8");
-  return translated([&] { return link_->server->quote(text); });
-}
-
-void connection::stream(const std::string& query, std::size_t rows_at_once,
-                        const sql::row_visitor& visit) {
-  run("DECLARE reading NO SCROLL CURSOR FOR " + query);
-  for (bool has_more = true; has_more;) {
-    const auto rows =
-        run("FETCH " + std::to_string(rows_at_once) + " FROM reading");
-    for (const auto& each : rows)
-      visit(each);
-    has_more = rows.size() == rows_at_once;
+std::unique_ptr<sql::writer> open_writer(const database_url& url,
+                                         const std::stop_token& stop) {
+  try {
+    return std::make_unique<connection>(url, purpose::write, stop);
+  } catch (const state_error& problem) {
+    // libpq has no codes for failed connections. A server's own refusal, such
+    // as for a wrong password, is recognized by its severity.
+    if (problem.reason.message.contains("FATAL:"))
+      throw state_error{{errc::unauthenticated, problem.reason.message}};
+    throw;
   }
-  run("CLOSE reading");
-}
-
-bool connection::has_table(const std::string& name) {
-  return !run("SELECT 1 WHERE to_regclass(" + quote(name) + ") IS NOT NULL")
-              .empty();
-}
-
-void connection::select(const std::string& query,
-                        const sql::row_visitor& visit) {
-  stream(query, whole_rows_at_once, visit);
-}
-
-std::string connection::as_unix_ms(const std::string& column) const {
-  return "(extract(epoch FROM date_trunc('milliseconds', " + column
-         + "::timestamptz)) * 1000)::bigint";
-}
-
-std::string connection::joined(const std::string& column,
-                               const std::string& order) const {
-  return "string_agg(" + column + ", ',' ORDER BY " + order + ")";
 }
 
 result<std::unique_ptr<sql::session>> open_snapshot(const database_url& url) {
   return sql::guarded([&]() -> std::unique_ptr<sql::session> {
-    auto made = std::make_unique<connection>(url, connection::purpose::read,
-                                             std::stop_token{});
+    auto made =
+        std::make_unique<connection>(url, purpose::read, std::stop_token{});
     made->run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
     return made;
   });

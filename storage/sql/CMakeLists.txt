@@ -1,3 +1,3 @@
 muster_optimize_less()
 muster_library(muster_storage_sql PCH model
-  DEPS muster_core Boost::headers Boost::json)
+  DEPS muster_core muster_breakers Boost::headers Boost::json Threads::Threads)

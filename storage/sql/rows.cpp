@@ -172,7 +172,7 @@ cells history_cells(const pb::HistoryRecord& of, const std::string& author) {
   return {{"op_type", of.op()},
           {"publish_type", of.publish_type()},
           {"gray_name", of.gray_name(), role::remark},
-          {"ext_info", json::serialize(more)}};
+          {"ext_info", json::serialize(more), role::json}};
 }
 
 cells gray_cells(const std::string& name, const pb::GrayRecord& of) {

@@ -23,6 +23,7 @@ struct cell {
     tenant, ///< a key in which the public namespace has several spellings
     exact,
     remark, ///< may be truncated to fit
+    json,   ///< may lose characters that the column lacks, but not its end
     time,   ///< milliseconds, for a column of timestamps
   };
   std::string_view column;

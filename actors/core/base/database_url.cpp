@@ -107,6 +107,18 @@ result<database_url> parse_database_url(std::string_view text) {
   return url;
 }
 
+std::optional<database_url> mirror_url(std::string_view text,
+                                       bool allows_mysql) {
+  auto url = parse_database_url(text);
+  if (!url || (url->kind == database_url::product::mysql && !allows_mysql))
+    return std::nullopt;
+  return std::move(*url);
+}
+
+const char* product_name(const database_url& url) {
+  return url.kind == database_url::product::mysql ? "mysql" : "postgresql";
+}
+
 std::string posix_time_zone(std::string_view zone) {
   auto offset = zone;
   if (offset.starts_with("GMT") || offset.starts_with("UTC"))

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,14 @@ struct database_url {
 /// `[jdbc:]postgres[ql]|mysql|mariadb://[user[:password]@]hosts/name[?…]` and
 /// ignores unknown parameters. Errors never quote the text. It does no I/O.
 result<database_url> parse_database_url(std::string_view text);
+
+/// Returns the URL if a node mirrors to it. MySQL must be allowed, because many
+/// settings files still name the database of a running Nacos.
+std::optional<database_url> mirror_url(std::string_view text,
+                                       bool allows_mysql);
+
+/// The name that Nacos and OpenTelemetry use.
+const char* product_name(const database_url& url);
 
 /// Converts a zone to the POSIX form that PostgreSQL and the C library use. For
 /// them "GMT+8" is west of Greenwich, but for Java and for users it is east.

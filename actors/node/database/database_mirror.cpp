@@ -14,6 +14,8 @@
 #include "actors/runtime/node/node.hpp"
 #include "protocols/common/metric_list.hpp"
 #include "protocols/frontend/jobs/job.hpp"
+#include "storage/mysql/connection.hpp"
+#include "storage/postgres/connection.hpp"
 
 namespace muster {
 
@@ -36,31 +38,42 @@ constexpr std::pair<standing, const char*> standing_names[] = {
     {standing::foreign, "foreign"}};
 
 std::optional<database_url> url_of(const settings& s) {
-  auto url = parse_database_url(s.database.url.text);
-  if (!url || url->kind != database_url::product::postgres)
+  auto url = mirror_url(s.database.url.text, s.database.allows_mysql);
+  if (!url)
     return std::nullopt;
   for (const auto* further : {&s.database.url_1, &s.database.url_2})
     if (const auto other = parse_database_url(further->text);
         other && other->kind == url->kind)
       std::ranges::copy(other->hosts, std::back_inserter(url->hosts));
     else if (!further->text.empty())
-      spdlog::warn("ignoring db.url.1 or db.url.2: not a PostgreSQL URL");
+      spdlog::warn("ignoring db.url.1 or db.url.2: not a URL of the same "
+                   "product as db.url");
   if (url->user.empty())
     url->user = s.database.user;
   if (url->password.text.empty())
     url->password = s.database.password;
   if (!s.database.time_zone.empty())
     url->time_zone = s.database.time_zone;
-  return std::move(*url);
+  return url;
+}
+
+storage::sql::mirror_database::opener opener_of(const database_url& url,
+                                                const std::stop_token& stop) {
+  return [url, stop] {
+    return url.kind == database_url::product::postgres
+               ? storage::postgres::open_writer(url, stop)
+               : storage::mysql::open_writer(url, stop);
+  };
 }
 
 class mirror_job final : public database_mirror {
 public:
-  mirror_job(database_url url, std::chrono::days history_kept,
+  mirror_job(const database_url& url, std::chrono::days history_kept,
              runtime::node& node, raft::log_store& logs,
              raft::state_store& tables)
       : node_(node), is_first_start_(is_first_start(logs, tables)),
-        database_(std::move(url), node.facts().partitions, stop_.get_token()),
+        database_(product_name(url), opener_of(url, stop_.get_token()),
+                  node.facts().partitions),
         rounds_({node.figures(), node.time(), logs, tables, database_,
                  history_kept, stop_.get_token()}) {}
   ~mirror_job() override { stop_.request_stop(); }
@@ -172,7 +185,7 @@ private:
   runtime::node& node_;
   const bool is_first_start_;
   std::stop_source stop_;
-  storage::postgres::mirror_database database_;
+  storage::sql::mirror_database database_;
   mirror_rounds rounds_;
   std::string cluster_; ///< empty until the take-over is settled
   std::atomic<standing> standing_{standing::starting};
@@ -192,8 +205,8 @@ make_database_mirror(const settings& chosen, runtime::node& node,
     return nullptr;
   node.keep_closed(true);
   return std::make_shared<mirror_job>(
-      std::move(*url), std::chrono::days(chosen.config.retention_days), node,
-      logs, tables);
+      *url, std::chrono::days(chosen.config.retention_days), node, logs,
+      tables);
 }
 
 } // namespace muster

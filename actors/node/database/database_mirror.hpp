@@ -16,7 +16,7 @@ namespace runtime {
 class node;
 } // namespace runtime
 
-/// Keeps the PostgreSQL of `db.url` up to date, in a blocking job, and
+/// Keeps the database of `db.url` up to date, in a blocking job, and
 /// shows the metrics `muster_db_*`. Started and stopped by main's thread.
 class database_mirror : public prometheus::Collectable {
 public:
@@ -26,7 +26,7 @@ public:
 };
 
 /// Call it before the node starts. The node then stays closed until nothing is
-/// left to take over. Returns null if no PostgreSQL database is configured.
+/// left to take over. Returns null if no mirror is configured.
 std::shared_ptr<database_mirror>
 make_database_mirror(const settings& chosen, runtime::node& node,
                      raft::log_store& logs, raft::state_store& tables);

@@ -52,13 +52,14 @@ private:
 };
 
 std::vector<trace::span> begin_spans(const std::vector<trace_context>& traces,
-                                     std::uint64_t partition) {
+                                     std::uint64_t partition,
+                                     const char* product) {
   std::vector<trace::span> spans;
   spans.reserve(traces.size());
   for (const auto& parent : traces)
     spans.emplace_back(parent, "sql write", trace::kind::client)
-        .set("db.system", "postgresql")
-        .set("db.system.name", "postgresql")
+        .set("db.system", product)
+        .set("db.system.name", product)
         .set("db.operation.name", "BATCH")
         .set("muster.partition", partition);
   return spans;
@@ -147,7 +148,7 @@ result<void> mirror_rounds::write(const std::string& cluster, std::size_t p) {
   // Another leader may be further ahead. Then there is nothing to write.
   const auto position = std::max((*view)->position().index, *cursor);
   const auto found = read_log(p, position);
-  auto spans = begin_spans(found.traces, p);
+  auto spans = begin_spans(found.traces, p, with_.database.product());
   const auto skipped = with_.database.commit(
       found.work, exported_tables(**view, with_.stop), position,
       to_unix_ms(std::max<wall_time>(with_.time.wall() - with_.history_kept,

@@ -10,7 +10,7 @@
 #include "actors/core/base/trace_context.hpp"
 #include "actors/core/raft/ports.hpp"
 #include "actors/runtime/base/figures.hpp"
-#include "storage/postgres/mirror_database.hpp"
+#include "storage/sql/mirror_database.hpp"
 
 namespace muster {
 
@@ -28,7 +28,7 @@ public:
     const clock& time;
     raft::log_store& logs;
     raft::state_store& tables;
-    storage::postgres::mirror_database& database;
+    storage::sql::mirror_database& database;
     std::chrono::days history_kept;
     std::stop_token stop;
   };

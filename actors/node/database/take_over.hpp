@@ -4,14 +4,14 @@
 #include <string>
 
 #include "actors/node/database/database_mirror.hpp"
-#include "storage/postgres/mirror_database.hpp"
+#include "storage/sql/mirror_database.hpp"
 
 namespace muster {
 
 struct take_over_parts {
   runtime::node& node;
   common::io_pool& pool;
-  storage::postgres::mirror_database& database;
+  storage::sql::mirror_database& database;
   bool is_first_start; ///< for this data directory
   std::stop_token stop;
 };

@@ -43,12 +43,11 @@ void order_leadership_transfer(const api::node& node, partition_id partition,
 
 frontend::main_port_context main_port_context_of(const front_end_parts& from) {
   const auto& s = from.chosen;
-  const auto url = parse_database_url(s.database.url.text);
+  const auto url = mirror_url(s.database.url.text, s.database.allows_mysql);
   return {.context_path = s.server.context_path,
           .history_days = s.config.retention_days,
           .has_console_page = s.console.has_page,
-          .mirrors_to_postgres =
-              url && url->kind == database_url::product::postgres,
+          .mirror_product = url ? product_name(*url) : "",
           .login_type = s.auth.system_type,
           .member_lookup = s.cluster.lookup,
           .oidc = from.oidc,

@@ -85,7 +85,7 @@ struct flags {
     {"-f,--function-mode,--function_mode", "functionMode",
      "config, naming, microservice, ai, all"},
     {"-d,--deployment", "deployment.type", "merged, server, console"},
-    {"--db-url", "db.url", "PostgreSQL database that receives a copy of the data"},
+    {"--db-url", "db.url", "SQL database that receives a copy of the data"},
     {"-p", "embeddedStorage", "embedded: no external database"},
   }};
 };

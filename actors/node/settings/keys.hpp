@@ -53,6 +53,7 @@ bool same_value(const row& key, std::string_view one, std::string_view other);
 /// `row::missing` of all settings of a database.
 inline constexpr std::string_view no_database =
     "no SQL database is used unless db.url has the form "
-    "postgresql://HOST/DATABASE; all data is stored in data.dir";
+    "postgresql://HOST/DATABASE, or mysql://HOST/DATABASE with "
+    "db.mysql.enabled=true; all data is stored in data.dir";
 
 } // namespace muster::keys

@@ -65,8 +65,8 @@ std::string similar_setting(const entry& each) {
 }
 
 bool mirrors(const settings& values) {
-  const auto url = parse_database_url(values.database.url.text);
-  return url && url->kind == database_url::product::postgres;
+  return mirror_url(values.database.url.text, values.database.allows_mysql)
+    .has_value();
 }
 
 /// Puts entries into settings, weakest first, and collects what to say.

@@ -255,6 +255,7 @@ struct settings : keys::setting_groups {
     std::string user;
     secret password;
     std::string time_zone; ///< of its times without one; empty = this host's
+    bool allows_mysql = false;
   } database;
 
   struct auth_group {

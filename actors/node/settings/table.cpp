@@ -463,7 +463,7 @@ constexpr row rows[] = {
   later("lock.*"),
   later("cross-dc-replication|cross-dc-sync-delay-secs"),
 
-  // -- the mirror: obeyed if db.url names a PostgreSQL ----------------------
+  // -- the mirror: obeyed if db.url names a database ------------------------
   database(hidden_text<&s::database, &s::database_group::url>(
     "db.url|db.url.0")),
   database(hidden_text<&s::database, &s::database_group::url_1>("db.url.1")),
@@ -472,6 +472,7 @@ constexpr row rows[] = {
   database(hidden_text<&s::database, &s::database_group::password>(
     "db.password|db.password.0")),
   database(text<&s::database, &s::database_group::time_zone>("db.time-zone")),
+  flag<&s::database, &s::database_group::allows_mysql>("db.mysql.enabled"),
 
   // -- read, no counterpart -------------------------------------------------
   accepted("server.grpc.*"), accepted("server.http.max-json-size"),

@@ -59,7 +59,7 @@ struct main_port_context {
   std::string context_path;
   std::uint32_t history_days;
   bool has_console_page;
-  bool mirrors_to_postgres;
+  std::string mirror_product;                ///< empty without an SQL mirror
   std::string login_type;                    ///< `core.auth.system.type`
   std::string member_lookup;                 ///< `core.member.lookup.type`
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is no provider

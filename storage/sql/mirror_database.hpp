@@ -3,21 +3,20 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <stop_token>
 #include <string>
 #include <vector>
 
 #include "actors/breakers/breaker.hpp"
 #include "actors/core/mirror/backlog.hpp"
-#include "storage/postgres/row_writer.hpp"
+#include "storage/sql/row_writer.hpp"
 
-namespace muster::storage::postgres {
+namespace muster::storage::sql {
 
 /// A database that mirrors one cluster. The table `muster_mirror` names the
 /// cluster and has a cursor for each partition: the log index that the rows
 /// reflect. Rows and cursor change in one transaction.
 ///
-/// Calls block, until `stop` at the latest. Not thread-safe. An error ends the
+/// Calls block, like those of `writer`. Not thread-safe. An error ends the
 /// transaction and the connection, and the next call reconnects.
 /// `permission_denied` means that the database has another owner and nothing
 /// was written.
@@ -26,9 +25,15 @@ public:
   /// Indexed by partition.
   using cursors = std::vector<log_index>;
 
-  /// `partitions` is the number of partitions that hold configs.
-  mirror_database(database_url url, std::uint64_t partitions,
-                  std::stop_token stop);
+  /// Connects, or throws `state_error`. `unauthenticated` means that a server
+  /// was reached and has refused.
+  using opener = std::function<std::unique_ptr<writer>()>;
+
+  /// `product` is its name in traces. `partitions` is the number of partitions
+  /// that hold configs.
+  mirror_database(const char* product, opener open, std::uint64_t partitions);
+
+  const char* product() const { return product_; }
 
   /// Whether the database has Nacos rows and is not a mirror yet.
   result<bool> can_be_taken_over();
@@ -65,13 +70,13 @@ private:
              row_writer& rows);
   void trim_history(partition_id partition, std::uint64_t before_ms);
 
-  database_url url_;
+  const char* product_;
+  opener open_;
   std::uint64_t partitions_;
-  std::stop_token stop_;
-  std::unique_ptr<connection> link_;
+  std::unique_ptr<writer> link_;
   breakers::breaker breaker_{"sql"};
   schema tables_;
   std::string public_tenant_;
 };
 
-} // namespace muster::storage::postgres
+} // namespace muster::storage::sql

@@ -1,69 +1,84 @@
-#include "storage/postgres/mirror_database.hpp"
+#include "storage/sql/mirror_database.hpp"
 
 #include <algorithm>
 
 #include "actors/core/base/text.hpp"
 #include "storage/sql/leftovers.hpp"
+#include "storage/sql/schema.hpp"
 #include "storage/sql/source.hpp"
 
-namespace muster::storage::postgres {
+namespace muster::storage::sql {
 
 namespace {
 
 using imports::record;
-
-/// The key of the advisory lock that is held while a schema is claimed.
-constexpr const char* claim_key =
-    "(hashtext(concat('muster_mirror ', current_schema())))";
-constexpr std::size_t keys_at_once = 2'000;
 
 [[noreturn]] void foreign(const std::string& why) {
   throw state_error{
       {errc::permission_denied, "the database is not written: " + why}};
 }
 
-log_index cursor_in(const sql::row& from) {
+log_index cursor_in(const row& from) {
   return log_index{
       parse_number<std::uint64_t>(from.at("applied_index")).value_or(0)};
 }
 
+/// The condition that a row has these values, where NULL counts as empty.
+std::string where_equal(writer& in, const row& values) {
+  std::string out;
+  for (const auto& [column, value] : values)
+    out.append(out.empty() ? " WHERE " : " AND ")
+        .append(
+            in.equals(value.empty() ? "coalesce(" + column + ", '')" : column,
+                      in.quote(value)));
+  return out;
+}
+
+/// MySQL cannot delete by a subquery on the same table, nor run a statement
+/// while it sends rows.
+std::vector<row> keys_of(writer& in, const std::string& query) {
+  std::vector<row> out;
+  in.select_keys(query, [&out](const row& each) { out.push_back(each); });
+  return out;
+}
+
 /// Deletes them now, because the history that shows their deletion will expire.
-void delete_leftovers(connection& in) {
-  for (const std::string table : {"config_info", "config_info_gray",
-                                  "config_info_beta", "config_info_tag"}) {
+void delete_leftovers(writer& in) {
+  using named = std::pair<std::string, std::string>;
+  for (const auto& [table, more_keys] :
+       {named{"config_info", ""}, named{"config_info_gray", ", gray_name"},
+        named{"config_info_beta", ""}, named{"config_info_tag", ", tag_id"}}) {
     if (!in.has_table(table))
       continue;
-    const auto rows =
-        " FROM " + table + " t WHERE " + sql::is_leftover(in, table);
-    if (table == "config_info")
-      in.run("DELETE FROM config_tags_relation WHERE id IN (SELECT t.id" + rows
-             + ")");
-    in.run("DELETE" + rows);
+    auto query = "SELECT data_id, group_id, tenant_id" + more_keys;
+    query += " FROM " + table + " t WHERE " + is_leftover(in, table);
+    for (const auto& each : keys_of(in, query)) {
+      const auto rows = " FROM " + table + where_equal(in, each);
+      if (table == "config_info")
+        in.run(in.delete_from("config_tags_relation")
+               + " WHERE id IN (SELECT id" + rows + ")");
+      in.run("DELETE" + rows);
+    }
   }
 }
 
 } // namespace
 
-mirror_database::mirror_database(database_url url, std::uint64_t partitions,
-                                 std::stop_token stop)
-    : url_(std::move(url)), partitions_(partitions), stop_(std::move(stop)) {}
+mirror_database::mirror_database(const char* product, opener open,
+                                 std::uint64_t partitions)
+    : product_(product), open_(std::move(open)), partitions_(partitions) {}
 
 result<void> mirror_database::connect() {
   if (auto admitted = breaker_.admit(); !admitted)
     return admitted;
-  auto made = sql::guarded([&] {
-    return std::make_unique<connection>(url_, connection::purpose::write,
-                                        stop_);
-  });
+  auto made = guarded(open_);
   if (made) {
     link_ = std::move(*made);
     // One connection serves all later calls, so there are no more trials.
     breaker_.reset();
     return {};
   }
-  // libpq has no codes for failed connections. A server's own refusal, such as
-  // for a wrong password, is recognized by its severity.
-  if (made.error().message.contains("FATAL:"))
+  if (made.error().code == errc::unauthenticated)
     breaker_.reached();
   else if (made.error().code != errc::cancelled)
     breaker_.unreachable(made.error());
@@ -75,7 +90,7 @@ auto mirror_database::connected(const Work& work) -> result<decltype(work())> {
   if (!link_)
     if (const auto made = connect(); !made)
       return std::unexpected(made.error());
-  auto done = sql::guarded([&] { return work(); });
+  auto done = guarded([&] { return work(); });
   if (!done)
     disconnect();
   return done;
@@ -120,9 +135,11 @@ void mirror_database::claim(const std::string& cluster, const cursors& at) {
       link_->run("SELECT coalesce(max(tenant_id), 'public') AS name FROM "
                  "config_info WHERE tenant_id IN ('', 'public')");
   for (std::size_t p = 0; p < at.size(); ++p)
-    link_->run("INSERT INTO muster_mirror VALUES (" + std::to_string(p) + ", "
-               + link_->quote(cluster) + ", " + std::to_string(at[p].value)
-               + ", " + link_->quote(spelling.at(0).at("name")) + ")");
+    link_->run("INSERT INTO muster_mirror (partition_id, cluster_id, "
+               "applied_index, public_tenant) VALUES ("
+               + std::to_string(p) + ", " + link_->quote(cluster) + ", "
+               + std::to_string(at[p].value) + ", "
+               + link_->quote(spelling.at(0).at("name")) + ")");
   read_cursors(cluster);
 }
 
@@ -135,25 +152,25 @@ mirror_database::take_over(const std::string& cluster,
                            const imports::record_sink& take,
                            const std::function<result<cursors>()>& finish) {
   auto done = connected([&] {
-    if (link_
-            ->run(std::string("SELECT 1 WHERE pg_try_advisory_lock")
-                  + claim_key)
-            .empty())
+    if (!link_->lock_schema(false))
       return false;
-    link_->run("BEGIN ISOLATION LEVEL REPEATABLE READ");
+    link_->begin(writer::isolation::repeatable_read);
     if (read_cursors(cluster).empty()) {
       cursors at(partitions_ + 1);
       if (has_rows()) {
-        sql::must(sql::read_all(*link_, take));
-        at = sql::must(finish());
+        must(read_all(*link_, take));
+        at = must(finish());
       }
       claim(cluster, at);
       delete_leftovers(*link_);
-      row_writer rows(*link_, tables_, public_tenant_);
-      sql::must(sql::read_old_grays(*link_, [&rows](const record& gray) {
-        rows.put(gray);
+      std::vector<record> grays;
+      must(read_old_grays(*link_, [&grays](const record& gray) {
+        grays.push_back(gray);
         return result<void>{};
       }));
+      row_writer rows(*link_, tables_, public_tenant_);
+      for (const auto& gray : grays)
+        rows.put(gray);
       rows.flush();
     }
     link_->run("COMMIT");
@@ -171,8 +188,10 @@ mirror_database::attach(const std::string& cluster) {
     if (!found.empty())
       return found;
     // A transaction that began before the wait might not see the new tables.
-    link_->run(std::string("SELECT pg_advisory_lock") + claim_key);
-    link_->run("BEGIN");
+    if (!link_->lock_schema(true))
+      throw state_error{
+          {errc::unavailable, "another node is claiming the database"}};
+    link_->begin(writer::isolation::read_committed);
     found = read_cursors(cluster);
     if (found.empty()) {
       if (has_rows())
@@ -181,7 +200,8 @@ mirror_database::attach(const std::string& cluster) {
       found.resize(partitions_ + 1);
       claim(cluster, found);
     }
-    link_->run(std::string("COMMIT; SELECT pg_advisory_unlock") + claim_key);
+    link_->run("COMMIT");
+    link_->unlock_schema();
     return found;
   });
 }
@@ -189,11 +209,11 @@ mirror_database::attach(const std::string& cluster) {
 result<log_index> mirror_database::lock(const std::string& cluster,
                                         partition_id partition) {
   return connected([&] {
-    const auto found = link_->run(
-        "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT applied_index FROM "
-        "muster_mirror WHERE cluster_id = "
-        + link_->quote(cluster) + " AND partition_id = "
-        + std::to_string(partition.value) + " FOR UPDATE");
+    link_->begin(writer::isolation::read_committed);
+    const auto found =
+        link_->run("SELECT applied_index FROM muster_mirror WHERE cluster_id = "
+                   + link_->quote(cluster) + " AND partition_id = "
+                   + std::to_string(partition.value) + " FOR UPDATE");
     if (found.empty())
       foreign("it is no longer this cluster's mirror");
     return cursor_in(found.front());
@@ -206,32 +226,34 @@ void mirror_database::sweep(const mirror::backlog& work,
   std::ranges::reverse(kinds); // delete roles before their users
   for (const auto kind : kinds) {
     std::string keys;
-    for (const auto& each : sql::to_cells(sql::to_record(kind, {}), 0))
+    for (const auto& each : to_cells(to_record(kind, {}), 0))
       if (each.is_key())
         keys.append(keys.empty() ? "" : ", ").append(each.column);
-    link_->stream("SELECT " + keys + " FROM " + sql::table_name(kind),
-                  keys_at_once, [&](const sql::row& each) {
-                    const auto one = sql::to_record(kind, each);
-                    if (work.is_gone(state, one, partitions_))
-                      rows.remove(one);
-                  });
+    std::vector<record> gone;
+    link_->select_keys("SELECT " + keys + " FROM " + table_name(kind),
+                       [&](const row& each) {
+                         auto one = to_record(kind, each);
+                         if (work.is_gone(state, one, partitions_))
+                           gone.push_back(std::move(one));
+                       });
+    for (const auto& one : gone)
+      rows.remove(one);
   }
 }
 
 /// Works group by group, because SQL cannot compute a row's partition.
 void mirror_database::trim_history(partition_id partition,
                                    std::uint64_t before_ms) {
-  const auto old = " FROM his_config_info WHERE gmt_modified < "
-                   + timestamp_of(std::to_string(before_ms));
-  link_->stream("SELECT DISTINCT tenant_id, group_id" + old, keys_at_once,
-                [&](const sql::row& each) {
-                  const auto one = sql::to_record(record::kHistory, each);
-                  if (imports::partition_of(one, partitions_) == partition)
-                    link_->run("DELETE" + old + " AND group_id = "
-                               + link_->quote(each.at("group_id"))
-                               + " AND coalesce(tenant_id, '') = "
-                               + link_->quote(each.at("tenant_id")));
-                });
+  const auto is_old =
+      "gmt_modified < " + link_->timestamp_of(std::to_string(before_ms));
+  for (const auto& group :
+       keys_of(*link_,
+               "SELECT DISTINCT tenant_id, group_id FROM his_config_info WHERE "
+                   + is_old))
+    if (imports::partition_of(to_record(record::kHistory, group), partitions_)
+        == partition)
+      link_->run("DELETE FROM his_config_info" + where_equal(*link_, group)
+                 + " AND " + is_old);
 }
 
 result<left_out> mirror_database::commit(const mirror::backlog& work,
@@ -256,4 +278,4 @@ result<left_out> mirror_database::commit(const mirror::backlog& work,
   });
 }
 
-} // namespace muster::storage::postgres
+} // namespace muster::storage::sql

@@ -1,14 +1,17 @@
-#include "storage/postgres/row_writer.hpp"
+#include "storage/sql/row_writer.hpp"
+
+#include <set>
 
 #include "actors/core/base/clock.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/model/keys.hpp"
 
-namespace muster::storage::postgres {
+namespace muster::storage::sql {
 
 namespace {
 
 using imports::record;
-using role = sql::cell::role;
+using role = cell::role;
 
 constexpr std::size_t round_trip_bytes = 256U << 10U;
 
@@ -22,17 +25,24 @@ std::string full_name(const record& one) {
          + imports::name_of(one);
 }
 
-std::string untagging(const std::string& found) {
-  return "DELETE FROM config_tags_relation WHERE id IN (SELECT id FROM "
-         "config_info"
-         + found + ");";
+/// Replaces the characters that take four bytes in UTF-8.
+std::string without_emoji(std::string_view given) {
+  std::string out;
+  for (std::size_t at = 0; at < given.size(); ++at)
+    if (static_cast<unsigned char>(given[at]) < 0xF0) {
+      out += given[at];
+    } else {
+      out += "\xEF\xBF\xBD";
+      at += 3;
+    }
+  return out;
 }
 
 /// Returns an error only for a value that does not fit, and rethrows all
 /// others.
 template <class Work>
 auto if_it_fits(const Work& work) {
-  auto done = sql::guarded(work);
+  auto done = guarded(work);
   if (!done && done.error().code != errc::out_of_range)
     throw state_error{done.error()};
   return done;
@@ -40,11 +50,7 @@ auto if_it_fits(const Work& work) {
 
 } // namespace
 
-std::string timestamp_of(const std::string& unix_ms) {
-  return "to_timestamp(" + unix_ms + " / 1000.0)";
-}
-
-row_writer::row_writer(connection& to, const schema& tables,
+row_writer::row_writer(writer& to, const schema& tables,
                        std::string public_tenant)
     : to_(to), tables_(tables), public_tenant_(std::move(public_tenant)),
       now_ms_(to_unix_ms(system_clock().wall())) {}
@@ -56,17 +62,20 @@ const column_types& row_writer::columns_of(const std::string& table) const {
   return found->second;
 }
 
-std::string row_writer::value_of(const sql::cell& one, column_type column) {
+std::string row_writer::value_of(const cell& one, column_type column) {
   if (one.is == role::time && column.is_timestamp)
-    return timestamp_of(one.value);
+    return to_.timestamp_of(one.value);
   if (one.is == role::tenant && one.value == public_namespace)
     return to_.quote(public_tenant_);
+  if (one.is == role::json && column.lacks_emoji)
+    return to_.quote(without_emoji(one.value));
   if (one.is != role::remark)
     return to_.quote(one.value);
-  auto text = to_.quote(one.value.substr(0, one.value.find('\0')));
+  const auto kept = one.value.substr(0, one.value.find('\0'));
+  auto literal = to_.quote(column.lacks_emoji ? without_emoji(kept) : kept);
   return column.width == 0
-             ? text
-             : "left(" + text + ", " + std::to_string(column.width) + ")";
+             ? literal
+             : "left(" + literal + ", " + std::to_string(column.width) + ")";
 }
 
 std::string row_writer::where(const cells& all) {
@@ -76,14 +85,14 @@ std::string row_writer::where(const cells& all) {
       append(tests, " AND ", "coalesce(tenant_id, '') IN ('', 'public')");
     else if (each.is_key())
       append(tests, " AND ",
-             std::string(each.column) + " = " + to_.quote(each.value));
+             to_.equals(std::string(each.column), to_.quote(each.value)));
   return " WHERE " + tests;
 }
 
 /// Avoids ON CONFLICT, because the unique indexes differ between schemas and
 /// ignore the spellings of public. The cursor's lock excludes other writers.
 std::string row_writer::writing(const record& one, const cells& all) {
-  const auto table = sql::table_name(one.what_case());
+  const auto table = table_name(one.what_case());
   const auto& columns = columns_of(table);
   std::string names;
   std::string values;
@@ -93,33 +102,56 @@ std::string row_writer::writing(const record& one, const cells& all) {
     if (column == columns.end())
       continue;
     const auto value = value_of(each, column->second);
-    append(names, ", ", each.column);
+    auto name = '"' + column->first + '"';
+    append(names, ", ", name);
     append(values, ", ", value);
     if (!each.is_key() && !one.has_history())
-      append(changes, ", ", column->first + " = " + value);
+      append(changes, ", ", name.append(" = ").append(value));
   }
   const auto found = where(all);
   if (one.has_history())
     return "INSERT INTO " + table + " (" + names + ", id) VALUES (" + values
            + ", coalesce((SELECT id FROM config_info" + found
            + " LIMIT 1), 0));";
-  return (changes.empty() ? "" : "UPDATE " + table + " SET " + changes + found)
-         + ";INSERT INTO " + table + " (" + names + ") SELECT " + values
-         + " WHERE NOT EXISTS (SELECT 1 FROM " + table + found + ");"
-         + (one.has_config() ? tagging(one, found) : "");
+  return (changes.empty() ? ""
+                          : "UPDATE " + table + " SET " + changes + found + ";")
+         + "INSERT INTO " + table + " (" + names + ") SELECT " + values
+         + " FROM (SELECT 1) one WHERE NOT EXISTS (SELECT 1 FROM " + table
+         + found + ");" + (one.has_config() ? tagging(one, found) : "");
+}
+
+std::string row_writer::untagging(const std::string& found) const {
+  return to_.delete_from("config_tags_relation")
+         + " WHERE id IN (SELECT id FROM config_info" + found + ");";
 }
 
 std::string row_writer::tagging(const record& one, const std::string& found) {
-  if (one.config().tags().empty())
-    return untagging(found);
-  return untagging(found)
-         + "INSERT INTO config_tags_relation (id, tag_name, tag_type, data_id, "
-           "group_id, tenant_id) SELECT id, tag, '', data_id, group_id, "
-           "tenant_id FROM config_info, (SELECT tag, min(n) AS place FROM "
-           "unnest(string_to_array("
-         + value_of({"", one.config().tags(), role::remark}, {})
-         + ", ',')) WITH ORDINALITY AS given(tag, n) GROUP BY tag) tags" + found
-         + " ORDER BY place;";
+  auto out = untagging(found);
+  std::set<std::string_view> seen;
+  for (std::string_view rest = one.config().tags(); !rest.empty();)
+    if (const auto tag = take_until(rest, ','); seen.insert(tag).second)
+      out += "INSERT INTO config_tags_relation (id, tag_name, tag_type, "
+             "data_id, group_id, tenant_id) SELECT id, "
+             + value_of({"", std::string(tag), role::remark}, {})
+             + ", '', data_id, group_id, tenant_id FROM config_info" + found
+             + ";";
+  return out;
+}
+
+/// Otherwise the next import would restore the gray from the old tables.
+std::string row_writer::old_gray_removal(const std::string& name, cells all) {
+  constexpr std::string_view tag_prefix = "tag_";
+  std::erase_if(all,
+                [](const cell& each) { return each.column == "gray_name"; });
+  std::string table = "config_info_beta";
+  if (name.starts_with(tag_prefix)) {
+    table = "config_info_tag";
+    all.push_back({"tag_id", name.substr(tag_prefix.size()), role::key});
+  } else if (name != "beta") {
+    return {};
+  }
+  return tables_.contains(table) ? "DELETE FROM " + table + where(all) + ";"
+                                 : "";
 }
 
 /// Returns "" if no row can have such a key.
@@ -128,15 +160,9 @@ std::string row_writer::removal(const record& one, const cells& all) {
   if (!found || one.has_history())
     return {};
   auto out = one.has_config() ? untagging(*found) : "";
-  // Otherwise the next import would restore the gray from the old tables.
-  for (const auto& [table, name] :
-       {std::pair{"config_info_beta", "'beta'::text"},
-        {"config_info_tag", "'tag_' || tag_id"}})
-    if (one.has_gray() && tables_.contains(table))
-      out += std::string("DELETE FROM ") + table
-             + " WHERE EXISTS (SELECT 1 FROM (SELECT " + name
-             + " AS gray_name) named" + *found + ");";
-  return out + "DELETE FROM " + sql::table_name(one.what_case()) + *found + ";";
+  if (one.has_gray())
+    out += old_gray_removal(one.name(), all);
+  return out + "DELETE FROM " + table_name(one.what_case()) + *found + ";";
 }
 
 void row_writer::put(const record& one) {
@@ -144,27 +170,27 @@ void row_writer::put(const record& one) {
   if (one.history().publish_type() == "gray"
       && !columns_of("his_config_info").contains("publish_type"))
     return;
-  const auto all = sql::to_cells(one, now_ms_);
-  if (auto text = if_it_fits([&] { return writing(one, all); })) {
-    add({full_name(one), std::move(*text), removal(one, all)});
+  const auto all = to_cells(one, now_ms_);
+  if (auto statements = if_it_fits([&] { return writing(one, all); })) {
+    add({full_name(one), std::move(*statements), removal(one, all)});
   } else {
-    skip(full_name(one), text.error());
+    skip(full_name(one), statements.error());
     remove(one);
   }
 }
 
 void row_writer::remove(const record& one) {
-  add({full_name(one), removal(one, sql::to_cells(one, now_ms_)), {}});
+  add({full_name(one), removal(one, to_cells(one, now_ms_)), {}});
 }
 
 void row_writer::prune(const record& of, std::uint32_t kept) {
   if (const auto found =
-          if_it_fits([&] { return where(sql::to_cells(of, now_ms_)); }))
+          if_it_fits([&] { return where(to_cells(of, now_ms_)); }))
     add({full_name(of),
-         "DELETE FROM his_config_info WHERE nid IN (SELECT nid FROM "
-         "his_config_info"
-             + *found + " ORDER BY nid DESC OFFSET " + std::to_string(kept)
-             + ");",
+         "DELETE FROM his_config_info" + *found
+             + " AND nid <= (SELECT nid FROM (SELECT nid FROM his_config_info"
+             + *found + " ORDER BY nid DESC LIMIT 1 OFFSET "
+             + std::to_string(kept) + ") newest_removed);",
          {}});
 }
 
@@ -181,9 +207,10 @@ result<void> row_writer::attempt(const std::string& statements) {
   // A separate call, because text outside the database's encoding fails a whole
   // call.
   to_.run("SAVEPOINT attempt");
-  auto done = if_it_fits([&] { to_.run(statements + "RELEASE attempt"); });
+  auto done =
+      if_it_fits([&] { to_.run(statements + "RELEASE SAVEPOINT attempt"); });
   if (!done)
-    to_.run("ROLLBACK TO attempt; RELEASE attempt");
+    to_.run("ROLLBACK TO SAVEPOINT attempt; RELEASE SAVEPOINT attempt");
   return done;
 }
 
@@ -208,4 +235,4 @@ void row_writer::skip(const std::string& name, const error& why) {
     skipped_.first = name + ": " + why.message;
 }
 
-} // namespace muster::storage::postgres
+} // namespace muster::storage::sql

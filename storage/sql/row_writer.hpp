@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "storage/postgres/schema.hpp"
 #include "storage/sql/rows.hpp"
+#include "storage/sql/writer.hpp"
 
-namespace muster::storage::postgres {
+namespace muster::storage::sql {
 
 /// Records that the database could not hold.
 struct left_out {
@@ -17,12 +17,12 @@ struct left_out {
 
 /// Writes records in the caller's transaction, in call order and no later than
 /// `flush`. Rows are identified by their natural keys. It throws like
-/// `connection`, except for a record that does not fit: that record is skipped,
+/// `writer`, except for a record that does not fit: that record is skipped,
 /// and its old row is deleted so that it is not mistaken for current data.
 class row_writer {
 public:
   /// `public_tenant` is the spelling of the public namespace in new rows.
-  row_writer(connection& to, const schema& tables, std::string public_tenant);
+  row_writer(writer& to, const schema& tables, std::string public_tenant);
 
   void put(const imports::record& one);
   void remove(const imports::record& one);
@@ -32,7 +32,7 @@ public:
   const left_out& skipped() const { return skipped_; }
 
 private:
-  using cells = std::vector<sql::cell>;
+  using cells = std::vector<cell>;
   struct change {
     std::string name;
     std::string statements;
@@ -40,16 +40,18 @@ private:
   };
 
   const column_types& columns_of(const std::string& table) const;
-  std::string value_of(const sql::cell& one, column_type column);
+  std::string value_of(const cell& one, column_type column);
   std::string where(const cells& all);
   std::string writing(const imports::record& one, const cells& all);
   std::string tagging(const imports::record& one, const std::string& found);
+  std::string untagging(const std::string& found) const;
+  std::string old_gray_removal(const std::string& name, cells all);
   std::string removal(const imports::record& one, const cells& all);
   void add(change one);
   result<void> attempt(const std::string& statements);
   void skip(const std::string& name, const error& why);
 
-  connection& to_;
+  writer& to_;
   const schema& tables_;
   std::string public_tenant_;
   std::uint64_t now_ms_;
@@ -58,7 +60,4 @@ private:
   left_out skipped_;
 };
 
-/// The expression for a time given in milliseconds since the epoch.
-std::string timestamp_of(const std::string& unix_ms);
-
-} // namespace muster::storage::postgres
+} // namespace muster::storage::sql
