@@ -31,7 +31,7 @@ from database.nodes import (
     read,
     same,
 )
-from database.servers import MAX_WAIT_S, PASSWORD, Database, postgres
+from database.servers import MAX_WAIT_S, PASSWORD, Daemon, Database, postgres
 from support.cluster import Cluster
 from support.server import PortFamily, Server, wait_until
 
@@ -291,8 +291,8 @@ class Load:
         wait_until(lambda: len(self.published) >= goal, MAX_WAIT_S, "writes are acknowledged")
 
 
-def the_mirror_is_exact_after_kills_under_load() -> None:
-    base, fresh = Database(postgres()), Database(postgres())
+def survives_kills_under_load(server: Daemon) -> None:
+    base, fresh = Database(server), Database(server)
     with three_nodes(base.settings) as cluster, ThreadPoolExecutor(4) as pool:
         nodes, load = cluster.nodes, Load(cluster.nodes)
         for node in nodes:
@@ -300,7 +300,7 @@ def the_mirror_is_exact_after_kills_under_load() -> None:
         writers = pool.map(load.write, range(4))
         try:
             load.goes_on()
-            with postgres().killed():
+            with server.killed():
                 load.goes_on()
                 stands(nodes[0], "failing")
             for node in nodes:
@@ -316,7 +316,7 @@ def the_mirror_is_exact_after_kills_under_load() -> None:
         for writer in range(4):
             becomes(partial(answer, leader, "POST", CONFIGS, dataId="last", group=f"G{writer}",
                             content="last"), "true")
-        shows(base, "SELECT count(*) FROM config_info WHERE data_id = 'last'", (4,))
+        shows(base, "SELECT content FROM config_info WHERE data_id = 'last'", *[("last",)] * 4)
         found = Migration(leader, base.url, "--dry-run")
         same((found.differences, found.count("added")), ([], {}))
         # Each content that was published is the current one, or was replaced exactly once.
@@ -334,6 +334,10 @@ def the_mirror_is_exact_after_kills_under_load() -> None:
                      ", op_type FROM his_config_info ORDER BY 1, nid"):
             query = "SELECT group_id, data_id, content, md5, gmt_create, gmt_modified" + rest
             shows(fresh, query, *base.rows(query))
+
+
+def the_mirror_is_exact_after_kills_under_load() -> None:
+    survives_kills_under_load(postgres())
 
 
 CHECKS = [a_fresh_database_shows_every_change, a_database_of_nacos_is_taken_over,

@@ -1,4 +1,4 @@
-"""PostgreSQL and MariaDB from unpacked packages, on loopback; one of each for all checks."""
+"""PostgreSQL, MariaDB and MySQL from unpacked packages, on loopback; one of each for all checks."""
 
 import atexit
 import contextlib
@@ -57,6 +57,25 @@ class Daemon:
                 return False
         wait_until(answers, MAX_WAIT_S, lambda: log.read_text()[-2000:], 0.1)
 
+    def start(self) -> None:
+        raise NotImplementedError
+
+    @contextlib.contextmanager
+    def killed(self) -> Iterator[None]:
+        self.signal_all(signal.SIGKILL)
+        try:
+            yield
+        finally:
+            self.start()
+
+    @contextlib.contextmanager
+    def frozen(self) -> Iterator[None]:
+        self.signal_all(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.signal_all(signal.SIGCONT)
+
     def signal_all(self, number: int) -> None:
         """Its children are in process groups of their own."""
         if not self.process or self.process.poll() is not None:
@@ -106,46 +125,63 @@ class Postgres(Daemon):
     def sql(self, text: str, database: str = "") -> str:
         return self.run(*self.psql(database), text=text)
 
-    @contextlib.contextmanager
-    def killed(self) -> Iterator[None]:
-        self.signal_all(signal.SIGKILL)
-        try:
-            yield
-        finally:
-            self.start()
 
-    @contextlib.contextmanager
-    def frozen(self) -> Iterator[None]:
-        self.signal_all(signal.SIGSTOP)
-        try:
-            yield
-        finally:
-            self.signal_all(signal.SIGCONT)
+class MysqlFamily(Daemon):
+    """The user muster may read everything, and write to the databases of `Database`."""
 
-
-class MariaDb(Daemon):
-    def __init__(self, *server_options: str) -> None:
+    def __init__(self, server: Path, *options: str) -> None:
         super().__init__()
-        usr = UNPACKED / "usr"
-        options = ["--no-defaults", f"--basedir={usr}", f"--datadir={self.folder}/data",
-                   "--innodb-log-file-size=8M", "--innodb-flush-method=nosync",
-                   *(["--user=root"] if os.geteuid() == 0 else [])]
-        self.run(usr / "bin/mariadb-install-db", *options, "--force", "--skip-test-db",
-                 "--auth-root-authentication-method=normal")
-        self.launch(usr / "sbin/mariadbd", *options, f"--port={self.port}", "--skip-name-resolve",
-                    "--bind-address=127.0.0.1", f"--socket={self.folder}/socket",
-                    "--character-set-server=utf8mb4", *server_options)
+        self.options = ["--no-defaults", f"--datadir={self.folder}/data",
+                        "--innodb-flush-method=nosync", "--innodb-buffer-pool-size=32M",
+                        *(["--user=root"] if os.geteuid() == 0 else [])]
+        self.command = [server, *self.options, f"--port={self.port}", "--skip-name-resolve",
+                        "--bind-address=127.0.0.1", f"--socket={self.folder}/socket",
+                        "--character-set-server=utf8mb4", "--max-allowed-packet=1M", *options]
+
+    def start(self) -> None:
+        self.launch(*self.command)
+
+    def add_user(self) -> None:
         quoted = PASSWORD.replace("\\", "\\\\").replace("'", "''")
-        self.sql(f"GRANT SELECT ON *.* TO muster@'127.0.0.1' IDENTIFIED BY '{quoted}'")
+        self.sql(f"CREATE USER muster@'127.0.0.1' IDENTIFIED BY '{quoted}';"
+                 "GRANT SELECT ON *.* TO muster@'127.0.0.1';"
+                 "GRANT SELECT, INSERT, UPDATE, DELETE, CREATE, INDEX ON `nacos%`.* "
+                 "TO muster@'127.0.0.1'")
+
+    def client(self, database: str) -> list[str]:
+        return [str(UNPACKED / "usr/bin/mariadb"), "--no-defaults", "-Nn", "-u", "root",
+                f"--socket={self.folder}/socket", "--default-character-set=utf8mb4",
+                database or "mysql"]
 
     def sql(self, text: str, database: str = "") -> str:
-        return self.run(UNPACKED / "usr/bin/mariadb", "--no-defaults", "-N", "-u", "root",
-                        f"--socket={self.folder}/socket", "--default-character-set=utf8mb4",
-                        database or "mysql", text=text)
+        return self.run(*self.client(database), text=text)
+
+
+class MariaDb(MysqlFamily):
+    def __init__(self, *server_options: str) -> None:
+        usr = UNPACKED / "usr"
+        own = [f"--basedir={usr}", "--innodb-log-file-size=8M"]
+        super().__init__(usr / "sbin/mariadbd", *own, *server_options)
+        self.run(usr / "bin/mariadb-install-db", *self.options, *own, "--force", "--skip-test-db",
+                 "--auth-root-authentication-method=normal")
+        self.start()
+        self.add_user()
+
+
+class MySql(MysqlFamily):
+    def __init__(self) -> None:
+        server = ROOT / "build/mysql/bin/mysqld"
+        assert server.exists(), "there is no MySQL; run tests/steps.d/mysql.sh"
+        own = ["--innodb-redo-log-capacity=8M", "--performance-schema=OFF", "--skip-log-bin"]
+        super().__init__(server, *own, "--mysqlx=OFF")
+        self.run(server, *self.options, *own, "--initialize-insecure")
+        self.start()
+        self.add_user()
 
 
 postgres = functools.cache(Postgres)
 mariadb = functools.cache(MariaDb)
+mysql = functools.cache(MySql)
 
 
 class Database:
@@ -156,6 +192,8 @@ class Database:
         scheme = "postgresql" if isinstance(server, Postgres) else "mysql"
         self.url = f"jdbc:{scheme}://127.0.0.1:{server.port}/{self.name}?serverTimezone=GMT%2B8"
         self.settings = {"db.url.0": self.url, "db.user.0": "muster", "db.password.0": PASSWORD}
+        if scheme == "mysql":
+            self.settings["db.mysql.enabled"] = "true"
         server.sql(f"CREATE DATABASE {self.name}")
         self.sql(script)
 
@@ -163,5 +201,8 @@ class Database:
         return self.server.sql(text, self.name)
 
     def rows(self, query: str) -> list[tuple[Any, ...]]:
+        """MySQL's values are texts, with the escapes of its client."""
+        if not isinstance(self.server, Postgres):
+            return [tuple(line.split("\t")) for line in self.sql(query).splitlines()]
         lines = self.sql(f"SELECT row_to_json(t) FROM ({query}) t").splitlines()
         return [tuple(json.loads(line).values()) for line in lines]

@@ -41,7 +41,7 @@ INSERT INTO his_config_info (nid, id, data_id, group_id, tenant_id, content, op_
 LIVE = {"config": 6, "gray": 1}
 
 
-def _has_only_live_configs(node: Server) -> None:
+def has_only_live_configs(node: Server) -> None:
     same([read(node, name) for name in ("deleted", "deleted-long-ago")], [404, 404])
     same([read(node, name) for name in ("published-again", "inserted-by-sql", "copied")],
          ["live"] * 3)
@@ -58,13 +58,13 @@ def migration_skips_what_an_upgraded_nacos_deleted() -> None:
                 added = Migration(node, source.url, "--dry-run").count("added")
                 same({kind: added[kind] for kind in LIVE}, LIVE)
         Migration(node, source.url)
-        _has_only_live_configs(node)
+        has_only_live_configs(node)
 
 
 def takeover_drops_what_an_upgraded_nacos_deleted() -> None:
     base = Database(postgres(), UPGRADED)
     with node_with(base.settings) as node:
-        _has_only_live_configs(node)
+        has_only_live_configs(node)
         shows(base, "SELECT id FROM config_info WHERE id > 10 ORDER BY id",
               (13,), (14,), (15,), (16,))
         shows(base, "SELECT gray_name FROM config_info_gray", ("tag_blue",))

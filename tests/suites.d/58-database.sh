@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# about: database mirror, takeover and migration, with a real PostgreSQL and MariaDB
+# about: database mirror, takeover and migration, with a real PostgreSQL, MariaDB and MySQL
 # lane: full
-# needs: release databases
+# needs: release databases mysql
 # cpu: 0.5
-# seconds: 65
+# seconds: 95
 # minutes: 15
 # covers: protocols/nacos/ protocols/apollo/ tools/musterctl/ tests/database/ tests/apollo/
 # covers: tests/cluster/ tests/clients/harness/ tests/monitoring/asking.py
