@@ -31,6 +31,8 @@ void add_backup(CLI::App& app, action& chosen);
 void add_login(CLI::App& app, action& chosen);
 void add_user(CLI::App& app, action& chosen);
 void add_config(CLI::App& app, action& chosen);
+/// Call it last, because it uses the options that others add to `config`.
+void add_config_watch(CLI::App& app, action& chosen);
 void add_naming(CLI::App& app, action& chosen);
 void add_namespace(CLI::App& app, action& chosen);
 void add_api(CLI::App& app, action& chosen);

@@ -67,6 +67,7 @@ int run(int argc, const char* const* argv) {
   add_role(app, chosen);
   add_permission(app, chosen);
   conflux::add_commands(app, chosen);
+  add_config_watch(app, chosen);
   app.add_flag_callback(
       "--list-interfaces",
       [&app] {

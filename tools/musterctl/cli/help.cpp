@@ -31,13 +31,14 @@ struct command_group {
 };
 
 std::vector<command_group> command_groups() {
-  return {{"Cluster",
-           {"status", "health", "member", "federation", "tls", "xds", "k8s",
-            "operator"}},
-          {"Data", {"config", "service", "instance", "namespace", "kv"}},
-          {"Access control", {"login", "logout", "user", "role", "permission"}},
-          {"Backup and migration", {"backup", "verify", "restore", "migrate"}},
-          {"Conflux", {"release", "apply", "admin", "auth"}}};
+  return {
+      {"Cluster",
+       {"status", "health", "member", "federation", "tls", "xds", "k8s",
+        "operator"}},
+      {"Data", {"config", "service", "instance", "namespace", "kv", "apply"}},
+      {"Access control", {"login", "logout", "user", "role", "permission"}},
+      {"Backup and migration", {"backup", "verify", "restore", "migrate"}},
+      {"Conflux", {"release", "admin", "auth"}}};
 }
 
 /// Each is shown on the pages of the commands that it starts with.
@@ -59,6 +60,7 @@ constexpr auto examples = std::to_array<std::string_view>({
     "config diff app.yml --to-namespace prod",
     "config rollback app.yml --version 42",
     "config remove app.yml",
+    "config watch app.yml --to /etc/app.yml --exec 'systemctl reload app'",
     "config export all.zip",
     "config import all.zip --namespace prod --policy skip",
     "config create db.toml --tenant acme --app shop --env prod -f db.toml",
@@ -86,6 +88,7 @@ constexpr auto examples = std::to_array<std::string_view>({
     "migrate --from mysql://db1/ApolloConfigDB --from-user apollo --env DEV",
     "release apply db.toml --tenant acme --app shop --env prod --version 2",
     "apply -f configs --dry-run",
+    "apply --nacos -f configs --prune",
     "admin tenant create acme --quotas max_configs=1000",
     "admin role grant developer --user ann --tenant acme",
     "api GET /muster/v1/cluster/status",

@@ -214,6 +214,11 @@ void use_client_certificate(std::string certificate, std::string key) {
   files.certificate = std::move(certificate);
 }
 
+std::pair<std::string, std::string> client_certificate() {
+  const auto& files = client_certificate_files();
+  return {files.certificate, files.key};
+}
+
 node_client::node_client(host_port where)
     : where_(std::move(where)),
       name_(cluster::address_text(where_.host, where_.port)) {}

@@ -68,6 +68,8 @@ std::vector<std::string> addresses_in(const std::string& nodes);
 /// Sets the PEM files that all later connections to nodes present. Without
 /// `key`, the key is in `certificate`. Call it before any thread starts.
 void use_client_certificate(std::string certificate, std::string key);
+/// Returns those two files, or empty names.
+std::pair<std::string, std::string> client_certificate();
 
 /// Sends requests to one node, always with the same login. All calls block the
 /// calling thread.

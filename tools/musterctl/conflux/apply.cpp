@@ -1,24 +1,19 @@
 // Implements `apply`, which reads and validates everything before it changes
 // anything.
-#include <cstdio>
 #include <map>
 #include <set>
 
+#include "tools/musterctl/apply/file_tree.hpp"
+#include "tools/musterctl/apply/report.hpp"
 #include "tools/musterctl/conflux/plan.hpp"
-#include "tools/musterctl/io/contents.hpp"
 
 namespace muster::ctl::conflux {
 
 namespace {
 
-void stop_for(const std::vector<std::string>& faults) {
-  for (const auto& fault : faults)
-    say(fault);
-  if (!faults.empty())
-    refuse(std::to_string(faults.size())
-           + (faults.size() == 1 ? " error" : " errors")
-           + "; nothing was changed");
-}
+using gitops::can_be_folder;
+using gitops::report;
+using gitops::stop_for;
 
 /// In a dry run, a user with read-only access still sees the differences.
 void check(const client& api_client, const plan& what, bool is_dry) {
@@ -83,77 +78,6 @@ std::map<std::string, json::value> strays_of(const client& api_client,
   return out;
 }
 
-/// The outcome for each config. It is printed even if the run fails.
-class report {
-public:
-  explicit report(const wishes& wanted)
-      : output_(wanted.output),
-        is_dry_(wanted.is_dry || wanted.fails_on_drift) {}
-
-  bool is_dry() const noexcept { return is_dry_; }
-  std::size_t count(const std::string& action) const {
-    return counts_.contains(action) ? counts_.at(action) : 0;
-  }
-
-  /// `action`: none, create, update, delete, propose, wait or rejected.
-  void add(const std::string& path, const std::string& action,
-           const std::string& proposal, const std::string& diff) {
-    static const std::map<std::string, std::string> done{
-        {"create", "created"}, {"update", "updated"}, {"delete", "deleted"}};
-    ++counts_[action];
-    rows_.push_back(
-        json::object{{"config", path},
-                     {"action", action},
-                     {"proposal_id", proposal.empty() ? json::value()
-                                                      : json::string(proposal)},
-                     {"diff", diff}});
-    if (action == "none" || output_ != "table")
-      return;
-    auto line = path + ": ";
-    if (done.contains(action))
-      line += (is_dry_ ? "would be " : "") + done.at(action);
-    else if (action == "propose")
-      line += is_dry_ ? "would be proposed" : "proposed";
-    else
-      line += action == "wait" ? "proposed before" : "rejected";
-    if (!proposal.empty())
-      line += " (" + proposal
-              + (action == "rejected" ? ")" : " waits for approval)");
-    print(for_output(line + '\n' + diff));
-  }
-
-  void end() const {
-    if (output_ != "table")
-      print(shown_as(output_, rows_, {}));
-  }
-
-  std::size_t changes() const {
-    return count("create") + count("update") + count("delete")
-           + count("propose");
-  }
-
-  std::string summary() const {
-    auto out = changes() == 0 ? std::string("Nothing to change")
-                              : std::to_string(changes())
-                                    + (is_dry_ ? " to change" : " changed");
-    if (count("wait") > 0)
-      out += ", " + std::to_string(count("wait")) + " waiting for approval";
-    return out + ", " + std::to_string(count("none")) + " unchanged";
-  }
-
-private:
-  /// The stream remembers a write error, which is checked at the end.
-  static void print(const std::string& text) {
-    std::fwrite(text.data(), 1, text.size(), stdout);
-    std::fflush(stdout);
-  }
-
-  std::string output_;
-  bool is_dry_;
-  json::array rows_;
-  std::map<std::string, std::size_t> counts_;
-};
-
 std::string action_of(const plan& what) {
   if (what.there.is_null())
     return "create";
@@ -182,27 +106,14 @@ void carry_all(const client& api_client, std::vector<plan>& plans,
       to.add(path, "delete", "", "");
     }
   } catch (const stop& refusal) {
-    to.end();
-    refuse(
-        at + ": " + refusal.why.message + ". " + std::to_string(to.changes())
-            + " changed before this error; run the command again to continue",
-        refusal.why.code);
+    to.abort(at, refusal.why);
   }
-  to.end();
 }
 
 } // namespace
 
 std::string apply_folder(const wishes& wanted) {
   const auto folder = read_folder(wanted.file);
-  stop_for(folder.faults);
-  for (const auto& file : folder.unused)
-    say(file
-        + " is ignored: its path is not TENANT/APP/ENV/NAME, and no side file "
-          "refers to it");
-  // A path that is one level off must not be taken as "delete everything".
-  if (folder.configs.empty())
-    refuse(wanted.file + " has no config; the layout is TENANT/APP/ENV/NAME");
   auto api_client = client::of_user(wanted);
   api_client.be_patient();
   report done(wanted);
@@ -211,15 +122,7 @@ std::string apply_folder(const wishes& wanted) {
   if (wanted.prunes)
     strays = strays_of(api_client, folder);
   carry_all(api_client, plans, strays, done);
-  say(done.summary());
-  if (std::ferror(stdout) != 0)
-    refuse("standard output cannot be written");
-  if (done.count("rejected") > 0)
-    refuse("a proposal was rejected; change the files or --message to propose "
-           "it again");
-  if (wanted.fails_on_drift
-      && done.count("none") < plans.size() + strays.size())
-    refuse("the server differs from the folder");
+  done.finish();
   return {};
 }
 

@@ -41,8 +41,7 @@ void add_defaults(wishes& to) {
     if (value.empty())
       value = with;
   };
-  fill(to.server, text_at(defaults, "server_endpoint"));
-  fill(to.server, usual_server);
+  to.server = server_or_default(to.server);
   fill(to.tenant, text_at(defaults, "default_tenant"));
   if (!to.output.empty())
     return;
@@ -84,6 +83,12 @@ json::value read_defaults() {
   } catch (const stop& fault) {
     refuse(file.string() + ": " + fault.why.message);
   }
+}
+
+std::string server_or_default(const std::string& server) {
+  const auto out =
+      server.empty() ? text_at(read_defaults(), "server_endpoint") : server;
+  return out.empty() ? usual_server : out;
 }
 
 std::string with_port(std::string server) {

@@ -23,6 +23,9 @@ std::filesystem::path defaults_file();
 /// Null if there is no such file.
 json::value read_defaults();
 
+/// Returns the address in that file, or the usual one, if `server` is empty.
+std::string server_or_default(const std::string& server);
+
 /// Adds a missing port: the scheme's default for a URL, 8080 for a bare host.
 std::string with_port(std::string server);
 

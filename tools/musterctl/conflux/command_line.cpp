@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "tools/musterctl/apply/nacos_folder.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/conflux/wishes.hpp"
 
@@ -93,7 +94,7 @@ void choose_door(const declarer& as, const CLI::App& config) {
   const auto& name = given.get_name();
   const bool is_shared = name == "get" || name == "list" || name == "history";
   if (!is_shared && name != "versions" && name != "create") {
-    if (config.count("--server") > 0)
+    if (config.count("--server") > 0 && name != "watch")
       throw CLI::ValidationError(
           "--server",
           "config " + name + " works only with Nacos configs; use --node");
@@ -289,9 +290,9 @@ void extend_login(const declarer& as, CLI::App& app) {
 
 void add_apply(const declarer& as, CLI::App& app) {
   auto& wanted = *as.wanted;
-  auto& apply = as.add(
-      app, "apply", "Make Conflux configs and release rules match a directory",
-      apply_folder);
+  auto& apply =
+      as.add(app, "apply", "Make Conflux or Nacos configs match a directory",
+             apply_folder);
   as.add_server(apply);
   apply
       .add_option("-f,--folder", wanted.file,
@@ -301,12 +302,26 @@ void add_apply(const declarer& as, CLI::App& app) {
                  "Validate and show the differences, but change nothing");
   apply.add_flag("--check", wanted.fails_on_drift,
                  "Like --dry-run, but exit with 1 if there are differences");
-  apply.add_flag("--prune", wanted.prunes,
-                 "Delete configs that have no file, in the applications that "
-                 "the directory contains");
-  apply.add_option(
+  apply.add_flag(
+      "--prune", wanted.prunes,
+      "Delete configs that have no file, in the applications or groups that "
+      "the directory contains");
+  auto* message = apply.add_option(
       "-m,--message", wanted.description,
       "Description for new versions and proposals, such as a commit message");
+  auto* nacos =
+      apply.add_flag("--nacos")
+          ->description("Apply Nacos configs, with the layout "
+                        "NAMESPACE/GROUP/DATA_ID. The node's "
+                        "default is then $MUSTER_ADDR, or 127.0.0.1:8848")
+          ->excludes(message);
+  apply.callback([as, nacos] {
+    as.choose(apply_folder);
+    if (nacos->count() > 0)
+      as.chosen = [given = as.wanted] {
+        return gitops::apply_nacos_folder(*given);
+      };
+  });
 }
 
 } // namespace

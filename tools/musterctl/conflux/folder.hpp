@@ -43,15 +43,12 @@ struct wanted_folder {
   std::vector<wanted_config> configs; ///< sorted by path
   /// The tenant and name of each application folder, including empty ones.
   std::vector<std::pair<std::string, std::string>> applications;
-  std::vector<std::string> unused; ///< ignored files, to warn about
-  std::vector<std::string> faults; ///< each starts with the file's path
 };
 
+/// Throws `stop` after it has printed the errors of all files.
 wanted_folder read_folder(const std::string& path);
 
-/// False for hidden names and for leftovers of editors and merges.
-bool can_be_folder(const std::string& name);
-/// Like `can_be_folder`, but also false for side files.
+/// False for side files and for the names that `apply` ignores.
 bool can_be_config(const std::string& name);
 
 } // namespace muster::ctl::conflux

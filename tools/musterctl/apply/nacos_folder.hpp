@@ -1,0 +1,13 @@
+#pragma once
+
+#include <string>
+
+#include "tools/musterctl/conflux/wishes.hpp"
+
+namespace muster::ctl::gitops {
+
+/// Implements `apply --nacos`. Like `apply` for Conflux, it reads and validates
+/// everything before it changes anything.
+result<std::string> apply_nacos_folder(conflux::wishes wanted);
+
+} // namespace muster::ctl::gitops

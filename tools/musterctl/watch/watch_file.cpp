@@ -1,0 +1,240 @@
+#include "tools/musterctl/watch/watch_file.hpp"
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <system_error>
+#include <tuple>
+
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "actors/core/base/base64.hpp"
+#include "muster/client.hpp"
+#include "tools/client/files.hpp"
+#include "tools/musterctl/conflux/client.hpp"
+#include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
+
+namespace muster::ctl {
+
+namespace {
+namespace watching {
+
+using conflux::must;
+using conflux::refuse;
+
+std::string first_line_of(const std::string& file) {
+  const auto text = conflux::plain_text(must(read_file(file)));
+  return text.substr(0, text.find('\n'));
+}
+
+/// Reads the saved login each time, so that a new one takes effect.
+std::string token_for(const watch_request& wanted,
+                      const std::vector<std::string>& addresses) {
+  for (const auto& address : addresses) {
+    conflux::wishes at;
+    at.server = address;
+    at.ca = wanted.at.ca;
+    auto token =
+        wanted.is_conflux
+            ? conflux::client::of_user(at).token()
+            : must(node_client::of_user({address, at.ca})).login().token;
+    if (!token.empty())
+      return token;
+  }
+  return {};
+}
+
+void add_servers(const watch_request& wanted, sdk::options& to) {
+  const auto addresses = addresses_in(
+      wanted.is_conflux
+          ? conflux::with_port(conflux::server_or_default(wanted.at.node))
+          : wanted.at.node);
+  std::vector<node_client> nodes;
+  nodes.reserve(addresses.size());
+  for (const auto& address : addresses)
+    nodes.push_back(must(node_client::of_user({address, wanted.at.ca})));
+  // A token that one node gets over TLS must not reach another in plain text.
+  const auto secure = std::ranges::find_if(
+      nodes, [](const node_client& each) { return each.ca().has_value(); });
+  if (secure != nodes.end())
+    to.ca_file = secure->ca().value_or("");
+  for (const auto& each : nodes)
+    to.endpoints.push_back((secure != nodes.end() ? "https://" : "http://")
+                           + each.name());
+  std::tie(to.client_certificate, to.client_key) = client_certificate();
+  to.token_source = [wanted, addresses] {
+    try {
+      return token_for(wanted, addresses);
+    } catch (const conflux::stop& ended) {
+      throw sdk::error(sdk::error::cause::refused, ended.why.message);
+    }
+  };
+}
+
+sdk::options options_of(const watch_request& wanted) {
+  sdk::options out;
+  out.api = wanted.is_conflux ? sdk::protocol::conflux : sdk::protocol::nacos;
+  add_servers(wanted, out);
+  out.names = {wanted.name};
+  out.tenant =
+      wanted.tenant.empty() && wanted.is_conflux
+          ? conflux::text_at(conflux::read_defaults(), "default_tenant")
+          : wanted.tenant;
+  out.app = wanted.app;
+  out.env = wanted.env;
+  if (!wanted.space.empty())
+    out.namespace_id = wanted.space;
+  if (!wanted.group.empty())
+    out.group = wanted.group;
+  const auto labels = conflux::pairs_in(wanted.labels, "--labels");
+  for (const auto& each : labels)
+    out.labels[each.key()] = conflux::text_of(each.value());
+  out.user = wanted.user;
+  if (!wanted.password_file.empty())
+    out.password = first_line_of(wanted.password_file);
+  out.snapshot_path = wanted.snapshot;
+  if (!wanted.snapshot.empty()) {
+    const auto line = first_line_of(wanted.snapshot_key_file);
+    out.snapshot_key =
+        decode(base64::plain, line.substr(0, line.find('='))).value_or("");
+    if (out.snapshot_key.size() != 32)
+      refuse(wanted.snapshot_key_file
+             + " must contain the output of 'openssl rand -base64 32'");
+  }
+  out.boot = wanted.is_once ? sdk::boot_strategy::fail_safe
+                            : sdk::boot_strategy::start_empty;
+  out.on_problem = &warn;
+  return out;
+}
+
+/// Returns how the command has failed, or "".
+std::string run_command(std::string command) {
+  posix_spawnattr_t attributes;
+  sigset_t none;
+  sigemptyset(&none);
+  posix_spawnattr_init(&attributes);
+  posix_spawnattr_setsigmask(&attributes, &none);
+  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
+  std::string shell = "/bin/sh";
+  std::string flag = "-c";
+  const std::array<char*, 4> words{shell.data(), flag.data(), command.data(),
+                                   nullptr};
+  pid_t child = 0;
+  const int cause = posix_spawn(&child, shell.c_str(), nullptr, &attributes,
+                                words.data(), environ);
+  posix_spawnattr_destroy(&attributes);
+  int status = 0;
+  if (cause != 0 || waitpid(child, &status, 0) < 0)
+    return "the command cannot be run: "
+           + std::generic_category().message(cause != 0 ? cause : errno);
+  if (WIFSIGNALED(status))
+    return "the command was ended by signal "
+           + std::to_string(WTERMSIG(status));
+  return status == 0
+             ? ""
+             : "the command exited with " + std::to_string(WEXITSTATUS(status));
+}
+
+/// The file, and whether the command has yet to succeed for its content.
+class target {
+public:
+  explicit target(const watch_request& wanted) : wanted_(wanted) {}
+
+  /// Throws `std::system_error` if the file cannot be written.
+  void write(const sdk::config& now) {
+    if (sdk::read_whole_file(wanted_.file) == now.content)
+      return;
+    sdk::replace_file(wanted_.file, now.content);
+    conflux::say(wanted_.file + " now has version " + now.version);
+    is_command_due_ = !wanted_.command.empty();
+  }
+
+  /// Returns the failure, or "".
+  std::string notify() {
+    auto problem = is_command_due_ ? run_command(wanted_.command) : "";
+    is_command_due_ = !problem.empty();
+    return problem;
+  }
+
+private:
+  const watch_request& wanted_;
+  bool is_command_due_ = false;
+};
+
+void copy_once(const watch_request& wanted, const sdk::client& configs) {
+  const auto now = configs.get(wanted.name);
+  if (!now)
+    refuse("the config " + wanted.name + " does not exist", errc::not_found);
+  target to(wanted);
+  to.write(*now);
+  if (const auto problem = to.notify(); !problem.empty())
+    refuse(problem);
+}
+
+/// The callback only wakes this thread, so that changes during a slow command
+/// are merged.
+void keep_copying(const watch_request& wanted, sdk::client& configs,
+                  const sigset_t& signals) {
+  constexpr std::time_t longest_wait_s = 60;
+  configs.on_change(wanted.name, [&wanted](const auto& now) {
+    if (!now)
+      warn("the config " + wanted.name + " does not exist, so " + wanted.file
+           + " stays as it is");
+    ::kill(::getpid(), SIGUSR1);
+  });
+  target to(wanted);
+  bool has_written = false;
+  std::time_t retry_s = 0;
+  for (int signal = SIGUSR1; signal != SIGTERM && signal != SIGINT;) {
+    std::string problem;
+    try {
+      if (const auto now = configs.get(wanted.name)) {
+        to.write(*now);
+        has_written = true;
+      }
+      problem = to.notify();
+    } catch (const std::system_error& failure) {
+      if (!has_written)
+        throw;
+      problem = failure.what();
+    }
+    retry_s = problem.empty()
+                  ? 0
+                  : std::clamp<std::time_t>(2 * retry_s, 1, longest_wait_s);
+    if (retry_s != 0)
+      warn(problem + "; trying again in " + std::to_string(retry_s) + " s");
+    const timespec wait{.tv_sec = retry_s, .tv_nsec = 0};
+    signal = sigtimedwait(&signals, nullptr, retry_s == 0 ? nullptr : &wait);
+  }
+}
+
+} // namespace watching
+} // namespace
+
+result<std::string> watch_config(const watch_request& wanted) {
+  try {
+    // The client's thread inherits the mask.
+    sigset_t signals;
+    sigemptyset(&signals);
+    for (const int each : {SIGUSR1, SIGTERM, SIGINT})
+      sigaddset(&signals, each);
+    if (!wanted.is_once)
+      pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    sdk::client configs(watching::options_of(wanted));
+    if (wanted.is_once)
+      watching::copy_once(wanted, configs);
+    else
+      watching::keep_copying(wanted, configs, signals);
+    return std::string();
+  } catch (const conflux::stop& ended) {
+    return fail(ended.why.code, printable(ended.why.message));
+  } catch (const std::runtime_error& problem) {
+    return fail(errc::unavailable, printable(problem.what()));
+  }
+}
+
+} // namespace muster::ctl
