@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# about: the client library, musterctl config watch and apply --nacos, and OpenTofu
+# lane: full
+# needs: release opentofu
+# cpu: 0.7
+# seconds: 35
+# minutes: 15
+# covers: tools/client/ tools/musterctl/ tests/config_clients/ protocols/conflux/ protocols/nacos/
+# covers: protocols/consul/ deploy/docs/apis/config-as-code.md
+exec python3 "$ROOT/tests/config_clients/run.py" "$@"
