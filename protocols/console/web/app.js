@@ -5,6 +5,7 @@ import { refresh } from "./lib/live.js";
 import { Page } from "./lib/page.js";
 import { may } from "./lib/rights.js";
 import { loadSession, mustLogIn, session, sessionEvents } from "./lib/session.js";
+import { loadSpaces, spacedAreas } from "./lib/spaces.js";
 import { t, useWords } from "./lib/words.js";
 import { areas, drawFrame, main, markArea } from "./shell/frame.js";
 
@@ -23,6 +24,9 @@ function loadStyle(href) {
   return styles.get(href);
 }
 
+/** A page needs the namespaces for their labels, but a slow cluster must not block it. */
+const spacesInTime = () => Promise.race([loadSpaces(), new Promise((go) => setTimeout(go, 500))]);
+
 /**
  * @param {Page} page
  * @returns {Promise<{show: (page: Page) => unknown}>}
@@ -37,7 +41,9 @@ async function moduleOf(page) {
   }
   const folder = `pages/${area.name}`;
   const style = area.hasStyle && loadStyle(`ui/${folder}/style.css`);
-  const [module] = await Promise.all([import(`./${folder}/index.js`), useWords(folder), style]);
+  const code = import(`./${folder}/index.js`);
+  const spaces = spacedAreas.includes(area.name) && spacesInTime();
+  const [module] = await Promise.all([code, useWords(folder), style, spaces]);
   return module;
 }
 

@@ -2,10 +2,11 @@
 // equivalent commands.
 import { call, messageOf } from "./api.js";
 import { commandBox } from "./commands.js";
-import { button, fill, h, toast } from "./dom.js";
+import { button, fill, h, text, toast } from "./dom.js";
 import { field, valuesOf } from "./form.js";
 import { refresh } from "./live.js";
 import { gate } from "./rights.js";
+import { isProduction, loadSpaces, productionBadge, spaceLabel } from "./spaces.js";
 import { t } from "./words.js";
 
 /** @typedef {import("./dom.js").Child} Child */
@@ -15,6 +16,10 @@ import { t } from "./words.js";
  * @typedef {object} Action
  * @property {string} title
  * @property {string} confirm the confirm button's label
+ * @property {string} [namespace] the ID of the Nacos namespace that it changes
+ * @property {string} [where] any other place that it changes, such as an Apollo
+ *   app and environment
+ * @property {boolean} [isProduction] whether `where` is a production environment
  * @property {boolean} [isDangerous]
  * @property {boolean} [isWide]
  * @property {Child} [about] describes the effect; fields in it are submitted
@@ -59,6 +64,28 @@ export function inform(title, ...content) {
   return box;
 }
 
+/**
+ * Names the namespace or environment, so that no one changes the wrong one.
+ * @param {Action} action
+ */
+function placeOf({ namespace, where, isProduction: isMarked }) {
+  if (!namespace && !where) return null;
+  const place = h("p", { class: "notice place" });
+  const draw = () => {
+    const isLive = isMarked === true || isProduction(namespace ?? "");
+    place.classList.toggle("production", isLive);
+    return fill(
+      place,
+      namespace && [t("Namespace"), " ", h("strong", {}, text(spaceLabel(namespace))), " "],
+      where ? [h("strong", {}, text(where)), " "] : null,
+      isLive && productionBadge(),
+    );
+  };
+  // Someone may have set the mark since this page was opened.
+  if (namespace) loadSpaces().then(draw);
+  return draw();
+}
+
 /** @param {Action} action */
 export function openAction(action) {
   const commands = commandBox();
@@ -68,7 +95,7 @@ export function openAction(action) {
   const cancel = button(t("Cancel"), () => box.close(), { autofocus: !action.fields?.length });
   const buttons = h("div", { class: "buttons" }, cancel, confirm);
   const parts = [action.about, action.fields?.map(field), commands.element, problem, buttons];
-  const form = h("form", { class: "stack" }, ...parts);
+  const form = h("form", { class: "stack" }, placeOf(action), ...parts);
   const showCommands = () => {
     try {
       commands.show(action.request(valuesOf(form)), action.musterctl?.(valuesOf(form)));

@@ -141,7 +141,7 @@ export async function copy(source) {
   toast(t("Copied."));
 }
 
-/** Shows both commands, each with a copy button. */
+/** Both commands, each with a copy button. It is collapsed at first. */
 export function commandBox() {
   /** @param {string} tool */
   const one = (tool) => {
@@ -158,9 +158,9 @@ export function commandBox() {
     };
   };
   const [musterctl, curl] = [one("musterctl"), one("curl")];
-  const title = h("p", { class: "dim" }, t("Equivalent commands"));
+  const title = h("summary", {}, t("Equivalent commands"));
   return {
-    element: h("div", { class: "commands" }, title, musterctl.row, curl.row),
+    element: h("details", { class: "commands" }, title, musterctl.row, curl.row),
     /**
      * @param {Call} call
      * @param {Command} [command]

@@ -4,6 +4,7 @@ import { given } from "./api.js";
 import { fill, h } from "./dom.js";
 import { watch } from "./live.js";
 import { gate } from "./rights.js";
+import { chooseSpace, spacedAreas } from "./spaces.js";
 
 /** @typedef {import("./dom.js").Child} Child */
 
@@ -46,6 +47,12 @@ export class Page {
     this.sub = sub;
     this.params = new URLSearchParams(query.join("?"));
     this.signal = signal;
+    this.#storeSpace();
+  }
+
+  #storeSpace() {
+    const id = this.param("namespace");
+    if (id && spacedAreas.includes(this.area)) chooseSpace(id);
   }
 
   /**
@@ -83,6 +90,7 @@ export class Page {
     if (this.signal.aborted || location.hash !== this.#address) return;
     history.replaceState(null, "", href(path, Object.fromEntries(this.params)));
     this.#address = location.hash;
+    this.#storeSpace();
   }
 
   /**

@@ -5,6 +5,8 @@ export default {
   Copy: "复制",
   "Copy the {tool} command": "复制 {tool} 命令",
   "Equivalent commands": "等效的命令行",
+  Namespace: "命名空间",
+  Production: "生产",
   Close: "关闭",
   Cancel: "取消",
   "The change was not applied. Someone else may have changed this first.":

@@ -33,6 +33,12 @@ export function areas() {
     { name: "namespaces", label: t("Namespaces"), need: spaces },
     { name: "kv", label: t("Consul KV"), isAbsent, need: { path: "/v1/kv/" } },
     { name: "sessions", label: t("Consul sessions"), isAbsent, need: { path: "/v1/session/list" } },
+    { name: "nodes", label: t("Consul nodes"), isAbsent, need: { path: "/v1/catalog/nodes" } },
+    { name: "conflux", label: "Conflux", isAbsent: !session.confluxPort },
+    { name: "memquorum", label: "MemQuorum", isAbsent: !session.memquorumPort },
+    { name: "locks", label: t("Locks") },
+    { name: "ai", label: t("MCP and agents") },
+    { name: "backup", label: t("Backup") },
     { name: "apollo", label: t("Apollo apps"), hasStyle: true, isAbsent: !session.apolloPort },
     { name: "xds", label: t("xDS clients"), hasStyle: true, isAbsent: !session.xdsPort, need: xds },
     {
