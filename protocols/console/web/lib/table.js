@@ -1,7 +1,7 @@
 // Tables. An unchanged row keeps its element, so that focus and selection
 // survive new data.
-import { call } from "./api.js";
-import { debounce, fill, h, text } from "./dom.js";
+import { call, messageOf } from "./api.js";
+import { button, debounce, fill, h, text, toast } from "./dom.js";
 import { t } from "./words.js";
 
 /**
@@ -12,19 +12,172 @@ import { t } from "./words.js";
  *   as user text
  * @property {string} [width] as in CSS
  * @property {boolean} [isMinor] left out on narrow screens
+ * @property {(row: Row) => string | number} [sortBy] makes the column sortable
+ * @property {HTMLElement} [head] shown instead of the title
  */
 
 /**
  * @template Row
- * @param {Column<Row>[]} columns
+ * @typedef {object} Layout
+ * @property {string} label
+ * @property {string} empty
+ * @property {Column<Row>[]} columns
+ * @property {Selection<Row>} [selection] adds a column of checkboxes
  */
-function headOf(columns) {
-  const cells = columns.map((column) => {
-    const cell = h("th", { scope: "col", class: column.isMinor && "minor" }, column.title);
-    if (column.width) cell.style.setProperty("--width", column.width);
-    return cell;
-  });
-  return h("thead", {}, h("tr", { "aria-rowindex": 1 }, cells));
+
+/**
+ * Servers cannot sort, so sorting and "Select all" need all rows of a paged
+ * list in the browser. This is the limit for that.
+ */
+const wholeMax = 2000;
+
+/**
+ * A table's header, and the sort order that was chosen in it. A click sorts in
+ * ascending order, a second one in descending order, and a third one resets it.
+ * @template Row
+ */
+class Head {
+  /** @type {Column<Row> | null} */
+  #by = null;
+  #sign = 1;
+  #cells;
+
+  /**
+   * @param {Column<Row>[]} columns
+   * @param {() => void} onSort
+   */
+  constructor(columns, onSort) {
+    this.#cells = columns.map((column) => {
+      const cell = h("th", { scope: "col", class: column.isMinor && "minor" });
+      if (column.width) cell.style.setProperty("--width", column.width);
+      const arrow = h("span", { "aria-hidden": "true" });
+      if (!column.sortBy) return { column, arrow, cell: fill(cell, column.head ?? column.title) };
+      const sort = button([column.title, arrow], () => {
+        if (this.#by !== column) this.choose(column, 1);
+        else this.choose(this.#sign > 0 ? column : null, -1);
+        onSort();
+      });
+      sort.style.cssText = "padding: 4px 0; border: 0; background: none; box-shadow: none";
+      return { column, arrow, cell: fill(cell, sort) };
+    });
+    const cells = this.#cells.map((one) => one.cell);
+    this.element = h("thead", {}, h("tr", { "aria-rowindex": 1 }, cells));
+    this.choose(null);
+  }
+
+  get isSorted() {
+    return this.#by !== null;
+  }
+
+  /** @param {Column<Row> | null} by */
+  choose(by, sign = 1) {
+    [this.#by, this.#sign] = [by, sign];
+    for (const { column, cell, arrow } of this.#cells) {
+      cell.ariaSort = column !== by ? null : sign > 0 ? "ascending" : "descending";
+      fill(arrow, column !== by ? " ↕" : sign > 0 ? " ↑" : " ↓");
+    }
+  }
+
+  /** @param {Row[]} all */
+  sorted(all) {
+    const valueOf = this.#by?.sortBy;
+    if (!valueOf) return all;
+    const { compare } = new Intl.Collator("en", { numeric: true });
+    return all.toSorted((one, other) => {
+      const [a, b] = [valueOf(one), valueOf(other)];
+      return this.#sign * (typeof a === "number" ? a - Number(b) : compare(a, String(b)));
+    });
+  }
+}
+
+/**
+ * The checked rows of one table.
+ * @template Row
+ */
+export class Selection {
+  /** @type {Map<string, Row>} */
+  #chosen = new Map();
+  /** @type {WeakMap<Element, string>} */
+  #keys = new WeakMap();
+  #all = h("input", { type: "checkbox", "aria-label": t("Select all") });
+  #total = 0;
+  #what;
+
+  /**
+   * @param {{keyOf: (row: Row) => string, nameOf: (row: Row) => string,
+   *   onChange: (rows: Row[]) => void}} what `nameOf` labels a row's checkbox
+   */
+  constructor(what) {
+    this.#what = what;
+  }
+
+  get rows() {
+    return [...this.#chosen.values()];
+  }
+
+  /** @param {Row[]} rows */
+  set(rows) {
+    this.#chosen = new Map(rows.map((row) => [this.#what.keyOf(row), row]));
+    this.#mark();
+    this.#what.onChange(this.rows);
+  }
+
+  #mark() {
+    const { size } = this.#chosen;
+    this.#all.checked = size > 0 && size >= this.#total;
+    this.#all.indeterminate = size > 0 && size < this.#total;
+    for (const box of this.#all.closest("table")?.querySelectorAll("input") ?? []) {
+      const key = this.#keys.get(box);
+      if (key !== undefined) box.checked = this.#chosen.has(key);
+    }
+  }
+
+  /**
+   * The table calls this with new data. Rows that are gone are deselected.
+   * @param {number} total
+   * @param {Row[]} rows all of them, or one page
+   */
+  follow(total, rows) {
+    this.#total = total;
+    if (this.#chosen.size === 0) return;
+    const fresh = rows.filter((row) => this.#chosen.has(this.#what.keyOf(row)));
+    this.set(rows.length < total ? [...this.rows, ...fresh] : fresh);
+  }
+
+  /**
+   * The table's column of checkboxes.
+   * @param {() => Row[] | Promise<Row[]>} everything
+   * @returns {Column<Row>}
+   */
+  column(everything) {
+    this.#all.addEventListener("change", async () => {
+      try {
+        const isFull = this.#chosen.size >= Math.min(this.#total, wholeMax);
+        this.set(isFull ? [] : (await everything()).slice(0, wholeMax));
+        const count = this.#chosen.size;
+        if (!isFull && count < this.#total)
+          toast(t("Only the first {count} rows were selected.", { count }));
+      } catch (error) {
+        this.#mark();
+        toast(messageOf(error));
+      }
+    });
+    const cell = (/** @type {Row} */ row) => {
+      const key = this.#what.keyOf(row);
+      const box = h("input", {
+        type: "checkbox",
+        checked: this.#chosen.has(key),
+        "aria-label": t("Select {name}", { name: this.#what.nameOf(row) }),
+        onchange: () => {
+          this.#chosen.delete(key);
+          this.set(box.checked ? [...this.rows, row] : this.rows);
+        },
+      });
+      this.#keys.set(box, key);
+      return box;
+    };
+    return { title: "", head: this.#all, cell, width: "46px" };
+  }
 }
 
 /**
@@ -80,27 +233,31 @@ class Rows {
 /**
  * A table for up to a few hundred rows, whose cells can have several lines.
  * @template Row
- * @param {{label: string, empty: string, columns: Column<Row>[]}} what
+ * @param {Layout<Row>} what
  */
-export function table({ label, empty, columns }) {
+export function table({ label, empty, columns, selection }) {
+  /** @type {Row[] | undefined} */
+  let shown;
+  if (selection) columns = [selection.column(() => shown ?? []), ...columns];
   const rows = new Rows();
+  const head = new Head(columns, () => shown && show(shown));
   const note = h("p", { class: "empty" }, t("Loading…"));
-  const grid = h("table", { "aria-label": label }, headOf(columns), rows.element);
-  return {
-    element: h("div", { class: "table" }, grid, note),
-    /** @param {Row[]} all */
-    show(all) {
-      const seen = new Set();
-      const keyOf = (/** @type {Row} */ row) => {
-        let key = JSON.stringify(row);
-        while (seen.has(key)) key += "+";
-        seen.add(key);
-        return key;
-      };
-      rows.show(all.map((row) => [keyOf(row), () => rowOf(columns, row)]));
-      fill(note, empty).hidden = all.length > 0;
-    },
-  };
+  const grid = h("table", { "aria-label": label }, head.element, rows.element);
+  /** @param {Row[]} all */
+  function show(all) {
+    shown = all;
+    const seen = new Set();
+    const keyOf = (/** @type {Row} */ row) => {
+      let key = JSON.stringify(row);
+      while (seen.has(key)) key += "+";
+      seen.add(key);
+      return key;
+    };
+    selection?.follow(all.length, all);
+    rows.show(head.sorted(all).map((row) => [keyOf(row), () => rowOf(columns, row)]));
+    fill(note, empty).hidden = all.length > 0;
+  }
+  return { element: h("div", { class: "table" }, grid, note), show };
 }
 
 /**
@@ -114,6 +271,15 @@ export function table({ label, empty, columns }) {
  *   `Page.watch`
  */
 
+/**
+ * @template Row
+ * @param {Source<Row>} source
+ * @param {any} data
+ * @returns {{total: number, rows: Row[]}}
+ */
+const pageOf = (source, data) =>
+  source.read?.(data) ?? { total: data.totalCount, rows: data.pageItems };
+
 const rowHeight = 40;
 const pageSize = 100;
 const spareRows = 8;
@@ -123,7 +289,7 @@ const heightMax = 15e6;
 
 /**
  * A table for any number of single-line rows. Only visible rows are rendered,
- * fetched and watched.
+ * fetched and watched, unless the table is sorted.
  * @template Row
  */
 export class LongTable {
@@ -136,6 +302,8 @@ export class LongTable {
   #pages = new Map();
   /** @type {Source<Row> | null} */
   #source = null;
+  /** @type {Row[] | null} all rows, if they are not paged */
+  #whole = null;
   #watched = { pages: "", until: new AbortController() };
   #isFetching = false;
   #lastFirst = 0;
@@ -143,17 +311,20 @@ export class LongTable {
   #watchSoon = debounce(300, () => this.#watch());
   #page;
   #what;
+  #head;
   #grid;
   #view;
 
   /**
    * @param {import("./page.js").Page} page
-   * @param {{label: string, empty: string, columns: Column<Row>[]}} what
+   * @param {Layout<Row>} what
    */
   constructor(page, what) {
     this.#page = page;
-    this.#what = what;
-    this.#grid = h("table", { "aria-label": what.label }, headOf(what.columns), this.#rows.element);
+    const boxes = what.selection?.column(() => this.#everything());
+    this.#what = boxes ? { ...what, columns: [boxes, ...what.columns] } : what;
+    this.#head = new Head(this.#what.columns, () => this.#sort());
+    this.#grid = h("table", { "aria-label": what.label }, this.#head.element, this.#rows.element);
     const attributes = {
       class: "table long",
       tabindex: 0,
@@ -172,6 +343,7 @@ export class LongTable {
    */
   load(source) {
     this.#reset(source);
+    this.#what.selection?.set([]);
     this.#view.scrollTop = 0;
     this.#total = 0;
     this.#draw();
@@ -185,9 +357,40 @@ export class LongTable {
    */
   show(all) {
     this.#reset(null);
+    this.#takeWhole(all);
+  }
+
+  /** @param {Row[]} all */
+  #takeWhole(all) {
+    this.#whole = all;
+    const sorted = this.#head.sorted(all);
+    this.#pages.clear();
     for (let at = 0; at < all.length; at += pageSize)
-      this.#pages.set(at / pageSize, all.slice(at, at + pageSize));
+      this.#pages.set(at / pageSize, sorted.slice(at, at + pageSize));
+    this.#what.selection?.follow(all.length, all);
     this.#setTotal(all.length);
+  }
+
+  /** @returns {Promise<Row[]>} */
+  async #everything() {
+    const source = this.#source;
+    if (this.#whole || !source) return this.#head.sorted(this.#whole ?? []);
+    const { rows } = pageOf(source, await call(source.request(1, wholeMax), this.#page.signal));
+    return source === this.#source ? rows : [];
+  }
+
+  #sort() {
+    this.#view.scrollTop = 0;
+    if (this.#whole && (this.#head.isSorted || !this.#source)) return this.#takeWhole(this.#whole);
+    if (this.#total > wholeMax) return this.#refuseSorting();
+    this.#reset(this.#source);
+    this.#watch();
+  }
+
+  /** Sorting only the loaded rows would show a wrong order. */
+  #refuseSorting() {
+    this.#head.choose(null);
+    toast(t("Lists of up to {count} rows can be sorted. Narrow the search.", { count: wholeMax }));
   }
 
   /** @param {Source<Row> | null} source */
@@ -195,6 +398,7 @@ export class LongTable {
     this.#watched.until.abort();
     this.#watched.pages = "";
     this.#source = source;
+    this.#whole = null;
     this.#pages.clear();
   }
 
@@ -259,7 +463,7 @@ export class LongTable {
   async #fetchMissing() {
     const source = this.#source;
     const missing = this.#pagesInSight().find((number) => !this.#pages.has(number));
-    if (!source || missing === undefined || this.#isFetching) return;
+    if (!source || missing === undefined || this.#isFetching || this.#head.isSorted) return;
     this.#isFetching = true;
     // The watch reports any error once scrolling has stopped.
     const data = await call(source.request(missing + 1, pageSize), this.#page.signal).catch(
@@ -267,7 +471,7 @@ export class LongTable {
     );
     this.#isFetching = false;
     if (data === null) return;
-    if (source === this.#source) this.#take(source, missing, data);
+    if (source === this.#source && !this.#head.isSorted) this.#take(source, missing, data);
     this.#fetchSoon();
   }
 
@@ -277,30 +481,46 @@ export class LongTable {
    * @param {any} data
    */
   #take(source, number, data) {
-    const { total, rows } = source.read?.(data) ?? { total: data.totalCount, rows: data.pageItems };
+    const { total, rows } = pageOf(source, data);
     // If the total has changed, the rows of other pages have moved.
     if (total !== this.#total || this.#pages.size > pagesKept) {
       const inSight = this.#pagesInSight();
       for (const kept of this.#pages.keys()) if (!inSight.includes(kept)) this.#pages.delete(kept);
     }
     this.#pages.set(number, rows);
+    this.#what.selection?.follow(total, rows);
     this.#setTotal(total);
+  }
+
+  /**
+   * @param {Source<Row>} source
+   * @param {any} data
+   */
+  #takeForSorting(source, data) {
+    const { total, rows } = pageOf(source, data);
+    if (rows.length >= total) return this.#takeWhole(rows);
+    this.#refuseSorting();
+    this.#reset(source);
+    this.#watch();
   }
 
   #watch() {
     const source = this.#source;
-    const numbers = this.#pagesInSight();
+    const { isSorted } = this.#head;
+    const numbers = isSorted ? [0] : this.#pagesInSight();
     if (!source || String(numbers) === this.#watched.pages) return;
     this.#watched.until.abort();
     this.#watched = { pages: String(numbers), until: new AbortController() };
     for (const number of numbers)
       this.#page.watch(
-        source.request(number + 1, pageSize),
-        (data) => this.#take(source, number, data),
+        source.request(number + 1, isSorted ? wholeMax : pageSize),
+        (data) =>
+          isSorted ? this.#takeForSorting(source, data) : this.#take(source, number, data),
         {
           signal: this.#watched.until.signal,
           onRefusal: (why) => {
             this.#pages.clear();
+            this.#whole = null;
             this.#setTotal(0);
             return source.onRefusal?.(why) === true || number !== numbers[0];
           },

@@ -12,6 +12,11 @@ export default {
   "The change was not applied. Someone else may have changed this first.":
     "操作未执行：可能已被他人抢先修改。",
   "Loading…": "加载中…",
+  "Select all": "全选",
+  "Select {name}": "选择 {name}",
+  "Only the first {count} rows were selected.": "仅选中了前 {count} 行。",
+  "Lists of up to {count} rows can be sorted. Narrow the search.":
+    "最多可对 {count} 行排序，请缩小搜索范围。",
   "Rows: {count}": "共 {count} 行",
   "Clear token": "清除令牌",
   "You see the Consul data that your token allows.": "按您的令牌权限显示 Consul 数据。",
