@@ -58,7 +58,7 @@ class Desk:
             viewport={"width": look.width, "height": 800})
         self.context.set_default_timeout(MAX_WAIT_S * 1000)
         if os.environ.get("MUSTER_CONSOLE_SOURCES"):
-            self.context.route(re.compile(r"/ui/.*\.(js|css)$"), _from_sources)
+            self.context.route(re.compile(r"/ui/.*\.(js|css|svg)$"), _from_sources)
         self.token = self.consul_token = ""
         if cluster.is_guarded and user:
             self.token = cluster.token if user == "nacos" else cluster.log_in(user)

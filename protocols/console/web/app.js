@@ -6,26 +6,29 @@ import { Page } from "./lib/page.js";
 import { may } from "./lib/rights.js";
 import { loadSession, mustLogIn, session, sessionEvents } from "./lib/session.js";
 import { loadSpaces, spacedAreas } from "./lib/spaces.js";
+import { useStyle } from "./lib/styles.js";
 import { t, useWords } from "./lib/words.js";
-import { areas, drawFrame, main, markArea } from "./shell/frame.js";
+import { areas, drawFrame, main, markArea, revealArea } from "./shell/frame.js";
 
 let leave = new AbortController();
 /** @type {Page | null} */
 let current = null;
-/** @type {Map<string, Promise<unknown>>} */
-const styles = new Map();
-
-/** @param {string} href */
-function loadStyle(href) {
-  if (!styles.has(href)) {
-    const link = document.head.appendChild(h("link", { rel: "stylesheet", href }));
-    styles.set(href, new Promise((done) => (link.onload = link.onerror = done)));
-  }
-  return styles.get(href);
-}
 
 /** A page needs the namespaces for their labels, but a slow cluster must not block it. */
 const spacesInTime = () => Promise.race([loadSpaces(), new Promise((go) => setTimeout(go, 500))]);
+
+/**
+ * @param {string} title
+ * @param {string} hint
+ */
+const deadEnd = (title, hint) => ({
+  /** @param {Page} page */
+  show(page) {
+    page.head(title);
+    const back = h("a", { href: "#/" }, t("Go to the start page"));
+    fill(page.body, h("p", { class: "card empty" }, hint, " ", back));
+  },
+});
 
 /**
  * @param {Page} page
@@ -34,13 +37,20 @@ const spacesInTime = () => Promise.race([loadSpaces(), new Promise((go) => setTi
 async function moduleOf(page) {
   if (mustLogIn()) return import("./shell/login.js");
   const area = areas().find((one) => one.name === page.area && !one.isAbsent);
-  if (!area) return { show: () => page.head(t("Page not found")) };
+  if (!area)
+    return deadEnd(
+      t("Page not found"),
+      t("The address may be wrong, or this feature is not enabled on this node."),
+    );
   if (session.asksWho && area.need && !(await may(area.need))) {
     if (area.name === "overview") return { show: () => location.replace("#/configs") };
-    return { show: () => page.head(t("You do not have permission to do this.")) };
+    return deadEnd(
+      t("You do not have permission to do this."),
+      t("Ask an administrator for access to this page."),
+    );
   }
   const folder = `pages/${area.name}`;
-  const style = area.hasStyle && loadStyle(`ui/${folder}/style.css`);
+  const style = area.hasStyle && useStyle(area.name);
   const code = import(`./${folder}/index.js`);
   const spaces = spacedAreas.includes(area.name) && spacesInTime();
   const [module] = await Promise.all([code, useWords(folder), style, spaces]);
@@ -59,14 +69,16 @@ async function showPage() {
     if (page.signal.aborted) return;
     fill(main, page.element);
     await module.show(page);
+    revealArea();
   } catch (error) {
     if (page.signal.aborted) return;
     page.head(t("This page cannot be shown"));
     fill(page.body, h("p", { class: "notice bad", role: "alert" }, messageOf(error)));
     fill(main, page.element);
   }
-  // Move screen readers to the new heading.
-  if (!isFirst && !page.signal.aborted && !main.contains(document.activeElement)) page.focus();
+  // Move screen readers to the new heading, unless the user is already working.
+  const isWorking = document.activeElement?.closest("main, .omnibox");
+  if (!isFirst && !page.signal.aborted && !isWorking) page.focus();
 }
 
 addEventListener("hashchange", (event) => {

@@ -45,10 +45,11 @@ def permissions_change_without_a_reload(desk: Desk) -> None:
         expect(own.page.get_by_role("heading", level=1)).to_have_text("Configs")
         own.settle()
         areas = own.page.get_by_role("navigation", name="Main navigation").get_by_role("link")
-        expect(areas).to_have_text(["Configs", "Services", "Accounts"])
+        expect(areas).to_have_text(["Configs", "Services", "MCP and agents", "Accounts"])
         right = {"role": user, "resource": "nacos/metrics", "action": "r"}
         cluster.api("POST", "/nacos/v3/auth/permission", right)
-        expect(areas).to_have_text(["Overview", "Configs", "Services", "Accounts"])
+        expect(areas).to_have_text(
+            ["Overview", "Configs", "Services", "MCP and agents", "Accounts"])
         areas.first.click()
         expect(own.row(cluster.nodes[0].address)).to_be_visible()
         cluster.api("PUT", "/nacos/v3/auth/user", {"username": user, "newPassword": PASSWORD + "2"})
@@ -68,10 +69,27 @@ def language_and_colours_are_kept(desk: Desk) -> None:
     expect(desk.page.get_by_role("heading", level=1)).to_have_text("概览")
     expect(root).to_have_attribute("lang", "zh-CN")
     expect(root).to_have_attribute("data-theme", "dark")
-    desk.page.get_by_role("link", name="服务").press("Enter")
+    desk.page.get_by_role("link", name="服务", exact=True).press("Enter")
     expect(desk.page.get_by_role("heading", name="服务", level=1)).to_be_focused()
     desk.open("nowhere")
     expect(desk.page.get_by_role("heading", level=1)).to_have_text("页面不存在")
+
+
+def the_menu_fits_a_phone(desk: Desk) -> None:
+    desk.page.set_viewport_size({"width": 390, "height": 800})
+    desk.open("cluster")
+    nav = desk.page.get_by_role("navigation", name="Main navigation")
+    security = nav.get_by_role("group", name="Security")
+    expect(desk.link("Cluster", nav)).to_be_in_viewport()
+    expect(desk.link("Configs", nav)).not_to_be_in_viewport()
+    menu = desk.button("Menu", nav)
+    menu.click()
+    for link in nav.get_by_role("link").all():
+        expect(link).to_be_in_viewport(ratio=1)
+    desk.inspect()
+    desk.link("Exposure report", security).click()
+    expect(desk.page.get_by_role("heading", level=1)).to_have_text("Exposure report")
+    expect(menu).to_have_attribute("aria-expanded", "false")
 
 
 def the_first_visitor_makes_the_administrator(browser: Browser) -> None:
@@ -132,7 +150,7 @@ def log_in_by_a_provider(browser: Browser) -> None:
         expect(page.get_by_role("banner")).to_contain_text("oauth_oidc_ann")
 
 
-OPEN = [language_and_colours_are_kept]
+OPEN = [language_and_colours_are_kept, the_menu_fits_a_phone]
 GUARDED = [log_in_and_out_by_keyboard, permissions_change_without_a_reload]
 ALONE = [the_first_visitor_makes_the_administrator, strict_mode_offers_no_first_administrator,
          log_in_by_a_provider]

@@ -6,6 +6,7 @@ import re
 from playwright.sync_api import Browser, expect
 
 from console.cluster import running
+from console.crowd import FOR_AN_HOUR
 from console.desk import Desk, Look
 
 
@@ -18,9 +19,7 @@ def see_that_all_is_well(desk: Desk) -> None:
         expect(row).to_contain_text(re.compile(r"\d / 3"))
     expect(nodes.get_by_text(desk.t("leader"), exact=True)).to_have_count(1)
     expect(rows[0]).to_contain_text(desk.t("this node"))
-    exposure = desk.main.get_by_role("table", name=desk.t("Exposure of this node"))
-    expect(exposure).to_contain_text(f"Nacos HTTP, {desk.cluster.nodes[0].address}")
-    configs = desk.main.locator("dt", has_text=desk.t("Configs")).locator("+ dd")
+    configs = desk.main.get_by_role("link", name=desk.t("Configs")).locator("strong")
     # The page shows a dash while the node's count times out.
     before = int(configs.filter(has_text=re.compile(r"\d")).inner_text().replace(",", ""))
     for _ in range(5):
@@ -31,6 +30,10 @@ def see_that_all_is_well(desk: Desk) -> None:
     requests = desk.main.get_by_role("img", name=desk.t("HTTP requests"))
     expect(requests).to_have_attribute("aria-label", re.compile(r"[1-9][\d.,]*/"))
     desk.inspect()
+    desk.link("Show the exposure report").click()
+    exposure = desk.main.get_by_role("table", name=desk.t("Exposure of this node"))
+    expect(exposure).to_contain_text(f"Nacos HTTP, {desk.cluster.nodes[0].address}")
+    desk.inspect()
 
 
 def problems_are_shown_while_they_last(browser: Browser) -> None:
@@ -40,11 +43,22 @@ def problems_are_shown_while_they_last(browser: Browser) -> None:
         status = desk.main.get_by_role("status")
         expect(status).not_to_be_empty()
         cluster.api("POST", "/nacos/v3/admin/ns/service", {"serviceName": "idle"})
-        cluster.api("POST", "/nacos/v3/admin/ns/instance", {
-            "serviceName": "sick", "ip": "127.0.0.1", "port": 9, "ephemeral": "false"})
+        cluster.api("POST", "/nacos/v3/admin/core/namespace",
+                    {"namespaceId": "shop", "namespaceName": "Shop"})
+        for name, more in (("sick", {"ephemeral": "false"}), ("well", {"metadata": FOR_AN_HOUR})):
+            cluster.api("POST", "/nacos/v3/admin/ns/instance", {
+                "namespaceId": "shop", "serviceName": name, "ip": "127.0.0.1", "port": 9, **more})
         expect(status).to_contain_text("Services without a healthy instance: 1")
+        cause = status.get_by_role("link", name="Show in Shop (shop)").first
+        figure = desk.main.get_by_role("link", name="Unhealthy instances")
+        expect(figure).to_have_attribute("href", cause.get_attribute("href") or "")
+        cause.click()
+        expect(desk.row("sick")).to_be_visible()
+        expect(desk.row("well")).to_have_count(0)
+        desk.open()
         third.kill9()
         expect(status).to_contain_text(f"{third.address} is down.")
+        expect(desk.link("Show the cluster", status).first).to_have_attribute("href", "#/cluster")
         expect(status).not_to_contain_text("no leader")
         second.kill9()
         expect(status).to_contain_text("these partitions have no leader: 0, 1, 2")

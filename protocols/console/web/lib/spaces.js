@@ -14,7 +14,7 @@ import { t } from "./words.js";
 
 export const spaceList = { path: "/nacos/v3/console/core/namespace/list" };
 /** In these areas, the URL parameter `namespace` is a Nacos namespace ID. */
-export const spacedAreas = ["configs", "services", "ai"];
+export const spacedAreas = ["configs", "services", "ai", "locks"];
 /**
  * A description that starts with this marks a production namespace. All users
  * can read it, and it survives backups and migrations.

@@ -5,9 +5,12 @@ import { connection } from "../lib/live.js";
 import { gate } from "../lib/rights.js";
 import { changeCookie, mustLogIn, session } from "../lib/session.js";
 import { language, t } from "../lib/words.js";
+import { icon } from "./icons.js";
+import { searchBox } from "./search.js";
 
 /**
- * A folder of `pages`, with `index.js` and `zh.js`.
+ * A folder of `pages`, with `index.js` and `zh.js`. It has an icon of the same
+ * name.
  * @typedef {object} Area
  * @property {string} name
  * @property {string} label
@@ -17,54 +20,76 @@ import { language, t } from "../lib/words.js";
  *   see it
  */
 
-/** @returns {Area[]} */
-export function areas() {
-  const status = { path: "/muster/v1/cluster/status" };
-  const members = { path: "/muster/v1/cluster/members" };
-  const audit = { path: "/nacos/v3/console/audit/logs" };
-  const spaces = { path: "/nacos/v3/console/core/namespace" };
-  const xds = { path: "/muster/v1/xds/status" };
-  const k8s = { path: "/muster/v1/k8s/status" };
-  const isAbsent = !session.consul;
+/**
+ * @param {string} name
+ * @param {string} label
+ * @param {string} [path] a GET that the user must be allowed to send
+ * @param {Partial<Area>} [more]
+ * @returns {Area}
+ */
+const area = (name, label, path, more) => ({
+  name,
+  label,
+  need: path ? { path } : undefined,
+  ...more,
+});
+
+/** @returns {[title: string, areas: Area[]][]} */
+function groups() {
+  const styled = { hasStyle: true };
+  /** @param {unknown} feature */
+  const only = (feature) => ({ isAbsent: !feature });
+  const consul = only(session.consul);
+  const [nacos, muster] = ["/nacos/v3/console", "/muster/v1"];
+  const configuration = [
+    area("configs", t("Configs"), "", styled),
+    area("kv", t("Consul KV"), "/v1/kv/", consul),
+    area("apollo", t("Apollo apps"), "", { ...styled, ...only(session.apolloPort) }),
+    area("conflux", "Conflux", "", only(session.confluxPort)),
+  ];
+  const discovery = [
+    area("services", t("Services")),
+    area("nodes", t("Consul nodes"), "/v1/catalog/nodes", consul),
+    area("ai", t("MCP and agents")),
+    area("xds", t("xDS clients"), `${muster}/xds/status`, { ...styled, ...only(session.xdsPort) }),
+    area("k8s", "Kubernetes", `${muster}/k8s/status`, {
+      ...styled,
+      ...only(session.hasKubernetes),
+    }),
+  ];
+  const coordination = [
+    area("locks", t("Locks"), "/nacos/v3/admin/core/lock/list"),
+    area("sessions", t("Consul sessions"), "/v1/session/list", consul),
+    area("memquorum", "MemQuorum", "", only(session.memquorumPort)),
+  ];
+  const security = [
+    area("accounts", t("Accounts")),
+    area("audit", t("Audit log"), `${nacos}/audit/logs`, { ...styled, ...only(session.hasAudit) }),
+    area("exposure", t("Exposure report"), `${muster}/cluster/exposure`),
+  ];
+  const administration = [
+    area("namespaces", t("Namespaces"), `${nacos}/core/namespace`),
+    area("cluster", t("Cluster"), `${muster}/cluster/members`, styled),
+    area(
+      "datacenters",
+      t("Datacenters"),
+      `${muster}/federation/status`,
+      only(session.hasFederation),
+    ),
+    // The backup API is not relayed. Like this report, it is for administrators.
+    area("backup", t("Backup"), `${muster}/cluster/exposure`),
+  ];
   return [
-    { name: "overview", label: t("Overview"), need: status },
-    { name: "configs", label: t("Configs"), hasStyle: true },
-    { name: "services", label: t("Services") },
-    { name: "namespaces", label: t("Namespaces"), need: spaces },
-    { name: "kv", label: t("Consul KV"), isAbsent, need: { path: "/v1/kv/" } },
-    { name: "sessions", label: t("Consul sessions"), isAbsent, need: { path: "/v1/session/list" } },
-    { name: "nodes", label: t("Consul nodes"), isAbsent, need: { path: "/v1/catalog/nodes" } },
-    { name: "conflux", label: "Conflux", isAbsent: !session.confluxPort },
-    { name: "memquorum", label: "MemQuorum", isAbsent: !session.memquorumPort },
-    { name: "locks", label: t("Locks") },
-    { name: "ai", label: t("MCP and agents") },
-    { name: "backup", label: t("Backup") },
-    { name: "apollo", label: t("Apollo apps"), hasStyle: true, isAbsent: !session.apolloPort },
-    { name: "xds", label: t("xDS clients"), hasStyle: true, isAbsent: !session.xdsPort, need: xds },
-    {
-      name: "k8s",
-      label: "Kubernetes",
-      hasStyle: true,
-      isAbsent: !session.hasKubernetes,
-      need: k8s,
-    },
-    {
-      name: "datacenters",
-      label: t("Datacenters"),
-      isAbsent: !session.hasFederation,
-      need: { path: "/muster/v1/federation/status" },
-    },
-    { name: "accounts", label: t("Accounts") },
-    {
-      name: "audit",
-      label: t("Audit log"),
-      hasStyle: true,
-      isAbsent: !session.hasAudit,
-      need: audit,
-    },
-    { name: "cluster", label: t("Cluster"), hasStyle: true, need: members },
+    ["", [area("overview", t("Overview"), `${muster}/cluster/status`)]],
+    [t("Configuration"), configuration],
+    [t("Service discovery"), discovery],
+    [t("Coordination"), coordination],
+    [t("Security"), security],
+    [t("Administration"), administration],
   ];
 }
+
+export const areas = () => groups().flatMap(([, members]) => members);
 
 const root = document.documentElement;
 const prefersDark = matchMedia("(prefers-color-scheme: dark)");
@@ -76,9 +101,17 @@ function paint() {
 prefersDark.addEventListener("change", paint);
 paint();
 
+/**
+ * @param {string} picture
+ * @param {string} label
+ * @param {() => unknown} onclick
+ */
+const iconButton = (picture, label, onclick) =>
+  button(icon(picture), onclick, { class: "quiet", title: label, "aria-label": label });
+
 function themeSwitch() {
   const isDark = () => root.dataset.theme === "dark";
-  const toggle = button(t("Dark"), () => {
+  const toggle = iconButton("dark", t("Dark"), () => {
     localStorage.setItem("muster-theme", isDark() ? "light" : "dark");
     paint();
     toggle.ariaPressed = String(isDark());
@@ -93,7 +126,7 @@ function languageSwitch() {
     localStorage.setItem("muster-language", other);
     location.reload();
   };
-  return button(name, choose, { lang: other });
+  return button(name, choose, { lang: other, class: "quiet" });
 }
 
 export const main = h("main", { tabindex: -1 });
@@ -108,32 +141,66 @@ connection.addEventListener("down", () => {
   if (!stale.firstChild) fill(stale, h("p", { class: "notice warn" }, lost));
 });
 
+/** On a narrow screen the navigation is one scrolling row, which this expands. */
+function menuButton() {
+  const toggle = iconButton("menu", t("Menu"), () => expand(!nav.classList.contains("expanded")));
+  toggle.classList.add("menu");
+  return toggle;
+}
+
+/** @param {boolean} isExpanded */
+function expand(isExpanded) {
+  nav.classList.toggle("expanded", isExpanded);
+  nav.querySelector(".menu")?.setAttribute("aria-expanded", String(isExpanded));
+}
+nav.addEventListener("click", ({ target }) => {
+  if (target instanceof Element && target.closest("a")) expand(false);
+});
+
+/** @param {Area} one */
+function linkTo({ name, label, need }) {
+  const link = h("a", { href: `#/${name}` }, icon(name), label);
+  return need ? gate(link, need) : link;
+}
+
 export function drawFrame() {
   const logOut = () => changeCookie("DELETE", "session");
+  const name = h("span", {}, "Muster");
   fill(
     header,
     button(t("Skip to content"), () => main.focus(), { class: "skip" }),
-    h("a", { class: "brand", href: "#/" }, h("img", { src: "ui/icon.svg", alt: "" }), "Muster"),
+    h("a", { class: "brand", href: "#/" }, h("img", { src: "ui/icon.svg", alt: "" }), name),
+    !mustLogIn() && searchBox(),
     h("span", { class: "dim node" }, session.address),
     session.user && h("span", { class: "user" }, text(session.user)),
     languageSwitch(),
     themeSwitch(),
-    session.user && button(t("Log out"), logOut),
+    session.user && iconButton("logout", t("Log out"), logOut),
   );
   nav.ariaLabel = t("Main navigation");
   nav.hidden = mustLogIn();
-  const offered = mustLogIn() ? [] : areas().filter((area) => !area.isAbsent);
-  fill(
-    nav,
-    offered.map((area) => {
-      const link = h("a", { href: `#/${area.name}` }, area.label);
-      return area.need ? gate(link, area.need) : link;
-    }),
+  document.body.classList.toggle("guest", mustLogIn());
+  const sections = (mustLogIn() ? [] : groups()).map(([title, members]) =>
+    h(
+      "div",
+      title ? { role: "group", "aria-label": title } : {},
+      title && h("p", { class: "caption", "aria-hidden": "true" }, title),
+      members.filter((one) => !one.isAbsent).map(linkTo),
+    ),
   );
+  fill(nav, menuButton(), h("div", { class: "groups" }, sections));
+  expand(false);
 }
 
 /** @param {string} name */
 export function markArea(name) {
   for (const link of nav.querySelectorAll("a"))
     link.ariaCurrent = link.hash === `#/${name}` ? "page" : null;
+}
+
+/** Scrolls a narrow screen's row of links to the current one. */
+export function revealArea() {
+  const link = nav.querySelector("[aria-current]");
+  const row = nav.querySelector(".groups");
+  if (link && row) row.scrollLeft += link.getBoundingClientRect().left - innerWidth / 3;
 }

@@ -15,7 +15,7 @@ import { t } from "../lib/words.js";
 function formFor(label, work, ...parts) {
   const problem = h("div", { role: "alert" });
   const send = h("button", { class: "primary" }, label);
-  const form = h("form", { class: "card stack login" }, ...parts, problem, send);
+  const form = h("form", { class: "stack login" }, ...parts, problem, send);
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     fill(problem);
@@ -64,7 +64,7 @@ function firstAdminForm() {
 }
 
 function loginForm() {
-  const attributes = { autocomplete: "username", autocapitalize: "none" };
+  const attributes = { autocomplete: "username", autocapitalize: "none", autofocus: true };
   const form = formFor(
     t("Log in"),
     (entered) => changeCookie("POST", "session", { ...entered, username: entered.username.trim() }),
@@ -72,13 +72,19 @@ function loginForm() {
     password("password", t("Password"), "current-password"),
   );
   if (session.providerUrl)
-    form.append(h("a", { href: session.providerUrl }, t("Log in with single sign-on")));
+    form.append(
+      h("a", { class: "button", href: session.providerUrl }, t("Log in with single sign-on")),
+    );
   return form;
 }
 
 /** @param {import("../lib/page.js").Page} page */
 export function show(page) {
   page.head(t("Log in"));
+  page.element.classList.add("card");
+  const logo = h("img", { src: "ui/icon.svg", alt: "" });
+  const about = h("small", {}, t("Service registry and config center"));
+  page.element.prepend(h("p", { class: "welcome" }, logo, h("strong", {}, "Muster"), about));
   if (session.hasAdmin) return fill(page.body, loginForm());
   // Strict mode lets no anonymous caller create the first administrator.
   const hint = t("There is no administrator. Set security.initial-admin-password and restart.");

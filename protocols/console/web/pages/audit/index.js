@@ -84,7 +84,9 @@ export function show(page) {
   );
   const records = new LongTable(page, {
     label: t("Audit log"),
-    empty: t("No records found."),
+    empty: t(
+      "No records found. The log has changes, logins and denied requests, but no successful reads.",
+    ),
     columns: columns(),
   });
   const cut = h(

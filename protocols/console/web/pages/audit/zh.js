@@ -14,7 +14,8 @@ export default {
   "The file contains the newest {written} records. For older records, choose an earlier end time.":
     "文件只包含最新的 {written} 条记录。如需更早的记录，请选择更早的结束时间。",
   Login: "登录",
-  "No records found.": "没有找到记录。",
+  "No records found. The log has changes, logins and denied requests, but no successful reads.":
+    "没有找到记录。日志记录变更、登录和被拒绝的请求，不记录成功的读取。",
   Operation: "操作类型",
   Outcome: "结果",
   Read: "读取",

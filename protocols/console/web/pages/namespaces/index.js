@@ -3,18 +3,24 @@ import { actionButton } from "../../lib/action.js";
 import { count, t } from "../../lib/words.js";
 import { fill, h, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
+import {
+  chooseSpace,
+  isProduction,
+  productionBadge,
+  productionTag,
+  storedSpace,
+  watchSpaces,
+} from "../../lib/spaces.js";
 import { table } from "../../lib/table.js";
 
 /** @typedef {import("../../lib/action.js").Action} Action */
-/**
- * @typedef {object} Namespace
- * @property {string} namespace
- * @property {string} namespaceShowName
- * @property {string} namespaceDesc
- * @property {number} configCount
- */
+/** @typedef {import("../../lib/spaces.js").Namespace} Namespace */
 
 const path = "/nacos/v3/console/core/namespace";
+
+/** @param {Namespace} space */
+const descriptionOf = ({ namespace, namespaceDesc }) =>
+  isProduction(namespace) ? namespaceDesc.slice(productionTag.length).trimStart() : namespaceDesc;
 
 /**
  * @param {Namespace} [space]
@@ -22,8 +28,27 @@ const path = "/nacos/v3/console/core/namespace";
  */
 const fieldsOf = (space) => [
   { name: "namespaceName", label: t("Name"), value: space?.namespaceShowName, required: true },
-  { name: "namespaceDesc", label: t("Description"), value: space?.namespaceDesc },
+  { name: "namespaceDesc", label: t("Description"), value: space && descriptionOf(space) },
+  {
+    name: "isMarked",
+    label: t("Production namespace"),
+    type: "checkbox",
+    value: String(isProduction(space?.namespace ?? "")),
+    hint: t(
+      "All users see a red mark before they change anything in it. It is stored as {tag} at the start of the description.",
+      { tag: productionTag },
+    ),
+  },
 ];
+
+/**
+ * @param {import("../../lib/action.js").Entered} entered
+ * @returns {import("../../lib/action.js").Entered}
+ */
+const formOf = ({ isMarked, ...form }) =>
+  isMarked === "true"
+    ? { ...form, namespaceDesc: `${productionTag} ${form.namespaceDesc}`.trimEnd() }
+    : form;
 
 /** @returns {Action} */
 const creating = () => ({
@@ -39,8 +64,9 @@ const creating = () => ({
     },
     ...fieldsOf(),
   ],
-  request: (form) => ({ method: "POST", path, form }),
-  musterctl({ customNamespaceId: id, namespaceName, namespaceDesc }) {
+  request: (entered) => ({ method: "POST", path, form: formOf(entered) }),
+  musterctl(entered) {
+    const { customNamespaceId: id, namespaceName, namespaceDesc } = formOf(entered);
     if (!/^\w/.test(id)) return undefined;
     const description = namespaceDesc ? ["--description", namespaceDesc] : [];
     return { words: ["namespace", "add", id, "--name", namespaceName, ...description] };
@@ -54,12 +80,13 @@ const creating = () => ({
  */
 const editing = (space) => ({
   title: t("Edit namespace {id}", { id: space.namespace }),
+  namespace: space.namespace,
   confirm: t("Save"),
   fields: fieldsOf(space),
   request: (entered) => ({
     method: "PUT",
     path,
-    form: { namespaceId: space.namespace, ...entered },
+    form: { namespaceId: space.namespace, ...formOf(entered) },
   }),
   success: t("The namespace was updated."),
 });
@@ -70,6 +97,7 @@ const editing = (space) => ({
  */
 const deleting = ({ namespace: id, configCount }) => ({
   title: t("Delete namespace {id}", { id }),
+  namespace: id,
   confirm: t("Delete"),
   isDangerous: true,
   about: [
@@ -90,6 +118,7 @@ const deleting = ({ namespace: id, configCount }) => ({
   request: () => ({ method: "DELETE", path, query: { namespaceId: id } }),
   musterctl: () => (id.startsWith("-") ? undefined : { words: ["namespace", "remove", id] }),
   success: t("The namespace was deleted."),
+  onDone: () => storedSpace() === id && chooseSpace(""),
 });
 
 /** @param {Namespace} space */
@@ -102,6 +131,15 @@ const buttonsOf = (space) =>
     actionButton(t("Delete"), { method: "DELETE", path }, () => deleting(space)),
   );
 
+/** @param {Namespace} space */
+const nameOf = ({ namespace, namespaceShowName }) =>
+  h(
+    "span",
+    { class: "row" },
+    text(namespaceShowName),
+    isProduction(namespace) && productionBadge(),
+  );
+
 /** @param {import("../../lib/page.js").Page} page */
 export function show(page) {
   const spaces = table({
@@ -109,12 +147,12 @@ export function show(page) {
     empty: "",
     /** @type {import("../../lib/table.js").Column<Namespace>[]} */
     columns: [
-      { title: t("Name"), cell: (one) => one.namespaceShowName },
+      { title: t("Name"), cell: nameOf },
       {
         title: t("Namespace ID"),
         cell: ({ namespace }) => h("a", { href: href("configs", { namespace }) }, text(namespace)),
       },
-      { title: t("Description"), cell: (one) => one.namespaceDesc, isMinor: true },
+      { title: t("Description"), cell: descriptionOf, isMinor: true },
       { title: t("Configs"), cell: (one) => count(one.configCount), width: "84px" },
       { title: t("Actions"), cell: buttonsOf, width: "22%" },
     ],
@@ -123,6 +161,9 @@ export function show(page) {
     class: "primary",
   });
   page.head(t("Namespaces"), create);
-  fill(page.body, spaces.element);
-  page.watch({ path: `${path}/list` }, spaces.show);
+  const about = t(
+    "Namespaces separate the configs and services of environments or teams. The built-in namespace public cannot be edited or marked as production.",
+  );
+  fill(page.body, h("p", { class: "dim" }, about), spaces.element);
+  watchSpaces(page, spaces.show);
 }

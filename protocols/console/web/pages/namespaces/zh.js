@@ -14,6 +14,11 @@ export default {
   Name: "名称",
   "Namespace ID": "命名空间 ID",
   "New namespace": "新建命名空间",
+  "Production namespace": "生产命名空间",
+  "All users see a red mark before they change anything in it. It is stored as {tag} at the start of the description.":
+    "所有用户在修改其中内容前都会看到红色标记。该标记以 {tag} 的形式保存在描述的开头。",
+  "Namespaces separate the configs and services of environments or teams. The built-in namespace public cannot be edited or marked as production.":
+    "命名空间用于隔离不同环境或团队的配置和服务。内置的 public 命名空间不能编辑，也不能标记为生产。",
   Save: "保存",
   "The namespace was updated.": "已修改命名空间。",
   "The namespace was created.": "已创建命名空间。",

@@ -1,10 +1,15 @@
 // The cluster at a glance.
-import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
+import { badge, fill, h, text } from "../../lib/dom.js";
+import { href } from "../../lib/page.js";
+import { gate, may } from "../../lib/rights.js";
+import { spaceLabel } from "../../lib/spaces.js";
 import { table } from "../../lib/table.js";
 import { bytes, count, t } from "../../lib/words.js";
+import { areas } from "../../shell/frame.js";
+import { icon } from "../../shell/icons.js";
 import { chart, spanMs } from "./chart.js";
-import { exposureCard } from "./exposure.js";
 import { problemsOf } from "./status.js";
+import { unhealthyHref, unhealthyLocator } from "./unhealthy.js";
 
 /** @typedef {import("./status.js").Status} Status */
 /** @typedef {import("./status.js").Figure} Figure */
@@ -90,7 +95,7 @@ function nodeTable() {
   const columns = [
     {
       title: t("Node"),
-      width: "clamp(170px, 25vw, 320px)",
+      width: "clamp(170px, 22vw, 320px)",
       cell: (row) =>
         h(
           "span",
@@ -110,50 +115,145 @@ function nodeTable() {
   return table({ label: t("Nodes"), empty: "", columns });
 }
 
-/** @param {Status} status */
-function holdings(status) {
-  /** @param {number | undefined} value */
-  const shown = (value) => h("strong", {}, value === undefined ? "–" : count(value));
-  return facts([
-    [t("Configs"), shown(status.configs)],
-    [t("Services"), shown(status.services)],
-    [t("Instances"), shown(status.instances)],
-    [t("Unhealthy instances"), shown(status.instancesUnhealthy)],
-  ]);
+/**
+ * A link that only users who can open the area see.
+ * @param {string} name
+ * @param {string} label
+ */
+function areaLink(name, label) {
+  const need = areas().find((area) => area.name === name)?.need;
+  const link = h("a", { href: href(name) }, label);
+  return need ? gate(link, need) : link;
+}
+
+/** The counts, each with a link to what it counts. */
+function tiles() {
+  /**
+   * @param {string} label
+   * @param {string} picture
+   * @param {string} address
+   */
+  const tile = (label, picture, address) => {
+    const value = h("strong", {}, "–");
+    const link = h(
+      "a",
+      { class: "card", href: address },
+      icon(picture),
+      h("span", {}, label),
+      value,
+    );
+    return { link, element: value };
+  };
+  const all = {
+    configs: tile(t("Configs"), "configs", href("configs", { namespace: "*" })),
+    services: tile(t("Services"), "services", href("services")),
+    instances: tile(t("Instances"), "nodes", href("services")),
+    instancesUnhealthy: tile(t("Unhealthy instances"), "exposure", unhealthyHref()),
+  };
+  const links = Object.values(all).map((one) => one.link);
+  return {
+    element: h("div", { class: "charts holdings" }, links),
+    /**
+     * @param {Status} status
+     * @param {string[]} unhealthyIn
+     */
+    show(status, unhealthyIn) {
+      for (const [name, { element }] of Object.entries(all)) {
+        const value = status[/** @type {keyof typeof all} */ (name)];
+        fill(element, value === undefined ? "–" : count(value));
+      }
+      all.instancesUnhealthy.link.href = unhealthyHref(unhealthyIn[0]);
+      all.instancesUnhealthy.element.classList.toggle("alarm", !!status.instancesUnhealthy);
+    },
+  };
+}
+
+/**
+ * @param {import("./status.js").Problem} problem
+ * @param {string[]} unhealthyIn
+ */
+function problemLine({ tone, text: message, cause }, unhealthyIn) {
+  /** @param {string} [id] */
+  const services = (id) =>
+    h(
+      "a",
+      { href: unhealthyHref(id) },
+      id ? t("Show in {namespace}", { namespace: spaceLabel(id) }) : t("Show the services"),
+    );
+  return h(
+    "p",
+    { class: `notice row linked ${tone}` },
+    h("span", {}, message),
+    cause === "cluster" && areaLink(cause, t("Show the cluster")),
+    cause === "audit" && areaLink(cause, t("Show the audit log")),
+    cause === "services" && (unhealthyIn.length > 0 ? unhealthyIn.map(services) : services()),
+  );
+}
+
+/**
+ * Stays hidden from users who are not allowed to read the report.
+ * @param {import("../../lib/page.js").Page} page
+ */
+function exposureLine(page) {
+  const line = h("p", { hidden: true });
+  const call = { path: "/muster/v1/cluster/exposure" };
+  /** @param {import("../exposure/index.js").Report} report */
+  const show = ({ mode, warnings }) => {
+    const values = { mode, count: warnings.length };
+    line.className = `notice row linked ${warnings.length > 0 ? "warn" : ""}`;
+    fill(
+      line,
+      h("span", {}, t("Security mode: {mode}. Exposure warnings: {count}.", values)),
+      h("a", { href: href("exposure") }, t("Show the exposure report")),
+    ).hidden = false;
+  };
+  may(call).then((allowed) => allowed && !page.signal.aborted && page.watch(call, show));
+  return line;
 }
 
 /** @param {import("../../lib/page.js").Page} page */
 export function show(page) {
   page.head(t("Overview"));
   const problems = h("div", { class: "stack tight", role: "status" });
-  const held = h("div", { class: "holdings" });
-  const nodes = nodeTable();
-  const curves = charts();
+  const [held, nodes, curves] = [tiles(), nodeTable(), charts()];
+  const pictures = curves.map((one) => one.element);
   fill(
     page.body,
     problems,
-    card(t("Cluster data"), held),
+    held.element,
     nodes.element,
-    h(
-      "div",
-      { class: "charts" },
-      curves.map((one) => one.element),
-    ),
-    exposureCard(page),
+    h("div", { class: "charts" }, pictures),
+    exposureLine(page),
   );
-  page.watch({ path: "/muster/v1/cluster/status" }, (/** @type {Status} */ status) => {
-    const at = Date.now();
-    samples = [...samples.filter((one) => at - one.at < spanMs), { at, figures: status.figures }];
+  /** @type {Status} */
+  let status;
+  /** @type {string[]} */
+  let unhealthyIn = [];
+  let shown = "";
+  const draw = () => {
+    held.show(status, unhealthyIn);
     const found = problemsOf(status, failingShare());
-    const lines = found.length > 0 ? found : [{ tone: "good", text: t("No problems detected.") }];
+    if (found.length === 0) found.push({ tone: "good", text: t("No problems detected.") });
     // Skip identical updates, which a screen reader would announce every
     // second.
-    if (problems.textContent !== lines.map((one) => one.text).join(""))
-      fill(
-        problems,
-        lines.map((one) => h("p", { class: `notice ${one.tone}` }, one.text)),
-      );
-    fill(held, holdings(status));
+    const wanted = JSON.stringify([found, unhealthyIn]);
+    if (wanted === shown) return;
+    shown = wanted;
+    fill(
+      problems,
+      found.map((one) => problemLine(one, unhealthyIn)),
+    );
+  };
+  const locate = unhealthyLocator(page.signal, (found) => {
+    unhealthyIn = found;
+    draw();
+  });
+  page.watch({ path: "/muster/v1/cluster/status" }, (/** @type {Status} */ now) => {
+    const at = Date.now();
+    status = now;
+    samples = [...samples.filter((one) => at - one.at < spanMs), { at, figures: status.figures }];
+    draw();
+    locate(status.instancesUnhealthy);
     nodes.show(nodeRows(status));
     for (const one of curves) one.show(one.points());
   });

@@ -32,12 +32,15 @@ import { bytes, t } from "../../lib/words.js";
  * @property {number} [instancesUnhealthy]
  */
 
-/** @typedef {{tone: "bad" | "warn", text: string}} Problem */
+/**
+ * @typedef {"cluster" | "audit" | "services"} Cause the area that shows more
+ * @typedef {{tone: "bad" | "warn" | "good", text: string, cause?: Cause}} Problem
+ */
 
-/** @param {string} text @returns {Problem} */
-const bad = (text) => ({ tone: "bad", text });
-/** @param {string} text @returns {Problem} */
-const warn = (text) => ({ tone: "warn", text });
+/** @type {(text: string) => Problem} */
+const bad = (text) => ({ tone: "bad", text, cause: "cluster" });
+/** @type {(text: string, cause?: Cause) => Problem} */
+const warn = (text, cause = "cluster") => ({ tone: "warn", text, cause });
 
 /**
  * The thresholds are those of deploy/monitoring/alerts.yml.
@@ -59,7 +62,7 @@ function problemsOfNode({ address: node, state }, own) {
     own.memoryLimitBytes > 0 &&
       own.memoryBytes > 0.9 * own.memoryLimitBytes &&
       warn(t("{node} is using over 90% of its memory.", { node })),
-    own.auditLost > 0 && warn(t("{node} has lost audit log records.", { node })),
+    own.auditLost > 0 && warn(t("{node} has lost audit log records.", { node }), "audit"),
     own.mirrorLagSeconds > 60 &&
       warn(t("The SQL mirror is over a minute behind {node}.", { node })),
   ];
@@ -89,9 +92,9 @@ export function problemsOf(
     ),
     failingShare > 0.05 && warn(t("Over 5% of HTTP requests are failing.")),
     servicesDown > 0 &&
-      warn(t("Services without a healthy instance: {count}", { count: servicesDown })),
+      warn(t("Services without a healthy instance: {count}", { count: servicesDown }), "services"),
     instancesUnhealthy > 0 &&
-      warn(t("Unhealthy instances: {count}", { count: instancesUnhealthy })),
+      warn(t("Unhealthy instances: {count}", { count: instancesUnhealthy }), "services"),
     versions.size > 1 && warn(t("The nodes run different versions.")),
   ].filter((one) => one !== false);
   return all.sort((a, b) => Number(b.tone === "bad") - Number(a.tone === "bad"));

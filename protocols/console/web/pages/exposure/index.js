@@ -1,6 +1,6 @@
 // What callers without credentials can do on each port of this node.
-import { card, fill, h } from "../../lib/dom.js";
-import { may } from "../../lib/rights.js";
+import { fill, h } from "../../lib/dom.js";
+import { session } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 
@@ -18,35 +18,35 @@ import { t } from "../../lib/words.js";
 /** @param {string[]} subjects */
 const listed = (subjects) => subjects.join(", ") || t("nothing");
 
-/**
- * Stays hidden from users who are not allowed to read the report.
- * @param {import("../../lib/page.js").Page} page
- */
-export function exposureCard(page) {
+/** @param {import("../../lib/page.js").Page} page */
+export function show(page) {
   /** @type {import("../../lib/table.js").Column<Api>[]} */
   const columns = [
-    { title: t("API and address"), cell: (row) => `${row.name}, ${row.address}` },
+    {
+      title: t("API and address"),
+      cell: (row) => `${row.name}, ${row.address}`,
+      width: "max(140px, 25vw)",
+    },
     { title: "TLS", width: "100px", cell: (row) => row.tls, isMinor: true },
     { title: t("Authentication"), cell: (row) => row.authentication, isMinor: true },
     { title: t("Anonymous read"), cell: (row) => listed(row.anonymousRead) },
     { title: t("Anonymous write"), cell: (row) => listed(row.anonymousWrite) },
   ];
-  const title = t("Exposure of this node");
-  const apis = table({ label: title, empty: "", columns });
+  const apis = table({ label: t("Exposure of this node"), empty: "", columns });
   const summary = h("div", { class: "stack tight" });
-  const element = card(title, summary, apis.element);
-  element.hidden = true;
-  const call = { path: "/muster/v1/cluster/exposure" };
-  /** @param {Report} report */
-  const show = (report) => {
+  const about = t(
+    "This report shows what callers without credentials can do on each port of {node}. It is derived from the node's settings and ignores stored grants, such as the policies of Consul's anonymous token.",
+    { node: session.address },
+  );
+  page.head(t("Exposure report"));
+  fill(page.body, h("p", { class: "dim" }, about), summary, apis.element);
+  page.watch({ path: "/muster/v1/cluster/exposure" }, (/** @type {Report} */ report) => {
     fill(
       summary,
-      h("p", {}, t("Security mode: {mode}", { mode: report.mode })),
+      h("h2", {}, t("Security mode: {mode}", { mode: report.mode })),
       report.warnings.map((warning) => h("p", { class: "notice warn" }, warning)),
+      report.warnings.length === 0 && h("p", { class: "notice good" }, t("No warnings.")),
     );
     apis.show(report.apis);
-    element.hidden = false;
-  };
-  may(call).then((allowed) => allowed && !page.signal.aborted && page.watch(call, show));
-  return element;
+  });
 }
