@@ -1,7 +1,12 @@
 #include "protocols/conflux/module.hpp"
 
+#include <algorithm>
 #include <memory>
+#include <optional>
+#include <string_view>
 #include <utility>
+
+#include <spdlog/spdlog.h>
 
 #include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/access/routes.hpp"
@@ -11,6 +16,7 @@
 #include "protocols/conflux/grpc/services.hpp"
 #include "protocols/conflux/guards/routes.hpp"
 #include "protocols/conflux/guards/sealer.hpp"
+#include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/http/routes.hpp"
 #include "protocols/conflux/maintenance/maintenance_jobs.hpp"
 #include "protocols/conflux/maintenance/routes.hpp"
@@ -24,6 +30,45 @@
 namespace muster::conflux {
 
 namespace {
+
+using console_route = std::pair<http::method, std::string_view>;
+
+/// Tenants, roles, webhooks, keys and cluster operations are not among these.
+constexpr console_route console_rows[] = {
+    {http::method::get, "/v1/mgt/configs"},
+    {http::method::get, "/v1/configs/{tenant}/{app}/{env}/{name}"},
+    {http::method::get, "/v1/configs/{tenant}/{app}/{env}/{name}/versions"},
+    {http::method::get,
+     "/v1/configs/{tenant}/{app}/{env}/{name}/versions/{version_id}"},
+    {http::method::get, "/v1/configs/{tenant}/{app}/{env}/{name}/resolve"},
+    {http::method::post, "/v1/configs/{tenant}/{app}/{env}/{name}/publish"},
+    {http::method::put, "/v1/configs/{tenant}/{app}/{env}/{name}/releases"},
+    {http::method::get, "/v1/mgt/proposals"},
+    {http::method::get, "/v1/mgt/proposals/{id}"},
+    {http::method::post, "/v1/mgt/proposals/{id}/approve"},
+    {http::method::post, "/v1/mgt/proposals/{id}/reject"},
+    {http::method::post, "/_auth/check"}};
+
+/// The handlers check Conflux's roles and quotas, and write the audit records.
+std::optional<common::permission> console_permission(const common::route& row) {
+  if (std::ranges::count(console_rows, console_route{row.verb, row.pattern})
+      == 0)
+    return std::nullopt;
+  // The console sends no webhook signature, so a decision needs a login.
+  return row.needs.what == common::action::none ? gated : row.needs;
+}
+
+/// Without accounts, only its address keeps callers away from the shared port,
+/// and the console must not bypass that.
+bool is_offered_in_console(const frontend::module_context& context) {
+  if (context.auth.any() || context.address == context.server_address
+      || context.address == "0.0.0.0" || context.address == "::")
+    return true;
+  spdlog::info("the console's Conflux pages are disabled, because they would "
+               "bypass shared.address. Set core.auth.console.enabled to use "
+               "them with a login");
+  return false;
+}
 
 class conflux_module final : public frontend::api_module {
 public:
@@ -64,6 +109,17 @@ public:
     for (auto* products_of : {access_products, cluster_products})
       for (auto& one : products_of(shared_))
         out.http.push_back(std::move(one));
+    return out;
+  }
+
+  std::optional<frontend::console_api>
+  console_routes(const frontend::module_context& context) const override {
+    if (!is_offered_in_console(context))
+      return std::nullopt;
+    frontend::console_api out{config_products(shared_), &console_permission,
+                              context.http_port};
+    for (auto& one : access_products(shared_))
+      out.routes.push_back(std::move(one));
     return out;
   }
 

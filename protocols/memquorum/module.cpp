@@ -1,8 +1,10 @@
 #include "protocols/memquorum/module.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -54,6 +56,29 @@ process_calls process_calls_of(const frontend::module_context& context) {
   return {shut_down, process.log_level, std::move(metrics_text)};
 }
 
+/// Shutdown, leadership transfer and the log level are not among these.
+constexpr std::string_view console_paths[] = {
+    "/api/v1/memory/shards", "/api/v1/memory/users/{userId}/keys",
+    "/api/v1/memory/get", "/api/v1/memory/set", "/api/v1/memory/delete"};
+
+std::optional<common::permission> console_permission(const common::route& row) {
+  if (std::ranges::count(console_paths, row.pattern) == 0)
+    return std::nullopt;
+  return row.needs;
+}
+
+/// Without accounts, only its address keeps callers away from the shared port,
+/// and the console must not bypass that.
+bool is_offered_in_console(const frontend::module_context& context) {
+  if (context.auth.any() || context.address == context.server_address
+      || context.address == "0.0.0.0" || context.address == "::")
+    return true;
+  spdlog::info("the console's MemQuorum pages are disabled, because they would "
+               "bypass shared.address. Set core.auth.console.enabled to use "
+               "them with a login");
+  return false;
+}
+
 class memquorum_module final : public frontend::api_module {
 public:
   result<void> start(const frontend::module_context& context) override {
@@ -81,6 +106,14 @@ public:
 
   frontend::api_tables tables() const override {
     return {{http_product(shared_)}, {grpc_services(shared_)}};
+  }
+
+  std::optional<frontend::console_api>
+  console_routes(const frontend::module_context& context) const override {
+    if (!is_offered_in_console(context))
+      return std::nullopt;
+    return frontend::console_api{
+        {http_product(shared_)}, &console_permission, context.http_port};
   }
 
   result<void> on_listening(const frontend::module_context& context) override {

@@ -26,6 +26,15 @@ reach_into_main_port(const common::route& row) {
   // look.
   if (row.pattern == "/v1/cluster/status")
     needs.where = common::scope::metrics;
+  if (row.pattern == "/v3/admin/core/lock/list")
+    return needs;
+  // Clients release locks too often to record it, but here a person takes a
+  // lock away from its holder.
+  if (row.pattern == "/v3/client/lock" && row.verb == http::method::del) {
+    needs.recorded = common::audited::by_action;
+    needs.subject = common::audit_subject::other;
+    return needs;
+  }
   for (const auto* front : {"/v3/console/", "/v3/auth/", "/v1/cluster/"})
     if (row.pattern.starts_with(front) && !row.pattern.contains("/oauth/"))
       return needs;
