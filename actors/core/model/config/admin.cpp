@@ -168,7 +168,14 @@ public:
       : state_(state), what_(what), answer_(answer),
         config_(key_of(what.key())) {}
 
-  void find_config() { add_config(config_); }
+  /// The result's `name` says where to change a config that is read-only.
+  void find_config() {
+    add_config(config_);
+    if (answer_.rows().empty())
+      return;
+    if (auto refusal = refusal_of_manager(state_, config_))
+      answer_.mutable_rows(0)->set_name(std::move(*refusal));
+  }
 
   void find_by_ids() {
     for (const auto id : what_.ids()) {

@@ -3,15 +3,19 @@
 #include <map>
 #include <optional>
 
+#include "actors/core/access/pattern.hpp"
 #include "actors/core/model/config/admin.hpp"
+#include "actors/core/model/config/tables.hpp"
+#include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/limits/keyed_table.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 
-/// Lists the groups of a namespace. Partitions have config ids in memory but
-/// names only in their tables, so each name is read once and cached.
+/// Lists the groups and the deleted configs of a namespace. Partitions have
+/// config ids in memory but names only in their tables, so each name is read
+/// once and cached.
 namespace muster::nacos::configs {
 
 namespace {
@@ -181,7 +185,179 @@ std::string groups_json(const census& all, const access::caller& caller) {
   return out;
 }
 
+// -- deleted configs ----------------------------------------------------------
+
+constexpr std::size_t deleted_max = 200;
+/// Limits the time and memory of one request, per partition.
+constexpr std::size_t scanned_rows_max = 100'000;
+/// Only changes to gray versions can follow a deletion, so a config's older
+/// rows are skipped.
+constexpr std::size_t newest_rows_max = 64;
+
+struct newest_rows {
+  std::uint64_t time_ms = 0;
+  std::vector<std::uint64_t> nids;
+};
+
+struct history_scan {
+  /// By the config's key.
+  std::map<std::string, newest_rows, std::less<>> configs;
+  bool is_complete = true;
+};
+
+/// Adds the configs that have history rows with this prefix. If no rows are to
+/// be kept, the query for excess rows returns the keys of all.
+awaitable<result<void>> scan_history(common::asker by, partition_id partition,
+                                     const std::string& prefix,
+                                     history_scan& into) {
+  constexpr auto domain = model::config_admin_domain::number;
+  question what;
+  what.set_kind(question::EXCESS);
+  what.mutable_cursor()->set_from(prefix);
+  for (std::size_t scanned = 0; scanned < scanned_rows_max;) {
+    if (const auto fine = check_time(by); !fine)
+      co_return fine;
+    api::query query{by.meta, partition, {}};
+    model::pack(domain, what, query.what);
+    const auto answer =
+        co_await common::ask(by.node.tables(partition), std::move(query));
+    if (!answer)
+      co_return std::unexpected(answer.error());
+    const auto found = model::unpack<findings>(domain, *answer->what);
+    if (!found
+        || found->excess().keys_size()
+               != found->excess().change_times_ms_size())
+      co_return fail(errc::internal,
+                     "a partition did not return its history; try again");
+    for (int i = 0; i < found->excess().keys_size(); ++i, ++scanned) {
+      const std::string_view key = found->excess().keys(i);
+      const auto config = model::config_of_history(key);
+      std::uint64_t inverted = 0;
+      if (!key.starts_with(prefix)
+          || !key_codec::decode(key.substr(config.size()), inverted))
+        co_return result<void>{};
+      auto& rows = into.configs[std::string(config)];
+      if (rows.nids.empty())
+        rows.time_ms = found->excess().change_times_ms(i);
+      if (rows.nids.size() < newest_rows_max)
+        rows.nids.push_back(~inverted);
+    }
+    auto next = found->cursor().from();
+    if (!next.starts_with(prefix))
+      co_return result<void>{};
+    const auto unfinished = into.configs.find(model::config_of_history(next));
+    if (unfinished != into.configs.end()
+        && unfinished->second.nids.size() == newest_rows_max)
+      next = model::history_key(unfinished->first, 0);
+    what.mutable_cursor()->set_from(std::move(next));
+  }
+  into.is_complete = false;
+  co_return result<void>{};
+}
+
+using absent_config = std::pair<config_key, newest_rows>;
+
+/// Returns the requested configs that have a history but no formal version,
+/// most recently changed first.
+std::vector<absent_config> absent_ones(history_scan& scan, const census& now,
+                                       const http::request& request) {
+  for (const auto& [group, members] : now.groups)
+    for (const auto& one : members)
+      scan.configs.erase(key_codec::encode(now.space, group, one.data_id));
+  const auto pattern_of = [&](std::string_view name) {
+    const auto text = request.params().get(name);
+    return access::pattern::glob(text.empty() ? "*" : text);
+  };
+  const auto group = pattern_of("groupName");
+  const auto data_id = pattern_of("dataId");
+  std::vector<absent_config> out;
+  for (auto& [bytes, rows] : scan.configs) {
+    auto key = model::parse_config_key(bytes);
+    if (group.matches(key.group) && data_id.matches(key.data_id)
+        && request.caller.may(
+            common::action::read,
+            resource_name(config_type, {key.space, key.group, key.data_id})))
+      out.emplace_back(std::move(key), std::move(rows));
+  }
+  std::ranges::stable_sort(out, std::greater{}, [](const absent_config& one) {
+    return one.second.time_ms;
+  });
+  return out;
+}
+
+/// Writes the config if its last formal change is a deletion. Returns whether
+/// it is: a config can also have had only gray versions.
+awaitable<result<bool>> write_deletion(context& c, const absent_config& one,
+                                       common::json_out& json) {
+  const key_view key{one.first.space, one.first.group, one.first.data_id};
+  for (const auto nid : one.second.nids) {
+    auto what = question_about(question::CHANGES, key);
+    what.set_with_content(false);
+    what.add_ids(nid);
+    const auto found = co_await inquire(asker_of(c), what);
+    if (!found)
+      co_return std::unexpected(found.error());
+    if (found->rows().empty())
+      break;
+    const auto& row = found->rows(0).history();
+    if (row.publish_type() == "gray")
+      continue;
+    if (row.op() != "D")
+      break;
+    write_names(json.object(), c, nid, key);
+    text_or_null(json, "srcUser", row.user());
+    json.member("srcIp", row.source_ip())
+        .member("modifyTime", row.change_time_ms())
+        .end();
+    co_return true;
+  }
+  co_return false;
+}
+
 } // namespace
+
+handled list_deleted(context& c) {
+  const auto given = c.request.params().get(names_of(c.request).space);
+  if (const auto fine = check_key(c, {given, {}, {}}); !fine)
+    co_return refuse(fine.error());
+  const std::string space{space_or_public(given)};
+  // With an exact group, only that group's history is read.
+  const std::string group{c.request.params().get("groupName")};
+  const auto prefix = group.empty() || group.contains('*')
+                          ? key_codec::encode(space)
+                          : key_codec::encode(space, group);
+  history_scan scan;
+  for (std::uint32_t i = 1; i <= c.node.facts().partitions; ++i) {
+    const auto done =
+        co_await scan_history(asker_of(c), partition_id{i}, prefix, scan);
+    if (!done)
+      co_return refused(done.error());
+  }
+  const auto now = co_await census_of(asker_of(c), space);
+  if (!now)
+    co_return refused(now.error());
+  std::function<result<std::vector<absent_config>>()> job = [&] {
+    return absent_ones(scan, **now, c.request);
+  };
+  const auto absent = co_await common::run_on_worker(std::move(job));
+  if (!absent)
+    co_return refused(absent.error());
+  std::string out;
+  common::json_out json(out);
+  json.object().key("items").array();
+  auto next = absent->begin();
+  for (std::size_t count = 0; next != absent->end() && count < deleted_max;
+       ++next) {
+    const auto is_written = co_await write_deletion(c, *next, json);
+    if (!is_written)
+      co_return refused(is_written.error());
+    count += *is_written ? 1U : 0U;
+  }
+  json.end()
+      .member("isComplete", scan.is_complete && next == absent->end())
+      .end();
+  co_return data_answer(c, std::move(out));
+}
 
 handled list_groups(context& c) {
   const auto given = c.request.params().get(names_of(c.request).space);

@@ -13,6 +13,7 @@ handled list_namespace(context& c);
 
 // groups.cpp
 handled list_groups(context& c);
+handled list_deleted(context& c);
 
 // changes.cpp
 handled remove_by_ids(context& c);

@@ -237,6 +237,8 @@ handled list_history(context& c) {
   std::string out;
   json_out json(out);
   begin_page(json, *which, found->total());
+  // Nacos lists no MD5s. The console needs them to recognize a rollback.
+  const bool with_md5 = c.request.params().get("withMd5") == "true";
   for (const auto& one : found->rows()) {
     const auto& row = one.history();
     begin_change(json, c, *key, row);
@@ -245,7 +247,8 @@ handled list_history(context& c) {
           .member("encryptedDataKey", nullptr)
           .member("grayName", row.gray_name())
           .member("extInfo", ext_info(row, one.name()));
-    json.member("md5", nullptr).end();
+    text_or_null(json, "md5", with_md5 ? row.md5() : std::string_view{});
+    json.end();
   }
   json.end().end();
   co_return data_answer(c, std::move(out));

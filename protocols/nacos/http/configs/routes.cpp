@@ -126,6 +126,8 @@ constexpr common::route rows[] = {
      compat_switch::none, &serve<get_previous>},
     {method::get, "/v3/admin/cs/history/configs", in_admin.read_all,
      compat_switch::none, &serve<list_namespace>},
+    {method::get, "/v3/admin/cs/history/deleted", in_admin.somebody,
+     compat_switch::none, &serve<list_deleted>},
     {method::post, "/v3/admin/cs/history/rollback", in_admin.write,
      compat_switch::none, &serve<roll_back>, 0, false, points::config_publish},
 
@@ -167,6 +169,8 @@ constexpr common::route rows[] = {
      compat_switch::none, &serve<get_previous>},
     {method::get, "/v3/console/cs/history/configs", in_console.read_all,
      compat_switch::none, &serve<list_namespace>},
+    {method::get, "/v3/console/cs/history/deleted", in_console.somebody,
+     compat_switch::none, &serve<list_deleted>},
     {method::post, "/v3/console/cs/history/rollback", in_console.write,
      compat_switch::none, &serve<roll_back>, 0, false, points::config_publish},
 

@@ -92,6 +92,17 @@ awaitable<or_error<std::optional<stored_config>>> find_named(context& c) {
   co_return std::move(*found);
 }
 
+/// Returns the text that would refuse a write, or an empty one. A description
+/// does not prove that a config is managed, because anyone can set it.
+awaitable<result<std::string>> read_only_reason(context& c, key_view key) {
+  auto what = question_about(question::CONFIG, key);
+  what.set_with_content(false);
+  const auto found = co_await inquire(asker_of(c), what);
+  if (!found)
+    co_return std::unexpected(found.error());
+  co_return found->rows().empty() ? std::string() : found->rows(0).name();
+}
+
 } // namespace
 
 api::tally& blur_searches() noexcept {
@@ -114,6 +125,13 @@ handled get_detail(context& c) {
   write_names(json.object(), c, record.id(), (*found)->key.view());
   write_basics(json, record);
   write_remarks(json, c, record);
+  if (is_in(c, dialect::console)) {
+    const auto reason = co_await read_only_reason(c, (*found)->key.view());
+    if (!reason)
+      co_return refused(reason.error());
+    if (!reason->empty())
+      json.member("readOnlyReason", *reason);
+  }
   json.member("content", record.content())
       .member("encryptedDataKey", record.encrypted_data_key())
       .end();
