@@ -61,6 +61,8 @@ def edit_publish_and_roll_back(browser: Browser) -> None:
         desk.button("Cancel", desk.dialog).click()
         expect(desk.row("timeout")).to_contain_text("300")
         desk.button("Publish").click()
+        place = f"{app} › PRO › default › application Production"
+        expect(desk.dialog.locator(".place")).to_have_text(place)
         desk.confirm("Publish")
         latest = portal.do("GET", f"{path}/releases/latest")
         assert latest["configurations"] == {"timeout": "300", "odd": HOSTILE}, latest
@@ -68,10 +70,17 @@ def edit_publish_and_roll_back(browser: Browser) -> None:
         desk.link("Releases").click()
         expect(desk.row(latest["name"])).to_contain_text("In effect")
         desk.button("Roll back to this", desk.row(first["name"])).click()
+        expect(desk.dialog.locator(".place")).to_have_text(place)
         expect(desk.dialog.locator("ins")).to_contain_text("100")
         desk.inspect()
         desk.confirm("Roll back")
         assert portal.do("GET", f"{path}/releases/latest")["id"] == first["id"]
+
+        desk.open(f"configs/edit?namespace=apollo-pro&group={app}:default"
+                  "&dataId=application.properties")
+        desk.link("Open the source").click()
+        expect(desk.main.get_by_role("navigation", name="Breadcrumb")).to_contain_text("PRO")
+        expect(desk.row("timeout")).to_be_visible()
 
 
 def a_gray_branch_without_accounts(browser: Browser) -> None:

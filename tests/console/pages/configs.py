@@ -66,7 +66,7 @@ def expect_diff(desk: Desk, gone: list[str], come: list[str]) -> None:
 
 
 def expect_found(desk: Desk, names: list[str]) -> None:
-    expect(desk.main.get_by_role("cell").get_by_role("link")).to_have_text(names)
+    expect(desk.main.locator("td > a")).to_have_text(names)
 
 
 def says(desk: Desk, english: str, **values: object) -> Locator:
@@ -129,6 +129,7 @@ def finds_a_config_and_publishes_a_change(desk: Desk) -> None:
     expect(desk.main.locator(".editor .value")).to_have_text(["9090", "3"])
     desk.button("Review and publish").click()
     expect(desk.dialog).to_contain_text(desk.t("The syntax is valid."))
+    expect(desk.dialog.locator(".place")).to_contain_text(space)
     expect_diff(desk, ["  port: 8080"], ["  port: 9090"])
     desk.inspect()
     desk.confirm("Publish")
@@ -149,12 +150,20 @@ def rolls_back_from_the_history(desk: Desk) -> None:
     desk.button("Compare", changes.last).click()
     expect_diff(desk, ["size=1"], ["size=2"])
     desk.button("Close", desk.dialog).click()
-    desk.button("Roll back", changes.last).click()
-    expect_diff(desk, ["size=3"], ["size=1"])
+    expect(changes.first).to_contain_text(desk.t("In effect"))
+    desk.button("Roll back to this", changes.last).click()
+    expect(desk.dialog.locator(".place")).to_contain_text("public")
+    expect_diff(desk, ["size=3"], ["size=2"])
     desk.confirm("Roll back")
     now = stored(desk, key)
-    assert (now["content"], now["desc"]) == ("size=1\n", "of 1"), now
-    expect(changes).to_have_count(3)
+    assert (now["content"], now["desc"]) == ("size=2\n", "of 2"), now
+    expect(desk.main.locator(".when .badge")).to_have_text(
+        [desk.t(kind) for kind in ("Rollback", "Updated", "Updated", "First published")])
+    desk.button("Compare", changes.last).click()
+    desk.button("Undo this change", desk.dialog).click()
+    expect_diff(desk, ["size=2"], ["size=1"])
+    desk.confirm("Roll back")
+    assert stored(desk, key)["content"] == "size=1\n"
 
 
 def releases_gray_and_sees_who_gets_what(desk: Desk) -> None:
@@ -283,9 +292,10 @@ def encrypted_values_wait_until_asked_for(desk: Desk) -> None:
     now = stored(desk, key)
     assert (now["content"], now["encryptedDataKey"]) == ("SECRET-2", "SECRET-key"), now
     expect(desk.button("Review and publish")).to_be_hidden()
-    for sub, label in (("history", "Compare"), ("history", "Roll back"), ("grays", "Promote")):
+    for sub, label in (("history", "Compare"), ("history", "Roll back to this"),
+                       ("grays", "Promote")):
         visit(desk, sub, key)
-        desk.button(label).first.click()
+        desk.button(label).last.click()
         expect_veiled_dialog()
         desk.page.keyboard.press("Escape")
     desk.button("Compare").click()
@@ -349,7 +359,7 @@ def a_listener_has_what_it_last_reported(desk: Desk) -> None:
     visit(desk, "listeners", key)
     node = desk.cluster.nodes[-1]
     with contextlib.closing(PushedConnection(node.host, node.sdk_port)) as sdk:
-        for md5, shown in (("", "No version yet"), ("0" * 32, "Older version"),
+        for md5, shown in (("", "No version yet"), ("0" * 32, "Outdated"),
                            (hashlib.md5(SHOP.encode()).hexdigest(), "Formal")):
             sdk.call("ConfigBatchListenRequest", {"listen": True, "configListenContexts": [
                 {"tenant": key["namespaceId"], "group": "orders", "dataId": "shop.yml",
@@ -478,8 +488,8 @@ def a_reader_of_a_pattern_finds_theirs_and_no_action(desk: Desk) -> None:
     with desk.other(user) as reader:
         def expect_offered(*labels: str) -> None:
             reader.settle()
-            expect(reader.main.locator(":is(button, .button):not(.tree *):visible")).to_have_text(
-                list(labels))
+            expect(reader.main.locator(
+                ":is(button, .button):not(.tree *, th *):visible")).to_have_text(list(labels))
             expect(reader.main.locator(".notice.bad")).to_have_count(0)
 
         reader.open("configs")
@@ -491,7 +501,7 @@ def a_reader_of_a_pattern_finds_theirs_and_no_action(desk: Desk) -> None:
         expect_found(reader, ["app-db"])
         reader.main.get_by_role("link", name="app-db").click()
         expect(editor(reader)).to_have_value("x")
-        expect_offered()
+        expect_offered("Compare")
         expect(editor(reader)).not_to_be_editable()
         reader.link("History").click()
         expect_offered("Compare", "Compare")
@@ -547,7 +557,7 @@ def lines_do_the_same(desk: Desk, tool: str, folder: Path) -> None:
     run()
     assert stored(desk, key_of(other, "app"))["md5"] == now["md5"]
     desk.link("History").click()
-    desk.button("Roll back").first.click()
+    desk.button("Roll back to this").first.click()
     run()
     assert stored(desk, key)["content"] == "old\r\n"
     desk.open(f"configs?namespace={space}")

@@ -36,9 +36,24 @@ def scroll_through(desk: Desk, area: str, label: str, search: str) -> None:
     expect(last).to_be_in_viewport(ratio=0.9)
     expect(rows.get_by_role("columnheader").first).to_be_in_viewport()
     assert rows.get_by_role("row").count() < 50
+    if area == "configs":
+        # Sorting the loaded rows alone would show a wrong order.
+        desk.button("Data ID").click()
+        expect(desk.page.get_by_text("Lists of up to 2,000 rows can be sorted.")).to_be_visible()
+        expect(rows.locator("[aria-sort]")).to_have_count(0)
+        desk.field("Select all").click()
+        expect(desk.main).to_contain_text("Selected: 2,000")
     desk.field(search).fill("many-01777")
     expect(rows).to_have_attribute("aria-rowcount", "11")
     expect(desk.row("many-017779")).to_be_in_viewport()
+    if area == "configs":
+        desk.field(search).fill("many-017")
+        expect(rows).to_have_attribute("aria-rowcount", "1001")
+        for first in ("many-017000", "many-017999"):
+            desk.button("Data ID").click()
+            expect(rows.locator("[aria-rowindex='2']")).to_contain_text(first)
+        desk.open("configs/compare")
+        expect(desk.main).to_contain_text("Up to 10,000 configs can be compared.")
 
 
 def configs_and_services(browser: Browser) -> None:

@@ -1,11 +1,12 @@
 // The list of applications, and one application's environments, clusters and
 // namespaces.
+import { call } from "../../lib/api.js";
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { href, tabs } from "../../lib/page.js";
 import { LongTable, table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
-import { pathOf, trail } from "./place.js";
+import { pathOf, placeOf, trail } from "./place.js";
 
 /** @typedef {import("../../lib/page.js").Page} Page */
 /** @typedef {{appId: string, name: string, orgName?: string, ownerName?: string}} App */
@@ -19,8 +20,8 @@ export function showApps(page) {
     label: t("Apollo apps"),
     empty: t("No applications found. Create them with the Apollo Open API."),
     columns: [
-      { title: t("App ID"), cell: link },
-      { title: t("Name"), cell: (one) => one.name },
+      { title: t("App ID"), cell: link, sortBy: (one) => one.appId },
+      { title: t("Name"), cell: (one) => one.name, sortBy: (one) => one.name },
       { title: t("Department"), cell: (one) => one.orgName, isMinor: true },
       { title: t("Owner"), cell: (one) => one.ownerName, isMinor: true },
     ],
@@ -110,4 +111,22 @@ export function showApp(page) {
   page.head(text(app));
   fill(page.body, trail(), about);
   page.watch({ path: pathOf("apps", app, "envclusters") }, take);
+}
+
+/**
+ * Leads from a Nacos copy to its source. The copy's namespace ends in the name
+ * of the environment, unless that is the first one.
+ * @param {Page} page
+ */
+export async function showSource(page) {
+  const place = placeOf(page);
+  /** @type {string[]} */
+  const envs = (await call({ path: pathOf("apps", place.app, "envclusters") })).map(
+    (/** @type {{env: string}} */ one) => one.env,
+  );
+  const [named] = envs
+    .filter((env) => page.param("copy").endsWith(`-${env.toLowerCase()}`))
+    .sort((a, b) => b.length - a.length);
+  if (!page.signal.aborted)
+    location.replace(href("apollo/items", { ...place, env: named ?? envs[0] }));
 }

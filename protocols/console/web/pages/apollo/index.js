@@ -1,5 +1,5 @@
 // Apollo's applications, and one of their namespaces.
-import { showApp, showApps } from "./apps.js";
+import { showApp, showApps, showSource } from "./apps.js";
 import { showGray } from "./gray.js";
 import { showInstances } from "./instances.js";
 import { showItems } from "./items.js";
@@ -7,6 +7,7 @@ import { showReleases } from "./releases.js";
 
 const pages = new Map([
   ["app", showApp],
+  ["source", showSource],
   ["items", showItems],
   ["releases", showReleases],
   ["gray", showGray],

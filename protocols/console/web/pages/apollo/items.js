@@ -7,7 +7,7 @@ import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { asOriginal, forTyping } from "../configs/line_ends.js";
 import { changesView, markOf } from "./changes.js";
-import { around, operator, pathAt, placeOf } from "./place.js";
+import { around, operator, pathAt, placeOf, whereOf } from "./place.js";
 
 /** @typedef {import("./place.js").Place} Place */
 /** @typedef {import("../../lib/action.js").Action} Action */
@@ -187,7 +187,11 @@ export function itemsView(place, source) {
     return publishing(pathAt(place, ...branch, "releases"), space);
   };
   /** @param {() => Action} make */
-  const guarded = (make) => () => ({ ...make(), perform: unlessChanged(source, space) });
+  const guarded = (make) => () => ({
+    ...make(),
+    ...whereOf(place),
+    perform: unlessChanged(source, space),
+  });
   const buttons = [
     actionButton(t("Edit as text"), source, guarded(edit)),
     actionButton(t("Publish"), source, guarded(publish), { class: "primary" }),

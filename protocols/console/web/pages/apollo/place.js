@@ -17,6 +17,16 @@ export const placeOf = (page) => ({
   name: page.param("name", "application"),
 });
 
+/**
+ * The members of an action that say where it acts.
+ * @param {Place} place
+ */
+export const whereOf = ({ app, env, cluster, name }) => ({
+  where: [app, env, cluster, name].join(" › "),
+  // Apollo's own name for production, and its usual aliases.
+  isProduction: /^pro(d|duction)?$/i.test(env),
+});
+
 /** @param {(string | number)[]} parts */
 export const pathOf = (...parts) => `/openapi/v1/${parts.map(encodeURIComponent).join("/")}`;
 

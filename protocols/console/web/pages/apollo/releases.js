@@ -6,7 +6,7 @@ import { href } from "../../lib/page.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { changesView } from "./changes.js";
-import { around, operator, pathAt, pathOf, placeOf } from "./place.js";
+import { around, operator, pathAt, pathOf, placeOf, whereOf } from "./place.js";
 
 /** @typedef {import("./place.js").Place} Place */
 /**
@@ -64,6 +64,7 @@ async function rollBack(place, row) {
   const items = t("The items are not modified, and appear as unreleased changes.");
   return openAction({
     title: t("Roll back to {title}", { title: row.releaseTitle }),
+    ...whereOf(place),
     confirm: t("Roll back"),
     isDangerous: true,
     isWide: true,

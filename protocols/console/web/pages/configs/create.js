@@ -2,6 +2,7 @@
 import { fill, h } from "../../lib/dom.js";
 import { openAction } from "../../lib/action.js";
 import { field, valuesOf } from "../../lib/form.js";
+import { chosenSpace, spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
 import { Bench } from "./bench.js";
 import { changes } from "./changes.js";
@@ -41,7 +42,8 @@ async function review(page, key, bench, { type, desc, configTags, appName }) {
 
 /** @param {import("../../lib/page.js").Page} page */
 export function show(page) {
-  const { namespaceId, groupName } = keyOf(page);
+  const namespaceId = chosenSpace(page);
+  const { groupName } = keyOf(page);
   const bench = new Bench();
   const form = h(
     "div",
@@ -80,6 +82,7 @@ export function show(page) {
     decide();
   });
   withRights(page, decide);
-  page.head(t("New config in {namespace}", { namespace: namespaceId }));
-  fill(page.body, form, bench.element, h("div", { class: "row" }, publish, refusal));
+  page.head(t("New config"));
+  const trail = h("p", { class: "trail" }, t("Namespace"), spaceTag(namespaceId));
+  fill(page.body, trail, form, bench.element, h("div", { class: "row" }, publish, refusal));
 }

@@ -1,16 +1,28 @@
 // The formal version of a config, and the draft of its next one.
-import { inform } from "../../lib/action.js";
+import { inform, openAction } from "../../lib/action.js";
 import { badge, button, facts, fill, h, text } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
+import { href } from "../../lib/page.js";
 import { gate } from "../../lib/rights.js";
+import { sessionEvents } from "../../lib/session.js";
+import { loadSpaces, watchSpaces } from "../../lib/spaces.js";
 import { moment, t } from "../../lib/words.js";
 import { Bench } from "./bench.js";
 import { changes } from "./changes.js";
 import { keepDraft } from "./drafts.js";
-import { cloneButton, deleteButton } from "./manage.js";
+import { reachCard } from "./listeners.js";
+import { cloneTargets, cloning, deleting } from "./manage.js";
 import { isEncrypted, keyOf, linkTo, writing } from "./names.js";
 import { publishing, remarkFields, remarksOf, setValues } from "./publish.js";
-import { around, formalOf, graysOf, isAllowed, lateAction, withRights } from "./subject.js";
+import {
+  around,
+  formalOf,
+  graysOf,
+  isAllowed,
+  lateAction,
+  lateButton,
+  withRights,
+} from "./subject.js";
 
 /** @typedef {import("./names.js").Config} Config */
 /** @typedef {import("./publish.js").Remarks} Remarks */
@@ -239,20 +251,41 @@ export function show(page) {
   const tools = h("div", { class: "tools" });
   const grays = h("p", { class: "notice", hidden: true });
   const asGray = gate(
-    h("a", { class: "button", href: linkTo("gray", key) }, t("New gray release")),
+    h("a", { class: "button writes", href: linkTo("gray", key) }, t("New gray release")),
     writing(key),
   );
   page.head(text(key.dataId), tools);
-  fill(page.body, around(key, "edit"), grays, workplace.element);
-  workplace.allow(false);
-  withRights(page, async () => workplace.allow(await isAllowed(writing(key))));
-  let id = "";
-  const ofPresent = [asGray, cloneButton(page, key, () => id), deleteButton(key)];
-  fill(tools, ofPresent).hidden = true;
+  fill(page.body, around(page, key, "edit"), grays, workplace.element, reachCard(page, key));
+  /** @type {Config | null} */
+  let present = null;
+  let mayWrite = false;
+  const allow = () => workplace.allow(mayWrite && !present?.readOnlyReason);
+  allow();
+  const compare = lateButton(t("Compare"), async () => {
+    const [{ openComparison }] = await Promise.all([import("./compare.js"), loadSpaces()]);
+    return () => openComparison(key);
+  });
+  const openCloning = async () => {
+    const action = await cloning([{ ...key, id: present?.id ?? "" }]);
+    return () => openAction(action);
+  };
+  const clone = lateButton(t("Clone"), openCloning, { hidden: true });
+  const onDone = () => location.assign(href("configs", { namespace: key.namespaceId }));
+  const removal = async () => ({ ...(await deleting(key)), onDone });
+  const remove = lateAction(t("Delete"), writing(key), removal, { class: "writes" });
+  withRights(page, async () => {
+    mayWrite = await isAllowed(writing(key));
+    allow();
+  });
+  const offerCloning = async () => (clone.hidden = (await cloneTargets()).length === 0);
+  sessionEvents.addEventListener("change", offerCloning, { signal: page.signal });
+  watchSpaces(page, offerCloning);
+  fill(tools, asGray, compare, clone, remove).hidden = true;
   page.watch(formalOf(key), (config) => {
-    id = config?.id ?? "";
+    present = config;
     tools.hidden = !config;
     workplace.take(config);
+    allow();
   });
   const withGrays = t(
     "This config has gray releases. Clients that match one do not receive the content below.",

@@ -84,6 +84,7 @@ async function releasing(key, origin, bench, entered) {
   return {
     ...judged,
     title: t("Publish gray release {name}", { name: rule.grayName }),
+    namespace: key.namespaceId,
     isWide: true,
     about: [
       notice,
@@ -138,7 +139,7 @@ export async function show(page) {
   );
   fill(
     page.body,
-    around(key, "grays"),
+    around(page, key, "grays"),
     h("h2", {}, name ? t("Gray {name}", { name }) : t("New gray release")),
     overtaken,
     form,
@@ -146,7 +147,7 @@ export async function show(page) {
     h(
       "div",
       { class: "row" },
-      lateAction(t("Review and publish"), writing(key), make, { class: "primary" }),
+      lateAction(t("Review and publish"), writing(key), make, { class: "primary writes" }),
     ),
   );
 }

@@ -38,6 +38,7 @@ async function besideFormal(key, name) {
  */
 const stopping = (key, name, first = "") => ({
   title: t("Stop gray release {name}", { name }),
+  namespace: key.namespaceId,
   confirm: t("Stop"),
   isDangerous: true,
   about: h(
@@ -92,9 +93,12 @@ function buttonsOf(key, { grayName: name }) {
     "div",
     { class: "row" },
     lateButton(t("Compare"), compare),
-    gate(h("a", { class: "button", href: linkTo("gray", key, { name }) }, t("Edit")), writing(key)),
-    lateAction(t("Promote"), writing(key), () => promoting(key, name)),
-    actionButton(t("Stop"), writing(key), () => stopping(key, name)),
+    gate(
+      h("a", { class: "button writes", href: linkTo("gray", key, { name }) }, t("Edit")),
+      writing(key),
+    ),
+    lateAction(t("Promote"), writing(key), () => promoting(key, name), { class: "writes" }),
+    actionButton(t("Stop"), writing(key), () => stopping(key, name), { class: "writes" }),
   );
 }
 
@@ -131,13 +135,13 @@ export function show(page) {
   });
   const create = h(
     "a",
-    { class: "button primary", href: linkTo("gray", key) },
+    { class: "button primary writes", href: linkTo("gray", key) },
     t("New gray release"),
   );
   page.head(text(key.dataId), gate(create, writing(key)));
   fill(
     page.body,
-    around(key, "grays"),
+    around(page, key, "grays"),
     h(
       "p",
       { class: "dim" },

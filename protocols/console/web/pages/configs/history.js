@@ -1,5 +1,6 @@
 // The history of a config. An `I` row holds the created version; `U` and `D`
-// rows hold the previous one.
+// rows hold the previous one. The page hides this: a row stands for the version
+// that its change produced.
 import { inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { badge, facts, fill, h, text } from "../../lib/dom.js";
@@ -19,14 +20,17 @@ import { around, formalOf, grayOf, lateAction, lateButton } from "./subject.js";
  * @property {number} modifyTime
  * @property {string | null} srcUser
  * @property {string} srcIp
- * @typedef {import("./names.js").Version & {grayName: string, extInfo: string}} Held
+ * @property {string} md5 of the version that the row holds
+ * @property {boolean} [isCurrent]
+ * @property {boolean} [isRollback]
+ * @typedef {import("./names.js").Version & Row & {grayName: string}} Held
  */
 
-const path = "/nacos/v3/console/cs/history";
+export const historyPath = "/nacos/v3/console/cs/history";
 const pageMax = 500;
 
 /** @type {(key: Key, row: Row) => Promise<Held>} */
-const heldBy = (key, row) => call({ path, query: { ...key, nid: row.id } });
+const heldBy = (key, row) => call({ path: historyPath, query: { ...key, nid: row.id } });
 
 /** @type {(key: Key, held: Held) => Promise<import("./names.js").Config | null>} */
 const presentOf = (key, { grayName }) => call(grayName ? grayOf(key, grayName) : formalOf(key));
@@ -48,7 +52,7 @@ async function madeBy(key, row, held) {
   const newer = [];
   for (let pageNo = 1; newer.length === (pageNo - 1) * pageMax; pageNo++) {
     const { pageItems } = await call({
-      path: `${path}/list`,
+      path: `${historyPath}/list`,
       query: { ...key, pageNo, pageSize: pageMax },
     });
     newer.push(...pageItems.filter((/** @type {Row} */ one) => BigInt(one.id) > BigInt(row.id)));
@@ -82,49 +86,85 @@ async function comparison(key, row) {
   const op = opOf(row);
   const after = op === "I" ? held : op === "U" ? await madeBy(key, row, held) : null;
   const shown = changes(key, t("Before this change → after it"), op === "I" ? null : held, after);
-  return () =>
-    inform(t("Change to {name}", { name: key.dataId }), factsOf(row, held), shown).classList.add(
-      "wide",
-    );
+  // This is the only way to a version whose own row has expired.
+  const undo = lateAction(t("Undo this change"), writing(key), () => republishing(key, row, held), {
+    class: "writes",
+  });
+  return () => {
+    const title = t("Change to {name}", { name: key.dataId });
+    const tools = op === "U" && h("div", { class: "row" }, undo);
+    const box = inform(title, factsOf(row, held), shown, tools);
+    box.classList.add("wide");
+    undo.addEventListener("click", () => box.close());
+  };
+}
+
+/**
+ * Restores the version that the row's change produced, or that it deleted.
+ * @param {Key} key
+ * @param {Row} row
+ */
+export async function rollingBack(key, row) {
+  const held = await heldBy(key, row);
+  const version = opOf(held) === "U" ? await madeBy(key, row, held) : held;
+  if (!version || !("opType" in version)) throw new Error(t("This version is already in effect."));
+  return republishing(key, row, version);
 }
 
 /**
  * @param {Key} key
- * @param {Row} row
+ * @param {Row} row the change that the user chose
+ * @param {Held} held the version to publish
  * @returns {Promise<import("../../lib/action.js").Action>}
  */
-async function rollingBack(key, row) {
-  const held = await heldBy(key, row);
+async function republishing(key, row, held) {
   const present = await presentOf(key, held);
-  const which =
-    opOf(row) === "I"
-      ? t("The version that was created here is published again.")
-      : t("The version from before this change is published again.");
+  const name = key.dataId;
   const withIt = held.grayName
     ? t("Its gray rule is also restored.")
     : t("Its format, description, tags and application are also restored.");
   return {
-    title: t("Roll back {name}", { name: key.dataId }),
-    confirm: t("Roll back"),
+    title: present ? t("Roll back {name}", { name }) : t("Restore {name}", { name }),
+    confirm: present ? t("Roll back") : t("Restore"),
+    namespace: key.namespaceId,
     isWide: true,
     about: [
       factsOf(row, held),
-      h("p", {}, which, " ", withIt),
+      h("p", {}, t("The version below is published again."), " ", withIt),
       changes(key, t("Current version → restored version"), present, held),
     ],
     request: () => ({
       method: "POST",
-      path: `${path}/rollback`,
-      form: { ...key, nid: row.id },
+      path: `${historyPath}/rollback`,
+      form: { ...key, nid: held.id },
       // Gray versions do not support this check, and neither does musterctl's
       // own command.
       headers: { casMd5: held.grayName ? null : (present?.md5 ?? nobodysMd5) },
     }),
     musterctl: () =>
-      held.grayName ? configCommand("rollback", key, "--version", row.id) : undefined,
+      held.grayName ? configCommand("rollback", key, "--version", held.id) : undefined,
     perform: callGuarded,
-    success: t("Rolled back."),
+    success: present ? t("Rolled back.") : t("Restored."),
   };
+}
+
+/**
+ * Marks the current version and the rollbacks. The server stores a rollback as
+ * a publish, so it is recognized by having the content of an earlier version on
+ * the same page.
+ * @param {{pageNumber: number, pageItems: Row[]}} data
+ * @param {string} currentMd5
+ */
+function marked({ pageNumber, pageItems }, currentMd5) {
+  const formal = pageItems.filter((row) => row.publishType !== "gray");
+  formal.forEach((row, at) => {
+    if (opOf(row) === "D") return;
+    row.isCurrent = pageNumber === 1 && at === 0;
+    const next = row.isCurrent ? currentMd5 : formal[at - 1]?.md5;
+    const made = opOf(row) === "I" ? row.md5 : next !== row.md5 && next;
+    row.isRollback = formal.some((older, place) => place > at && older.md5 === made);
+  });
+  return pageItems;
 }
 
 /** @param {Row} row */
@@ -135,6 +175,7 @@ function kindOf(row) {
       op === "I" ? t("Gray started") : op === "D" ? t("Gray stopped") : t("Gray updated"),
       "warn",
     );
+  if (row.isRollback) return badge(op === "I" ? t("Config restored") : t("Rollback"), "warn");
   if (op === "I") return badge(t("First published"), "good");
   return op === "D" ? badge(t("Config deleted"), "bad") : badge(t("Updated"));
 }
@@ -147,7 +188,14 @@ export function show(page) {
       "div",
       { class: "row" },
       lateButton(t("Compare"), () => comparison(key, row)),
-      lateAction(t("Roll back"), writing(key), () => rollingBack(key, row)),
+      row.isCurrent
+        ? badge(t("In effect"), "good")
+        : lateAction(
+            opOf(row) === "D" ? t("Restore") : t("Roll back to this"),
+            writing(key),
+            () => rollingBack(key, row),
+            { class: "writes" },
+          ),
     );
   /** @type {LongTable<Row>} */
   const rows = new LongTable(page, {
@@ -160,12 +208,23 @@ export function show(page) {
       },
       { title: t("Changed by"), cell: (row) => row.srcUser ?? "–", width: "20%", isMinor: true },
       { title: t("Source address"), cell: (row) => row.srcIp, width: "20%", isMinor: true },
-      { title: t("Actions"), cell: buttonsOf, width: "204px" },
+      { title: t("Actions"), cell: buttonsOf, width: "236px" },
     ],
   });
   page.head(text(key.dataId));
-  fill(page.body, around(key, "history"), rows.element);
-  rows.load({
-    request: (pageNo, pageSize) => ({ path: `${path}/list`, query: { ...key, pageNo, pageSize } }),
+  fill(page.body, around(page, key, "history"), rows.element);
+  /** @type {string | undefined} */
+  let shownFor;
+  page.watch(formalOf(key), (config) => {
+    const md5 = config?.md5 ?? "";
+    if (md5 === shownFor) return;
+    shownFor = md5;
+    rows.load({
+      request: (pageNo, pageSize) => ({
+        path: `${historyPath}/list`,
+        query: { ...key, pageNo, pageSize, withMd5: true },
+      }),
+      read: (data) => ({ total: data.totalCount, rows: marked(data, md5) }),
+    });
   });
 }

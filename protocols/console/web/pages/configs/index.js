@@ -8,6 +8,8 @@ export async function show(page) {
   if (page.sub === "edit") return (await import("./edit.js")).show(page);
   if (page.sub === "new") return (await import("./create.js")).show(page);
   if (page.sub === "history") return (await import("./history.js")).show(page);
+  if (page.sub === "deleted") return (await import("./deleted.js")).show(page);
+  if (page.sub === "compare") return (await import("./compare.js")).show(page);
   if (page.sub === "grays") return (await import("./grays.js")).show(page);
   if (page.sub === "gray") return (await import("./gray_edit.js")).show(page);
   if (page.sub === "listeners") return (await import("./listeners.js")).show(page);

@@ -1,28 +1,26 @@
 // The namespace tree, the search and its results.
-import { badge, button, fill, h, text } from "../../lib/dom.js";
+import { button, fill, h } from "../../lib/dom.js";
 import { filters, valuesOf } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { gate } from "../../lib/rights.js";
-import { sessionEvents } from "../../lib/session.js";
+import { session, sessionEvents } from "../../lib/session.js";
+import { chosenSpace, spaceLabel, spaceTag, watchSpaces } from "../../lib/spaces.js";
 import { LongTable } from "../../lib/table.js";
-import { moment, t } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 import { gather } from "./gather.js";
-import { configPath, linkTo, namespaceList, types } from "./names.js";
-import { allOf, covers, scopesOf } from "./scopes.js";
+import { anywhere, configPath, types } from "./names.js";
+import { columns, selectionTools } from "./rows.js";
+import { allOf, covers, fits, scopesOf } from "./scopes.js";
+import { federationStatus, homeNotice } from "./source.js";
+import { isAllowed, nameFilters } from "./subject.js";
 import { Tree } from "./tree.js";
 
 /** @typedef {import("./names.js").Key} Key */
 /** @typedef {import("./names.js").Config} Config */
 
-/**
- * The typed text matches anywhere in a name, unless it has its own wildcards.
- */
-const anywhere = (typed = "") => (typed.includes("*") ? typed : typed ? `*${typed}*` : "*");
-
 /** @returns {import("../../lib/form.js").Field[]} */
 const searchFields = () => [
-  { name: "dataId", label: t("Data ID"), type: "search" },
-  { name: "group", label: t("Group"), type: "search" },
+  ...nameFilters(),
   { name: "content", label: t("Content"), type: "search" },
   { name: "tags", label: t("Tags"), type: "search" },
   {
@@ -32,23 +30,17 @@ const searchFields = () => [
   },
 ];
 
-/** @returns {import("../../lib/table.js").Column<Config>[]} */
-const columns = () => [
-  {
-    title: t("Data ID"),
-    cell: (row) => h("a", { href: linkTo("edit", row), title: row.dataId }, text(row.dataId)),
-  },
-  { title: t("Group"), cell: (row) => row.groupName, width: "22%" },
-  { title: t("Namespace"), cell: (row) => row.namespaceId, width: "20%" },
-  { title: t("Format"), cell: (row) => badge(row.type || "text"), width: "108px", isMinor: true },
-  { title: t("Last change"), cell: (row) => moment(row.modifyTime), width: "184px", isMinor: true },
-];
-
 class Finder {
-  /** @type {import("./names.js").Namespace[] | null} */
+  /** @type {import("../../lib/spaces.js").Namespace[] | null} */
   #spaces = null;
   /** @type {Record<string, string>} */
   #typed = {};
+  /** @type {Map<string, string>} the home datacenters of read-only namespaces */
+  #homes = new Map();
+  #place = h("div", { class: "row" });
+  #placeShown = "";
+  #home = h("div", { hidden: true });
+  #tools = selectionTools(this.#place);
   #turn = 0;
   #shown = "";
   #until = new AbortController();
@@ -66,22 +58,59 @@ class Finder {
       label: t("Configs"),
       empty: t("No configs found."),
       columns: columns(),
+      selection: this.#tools.selection,
     });
     this.#form = filters(page, searchFields(), (typed) => {
       this.#typed = typed;
       if (typed.group) page.remember({ in: "" });
       this.#update();
     });
-    const found = h("div", { class: "stack" }, this.#form, this.#notes, this.#table.element);
+    const bar = h("div", { class: "list-bar" }, this.#place, this.#tools.element);
+    const parts = [this.#home, this.#form, bar, this.#notes, this.#table.element];
+    const found = h("div", { class: "stack" }, parts);
     this.element = h("div", { class: "finder" }, this.#tree.element, found);
   }
 
   start() {
-    this.#page.watch(namespaceList, (spaces) => {
+    watchSpaces(this.#page, (spaces) => {
       this.#spaces = spaces;
       this.#update();
     });
     sessionEvents.addEventListener("change", () => this.#update(), { signal: this.#page.signal });
+    if (session.hasFederation) this.#watchHomes();
+  }
+
+  /** Without this permission, a user sees the notice on each config's page. */
+  async #watchHomes() {
+    if (!(await isAllowed(federationStatus))) return;
+    /** @param {{datacenter: string, namespaces: Record<string, string>[]}} status */
+    const take = ({ datacenter, namespaces }) => {
+      const copies = namespaces.filter((one) => one.movingTo || one.home !== datacenter);
+      const homes = new Map(copies.map((one) => [one.namespace, one.movingTo || one.home]));
+      if (String([...homes]) === String([...this.#homes])) return;
+      this.#homes = homes;
+      this.#update();
+    };
+    this.#page.watch(federationStatus, take, { onRefusal: () => true });
+  }
+
+  /** @param {string} namespace */
+  #showPlace(namespace) {
+    const isAll = namespace === "*";
+    const tag = isAll ? t("All namespaces") : spaceTag(namespace);
+    const home = this.#homes.get(namespace);
+    const name = h("strong", {}, tag);
+    const shape = JSON.stringify([namespace, name.textContent, home]);
+    if (shape === this.#placeShown) return;
+    this.#placeShown = shape;
+    fill(this.#home, home && homeNotice(home)).hidden = !home;
+    const params = isAll ? {} : { namespace };
+    fill(
+      this.#place,
+      name,
+      h("a", { href: href("configs/compare", params) }, t("Compare namespaces")),
+      h("a", { href: href("configs/deleted", params) }, t("Deleted configs")),
+    );
   }
 
   /**
@@ -102,7 +131,8 @@ class Finder {
   async #branches() {
     const all = this.#spaces ?? [];
     const rights = await Promise.all(all.map((one) => scopesOf(allOf(one.namespace), "GET")));
-    return all.flatMap(({ namespace: id, namespaceShowName: name, configCount }, at) => {
+    return all.flatMap(({ namespace: id, configCount }, at) => {
+      const name = spaceLabel(id);
       const isWhole = rights[at].some((scope) => covers(scope, allOf(id)));
       return rights[at].length > 0 ? { id, name, count: isWhole ? configCount : null } : [];
     });
@@ -112,7 +142,7 @@ class Finder {
     if (!this.#spaces) return;
     const turn = ++this.#turn;
     const branches = await this.#branches();
-    const namespace = this.#page.param("namespace", branches[0]?.id ?? "*");
+    const namespace = chosenSpace(this.#page, branches[0]?.id ?? "*");
     const isAll = namespace === "*";
     // Configs can exist in a namespace that was never created.
     if (!isAll && !branches.some((one) => one.id === namespace))
@@ -122,29 +152,35 @@ class Finder {
     const dataId = anywhere(this.#typed.dataId.trim());
     const wanted = { namespaceId: namespace, groupName: group || groupPattern, dataId };
     const searched = branches.filter((one) => (isAll ? one.count !== 0 : one.id === namespace));
-    const [writable, ...readable] = await Promise.all([
-      isAll ? [] : scopesOf({ ...allOf(namespace), groupName: group || "*" }, "POST"),
-      ...searched.map((one) => scopesOf({ ...wanted, namespaceId: one.id }, "GET")),
+    const ids = [
+      ...new Set([...this.#spaces.map((one) => one.namespace), ...branches.map((one) => one.id)]),
+    ];
+    const [readable, writable] = await Promise.all([
+      Promise.all(searched.map((one) => scopesOf({ ...wanted, namespaceId: one.id }, "GET"))),
+      Promise.all(ids.map((id) => (this.#homes.has(id) ? [] : scopesOf(allOf(id), "POST")))),
     ]);
+    const here = writable.flat().filter((one) => isAll || one.namespaceId === namespace);
     if (turn !== this.#turn || this.#page.signal.aborted) return;
     this.#tree.show(branches, { namespace, group, groupPattern });
     this.element.classList.toggle("everywhere", isAll);
-    this.#search(wanted, readable.flat(), writable);
+    this.#showPlace(namespace);
+    this.#search(wanted, readable.flat(), here, writable.flat().length > 0);
   }
 
   /**
    * @param {Key} wanted
    * @param {Key[]} scopes
    * @param {Key[]} writable
+   * @param {boolean} mayClone
    */
-  #search(wanted, scopes, writable) {
+  #search(wanted, scopes, writable, mayClone) {
     const { content, tags, type } = this.#typed;
     const rest = {
       configDetail: content ? `*${content}*` : undefined,
       configTags: tags.trim() || undefined,
       type: type || undefined,
     };
-    const search = JSON.stringify([wanted, scopes, rest, writable]);
+    const search = JSON.stringify([wanted, scopes, rest, writable, mayClone]);
     if (search === this.#shown) return;
     this.#shown = search;
     this.#until.abort();
@@ -152,7 +188,14 @@ class Finder {
     fill(this.#notes);
     const isOne = scopes.length === 1 && covers(wanted, scopes[0]);
     const exporting = isOne && this.#exportButton({ ...scopes[0], ...rest });
-    this.#page.head(t("Configs"), exporting, this.#writingTools(writable));
+    this.#page.head(t("Configs"), exporting, this.#writingTools(wanted, writable));
+    /** @param {Config[]} all */
+    const rowsOf = (all) =>
+      all.map((row) => ({
+        ...row,
+        mayClone,
+        mayWrite: writable.some((one) => one.namespaceId === row.namespaceId && covers(one, row)),
+      }));
     if (isOne)
       return this.#table.load({
         request: (pageNo, pageSize) => ({
@@ -161,22 +204,24 @@ class Finder {
         }),
         read(data) {
           if (exporting) exporting.hidden = data.totalCount === 0;
-          return { total: data.totalCount, rows: data.pageItems };
+          return { total: data.totalCount, rows: rowsOf(data.pageItems) };
         },
       });
     this.#table.show([]);
     fill(this.#notes, h("p", { class: "dim" }, t("Searching…")));
     const signal = AbortSignal.any([this.#until.signal, this.#page.signal]);
-    gather(this.#page, { wanted, scopes, rest }, signal, (found) => this.#showGathered(found));
+    gather(this.#page, { wanted, scopes, rest }, signal, (found) => {
+      this.#table.show(rowsOf(found.rows));
+      this.#showNotes(found);
+    });
   }
 
   /** @param {import("./gather.js").Gathered} found */
-  #showGathered({ rows, cut, problems, isWhole }) {
-    this.#table.show(rows);
+  #showNotes({ cut, problems, isWhole }) {
     const more = t(
       "Some results from {names} are not shown. Choose a namespace or group, or narrow the search.",
       {
-        names: cut.join(", "),
+        names: cut.map(spaceLabel).join(", "),
       },
     );
     fill(
@@ -193,10 +238,15 @@ class Finder {
     return button(t("Export"), open, { hidden: true });
   }
 
-  /** @param {Key[]} writable */
-  #writingTools([scope]) {
-    if (!scope) return [];
-    const group = scope.groupName.includes("*") ? "" : scope.groupName;
+  /**
+   * @param {Key} wanted
+   * @param {Key[]} writable
+   */
+  #writingTools(wanted, writable) {
+    const chosen = this.#page.param("in");
+    const scope = writable.find((one) => !chosen || fits(one.groupName, chosen));
+    if (!scope || wanted.namespaceId === "*") return [];
+    const group = chosen || (scope.groupName.includes("*") ? "" : scope.groupName);
     const query = { namespaceId: scope.namespaceId, groupName: group };
     const open = async () => (await import("./transfer.js")).openImport(query);
     const address = href("configs/new", { namespace: scope.namespaceId, group });

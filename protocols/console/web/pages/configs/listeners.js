@@ -2,7 +2,7 @@
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { LongTable } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
-import { configPath, keyOf } from "./names.js";
+import { configPath, keyOf, linkTo } from "./names.js";
 import { around, formalOf, graysOf } from "./subject.js";
 
 /** @typedef {{label: string, tone: "good" | "warn" | "bad" | "plain"}} Holding */
@@ -23,43 +23,61 @@ function holdingOf(md5, formal, grays) {
   if (md5 === formal?.md5) return { label: [t("Formal"), ...names].join(" = "), tone: "good" };
   return names.length > 0
     ? { label: names.join(" = "), tone: "warn" }
-    : { label: t("Older version"), tone: "plain" };
+    : { label: t("Outdated"), tone: "bad" };
+}
+
+/** Listeners with these tones have a version that is still published. */
+const currentTones = ["good", "warn"];
+const tones = [...currentTones, "bad", "plain"];
+
+/**
+ * A bar with one segment for each version, and its legend.
+ * @param {Listener[]} all
+ */
+function pictureOf(all) {
+  /** @type {Map<string, Holding & {size: number}>} */
+  const byLabel = new Map();
+  for (const one of all)
+    byLabel.set(one.label, { ...one, size: (byLabel.get(one.label)?.size ?? 0) + 1 });
+  const kinds = [...byLabel.values()].sort((a, b) => tones.indexOf(a.tone) - tones.indexOf(b.tone));
+  const segments = kinds.map(({ tone, size }) => {
+    const segment = h("span", { class: tone });
+    segment.style.flexGrow = String(size);
+    return segment;
+  });
+  const current = all.filter((one) => currentTones.includes(one.tone)).length;
+  const words = t("Listeners that are up to date: {current} of {total}", {
+    current,
+    total: all.length,
+  });
+  const legend = kinds.map((one) => badge(`${one.label}: ${count(one.size)}`, one.tone));
+  return [
+    h("div", { class: "row sums" }, h("strong", {}, words), legend),
+    h("div", { class: "reach-bar", "aria-hidden": "true" }, segments),
+  ];
 }
 
 /**
+ * Shows live how far the published versions have reached the listeners.
  * @param {import("../../lib/page.js").Page} page
  * @param {import("./names.js").Key} key
+ * @param {(all: Listener[]) => void} onListeners
+ * @param {boolean} showsErrors
  */
-export function whoGetsWhat(page, key) {
-  /** @type {LongTable<Listener>} */
-  const rows = new LongTable(page, {
-    label: t("Listeners"),
-    empty: t("No clients are listening to this config."),
-    columns: [
-      { title: t("Address"), cell: (row) => row.address },
-      { title: t("Version"), cell: (row) => badge(row.label, row.tone) },
-      { title: "MD5", cell: (row) => h("code", {}, text(row.md5)), isMinor: true },
-    ],
-  });
-  const sums = h("div", { class: "row sums" });
-  const order = new Intl.Collator("en", { numeric: true });
+function reach(page, key, onListeners, showsErrors) {
+  const picture = h("div", { class: "stack tight reach", hidden: true });
   /** @type {{formal?: any, grays?: any, listeners?: {listenersStatus: Record<string, string>}}} */
   const known = {};
   const draw = () => {
     const { formal, grays, listeners } = known;
     if (formal === undefined || !grays || !listeners) return;
-    const all = Object.entries(listeners.listenersStatus)
-      .map(([address, md5]) => ({ address, md5, ...holdingOf(md5, formal, grays) }))
-      .sort((a, b) => order.compare(a.address, b.address));
-    /** @type {Map<string, Holding & {size: number}>} */
-    const kinds = new Map();
-    for (const one of all)
-      kinds.set(one.label, { ...one, size: (kinds.get(one.label)?.size ?? 0) + 1 });
-    fill(
-      sums,
-      [...kinds.values()].map((one) => badge(`${one.label}: ${count(one.size)}`, one.tone)),
-    );
-    rows.show(all);
+    const all = Object.entries(listeners.listenersStatus).map(([address, md5]) => ({
+      address,
+      md5,
+      ...holdingOf(md5, formal, grays),
+    }));
+    fill(picture, pictureOf(all)).hidden = all.length === 0;
+    onListeners(all);
   };
   const listeners = { path: `${configPath}/listener`, query: key };
   for (const [name, request] of Object.entries({
@@ -74,17 +92,55 @@ export function whoGetsWhat(page, key) {
         draw();
       },
       // One error above the page is enough.
-      { onRefusal: () => name !== "listeners" },
+      { onRefusal: () => !showsErrors || name !== "listeners" },
     );
+  return picture;
+}
+
+/**
+ * The picture for the page on which a config is published.
+ * @param {import("../../lib/page.js").Page} page
+ * @param {import("./names.js").Key} key
+ */
+export function reachCard(page, key) {
+  const card = h("a", { class: "card reach-card", href: linkTo("listeners", key), hidden: true });
+  return fill(
+    card,
+    reach(page, key, (all) => (card.hidden = all.length === 0), false),
+  );
+}
+
+/**
+ * @param {import("../../lib/page.js").Page} page
+ * @param {import("./names.js").Key} key
+ */
+export function whoGetsWhat(page, key) {
+  /** @type {LongTable<Listener>} */
+  const rows = new LongTable(page, {
+    label: t("Listeners"),
+    empty: t("No clients are listening to this config."),
+    columns: [
+      { title: t("Address"), cell: (row) => row.address, sortBy: (row) => row.address },
+      {
+        title: t("Version"),
+        cell: (row) => badge(row.label, row.tone),
+        sortBy: (row) => row.label,
+      },
+      { title: "MD5", cell: (row) => h("code", {}, text(row.md5)), isMinor: true },
+    ],
+  });
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  const take = (/** @type {Listener[]} */ all) =>
+    rows.show(all.sort((a, b) => compare(a.address, b.address)));
   const hint = t(
     "The version is based on the MD5 that the client last reported, which can take the Python SDK up to five minutes. Only one client is shown per address.",
   );
-  return [h("p", { class: "dim" }, hint), sums, rows.element];
+  return [reach(page, key, take, true), h("p", { class: "dim" }, hint), rows.element];
 }
 
 /** @param {import("../../lib/page.js").Page} page */
 export function show(page) {
   const key = keyOf(page);
   page.head(text(key.dataId));
-  fill(page.body, around(key, "listeners"), whoGetsWhat(page, key));
+  fill(page.body, around(page, key, "listeners"), whoGetsWhat(page, key));
 }

@@ -1,107 +1,165 @@
 // Deletes and clones configs.
-import { actionButton, openAction } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
-import { button, h } from "../../lib/dom.js";
-import { href } from "../../lib/page.js";
+import { facts, h, text } from "../../lib/dom.js";
+import { isProduction, loadSpaces, spaceLabel, spaceOptions, spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
-import { configCommand, configPath, namespaceList } from "./names.js";
+import { configCommand, configPath, keyIn } from "./names.js";
 import { allOf, scopesOf } from "./scopes.js";
-import { withRights } from "./subject.js";
+import { formalOf } from "./subject.js";
 
-/** @typedef {import("./names.js").Key} Key */
-/** @typedef {import("./names.js").Namespace} Namespace */
+/** @typedef {import("./names.js").Key & {id: string}} Named */
+/** @typedef {import("../../lib/action.js").Action} Action */
 
-/** @param {Key} key */
-export function deleteButton(key) {
-  /** @type {import("../../lib/api.js").Call} */
-  const request = { method: "DELETE", path: configPath, query: key };
-  return actionButton(t("Delete"), request, () => ({
-    title: t("Delete {name}", { name: key.dataId }),
-    confirm: t("Delete"),
-    isDangerous: true,
-    about: h(
-      "p",
-      {},
-      t(
-        "Listeners are notified of the deletion. Gray releases continue, and you can restore the config from its history.",
-      ),
-    ),
-    request: () => request,
-    musterctl: () => configCommand("remove", key),
-    success: t("Deleted."),
-    onDone: () => location.assign(href("configs", { namespace: key.namespaceId })),
-  }));
-}
+const namesShown = 200;
 
 /**
- * @param {Key} key
- * @param {string} cfgId
- * @param {Namespace[]} targets
- * @returns {import("../../lib/action.js").Action}
+ * @param {string} title
+ * @param {string[]} [all]
  */
-const cloning = (key, cfgId, targets) => ({
-  title: t("Clone {name}", { name: key.dataId }),
-  confirm: t("Clone"),
-  fields: [
-    {
-      name: "target",
-      label: t("Target namespace"),
-      value: targets.find((one) => one.namespace !== key.namespaceId)?.namespace,
-      options: targets.map(({ namespace: id, namespaceShowName: name }) => [
-        id,
-        id === name ? id : `${id} (${name})`,
-      ]),
-    },
-    { name: "group", label: t("Group"), value: key.groupName, required: true },
-    { name: "dataId", label: t("Data ID"), value: key.dataId, required: true },
-    {
-      name: "overwrites",
-      label: t("Overwrite an existing config with this name"),
-      type: "checkbox",
-    },
-  ],
-  request: ({ target, group, dataId, overwrites }) => ({
-    method: "POST",
-    path: `${configPath}/clone`,
-    // With the names in the query, write permission for that one config is
-    // enough.
-    query: {
-      targetNamespaceId: target,
-      groupName: group,
-      dataId,
-      policy: overwrites === "true" ? "OVERWRITE" : "ABORT",
-    },
-    body: JSON.stringify([{ cfgId, group, dataId }]),
-  }),
-  async perform(request) {
-    if ((await call(request)).succCount !== 1)
-      throw new Error(t("A config with this name already exists. Nothing was overwritten."));
-  },
-  success: t("Cloned."),
+export function nameList(title, all = []) {
+  const more = all.length - namesShown;
+  const list = h(
+    "ul",
+    { class: "names", tabindex: 0, "aria-label": title },
+    all.slice(0, namesShown).map((name) => h("li", {}, text(name))),
+    more > 0 && h("li", { class: "dim" }, t("and {count} more", { count: more })),
+  );
+  return all.length > 0 && h("section", {}, h("h3", {}, title), list);
+}
+
+/** @param {Named[]} all */
+export const selectedList = (all) =>
+  nameList(
+    t("Selected: {count}", { count: all.length }),
+    all.map((one) => `${one.groupName}/${one.dataId}`),
+  );
+
+const deletion = () => ({
+  confirm: t("Delete"),
+  isDangerous: true,
+  about: h(
+    "p",
+    {},
+    t(
+      "Listeners are notified of the deletion, and gray releases continue. You can undo this under “Deleted configs”.",
+    ),
+  ),
+  success: t("Deleted."),
 });
 
 /**
- * Shown to users who have write permission anywhere.
- * @param {import("../../lib/page.js").Page} page
- * @param {Key} key
- * @param {() => string} id
+ * @param {import("./names.js").Key} config
+ * @returns {Promise<Action>}
  */
-export function cloneButton(page, key, id) {
-  /** @type {Namespace[]} */
-  let spaces = [];
-  let targets = spaces;
-  const open = button(t("Clone"), () => openAction(cloning(key, id(), targets)), { hidden: true });
-  const decide = async () => {
-    const all = spaces;
-    const rights = await Promise.all(all.map((one) => scopesOf(allOf(one.namespace), "POST")));
-    if (all !== spaces) return;
-    targets = all.filter((_, at) => rights[at].length > 0);
-    open.hidden = targets.length === 0;
+export async function deleting(config) {
+  const key = keyIn(config);
+  if ((await call(formalOf(key)))?.readOnlyReason)
+    throw new Error(t("This config is a read-only copy. Open it to find its source."));
+  return {
+    ...deletion(),
+    title: t("Delete {name}", { name: key.dataId }),
+    namespace: key.namespaceId,
+    request: () => ({ method: "DELETE", path: configPath, query: key }),
+    musterctl: () => configCommand("remove", key),
   };
-  withRights(page, decide);
-  page.watch(namespaceList, (all) => {
-    spaces = all;
-    decide();
-  });
-  return open;
+}
+
+/**
+ * @param {Named[]} all
+ * @returns {Action}
+ */
+export function deletingAll(all) {
+  const spaces = [...new Set(all.map((one) => one.namespaceId))];
+  const ids = all.map((one) => one.id).join();
+  const common = deletion();
+  return {
+    ...common,
+    title: t("Delete the selected configs"),
+    ...(spaces.length === 1
+      ? { namespace: spaces[0] }
+      : { where: spaces.map(spaceLabel).join(", "), isProduction: spaces.some(isProduction) }),
+    about: [selectedList(all), common.about],
+    request: () => ({ method: "DELETE", path: `${configPath}/batchDelete`, query: { ids } }),
+  };
+}
+
+/** The namespaces in which the user has any write permission. */
+export async function cloneTargets() {
+  const all = (await loadSpaces()).map((one) => one.namespace);
+  const rights = await Promise.all(all.map((id) => scopesOf(allOf(id), "POST")));
+  return all.filter((_, at) => rights[at].length > 0);
+}
+
+/** @returns {import("../../lib/form.js").Field} */
+export const policyField = () => ({
+  name: "policy",
+  label: t("If a config already exists"),
+  options: [
+    ["ABORT", t("Stop")],
+    ["SKIP", t("Skip")],
+    ["OVERWRITE", t("Overwrite")],
+  ],
+});
+
+/**
+ * @param {Named[]} all from one namespace; a single config can be renamed
+ * @param {string} [suggested] the target namespace
+ * @returns {Promise<Action>}
+ */
+export async function cloning(all, suggested) {
+  const [first] = all;
+  const targets = await cloneTargets();
+  const others = targets.filter((id) => id !== first.namespaceId);
+  const isOne = all.length === 1;
+  /** @type {import("../../lib/form.js").Field[]} */
+  const names = [
+    { name: "group", label: t("Group"), value: first.groupName, required: true },
+    { name: "dataId", label: t("Data ID"), value: first.dataId, required: true },
+  ];
+  return {
+    title: isOne ? t("Clone {name}", { name: first.dataId }) : t("Clone the selected configs"),
+    confirm: t("Clone"),
+    about: [
+      facts([[t("Source namespace"), spaceTag(first.namespaceId)]]),
+      !isOne && selectedList(all),
+    ],
+    fields: [
+      {
+        name: "target",
+        label: t("Target namespace"),
+        // Production is never the target by default.
+        value: suggested ?? others.find((id) => !isProduction(id)) ?? "",
+        options: spaceOptions().filter(([id]) => targets.includes(id)),
+        required: true,
+      },
+      ...(isOne ? names : []),
+      policyField(),
+    ],
+    request: ({ target, group, dataId, policy }) => ({
+      method: "POST",
+      path: `${configPath}/clone`,
+      // With names in the query, write permission for the cloned configs is
+      // enough.
+      query: {
+        targetNamespaceId: target,
+        groupName: group ?? first.groupName,
+        dataId: dataId ?? first.dataId,
+        policy,
+      },
+      body: JSON.stringify(all.map((one) => ({ cfgId: one.id, group, dataId }))),
+    }),
+    async perform(request) {
+      const { succCount, failData: [taken] = [] } = await call(request);
+      if (taken && !isOne)
+        throw new Error(
+          t("Cloning stopped at {name}, which already exists. Configs cloned before it: {count}", {
+            name: `${taken.group}/${taken.dataId}`,
+            count: succCount,
+          }),
+        );
+      if (succCount === 0)
+        throw new Error(t("A config with this name already exists. Nothing was overwritten."));
+    },
+    success: t("Cloned."),
+  };
 }

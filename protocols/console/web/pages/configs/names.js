@@ -8,14 +8,11 @@ import { href } from "../../lib/page.js";
  * @property {string} content
  * @property {string | null} [encryptedDataKey]
  *
- * @typedef {Version & Key & {id: string, md5: string, modifyTime: number} & Record<Remark, string | null>} Config
+ * @typedef {Version & Key & {id: string, md5: string, modifyTime: number, readOnlyReason?: string} & Record<Remark, string | null>} Config
  * @typedef {"type" | "desc" | "configTags" | "appName" | "use" | "effect" | "schema" | "createUser"} Remark
- *
- * @typedef {{namespace: string, namespaceShowName: string, configCount: number}} Namespace
  */
 
 export const configPath = "/nacos/v3/console/cs/config";
-export const namespaceList = { path: "/nacos/v3/console/core/namespace/list" };
 export const types = ["text", "json", "yaml", "properties", "xml", "html", "toml"];
 
 /**
@@ -27,6 +24,14 @@ export const keyOf = (page) => ({
   groupName: page.param("group", "DEFAULT_GROUP"),
   dataId: page.param("dataId"),
 });
+
+/** @type {(config: Key) => Key} leaves out all other members */
+export const keyIn = ({ namespaceId, groupName, dataId }) => ({ namespaceId, groupName, dataId });
+
+/**
+ * The typed text matches anywhere in a name, unless it has its own wildcards.
+ */
+export const anywhere = (typed = "") => (typed.includes("*") ? typed : typed ? `*${typed}*` : "*");
 
 /**
  * @param {string} sub

@@ -83,6 +83,7 @@ export function publishing(key, replaced, version, remarks) {
   const put =
     !isSecret && !empties && types.includes(remarks.type) && configCommand("put", key, ...flags);
   return {
+    namespace: key.namespaceId,
     isWide: true,
     /** @returns {import("../../lib/api.js").Call} */
     request: () => ({

@@ -1,27 +1,31 @@
 // Code shared by the pages of one config.
 import { inform, openAction } from "../../lib/action.js";
 import { messageOf } from "../../lib/api.js";
-import { button, h, text } from "../../lib/dom.js";
+import { button, fill, h, text } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
 import { gate, may } from "../../lib/rights.js";
 import { session, sessionEvents } from "../../lib/session.js";
+import { spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
 import { configPath, linkTo } from "./names.js";
+import { sourceNotice } from "./source.js";
 
 /** @typedef {import("./names.js").Key} Key */
 /** @typedef {import("../../lib/page.js").Page} Page */
 
 /**
- * The breadcrumb and the tabs.
+ * The breadcrumb, the tabs, and the notice of a read-only copy. The style sheet
+ * hides all elements of the class `writes` while that notice is shown.
+ * @param {Page} page
  * @param {Key} key
  * @param {string} current
  */
-export function around(key, current) {
+export function around(page, key, current) {
   const { namespaceId: namespace, groupName } = key;
   const trail = h(
     "nav",
     { class: "trail", "aria-label": t("Namespace and group") },
-    h("a", { href: href("configs", { namespace }) }, text(namespace)),
+    h("a", { href: href("configs", { namespace }) }, spaceTag(namespace)),
     h("span", { class: "dim", "aria-hidden": "true" }, "/"),
     h("a", { href: href("configs", { namespace, in: groupName }) }, text(groupName)),
   );
@@ -31,8 +35,25 @@ export function around(key, current) {
     ["grays", t("Gray releases")],
     ["listeners", t("Listeners")],
   ].map(([sub, label]) => ({ label, href: linkTo(sub, key), isCurrent: sub === current }));
-  return [trail, tabs(t("Config pages"), parts)];
+  const source = h("div", { class: "config-source", hidden: true });
+  let shown = "";
+  const take = (/** @type {import("./names.js").Config | null} */ config) => {
+    const reason = config?.readOnlyReason ?? "";
+    if (reason !== shown) fill(source, reason && sourceNotice(key, reason)).hidden = !reason;
+    shown = reason;
+  };
+  page.watch(formalOf(key), take, { onRefusal: () => true });
+  return [trail, tabs(t("Config pages"), parts), source];
 }
+
+export const backToList = () =>
+  h("a", { class: "button", href: href("configs") }, t("Back to the list"));
+
+/** @returns {import("../../lib/form.js").Field[]} */
+export const nameFilters = () => [
+  { name: "dataId", label: t("Data ID"), type: "search" },
+  { name: "group", label: t("Group"), type: "search" },
+];
 
 /**
  * The response is null while there is no formal version.

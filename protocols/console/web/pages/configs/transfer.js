@@ -1,13 +1,14 @@
 // Imports and exports archives.
 import { inform, openAction } from "../../lib/action.js";
 import { Refusal, transfer, unwrap } from "../../lib/api.js";
-import { facts, fill, h, text } from "../../lib/dom.js";
+import { facts, fill, h } from "../../lib/dom.js";
 import { download } from "../../lib/download.js";
 import { field } from "../../lib/form.js";
 import { may } from "../../lib/rights.js";
 import { session } from "../../lib/session.js";
 import { bytes, count, t } from "../../lib/words.js";
-import { configPath, options } from "./names.js";
+import { nameList, policyField, selectedList } from "./manage.js";
+import { configPath, keyIn, options } from "./names.js";
 
 /** @typedef {import("./names.js").Key & {configDetail?: string, configTags?: string, type?: string}} Search */
 /**
@@ -17,7 +18,6 @@ import { configPath, options } from "./names.js";
 
 /** In base64, this fits the request limit of 32 MiB. */
 const uploadMax = 23 * 2 ** 20;
-const namesShown = 200;
 
 function meter() {
   const bar = h("progress", { "aria-label": t("Progress") });
@@ -39,37 +39,21 @@ function meter() {
   };
 }
 
-/** @param {Search} search */
-export function openExport(search) {
-  const { namespaceId, groupName, dataId, configTags, configDetail, type } = search;
-  const saveAs = `configs-${namespaceId.replace(/[^\w-]/g, "_")}.zip`;
+/**
+ * @param {Search & {ids?: string}} query
+ * @param {(HTMLElement | false)[]} about
+ * @param {string[]} [flags] of musterctl's own command, if it can do this
+ */
+function exportArchive(query, about, flags) {
+  const saveAs = `configs-${query.namespaceId.replace(/[^\w-]/g, "_")}.zip`;
   const progress = meter();
-  /** @type {[string, string | undefined][]} */
-  const conditions = [
-    [t("Namespace"), namespaceId],
-    [t("Group"), groupName],
-    [t("Data ID"), dataId],
-    [t("Content"), configDetail],
-    [t("Tags"), configTags],
-    [t("Format"), type],
-  ];
-  const flags = options({
-    "-n": namespaceId,
-    "-g": groupName,
-    "--data-id": dataId,
-    "--tags": configTags,
-  });
   openAction({
     title: t("Export configs"),
     confirm: t("Export"),
-    about: [
-      h("p", {}, t("Exports the formal versions of all matching configs as a ZIP archive.")),
-      facts(conditions.filter(([, value]) => value)),
-      progress.element,
-    ],
-    request: () => ({ path: `${configPath}/export2`, query: search, saveAs }),
-    musterctl: () =>
-      configDetail || type ? undefined : { words: ["config", "export", saveAs, ...flags] },
+    namespace: query.namespaceId,
+    about: [...about, progress.element],
+    request: () => ({ path: `${configPath}/export2`, query, saveAs }),
+    musterctl: () => flags && { words: ["config", "export", saveAs, ...flags] },
     async perform(request) {
       progress.show(t("Creating the archive…"));
       const { status, content } = await transfer(request, (direction, done, total) => {
@@ -89,6 +73,38 @@ export function openExport(search) {
 }
 
 /**
+ * @param {import("./manage.js").Named[]} all from one namespace
+ */
+export function openExportOf(all) {
+  // The names only admit the request. The server checks each ID's permission.
+  exportArchive({ ...keyIn(all[0]), ids: all.map((one) => one.id).join() }, [selectedList(all)]);
+}
+
+/** @param {Search} search */
+export function openExport(search) {
+  const { namespaceId, groupName, dataId, configTags, configDetail, type } = search;
+  /** @type {[string, string | undefined][]} */
+  const conditions = [
+    [t("Group"), groupName],
+    [t("Data ID"), dataId],
+    [t("Content"), configDetail],
+    [t("Tags"), configTags],
+    [t("Format"), type],
+  ];
+  const flags = options({
+    "-n": namespaceId,
+    "-g": groupName,
+    "--data-id": dataId,
+    "--tags": configTags,
+  });
+  const about = [
+    h("p", {}, t("Exports the formal versions of all matching configs as a ZIP archive.")),
+    facts(conditions.filter(([, value]) => value)),
+  ];
+  exportArchive(search, about, configDetail || type ? undefined : flags);
+}
+
+/**
  * @param {File} file
  * @returns {Promise<string>}
  */
@@ -100,23 +116,8 @@ const base64Of = (file) =>
     reader.readAsDataURL(file);
   });
 
-/**
- * @param {string} title
- * @param {Item[]} [items]
- */
-function nameList(title, items = []) {
-  const names = items
-    .slice(0, namesShown)
-    .map((one) => one.itemName ?? `${one.group}/${one.dataId}`);
-  const more = items.length - names.length;
-  const list = h(
-    "ul",
-    { class: "names", tabindex: 0, "aria-label": title },
-    names.map((name) => h("li", {}, text(name))),
-    more > 0 && h("li", { class: "dim" }, t("and {count} more", { count: more })),
-  );
-  return items.length > 0 && h("section", {}, h("h3", {}, title), list);
-}
+/** @param {Item[]} [items] */
+const namesOf = (items) => items?.map((one) => one.itemName ?? `${one.group}/${one.dataId}`);
 
 /** @param {Receipt} receipt */
 const outcome = (receipt) => [
@@ -124,9 +125,9 @@ const outcome = (receipt) => [
     [t("Imported"), count(receipt.succCount)],
     [t("Skipped"), count(receipt.skipCount ?? 0)],
   ]),
-  nameList(t("Stopped at"), receipt.failData),
-  nameList(t("Skipped"), receipt.skipData),
-  nameList(t("Unrecognized files"), receipt.unrecognizedData),
+  nameList(t("Stopped at"), namesOf(receipt.failData)),
+  nameList(t("Skipped"), namesOf(receipt.skipData)),
+  nameList(t("Unrecognized files"), namesOf(receipt.unrecognizedData)),
 ];
 
 /**
@@ -156,15 +157,7 @@ async function upload(request, file, progress) {
 
 /** @returns {import("../../lib/form.js").Field[]} */
 const importChoices = () => [
-  {
-    name: "policy",
-    label: t("If a config already exists"),
-    options: [
-      ["ABORT", t("Stop the import")],
-      ["SKIP", t("Skip")],
-      ["OVERWRITE", t("Overwrite")],
-    ],
-  },
+  policyField(),
   {
     name: "validate",
     label: t("Import nothing if any config has a syntax error"),
@@ -197,7 +190,8 @@ export async function openImport({ namespaceId, groupName: group }) {
     validate,
   });
   openAction({
-    title: t("Import into {namespace}", { namespace: namespaceId }),
+    title: t("Import configs"),
+    namespace: namespaceId,
     confirm: t("Import"),
     about: [chooser, ...importChoices().map(field), progress.element, partial],
     request: (entered) => ({

@@ -1,5 +1,6 @@
 // The namespaces, and the groups of the selected one.
 import { button, fill, h, text } from "../../lib/dom.js";
+import { isProduction, productionBadge } from "../../lib/spaces.js";
 import { count, t } from "../../lib/words.js";
 import { configPath } from "./names.js";
 import { fits } from "./scopes.js";
@@ -71,14 +72,19 @@ export class Tree {
     this.#buttons = new Map();
     /** @type {(namespace: string, group: string, label: string, size: number | null) => HTMLElement} */
     const node = (namespace, group, label, size) => {
-      const key = JSON.stringify([namespace, group, label]);
+      const isMarked = !group && isProduction(namespace);
+      const key = JSON.stringify([namespace, group, label, isMarked]);
       const one =
         before.get(key) ??
-        button([text(label), " ", h("small")], () => this.#onChoice(namespace, group), {
-          title: group || namespace,
-        });
+        button(
+          [text(label), isMarked && productionBadge(), " ", h("small")],
+          () => this.#onChoice(namespace, group),
+          {
+            title: group || namespace,
+          },
+        );
       one.ariaCurrent = namespace === chosen && group === chosenGroup ? "true" : null;
-      fill(one.children[1], size !== null && count(size));
+      fill(one.children[isMarked ? 2 : 1], size !== null && count(size));
       this.#buttons.set(key, one);
       return one;
     };
@@ -105,5 +111,14 @@ export class Tree {
     fill(this.element, h("ul", {}, h("li", {}, all), items));
     if (focused instanceof HTMLElement && this.element.contains(focused))
       focused.focus({ preventScroll: true });
+    else this.#revealChoice();
+  }
+
+  /** Scrolls only the tree, which is a few lines high on a phone. */
+  #revealChoice() {
+    const chosen = this.element.querySelector("[aria-current]")?.getBoundingClientRect();
+    const { top, bottom } = this.element.getBoundingClientRect();
+    if (chosen && (chosen.top < top || chosen.bottom > bottom))
+      this.element.scrollTop += chosen.top - top - chosen.height;
   }
 }

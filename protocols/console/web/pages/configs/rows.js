@@ -1,0 +1,106 @@
+// The columns of the list of configs, and the actions on one row or on several.
+import { openAction } from "../../lib/action.js";
+import { badge, button, fill, h, text } from "../../lib/dom.js";
+import { spaceTag } from "../../lib/spaces.js";
+import { Selection } from "../../lib/table.js";
+import { moment, t } from "../../lib/words.js";
+import { cloning, deleting, deletingAll } from "./manage.js";
+import { linkTo } from "./names.js";
+import { lateButton } from "./subject.js";
+
+/** @typedef {import("./names.js").Config & {mayWrite: boolean, mayClone: boolean}} Row */
+
+/** @type {(label: string, make: () => Promise<import("../../lib/action.js").Action>) => HTMLElement} */
+const opener = (label, make) =>
+  lateButton(label, () => make().then((action) => () => openAction(action)));
+
+/** @param {Row} row */
+const actionsOf = (row) =>
+  h(
+    "div",
+    { class: "row quiet" },
+    h("a", { href: linkTo("history", row) }, t("History")),
+    row.mayClone && opener(t("Clone"), () => cloning([row])),
+    row.mayWrite && opener(t("Delete"), () => deleting(row)),
+  );
+
+/**
+ * The columns that all lists of configs start with.
+ * @param {(key: any) => string} addressOf
+ * @returns {import("../../lib/table.js").Column<import("./names.js").Key>[]}
+ */
+export const nameColumns = (addressOf) => [
+  {
+    title: t("Data ID"),
+    cell: (row) => h("a", { href: addressOf(row), title: row.dataId }, text(row.dataId)),
+    sortBy: (row) => row.dataId,
+  },
+  { title: t("Group"), cell: (row) => row.groupName, sortBy: (row) => row.groupName, width: "18%" },
+];
+
+/** @returns {import("../../lib/table.js").Column<Row>[]} */
+export const columns = () => [
+  ...nameColumns((row) => linkTo("edit", row)),
+  {
+    title: t("Namespace"),
+    cell: (row) => spaceTag(row.namespaceId),
+    sortBy: (row) => row.namespaceId,
+    width: "18%",
+  },
+  {
+    title: t("Format"),
+    cell: (row) => badge(row.type || "text"),
+    sortBy: (row) => row.type || "text",
+    width: "88px",
+    isMinor: true,
+  },
+  {
+    title: t("Last change"),
+    cell: (row) => moment(row.modifyTime),
+    sortBy: (row) => row.modifyTime,
+    width: "176px",
+    isMinor: true,
+  },
+  { title: t("Actions"), cell: actionsOf, width: "172px", isMinor: true },
+];
+
+/**
+ * The selection, and the buttons that act on it.
+ * @param {HTMLElement} otherwise shown while nothing is selected
+ */
+export function selectionTools(otherwise) {
+  const size = h("strong", { role: "status" });
+  const clear = () => selection.set([]);
+  const exporting = lateButton(t("Export selected"), async () => {
+    const { openExportOf } = await import("./transfer.js");
+    return () => openExportOf(selection.rows);
+  });
+  const clone = opener(t("Clone selected"), () => cloning(selection.rows));
+  const remove = opener(t("Delete selected"), async () => ({
+    ...deletingAll(selection.rows),
+    onDone: clear,
+  }));
+  const buttons = [
+    exporting,
+    clone,
+    remove,
+    button(t("Clear selection"), clear, { class: "minor" }),
+  ];
+  const element = h("div", { class: "row", hidden: true }, size, buttons);
+  /** @type {Selection<Row>} */
+  const selection = new Selection({
+    keyOf: (row) => row.id,
+    nameOf: (row) => row.dataId,
+    onChange(rows) {
+      element.hidden = rows.length === 0;
+      otherwise.hidden = rows.length > 0;
+      const words = t("Selected: {count}", { count: rows.length });
+      if (size.textContent !== words) fill(size, words);
+      // Configs from different namespaces can have the same name.
+      exporting.hidden = rows.some((row) => row.namespaceId !== rows[0].namespaceId);
+      clone.hidden = exporting.hidden || !rows[0]?.mayClone;
+      remove.hidden = rows.some((row) => !row.mayWrite);
+    },
+  });
+  return { selection, element };
+}
