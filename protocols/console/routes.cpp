@@ -10,6 +10,7 @@
 #include "protocols/console/files.hpp"
 #include "protocols/console/parts.hpp"
 #include "protocols/console/session.hpp"
+#include "protocols/transport/http/request_audit.hpp"
 
 namespace muster::console {
 
@@ -62,6 +63,9 @@ awaitable<response> with_json(context& c) {
   if (!body)
     co_return unkept(refuse(400, body.error().message));
   auto answer = co_await Handler(c, **body);
+  // Handlers deny nothing themselves, and the relay records its denials.
+  if (answer.status == 401 || answer.status == 403)
+    answer.headers.emplace_back(http::audited_header, "true");
   co_return unkept(std::move(answer));
 }
 

@@ -1,5 +1,6 @@
 #include "protocols/transport/http/request_audit.hpp"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -49,7 +50,10 @@ std::optional<record> audit_record_of(const common::bound_route& to,
                                .outcome = outcome_of(status, answer, words),
                                .who = asked.caller,
                                .changes = common::audit_operation(asked.verb)};
-  if (!common::is_audited(what))
+  const auto is_mark = [](const auto& header) {
+    return header.first == audited_header;
+  };
+  if (!common::is_audited(what) || std::ranges::any_of(answer.headers, is_mark))
     return std::nullopt;
   if (what.outcome != record::DONE)
     what.claimed = to.owner->read_credentials(asked).user;
