@@ -1,12 +1,16 @@
 #include "protocols/console/files.hpp"
 
-#include <map>
+#include <algorithm>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include <zlib.h>
+
+#include "actors/core/base/invariant.hpp"
 #include "protocols/common/text/digest.hpp"
-#include "protocols/common/text/gzip.hpp"
 #include "protocols/console/embedded.hpp"
 
 namespace muster::console {
@@ -20,23 +24,79 @@ constexpr std::string_view policy =
     "frame-ancestors 'none'; require-trusted-types-for 'script'; "
     "trusted-types 'none'";
 
+/// Returns the length of the comment that `text` starts with, if it ends its
+/// line. Otherwise it returns 0.
+std::size_t comment_length(std::string_view text, bool is_script) {
+  if (is_script && text.starts_with("//"))
+    return std::min(text.find('\n'), text.size());
+  const auto end = text.starts_with("/*") ? text.find("*/", 2) : text.npos;
+  return end != text.npos && text.substr(end).starts_with("*/\n") ? end + 2 : 0;
+}
+
+/// Removes indentation and empties comment lines, so that line numbers still
+/// match the sources. This is no parser: tests/console/sources.py rejects a
+/// file that it would damage.
+std::string stripped(std::string_view name, std::string_view rest) {
+  const bool is_script = name.ends_with(".js");
+  if (!is_script && !name.ends_with(".css"))
+    return std::string(rest);
+  std::string out;
+  while (!rest.empty()) {
+    rest.remove_prefix(std::min(rest.find_first_not_of(' '), rest.size()));
+    const auto comment = rest.substr(0, comment_length(rest, is_script));
+    out.append(static_cast<std::size_t>(std::ranges::count(comment, '\n')),
+               '\n');
+    rest.remove_prefix(comment.size());
+    const auto line =
+        rest.substr(0, std::min(rest.find('\n'), rest.size()) + 1);
+    out += line;
+    rest.remove_prefix(line.size());
+  }
+  return out;
+}
+
+/// `common::gzip` favors speed, but a file is compressed only once.
+std::string gzip_smallest(std::string bytes) {
+  constexpr int gzip_window = 16 + MAX_WBITS;
+  z_stream stream{};
+  const auto made =
+      deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, gzip_window,
+                   MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY);
+  MUSTER_INVARIANT(made == Z_OK, "zlib can allocate its memory");
+  std::string out(deflateBound(&stream, bytes.size()), '\0');
+  stream.next_in = reinterpret_cast<Bytef*>(bytes.data());
+  stream.avail_in = static_cast<uInt>(bytes.size());
+  stream.next_out = reinterpret_cast<Bytef*>(out.data());
+  stream.avail_out = static_cast<uInt>(out.size());
+  const auto state = deflate(&stream, Z_FINISH);
+  MUSTER_INVARIANT(state == Z_STREAM_END, "the output fits zlib's bound");
+  out.resize(stream.total_out);
+  deflateEnd(&stream);
+  return out;
+}
+
 struct file {
-  std::string_view bytes;
+  std::string bytes;
   std::shared_ptr<const std::string> packed;
   std::string tag;
 };
 
-/// The files are compressed on first use.
-const std::map<std::string_view, file>& files() {
-  static const auto all = [] {
-    std::map<std::string_view, file> out;
-    for (const auto& [name, bytes] : embedded())
-      out[name] = {bytes,
-                   std::make_shared<const std::string>(common::gzip(bytes)),
-                   "W/\"" + common::md5_hex(bytes) + '"'};
-    return out;
-  }();
-  return all;
+/// Prepares each file on its first use, so that the first page does not wait
+/// for all the others. Returns null for an unknown name.
+const file* find_file(std::string_view name) {
+  const auto all = embedded();
+  const auto found = std::ranges::find(all, name, &embedded_file::name);
+  if (found == all.end())
+    return nullptr;
+  static std::vector<std::pair<std::once_flag, file>> cache(all.size());
+  auto& entry = cache[static_cast<std::size_t>(found - all.begin())];
+  std::call_once(entry.first, [&] {
+    const auto bytes = stripped(name, found->bytes);
+    entry.second = {bytes,
+                    std::make_shared<const std::string>(gzip_smallest(bytes)),
+                    "W/\"" + common::md5_hex(bytes) + '"'};
+  });
+  return &entry.second;
 }
 
 std::string_view type_of(std::string_view name) {
@@ -50,11 +110,11 @@ std::string_view type_of(std::string_view name) {
 } // namespace
 
 http::response serve_file(std::string_view name, const http::request& asked) {
-  const auto found = files().find(name);
-  if (found == files().end())
+  const auto* found = find_file(name);
+  if (found == nullptr)
     return confined(
         http::reply(404, "text/plain;charset=UTF-8", "no such file\n"));
-  const auto& [bytes, packed, tag] = found->second;
+  const auto& [bytes, packed, tag] = *found;
   auto answer = http::reply(200, type_of(name), {});
   // Browsers always revalidate, so an upgrade cannot mix old and new files.
   answer.headers = {{"ETag", tag},
@@ -66,7 +126,7 @@ http::response serve_file(std::string_view name, const http::request& asked) {
     answer.headers.emplace_back("Content-Encoding", "gzip");
     answer.body = packed;
   } else {
-    answer.body = std::string(bytes);
+    answer.body = bytes;
   }
   return confined(std::move(answer));
 }

@@ -24,6 +24,8 @@ from support.server import wait_until
 
 JSON = {"Content-Type": "application/json"}
 CONFIG = "/nacos/v3/console/cs/config"
+RELAYED = re.compile(r"(/nacos)?/v3/(console/|auth/|admin/core/lock/list$|client/lock$)"
+                     r"|/muster/v1/cluster/|/v1/")
 RUNNING = contextlib.ExitStack()
 
 
@@ -78,13 +80,18 @@ def files_are_confined_and_small() -> None:
             answer = to.getresponse()
             body = answer.read()
         packed += len(body)
-        assert gzip.decompress(body) == file.read_bytes(), target
+        served = sources.as_served(file.name, file.read_bytes().decode())
+        assert gzip.decompress(body).decode() == served, target
         assert answer.headers["X-Content-Type-Options"] == "nosniff", target
         assert "default-src 'none'" in answer.headers["Content-Security-Policy"], target
         known = port.call("GET", target, None, {"If-None-Match": answer.headers["ETag"]})
         assert (known.status, known.body) == (304, b""), target
     print(f"board: suite=console console_kb_compressed={packed // 1000}")
     assert packed <= 200_000, f"all pages together have {packed} bytes"
+    source = (sources.WEB / "lib/dom.js").read_text()
+    plain = port.call("GET", "/ui/lib/dom.js").text
+    assert "@typedef" in source and "@typedef" not in plain
+    assert plain.count("\n") == source.count("\n")
     assert port.call("GET", "/ui/../../conf/application.yml").status == 404
 
 
@@ -148,7 +155,7 @@ def no_route_is_more_open_than_at_its_own_port() -> None:
             assert ask(node, "call", call, guarded().token).status == 404, call
             continue
         reached += 1
-        assert re.match(r"(/nacos)?/v3/(console|auth)/|/muster/v1/cluster/|/v1/", pattern), call
+        assert RELAYED.match(pattern), call
         for shown, is_admitted in ((token, plain), ("bad", nobody)):
             if not is_admitted:
                 assert ask(node, "call", call, shown).status in (401, 403), call
@@ -178,6 +185,27 @@ def changes_and_refusals_are_audited() -> None:
     wanted = {("public:EDGE:config/mine", "ok"), ("public:EDGE:config/theirs", "denied"),
               (f"/v1/kv/{user}", "ok")}
     wait_until(lambda: recorded() == wanted, MAX_WAIT_S, lambda: str(recorded()))
+
+
+def a_denial_is_audited_once() -> None:
+    node, user = guarded().nodes[0], "mistaken"
+    guarded().add_user(user, {"public:EDGE:config/last": "w"})
+    token = guarded().log_in(user)
+    assert ask(node, "session", {"username": user, "password": "wrong"}).status == 403
+    assert ask(node, "call", publish("denied"), token).status == 403
+    # The relay never sees this one, so the listener has to record it.
+    foreign = {**JSON, "Sec-Fetch-Site": "cross-site"}
+    assert ask(node, "consul-token", {}, method="DELETE", headers=foreign).status == 403
+    assert ask(node, "call", publish("last"), token).status == 200
+    log = node.data / "audit/audit.log"
+    last = re.compile(r"config/denied.*config/last", re.DOTALL)
+    wait_until(lambda: last.search(log.read_text()), MAX_WAIT_S, "the last record")
+    records = [json.loads(line) for line in log.read_text().split("\n")[:-1]]
+    denied = [one["request"] for one in records if one["outcome"] == "denied"
+              and (one.get("user") == user or "/ui/api/" in one["request"])]
+    assert denied[-3:] == ["POST /nacos/v3/auth/user/login", f"POST {CONFIG}",
+                           "DELETE /ui/api/consul-token"], denied
+    assert "POST /ui/api/session" not in denied, denied
 
 
 def a_stream_loses_access_with_its_user() -> None:
@@ -256,6 +284,6 @@ if __name__ == "__main__":
             files_are_confined_and_small, bad_calls_get_a_reason,
             a_silent_member_holds_up_no_other_call, only_json_of_the_own_page_is_taken,
             no_route_is_more_open_than_at_its_own_port, changes_and_refusals_are_audited,
-            a_stream_loses_access_with_its_user, shared_nodes_stop_cleanly,
-            streams_are_bounded_and_do_not_hold_up_the_end, a_setting_closes_the_page,
-            one_guarded_api_guards_the_whole_console]))
+            a_denial_is_audited_once, a_stream_loses_access_with_its_user,
+            shared_nodes_stop_cleanly, streams_are_bounded_and_do_not_hold_up_the_end,
+            a_setting_closes_the_page, one_guarded_api_guards_the_whole_console]))
