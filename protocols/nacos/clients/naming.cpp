@@ -6,6 +6,7 @@
 #include "actors/core/distro/ring_of.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/clients/routes.hpp"
+#include "protocols/nacos/clients/subscriptions.hpp"
 #include "protocols/nacos/clients/survey.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/http/paged.hpp"
@@ -356,6 +357,10 @@ using http::method;
 constexpr permission service_in(scope where) {
   return {where, action::read, resource::naming};
 }
+/// Each caller sees only the services that it can read.
+constexpr permission lists(scope where) {
+  return {where, action::read, resource::identity, "naming/services"};
+}
 constexpr permission administrator{scope::admin, action::read, resource::fixed,
                                    "nacos/admin"};
 
@@ -366,6 +371,10 @@ constexpr common::route table[] = {
      compat_switch::none, &served<&subscribers>},
     {method::get, "/v3/console/ns/service/subscribers",
      service_in(scope::console), compat_switch::none, &served<&subscribers>},
+    {method::get, "/v3/admin/ns/service/subscriptions", lists(scope::admin),
+     compat_switch::none, &served<&subscriptions>},
+    {method::get, "/v3/console/ns/service/subscriptions", lists(scope::console),
+     compat_switch::none, &served<&subscriptions>},
     {method::get, "/v2/ns/client", administrator, compat_switch::admin,
      &served<&client_detail>},
     {method::get, "/v2/ns/client/list", administrator, compat_switch::admin,

@@ -110,8 +110,14 @@ void keep_by_hosts(slot_list& all, const common::params& params) {
     });
 }
 
+/// Clients do not receive an instance that is offline, even if it is healthy.
+bool is_available(const naming::hosted_ptr& host) {
+  return host->shown->healthy && host->shown->enabled;
+}
+
 /// Writes members into an open object.
-void write_summary(json_out& out, const naming::service_view& view) {
+void write_summary(json_out& out, const naming::service_view& view,
+                   bool as_overview) {
   const auto hosts = naming::select(view, {{}, false, true}).hosts;
   const auto healthy = std::ranges::count_if(
       hosts, [](const auto& host) { return host->shown->healthy; });
@@ -122,13 +128,15 @@ void write_summary(json_out& out, const naming::service_view& view) {
       .member("healthyInstanceCount", healthy)
       .member("triggerFlag",
               naming::select(view, {}).protect ? "true" : "false");
+  if (!as_overview)
+    return;
+  out.member("availableCount", std::ranges::count_if(hosts, is_available));
+  write_apis(out, view);
 }
 
 void write_row(json_out& out, const naming::service_view& view,
-               bool with_apis) {
-  write_summary(out.object(), view);
-  if (with_apis)
-    write_apis(out, view);
+               bool as_overview) {
+  write_summary(out.object(), view, as_overview);
   out.end();
 }
 
@@ -136,8 +144,7 @@ void write_row(json_out& out, const naming::service_view& view,
 std::string service_overview(const naming::service_view& view) {
   std::string body;
   json_out out(body);
-  write_summary(out.object(), view);
-  write_apis(out, view);
+  write_summary(out.object(), view, true);
   write_definition(out, view.definition);
   out.end();
   return body;

@@ -3,6 +3,7 @@
 import contextlib
 import http.server
 import json
+import re
 import socket
 import threading
 from collections.abc import Iterator, Mapping
@@ -95,7 +96,9 @@ def find_an_unhealthy_instance_and_read_why(desk: Desk) -> None:
         with probed(cluster, name, port):
             desk.open(f"services?search={name}")
             expect(desk.row(name)).to_have_count(2)
-            desk.field("Only with unhealthy instances").check()
+            desk.field("Health").select_option("unhealthy")
+            expect(desk.page).to_have_url(re.compile("health=unhealthy"))
+            desk.page.reload()
             expect(desk.row(name)).to_have_count(1)
             expect(desk.row(name)).to_contain_text(desk.t("{healthy} of {all}", healthy=0, all=2))
             expect(desk.row(name)).to_contain_text("NacosConsul")
@@ -118,10 +121,12 @@ def take_an_instance_offline_and_change_it(desk: Desk) -> None:
     cluster, name = desk.cluster, desk.name("stock")
     make_service(cluster, name)
     register(cluster, name, 8080, {"zone": "a"})
+    register(cluster, name, 8081)
     desk.open(f"services/service?name={name}")
     named(desk, f"{HERE}:8080").click()
     expect(desk.main.get_by_role("heading", level=1)).to_have_text(f"{HERE}:8080")
     desk.button("Take offline").click()
+    expect(desk.dialog.locator(".place")).to_contain_text(f"public › DEFAULT_GROUP › {name}")
     desk.confirm("Take offline")
     expect(desk.button("Bring online")).to_be_visible()
     desk.button("Edit").click()
@@ -131,6 +136,9 @@ def take_an_instance_offline_and_change_it(desk: Desk) -> None:
     expect(desk.main).to_contain_text("/x?a=1&b= 2")
     await_instance(cluster, name, 8080, enabled=False, weight=2.5,
                    metadata={"zone": "b", "url": "/x?a=1&b= 2"})
+    named(desk, name).click()
+    expect(desk.main).to_contain_text(desk.t("{healthy} of {all}", healthy=1, all=2))
+    expect(desk.main).to_contain_text(desk.t("{count} offline", count=1))
 
 
 def hostile_texts_stay_texts(desk: Desk) -> None:
@@ -193,6 +201,23 @@ def a_service_is_created_changed_and_deleted(desk: Desk) -> None:
     desk.confirm("Delete")
     expect(desk.main.get_by_role("heading", level=1)).to_have_text("Services")
     assert cluster.ask("GET", f"{CONSOLE}/service", key, node=0)[0] == 404
+
+
+def the_list_keeps_its_namespace_and_sorts(desk: Desk) -> None:
+    cluster, space = desk.cluster, desk.name("staging")
+    for group, name in (("A", "zebra"), ("B", "ant")):
+        cluster.api("POST", f"{ADMIN}/service",
+                    {"namespaceId": space, "groupName": group, "serviceName": name})
+    desk.open(f"configs?namespace={space}")
+    desk.link("Services", desk.page.get_by_label("Main navigation")).click()
+    names = desk.main.locator("td:first-child")
+    expect(names).to_have_text(["zebra", "ant"])
+    desk.button("Name").click()
+    expect(names).to_have_text(["ant", "zebra"])
+    desk.button("Delete", desk.row("zebra")).click()
+    expect(desk.dialog.locator(".place")).to_contain_text(space)
+    desk.confirm("Delete")
+    expect(names).to_have_text(["ant"])
 
 
 def subscribers_of_other_nodes_are_shown(desk: Desk) -> None:
@@ -306,7 +331,7 @@ def a_reader_is_offered_nothing_else(desk: Desk) -> None:
     with desk.other(reader, CONSUL_TOKEN) as other:
         def offers_nothing() -> None:
             other.settle()
-            buttons = other.main.get_by_role("button")
+            buttons = other.main.locator("button:visible:not(th *)")
             expect(buttons.filter(has_not_text="Clear token")).to_have_count(0)
 
         other.open("services")
@@ -336,5 +361,6 @@ def a_reader_is_offered_nothing_else(desk: Desk) -> None:
 TASKS = [find_an_unhealthy_instance_and_read_why, take_an_instance_offline_and_change_it]
 OPEN = [hostile_texts_stay_texts, a_service_is_created_changed_and_deleted,
         subscribers_of_other_nodes_are_shown, each_node_shows_the_last_probe,
-        maintenance_is_left_to_consul, lists_are_filtered_and_keep_their_form]
+        maintenance_is_left_to_consul, lists_are_filtered_and_keep_their_form,
+        the_list_keeps_its_namespace_and_sorts]
 GUARDED = [the_command_lines_do_the_same, a_reader_is_offered_nothing_else]

@@ -12,6 +12,12 @@ import { addressOf, api, defaultGroup, hrefOf, listHref, placeOf } from "./parts
 /** @typedef {import("./parts.js").Instance} Instance */
 /** @typedef {import("./parts.js").Definition} Definition */
 
+/** @param {Key} key */
+const scopeOf = (key) => ({
+  namespace: key.namespaceId,
+  where: `› ${key.groupName} › ${key.serviceName}`,
+});
+
 /**
  * @param {Pick<Definition, "protectThreshold" | "metadata">} service
  * @returns {Field[]}
@@ -54,6 +60,7 @@ export function createButton(begun) {
   /** @returns {Action} */
   const action = () => ({
     title: t("New service"),
+    namespace: begun.namespaceId,
     confirm: t("Create"),
     fields: [
       { name: "serviceName", label: t("Name"), value: begun.serviceName, required: true },
@@ -93,6 +100,7 @@ export function editServiceButton(key, current) {
     const selector = service.selector.type === "none" ? null : JSON.stringify(service.selector);
     return {
       title: t("Edit {name}", { name: key.serviceName }),
+      ...scopeOf(key),
       confirm: t("Save"),
       fields: definitionFields(service),
       request: (entered) => ({ ...need, form: { ...key, ...definitionForm(entered), selector } }),
@@ -101,12 +109,16 @@ export function editServiceButton(key, current) {
   });
 }
 
-/** @param {Key} key */
-export function deleteServiceButton(key) {
+/**
+ * @param {Key} key
+ * @param {boolean} [isInList]
+ */
+export function deleteServiceButton(key, isInList) {
   /** @type {Call} */
   const request = { method: "DELETE", path: `${api}/service`, query: key };
-  return actionButton(t("Delete service"), request, () => ({
+  return actionButton(isInList ? t("Delete") : t("Delete service"), request, () => ({
     title: t("Delete {name}", { name: key.serviceName }),
+    ...scopeOf(key),
     confirm: t("Delete"),
     isDangerous: true,
     about: h(
@@ -116,7 +128,7 @@ export function deleteServiceButton(key) {
     ),
     request: () => request,
     success: t("The service was deleted."),
-    onDone: () => location.assign(listHref(key)),
+    onDone: () => isInList || location.assign(listHref(key)),
   }));
 }
 
@@ -128,9 +140,10 @@ export function deleteServiceButton(key) {
  * @param {Key} key
  * @param {Instance} one
  * @param {(entered: import("../../lib/action.js").Entered) => Changes} changesIn
- * @returns {Pick<Action, "request" | "musterctl">}
+ * @returns {Pick<Action, "namespace" | "where" | "request" | "musterctl">}
  */
 const patch = (key, one, changesIn) => ({
+  ...scopeOf(key),
   request: (entered) => ({
     ...patchNeed(key),
     form: { ...placeOf(key, one), ...changesIn(entered) },
@@ -240,6 +253,7 @@ export function removeButton(key, current) {
       : t("The instance will not reappear unless it is registered again.");
     return {
       title: t("Remove {address}", { address: addressOf(one) }),
+      ...scopeOf(key),
       confirm: t("Remove"),
       isDangerous: true,
       about: h("p", {}, about),

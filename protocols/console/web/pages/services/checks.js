@@ -2,6 +2,7 @@
 // with their output.
 import { consulTokenBar } from "../../lib/consul.js";
 import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
+import { href } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { moment, t } from "../../lib/words.js";
 import { api, inRow, placeOf } from "./parts.js";
@@ -9,7 +10,7 @@ import { api, inRow, placeOf } from "./parts.js";
 /** @typedef {import("./parts.js").Instance} Instance */
 /** @typedef {import("../../lib/dom.js").Child} Child */
 /** @typedef {{time: number, type: string, port: number, passed: boolean, cause: string, number: number}} Probe */
-/** @typedef {{Name: string, CheckID: string, Status: string, Type: string, Interval: string, Notes: string, Output: string}} Check */
+/** @typedef {{Name: string, CheckID: string, Status: string, Type: string, Interval: string, Notes: string, Output: string, Node: string, ServiceID: string}} Check */
 
 /** @param {string} message */
 const note = (message) => h("p", { class: "dim" }, message);
@@ -61,15 +62,18 @@ function probeView({ checker, last, silentMembers }) {
   ];
 }
 
+/** @param {string} status as Consul reports it */
+export const statusBadge = (status) =>
+  status === "passing"
+    ? badge(t("Passing"), "good")
+    : status === "warning"
+      ? badge(t("Warning"), "warn")
+      : badge(t("Critical"), "bad");
+
 /** @param {Check} check */
-function checkView(check) {
-  const status =
-    check.Status === "passing"
-      ? badge(t("Passing"), "good")
-      : check.Status === "warning"
-        ? badge(t("Warning"), "warn")
-        : badge(t("Not passing"), "bad");
-  const how = h("span", { class: "dim" }, `${check.Type} ${check.Interval}`);
+export function checkView(check) {
+  const status = statusBadge(check.Status);
+  const how = h("bdi", { class: "dim" }, `${check.ServiceID} ${check.Type} ${check.Interval}`);
   return h(
     "div",
     { class: "stack tight" },
@@ -78,6 +82,14 @@ function checkView(check) {
     check.Output ? h("pre", { dir: "auto" }, check.Output) : note(t("No output.")),
   );
 }
+
+/** @typedef {{Node: {Node: string}, Checks: Check[]}} Entry */
+
+/** @param {Entry} entry */
+const entryView = ({ Node: { Node: name }, Checks }) => [
+  facts([[t("Node"), h("a", { href: href("nodes/one", { name }) }, text(name))]]),
+  ...(Checks.length > 0 ? Checks.map(checkView) : [note(t("This instance has no health checks."))]),
+];
 
 /**
  * Quotes a string for a Consul filter, in which a backslash cannot escape a
@@ -158,13 +170,8 @@ export function checksCard(page, key, one, signal) {
     );
   } else {
     const path = `/v1/health/service/${encodeURIComponent(one.consulService ?? "")}`;
-    /** @param {{Checks: Check[]}[]} found */
-    const onData = ([entry]) => {
-      if (!entry) fill(body, note(whyUnlisted(one)));
-      else if (entry.Checks.length === 0)
-        fill(body, note(t("This instance has no health checks.")));
-      else fill(body, entry.Checks.map(checkView));
-    };
+    /** @param {Entry[]} found */
+    const onData = ([entry]) => fill(body, entry ? entryView(entry) : note(whyUnlisted(one)));
     page.watch({ path, query: { filter: filterFor(one.clientId) } }, onData, { signal, onRefusal });
   }
   return card(t("Checks"), one.door === "consul" && consulTokenBar(), body);

@@ -1,5 +1,6 @@
 // Metadata as users type it: one `name=value` per line. Text that does not fit
 // on a line is quoted as in JSON.
+import { tagBadges } from "../../lib/consul.js";
 import { card, facts, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 
@@ -84,10 +85,31 @@ export const metadataField = (metadata) => ({
   hint: t('One name=value per line. A quoted value can contain line breaks: "a\\nb".'),
 });
 
+/**
+ * Consul's tags are stored in one metadata value: `a,b`, or a JSON array if a
+ * tag contains a comma.
+ * @param {Metadata} metadata
+ * @returns {{tags: string[], rest: Metadata}}
+ */
+export function splitTags({ "consul.tags": stored = "", ...rest }) {
+  try {
+    const tags = JSON.parse(stored);
+    if (tags.every((/** @type {unknown} */ tag) => typeof tag === "string")) return { tags, rest };
+  } catch {
+    // It is not an array.
+  }
+  return { tags: stored.split(",").filter(Boolean), rest };
+}
+
 /** @param {Metadata} metadata */
 export function metadataCard(metadata) {
-  const pairs = Object.entries(metadata);
-  if (pairs.length === 0) return null;
+  const { tags, rest } = splitTags(metadata);
+  const pairs = Object.entries(rest);
   const list = facts(pairs.map(([name, value]) => [name, h("pre", {}, text(value))]));
-  return card(t("Metadata"), list);
+  return h(
+    "div",
+    { class: "stack" },
+    tags.length > 0 && card(t("Tags"), tagBadges(tags)),
+    pairs.length > 0 && card(t("Metadata"), list),
+  );
 }

@@ -1,6 +1,8 @@
 // Code shared by the service pages: names, URLs and state labels.
-import { badge, h, text } from "../../lib/dom.js";
-import { href } from "../../lib/page.js";
+import { badge, fill, h, text } from "../../lib/dom.js";
+import { filters } from "../../lib/form.js";
+import { href, tabs } from "../../lib/page.js";
+import { chosenSpace, spaceOptions, spaceTag, watchSpaces } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
 
 /** @typedef {{namespaceId: string, groupName: string, serviceName: string}} Key */
@@ -14,6 +16,7 @@ import { t } from "../../lib/words.js";
  * @property {number} clusterCount
  * @property {number} ipCount
  * @property {number} healthyInstanceCount
+ * @property {number} availableCount healthy and not offline
  * @property {"true" | "false"} triggerFlag whether the protect threshold is reached
  * @property {Door[]} doors
  */
@@ -83,7 +86,7 @@ export const trail = (key, withService) =>
     "nav",
     { class: "row dim", "aria-label": t("Breadcrumb") },
     h("a", { href: listHref(key) }, t("Services")),
-    [key.namespaceId, key.groupName].flatMap((name) => ["›", text(name)]),
+    ["›", spaceTag(key.namespaceId), "›", text(key.groupName)],
     withService && ["›", h("a", { href: hrefOf("service", key) }, text(key.serviceName))],
   );
 
@@ -107,11 +110,57 @@ const sourceNames = { nacos: "Nacos", consul: "Consul", k8s: "K8s" };
 export const doorBadges = (doors) =>
   doors.length ? inRow(doors.map((door) => badge(sourceNames[door]))) : "–";
 
+/** @typedef {Pick<Summary, "ipCount" | "availableCount">} Counts */
+
+/** @param {Counts} service */
+export const toneOf = ({ ipCount, availableCount }) =>
+  availableCount === 0 ? "bad" : availableCount < ipCount ? "warn" : "good";
+
+/**
+ * An instance that is offline does not count as healthy, because clients do
+ * not receive it.
+ * @param {Counts} service
+ */
+export const healthText = ({ ipCount: all, availableCount: healthy }) =>
+  all === 0 ? t("No instances") : t("{healthy} of {all}", { healthy, all });
+
 /** @param {Summary} service */
-export function healthBadge({ ipCount: all, healthyInstanceCount: healthy }) {
-  if (all === 0) return badge(t("No instances"));
-  const tone = healthy === all ? "good" : healthy > 0 ? "warn" : "bad";
-  return badge(t("{healthy} of {all}", { healthy, all }), tone);
+export function healthBadges(service) {
+  const count = service.healthyInstanceCount - service.availableCount;
+  return [
+    badge(healthText(service), service.ipCount > 0 ? toneOf(service) : "plain"),
+    count > 0 && h("small", { class: "minor" }, t("{count} offline", { count })),
+  ];
+}
+
+/**
+ * The tabs of a namespace's services.
+ * @param {import("../../lib/page.js").Page} page
+ */
+export const views = (page) =>
+  tabs(t("Service views"), [
+    { label: t("Service list"), href: href("services"), isCurrent: page.sub !== "graph" },
+    { label: t("Dependency graph"), href: href("services/graph"), isCurrent: page.sub === "graph" },
+  ]);
+
+/**
+ * Builds the filters of a page, beginning with the namespace. The chosen one is
+ * offered even if it was never created.
+ * @param {import("../../lib/page.js").Page} page
+ * @param {import("../../lib/form.js").Field[]} fields
+ * @param {(values: Record<string, string>) => void} onChange
+ */
+export function spaceFilters(page, fields, onChange) {
+  const value = chosenSpace(page);
+  const space = { name: "namespace", label: t("Namespace"), options: spaceOptions(value), value };
+  const form = filters(page, [space, ...fields], onChange);
+  const choice = /** @type {HTMLSelectElement} */ (form.querySelector("select"));
+  watchSpaces(page, () => {
+    const chosen = choice.value;
+    const options = spaceOptions(chosen).map(([id, label]) => h("option", { value: id }, label));
+    fill(choice, options).value = chosen;
+  });
+  return form;
 }
 
 /** @param {Instance} one */

@@ -1,7 +1,8 @@
 // One service: its definition, its instances and its subscribers.
+import { tagBadges } from "../../lib/consul.js";
 import { facts, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
-import { tabs } from "../../lib/page.js";
+import { href, tabs } from "../../lib/page.js";
 import { LongTable } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import {
@@ -10,12 +11,12 @@ import {
   editServiceButton,
   trafficButton,
 } from "./actions.js";
-import { linesOf, metadataCard } from "./metadata.js";
+import { linesOf, metadataCard, splitTags } from "./metadata.js";
 import {
   addressOf,
   api,
   doorBadges,
-  healthBadge,
+  healthBadges,
   hrefOf,
   inRow,
   keyOf,
@@ -39,15 +40,32 @@ const instanceColumns = (key) => [
       const place = { cluster: one.clusterName, address: addressOf(one) };
       return h("a", { href: hrefOf("instance", key, place) }, text(place.address));
     },
+    sortBy: addressOf,
   },
-  { title: t("State"), cell: stateBadges, width: "clamp(150px, 13vw, 170px)" },
-  { title: t("Weight"), cell: (one) => String(one.weight), width: "72px", isMinor: true },
+  {
+    title: t("State"),
+    cell: stateBadges,
+    sortBy: (one) => 2 * Number(one.healthy) + Number(one.enabled),
+    width: "150px",
+  },
+  {
+    title: t("Weight"),
+    cell: (one) => String(one.weight),
+    sortBy: (one) => one.weight,
+    width: "88px",
+    isMinor: true,
+  },
   { title: t("Cluster"), cell: (one) => one.clusterName, width: "8vw", isMinor: true },
   { title: t("Source"), cell: (one) => doorBadges([one.door]), width: "clamp(72px, 7vw, 90px)" },
   { title: t("Type"), cell: kindOf, width: "10vw", isMinor: true },
   {
-    title: t("Metadata"),
-    cell: (one) => linesOf(one.metadata).replaceAll("\n", ", "),
+    title: t("Tags, metadata"),
+    cell(one) {
+      const { tags, rest } = splitTags(one.metadata);
+      const badges = tagBadges(tags);
+      badges?.style.setProperty("display", "inline-flex");
+      return [badges, " ", text(linesOf(rest).replaceAll("\n", ", "))];
+    },
     isMinor: true,
   },
   {
@@ -98,7 +116,7 @@ function subscribers(page, key) {
     empty: t("No subscribers. Clients that only poll are not listed."),
     columns: [
       { title: t("Address"), cell: (one) => (one.port ? addressOf(one) : one.ip) },
-      { title: t("Application"), cell: (one) => one.appName },
+      { title: t("Application"), cell: (one) => one.appName, sortBy: (one) => one.appName },
       { title: t("Client"), cell: (one) => one.agent },
     ],
   });
@@ -118,7 +136,7 @@ function summary(service) {
     "The protect threshold has been reached, so clients also receive unhealthy instances.",
   );
   const all = facts([
-    [t("Healthy"), healthBadge(service)],
+    [t("Healthy"), inRow(healthBadges(service))],
     [t("Source"), doorBadges(service.doors)],
     [t("Instance type"), service.ephemeral ? t("Ephemeral") : t("Persistent")],
     [t("Protect threshold"), String(service.protectThreshold)],
@@ -143,6 +161,11 @@ export function showService(page) {
   const links = tabs(t("Service pages"), [
     { label: t("Instances"), href: hrefOf("service", key), isCurrent: ofInstances },
     { label: t("Subscribers"), href: hrefOf("subscribers", key), isCurrent: !ofInstances },
+    {
+      label: t("Dependency graph"),
+      href: href("services/graph", { namespace: key.namespaceId, search: key.serviceName }),
+      isCurrent: false,
+    },
   ]);
   const lists = h(
     "div",

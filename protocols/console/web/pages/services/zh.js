@@ -61,7 +61,6 @@ export default {
   "Metadata that begins with a brace must be a JSON object with string values.":
     "以花括号开头的元数据必须是值均为字符串的 JSON 对象。",
   Name: "名称",
-  Namespace: "命名空间",
   "New service": "创建服务",
   "No instances found.": "没有符合条件的实例。",
   "No instances": "无实例",
@@ -69,7 +68,6 @@ export default {
   "No probe has completed yet. Health checks may be disabled, or this address may not be allowed.":
     "尚无已完成的探测；也可能探测已关闭，或不允许探测此地址。",
   "No result: {members} did not respond.": "没有结果：{members} 未响应。",
-  "No services found.": "没有符合条件的服务。",
   "No subscribers. Clients that only poll are not listed.": "没有订阅者。仅轮询的客户端不在此列。",
   "Node and service ID": "节点与服务 ID",
   "Not passing": "未通过",
@@ -81,7 +79,6 @@ export default {
   'One name=value per line. A quoted value can contain line breaks: "a\\nb".':
     '每行一个“名称=值”。带引号的值可以包含换行："a\\nb"。',
   "Unhealthy only": "仅不健康的实例",
-  "Only with unhealthy instances": "仅含不健康实例的服务",
   "Service pages": "服务详情",
   Passing: "通过",
   Persistent: "持久化",
@@ -128,4 +125,35 @@ export default {
   Weight: "权重",
   Breadcrumb: "当前位置",
   "{healthy} of {all}": "{healthy} / {all}",
+  "All instances healthy": "全部实例健康",
+  "All services": "全部服务",
+  "Arrows point from a subscriber to the service. A dashed arrow means that the subscriber was matched only by its IP address.":
+    "箭头从订阅者指向服务。虚线表示订阅者仅按 IP 地址匹配。",
+  Clients: "客户端",
+  Connection: "连接",
+  Critical: "严重",
+  "Dependency graph": "依赖关系图",
+  Health: "健康状况",
+  "IP address": "IP 地址",
+  "Matched by": "匹配依据",
+  "No services found. Services appear here when applications register them. Check the namespace and the filters.":
+    "没有符合条件的服务。应用注册服务后会显示在这里，请检查命名空间和筛选条件。",
+  "No subscriptions found. Only Nacos clients that subscribe are known; Consul, DNS and polling clients are not.":
+    "没有符合条件的订阅。这里只有发起订阅的 Nacos 客户端，不含 Consul、DNS 和轮询客户端。",
+  Node: "节点",
+  "None healthy": "没有健康实例",
+  "Not a service": "未注册服务",
+  "Service list": "服务列表",
+  "Service views": "服务视图",
+  "Some healthy": "部分健康",
+  Subscriber: "订阅者",
+  "Subscriber's health": "订阅者的健康状况",
+  "Subscribes to": "订阅的服务",
+  Subscriptions: "订阅关系",
+  Tags: "标签",
+  "The graph shows {drawn} and the table {listed} of {total} subscriptions, those to unhealthy services first. Filter by name to see others.":
+    "共 {total} 条订阅，图中显示 {drawn} 条，表格显示 {listed} 条，不健康的服务优先。请按名称筛选以查看其他订阅。",
+  "With unhealthy instances": "含不健康实例",
+  "{count} offline": "{count} 个已下线",
+  "Tags, metadata": "标签与元数据",
 };
