@@ -51,6 +51,8 @@ def edit_a_key_and_end_its_session(desk: Desk) -> None:
     key, holder = f"{folder}/leader", f"{folder}-worker"
     session = make_session(cluster, holder)
     assert cluster.consul.put(f"{path_of(key)}?acquire={session}&flags={LOCK_FLAGS}", "a\r\nb\r\n")
+    other = make_session(cluster, f"{folder}-other")
+    assert cluster.consul.put(f"{path_of(folder)}/other?acquire={other}", "")
     desk.open("kv")
     desk.field("Name begins with").fill(folder)
     expect(desk.main.get_by_role("table").get_by_role("link")).to_have_text([f"{folder}/"])
@@ -66,6 +68,8 @@ def edit_a_key_and_end_its_session(desk: Desk) -> None:
     desk.inspect()
     desk.main.get_by_role("link", name=holder).click()
     expect(desk.main).to_contain_text("serfHealth")
+    expect(desk.main.get_by_role("table").get_by_role("link")).to_have_text([key])
+    desk.inspect()
     desk.button("End session").click()
     desk.confirm("End session")
     desk.page.go_back()
@@ -120,7 +124,29 @@ def values_are_not_damaged(desk: Desk) -> None:
     desk.button("Edit").click()
     desk.enter({"Value": desk.field("Value", desk.dialog).input_value().replace("a\n", "a\nx\n")})
     desk.confirm("Save")
-    assert stored(cluster, f"{folder}/mixed")["Value"] == "\ufeffa\nx\nb\r\nc\rd".encode()
+    assert stored(cluster, f"{folder}/mixed")["Value"] == "\ufeffa\nx\r\nb\r\nc\rd".encode()
+
+
+def invalid_values_are_saved_only_on_request(desk: Desk) -> None:
+    cluster, key = desk.cluster, desk.name("flags")
+    cluster.consul.put(path_of(key), '{"dark": true}')
+    open_key(desk, key)
+    desk.button("Edit").click()
+    expect(desk.dialog.locator(".editor .key")).to_have_text('"dark"')
+    desk.enter({"Value": "a: 1\nb: [2\n"})
+    expect(desk.dialog.get_by_role("status")).to_contain_text("Invalid YAML in line")
+    desk.field("Syntax", desk.dialog).select_option("text")
+    expect(desk.dialog.get_by_role("status")).to_be_empty()
+    desk.field("Syntax", desk.dialog).select_option("")
+    desk.enter({"Value": '{"dark": tru'})
+    desk.button("Save", desk.dialog).click()
+    expect(desk.dialog.get_by_role("alert")).to_contain_text("The value was not saved")
+    expect(desk.dialog.get_by_role("status")).to_contain_text("Invalid JSON in line 1")
+    desk.inspect()
+    assert stored(cluster, key)["Value"] == b'{"dark": true}'
+    desk.field("Save despite the error", desk.dialog).check()
+    desk.confirm("Save")
+    assert stored(cluster, key)["Value"] == b'{"dark": tru'
 
 
 def nobody_is_overwritten(desk: Desk) -> None:
@@ -206,11 +232,12 @@ def tokens_and_permissions_decide(desk: Desk) -> None:
 
     def offers(to: Desk, *labels: str) -> None:
         to.settle()
-        expect(to.main.get_by_role("button")).to_have_text([*labels, "Clear token"])
+        expect(to.main.locator("button:visible:not(th *)")).to_have_text([*labels, "Clear token"])
 
     with desk.other("nacos") as other:
         other.open(f"kv?folder={name}/")
-        expect(other.main).to_contain_text("No keys found.")
+        expect(other.main).to_contain_text("Consul ACLs hide the keys")
+        expect(other.main).to_contain_text("No keys are visible without a Consul token.")
         other.field("Consul token").fill(token)
         other.button("Use this token").click()
         expect(other.main.get_by_role("table").get_by_role("link")).to_have_text(["mine", "theirs"])
@@ -223,15 +250,22 @@ def tokens_and_permissions_decide(desk: Desk) -> None:
         expect(other.row(name)).to_be_visible()
         offers(other)
         other.button("Clear token").click()
-        expect(other.main).to_contain_text("No sessions found.")
+        expect(other.main).to_contain_text("No sessions are visible without a Consul token.")
     cluster.add_user(name, {"consul/kv": "r"})
     with desk.other(name, token) as reader:
         open_key(reader, f"{name}/mine")
         expect(value_of(reader)).to_have_text("x")
         offers(reader, "Download")
+        # The server checks syntax only for users who can read configs, so the page checks JSON.
+        cluster.api("POST", "/nacos/v3/auth/permission",
+                    {"role": name, "resource": "consul/kv", "action": "w"})
+        reader.button("Edit").click()
+        reader.enter({"Value": '{"dark": tru'})
+        expect(reader.dialog.get_by_role("status")).to_contain_text("Invalid JSON: ")
 
 
 TASKS = [edit_a_key_and_end_its_session]
 OPEN = [odd_keys_are_found_and_changed, values_are_not_damaged, nobody_is_overwritten,
-        a_large_folder_is_searched_and_deleted, encrypted_configs_stay_hidden]
+        a_large_folder_is_searched_and_deleted, encrypted_configs_stay_hidden,
+        invalid_values_are_saved_only_on_request]
 GUARDED = [the_command_lines_do_the_same, tokens_and_permissions_decide]

@@ -36,6 +36,8 @@ void list_keys(call& c, key_listing& into) {
       && is_config(c, c.at.config_prefix)
       && c.may(action::read, kind::key, acl::configs))
     folder_of_configs = c.at.config_prefix;
+  // Consul lacks this parameter: it lists only the keys that a session locks.
+  const auto holder = c.get("locked-by");
   for (std::optional<std::string> from(c.name); from;)
     c.stored->keys().visit(
         *std::exchange(from, std::nullopt), [&](const catalog::key& one) {
@@ -43,7 +45,8 @@ void list_keys(call& c, key_listing& into) {
             return false;
           if (!folder_of_configs.empty() && one.name > folder_of_configs)
             into.add(std::exchange(folder_of_configs, {}), {});
-          if (!c.shows(kind::key, one.name))
+          if ((!holder.empty() && one.record.session() != holder)
+              || !c.shows(kind::key, one.name))
             return true;
           if (const auto folder = into.add(one.name, one.record);
               !folder.empty()) {

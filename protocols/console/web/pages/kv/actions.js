@@ -2,9 +2,10 @@
 import { actionButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { h } from "../../lib/dom.js";
+import { field, valuesOf } from "../../lib/form.js";
 import { t } from "../../lib/words.js";
-import { folderHref, folderOf, isReachable, keyHref, pathOf, ruleFor } from "./names.js";
-import { bytesOf, textOf, withLineEnds } from "./values.js";
+import { configOf, folderHref, folderOf, isReachable, keyHref, pathOf, ruleFor } from "./names.js";
+import { bytesOf, textOf, valueEditor } from "./values.js";
 
 /**
  * @typedef {object} Entry
@@ -24,45 +25,55 @@ const needFor = (method, key) => ({ method, path: pathOf(key), acl: ruleFor(key)
 
 /**
  * Consul responds with `false` if the version does not match.
+ * @param {ReturnType<typeof valueEditor>} editor
  * @param {string} meaning
  */
-const orElse = (meaning) => async (/** @type {import("../../lib/api.js").Call} */ request) => {
-  if ((await call(request)) !== true) throw new Error(meaning);
-};
+const save =
+  (editor, meaning) => async (/** @type {import("../../lib/api.js").Call} */ request) => {
+    await editor.approve();
+    if ((await call(request)) !== true) throw new Error(meaning);
+  };
 
 /**
- * @param {string} value
- * @returns {import("../../lib/form.js").Field}
+ * A key that is a config belongs to a Nacos namespace.
+ * @param {string} key
  */
-const valueField = (value) => ({
-  name: "value",
-  label: t("Value"),
-  type: "textarea",
-  value,
-  attributes: { rows: 12 },
-});
+const spaceOf = (key) => configOf(key)?.[0];
 
 /** @param {string} begun the key's prefix */
-export const createButton = (begun) =>
-  actionButton(
-    t("New key"),
-    needFor("PUT", begun),
-    () => ({
+export function createButton(begun) {
+  /** @returns {import("../../lib/action.js").Action} */
+  const action = () => {
+    const name = field({
+      name: "key",
+      label: t("Name"),
+      value: begun,
+      required: true,
+      attributes: { autofocus: true },
+    });
+    const editor = valueEditor("", () => valuesOf(name).key);
+    name.addEventListener("input", editor.review);
+    return {
       title: t("New key"),
       confirm: t("Create"),
+      namespace: spaceOf(begun),
       isWide: true,
-      fields: [{ name: "key", label: t("Name"), value: begun, required: true }, valueField("")],
-      request({ key, value }) {
+      about: [name, editor.element],
+      request({ key }) {
         if (!key || !isReachable(key))
           throw new Error(t("A segment of a key name cannot be empty, a dot or two dots."));
-        return { method: "PUT", path: pathOf(key), query: { cas: 0 }, body: value };
+        const namespace = spaceOf(begun);
+        if (namespace && spaceOf(key) !== namespace)
+          throw new Error(t("The key must be in the namespace {namespace}.", { namespace }));
+        return { method: "PUT", path: pathOf(key), query: { cas: 0 }, body: editor.content() };
       },
-      perform: orElse(t("This key already exists.")),
+      perform: save(editor, t("This key already exists.")),
       success: t("The key was created."),
       onDone: (_, { key }) => location.assign(keyHref(key)),
-    }),
-    { class: "primary" },
-  );
+    };
+  };
+  return actionButton(t("New key"), needFor("PUT", begun), action, { class: "primary" });
+}
 
 /**
  * @param {string} key
@@ -71,22 +82,25 @@ export const createButton = (begun) =>
 export const editButton = (key, current) =>
   actionButton(t("Edit"), needFor("PUT", key), () => {
     const entry = current();
-    const before = textOf(bytesOf(entry.Value)) ?? "";
+    const editor = valueEditor(textOf(bytesOf(entry.Value)) ?? "", () => key);
     return {
       title: t("Edit {name}", { name: key }),
       confirm: t("Save"),
       isWide: true,
-      about:
+      namespace: spaceOf(key),
+      about: [
         entry.Session && h("p", {}, t("A session holds the lock on this key and will keep it.")),
-      fields: [valueField(before)],
-      request: ({ value }) => ({
+        editor.element,
+      ],
+      request: () => ({
         method: "PUT",
         path: pathOf(key),
         // A write without flags clears them.
         query: { cas: entry.ModifyIndex, flags: entry.Flags || null },
-        body: withLineEnds(value, before),
+        body: editor.content(),
       }),
-      perform: orElse(
+      perform: save(
+        editor,
         t("Someone else has changed this key. Copy your edits, then open the key again."),
       ),
       success: t("The key was saved."),
@@ -103,6 +117,7 @@ export const deleteButton = (key, current) =>
     return {
       title: t("Delete {name}", { name: key }),
       confirm: t("Delete"),
+      namespace: spaceOf(key),
       isDangerous: true,
       about: Session && h("p", {}, t("A session holds the lock on this key and will lose it.")),
       request: () => ({ method: "DELETE", path: pathOf(key), query: { cas } }),

@@ -1,5 +1,5 @@
 // The keys and folders in a folder.
-import { consulTokenBar } from "../../lib/consul.js";
+import { consulTokenBar, lacksToken } from "../../lib/consul.js";
 import { fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { LongTable } from "../../lib/table.js";
@@ -43,7 +43,9 @@ function below(all, prefix) {
 /** @param {import("../../lib/page.js").Page} page */
 export function showFolder(page) {
   const folder = page.param("folder").replace(/[^/]$/, "$&/");
-  const empty = t("No keys found.");
+  const empty = lacksToken()
+    ? t("No keys are visible without a Consul token.")
+    : t("No keys found.");
   const list = new LongTable(page, { label: t("Consul KV"), empty, columns: columns(folder) });
   const canDelete = folder !== "" && isReachable(folder) && !configOf(folder);
   const deletion = h("span", { hidden: true }, canDelete && deleteFolderButton(folder));
@@ -79,7 +81,7 @@ export function showFolder(page) {
   fill(
     page.body,
     folder && trail(folder),
-    consulTokenBar(),
+    consulTokenBar(t("Consul ACLs hide the keys that anonymous users cannot read.")),
     configOf(folder) && h("p", { class: "notice" }, ofConfigs),
     form,
     list.element,

@@ -93,7 +93,7 @@ export function showKey(page) {
   fill(
     page.body,
     trail(key),
-    consulTokenBar(),
+    consulTokenBar(t("Consul ACLs hide the keys that anonymous users cannot read.")),
     !canChange && h("p", { class: "notice" }, odd),
     about,
   );

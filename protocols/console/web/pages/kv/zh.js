@@ -47,4 +47,16 @@ export default {
   "This value is binary. Download it to view it.": "此值不是文本，请下载查看。",
   Value: "值",
   Breadcrumb: "当前位置",
+  "Consul ACLs hide the keys that anonymous users cannot read.":
+    "Consul ACL 会隐藏匿名用户无权读取的键。",
+  "Detect automatically": "自动识别",
+  "Invalid {type} in line {line}: {cause}": "{type} 第 {line} 行有误：{cause}",
+  "Invalid {type}: {cause}": "{type} 有误：{cause}",
+  "No keys are visible without a Consul token.": "未提供 Consul 令牌，没有可见的键。",
+  "Plain text": "纯文本",
+  "Save despite the error": "忽略错误并保存",
+  "The syntax was not checked: {problem}": "未能校验语法：{problem}",
+  "The value was not saved, because it has a syntax error.": "值有语法错误，未保存。",
+  Syntax: "语法",
+  "The key must be in the namespace {namespace}.": "键必须位于命名空间 {namespace} 中。",
 };

@@ -1,9 +1,10 @@
 // Consul's sessions, which hold locks: the list, or one session.
 import { actionButton } from "../../lib/action.js";
-import { consulTokenBar } from "../../lib/consul.js";
-import { facts, fill, h, text } from "../../lib/dom.js";
+import { consulTokenBar, lacksToken } from "../../lib/consul.js";
+import { card, facts, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
+import { session } from "../../lib/session.js";
 import { LongTable } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
 
@@ -23,6 +24,12 @@ import { count, t } from "../../lib/words.js";
 
 /** @param {Session} one */
 const nameOf = (one) => one.Name || one.ID;
+
+/** @param {Session} one */
+const nodeOf = (one) => h("a", { href: href("nodes/one", { name: one.Node }) }, text(one.Node));
+
+const tokenBar = () =>
+  consulTokenBar(t("Consul ACLs hide the sessions that anonymous users cannot read."));
 
 /** @param {Session} one */
 const behaviourOf = (one) =>
@@ -61,8 +68,9 @@ const columns = () => [
   {
     title: t("Name"),
     cell: (one) => h("a", { href: href("sessions/one", { id: one.ID }) }, text(nameOf(one))),
+    sortBy: nameOf,
   },
-  { title: t("Node"), cell: (one) => one.Node },
+  { title: t("Node"), cell: nodeOf, sortBy: (one) => one.Node },
   { title: "TTL", cell: (one) => one.TTL || "–", width: "72px" },
   { title: t("Behavior"), cell: behaviourOf, width: "160px", isMinor: true },
   { title: t("Checks"), cell: checksOf, isMinor: true },
@@ -71,7 +79,9 @@ const columns = () => [
 
 /** @param {Page} page */
 function showAll(page) {
-  const empty = t("No sessions found.");
+  const empty = lacksToken()
+    ? t("No sessions are visible without a Consul token.")
+    : t("No sessions found. Applications create sessions to lock keys and elect leaders.");
   const list = new LongTable(page, { label: t("Consul sessions"), empty, columns: columns() });
   /** @type {Session[] | null} */
   let all = null;
@@ -91,16 +101,49 @@ function showAll(page) {
     draw();
   };
   page.head(t("Consul sessions"));
-  fill(page.body, consulTokenBar(), form, list.element);
+  fill(page.body, tokenBar(), form, list.element);
   page.watch({ path: "/v1/session/list" }, take, { onRefusal: () => take([]) });
+}
+
+/**
+ * @param {Page} page
+ * @param {string} id of the session
+ */
+function lockedKeys(page, id) {
+  /** @type {LongTable<string>} */
+  const list = new LongTable(page, {
+    label: t("Locked keys"),
+    empty: session.consul?.hasAcl
+      ? t("This session locks no keys that your token can read.")
+      : t("This session locks no keys."),
+    columns: [
+      { title: t("Key"), cell: (key) => h("a", { href: href("kv/key", { key }) }, text(key)) },
+    ],
+  });
+  const refusal = h("p", { class: "dim", hidden: true });
+  /** @type {(keys: string[], why?: string) => void} */
+  const take = (keys, why) => {
+    list.show(keys);
+    list.element.hidden = Boolean(why);
+    fill(refusal, why).hidden = !why;
+  };
+  page.watch({ path: "/v1/kv/", query: { keys: true, "locked-by": id } }, take, {
+    onRefusal(why) {
+      take([], why.status === 404 ? "" : why.message);
+      return true;
+    },
+  });
+  return card(t("Locked keys"), list.element, refusal);
 }
 
 /** @param {Page} page */
 function showOne(page) {
   const id = page.param("id");
   const about = h("div");
+  const locks = h("div", { hidden: true }, id && lockedKeys(page, id));
   /** @param {Session[]} found */
   function take([one]) {
+    locks.hidden = !one;
     if (!one) {
       page.head(text(id));
       const gone = t(
@@ -111,7 +154,7 @@ function showOne(page) {
     page.head(text(nameOf(one)), endButton(one, t("End session")));
     const all = facts([
       ["ID", one.ID],
-      [t("Node"), one.Node],
+      [t("Node"), nodeOf(one)],
       ["TTL", one.TTL || "–"],
       [t("Behavior"), behaviourOf(one)],
       [t("Lock delay"), `${count(one.LockDelay / 1e9)} s`],
@@ -123,8 +166,9 @@ function showOne(page) {
   fill(
     page.body,
     h("p", {}, h("a", { href: href("sessions") }, t("Consul sessions"))),
-    consulTokenBar(),
+    tokenBar(),
     about,
+    locks,
   );
   page.watch({ path: `/v1/session/info/${encodeURIComponent(id)}` }, take);
 }
