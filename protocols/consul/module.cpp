@@ -145,10 +145,16 @@ bool manages_acls(const api::node& node, const v1::api_context& at,
 /// Path prefixes, and the permission that a user of the console needs in
 /// addition to an ACL token. Empty: a login is enough.
 constexpr std::pair<std::string_view, std::string_view> console_paths[] = {
-    {"/v1/internal/acl/authorize", ""},  {"/v1/kv/", "consul/kv"},
-    {"/v1/session/", "consul/sessions"}, {"/v1/health/", "consul/health"},
-    {"/v1/acl/token", "consul/acl"},     {"/v1/acl/polic", "consul/acl"},
-    {"/v1/acl/role", "consul/acl"}};
+    {"/v1/internal/acl/authorize", ""},
+    {"/v1/kv/", "consul/kv"},
+    {"/v1/session/", "consul/sessions"},
+    {"/v1/health/", "consul/health"},
+    {"/v1/acl/token", "consul/acl"},
+    {"/v1/acl/polic", "consul/acl"},
+    {"/v1/acl/role", "consul/acl"},
+    {"/v1/catalog/nodes", "consul/health"},
+    {"/v1/internal/ui/node", "consul/health"},
+    {"/v1/catalog/deregister", "consul/catalog"}};
 
 std::optional<common::permission> console_permission(const common::route& row) {
   using common::action;

@@ -143,6 +143,7 @@ def nothing_is_offered_that_would_be_refused(desk: Desk) -> None:
         expect(plain.row("muster/cluster")).to_be_visible()
         plain.open("cluster")
         expect(plain.row(desk.cluster.nodes[-1].address)).to_be_visible()
+        expect(plain.main).to_contain_text("your account needs read permission on nacos/metrics")
         plain.settle()
         expect(plain.main.get_by_role("button")).to_have_count(0)
         plain.open("accounts/users")
@@ -208,7 +209,7 @@ def consuls_tokens_and_policies(desk: Desk) -> None:
     desk.button("Cancel", desk.dialog).click()
     desk.link("Consul tokens").click()
     for stays in ("Anonymous", "Initial Management"):
-        expect(desk.row(stays).locator("button")).to_have_text(["Details"])
+        expect(desk.row(stays).locator("button")).to_have_text(["Details", "Edit"])
     assert CONSUL_TOKEN not in desk.page.content()
     desk.button("New token").click()
     desk.enter({"Description": description})
@@ -240,7 +241,46 @@ def consuls_tokens_and_policies(desk: Desk) -> None:
     assert policy not in [one["Name"] for one in consul.get("/v1/acl/policies")]
 
 
+def a_consul_role_passes_a_policy_to_a_token(desk: Desk) -> None:
+    consul, name = desk.cluster.consul, desk.name("deployers")
+    policy, role, description = f"{name}-policy", f"{name}-role", f"{name}-token"
+    identities = [{"ServiceName": "web"}]
+    consul.put("/v1/acl/policy", {"Name": policy, "Rules": 'acl = "read"'})
+    token = consul.put("/v1/acl/token",
+                       {"Description": description, "ServiceIdentities": identities})
+    desk.open("kv")
+    desk.link("Consul ACL").click()
+    desk.link("Consul roles").click()
+    desk.button("New role").click()
+    desk.enter({"Name": role})
+    desk.dialog.get_by_label(policy).check()
+    desk.inspect()
+    desk.confirm("Save")
+    expect(desk.row(role)).to_contain_text(f"{policy}Unused")
+    desk.link("Consul tokens").click()
+    desk.button("Edit", desk.row(description)).click()
+    desk.dialog.get_by_label(role).check()
+    assert token["SecretID"] not in desk.page.content()
+    desk.confirm("Save")
+    now = consul.but(token=token["SecretID"]).get(f"/v1/acl/token/{token['AccessorID']}")
+    assert now["ServiceIdentities"] == identities, now
+    desk.link("Consul policies").click()
+    expect(desk.row(policy).get_by_role("link")).to_have_text(["Tokens: 1", "Roles: 1"])
+    desk.link("Tokens: 1", desk.row(policy)).click()
+    expect(desk.main.locator("td:first-child")).to_have_text([description])
+    desk.link("Consul roles").click()
+    desk.button("Delete", desk.row(role).filter(has_text="Tokens: 1")).click()
+    desk.confirm("Delete")
+    assert role not in [one["Name"] for one in consul.get("/v1/acl/roles")]
+
+
+def disabled_consul_acls_are_explained(desk: Desk) -> None:
+    desk.open("accounts/tokens")
+    expect(desk.main).to_contain_text("set consul.acl.enabled=true")
+
+
 TASKS = [a_new_colleague]
-OPEN = [hostile_names_stay_text]
+OPEN = [hostile_names_stay_text, disabled_consul_acls_are_explained]
 GUARDED = [the_lines_do_the_same, nothing_is_offered_that_would_be_refused,
-           own_password_and_a_token_for_scripts, consuls_tokens_and_policies]
+           own_password_and_a_token_for_scripts, consuls_tokens_and_policies,
+           a_consul_role_passes_a_policy_to_a_token]

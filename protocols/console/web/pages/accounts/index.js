@@ -1,17 +1,14 @@
-// The user's own account, other accounts, and Consul tokens.
+// The user's own account, other accounts, and Consul's ACLs.
 import { actionButton } from "../../lib/action.js";
 import { fill, h } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
 import { may } from "../../lib/rights.js";
 import { loadSession, session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
+import { showConsulRoles, showPolicies, showTokens } from "./acl.js";
 import { showOwn } from "./own.js";
 import { auth, passwordAction } from "./passwords.js";
-import { showPermissions } from "./permissions.js";
-import { showPolicies } from "./policies.js";
-import { showRoles } from "./roles.js";
-import { showTokens } from "./tokens.js";
-import { showUsers } from "./users.js";
+import { showPermissions, showRoles, showUsers } from "./users.js";
 
 /**
  * @typedef {object} Part
@@ -26,6 +23,7 @@ function parts() {
   const own = [{ sub: "own", label: t("My account"), show: showOwn }];
   const consuls = [
     { sub: "tokens", label: t("Consul tokens"), path: "/v1/acl/tokens", show: showTokens },
+    { sub: "consul-roles", label: t("Consul roles"), path: "/v1/acl/roles", show: showConsulRoles },
     { sub: "policies", label: t("Consul policies"), path: "/v1/acl/policies", show: showPolicies },
   ];
   return [
@@ -38,7 +36,7 @@ function parts() {
       path: `${auth}/permission/list`,
       show: showPermissions,
     },
-    ...(session.consul?.hasAcl ? consuls : []),
+    ...(session.consul ? consuls : []),
   ];
 }
 
@@ -81,7 +79,7 @@ export async function show(page) {
   if (session.asksWho && current.path && !(await may({ path: current.path })))
     return page.head(t("You do not have permission to do this."));
   if (page.signal.aborted) return;
-  page.head(t("Accounts"));
+  page.head(current.path?.startsWith("/v1/") ? t("Consul ACL") : t("Accounts"));
   const links = all.map(({ sub, label, path }) => ({
     label,
     href: href(`accounts/${sub}`),

@@ -6,8 +6,8 @@ import { session, sessionEvents } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { auth, isFromElsewhere, newPassword } from "./passwords.js";
-import { accessName } from "./permissions.js";
 import { secretBox, shellAdvice } from "./secret.js";
+import { accessName } from "./users.js";
 
 const logIn = /** @type {const} */ ({ method: "POST", path: `${auth}/user/login` });
 

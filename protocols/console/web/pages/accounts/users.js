@@ -1,16 +1,18 @@
-// The list of users.
+// Users, their roles, and the permissions of roles.
 import { actionButton } from "../../lib/action.js";
-import { badge, h } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
+import { badge, facts, h } from "../../lib/dom.js";
+import { field, filters } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { LongTable } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
-import { adminRole, pagesOf, whole } from "./lists.js";
+import { adminRole, nameField, pagesOf, whole } from "./lists.js";
 import { auth, isArgument, isFromElsewhere, newPassword, passwordAction } from "./passwords.js";
+
+// -- Users --------------------------------------------------------------------
 
 /** @typedef {{username: string, isAdmin: boolean, hasToStay: boolean}} User */
 
-const path = `${auth}/user`;
+const userPath = `${auth}/user`;
 
 const addUser = () =>
   passwordAction({
@@ -25,7 +27,11 @@ const addUser = () =>
         attributes: { autocapitalize: "none" },
       },
     ],
-    request: ({ username }) => ({ method: "POST", path, form: { username: username.trim() } }),
+    request: ({ username }) => ({
+      method: "POST",
+      path: userPath,
+      form: { username: username.trim() },
+    }),
     words: ({ username }) =>
       isArgument(username.trim()) && ["user", "add", username.trim(), "--ask-password"],
     success: t("The user was added."),
@@ -44,7 +50,7 @@ const deleteUser = (username) => ({
     {},
     t("The user's roles and tokens are revoked immediately. The roles keep their permissions."),
   ),
-  request: () => ({ method: "DELETE", path, query: { username } }),
+  request: () => ({ method: "DELETE", path: userPath, query: { username } }),
   musterctl: () => (isArgument(username) ? { words: ["user", "remove", username] } : undefined),
   success: t("The user was deleted."),
 });
@@ -55,15 +61,18 @@ const buttonsOf = ({ username, hasToStay }) =>
     "div",
     { class: "row" },
     !isFromElsewhere(username) &&
-      actionButton(t("New password"), { method: "PUT", path }, () => newPassword(username)),
-    !hasToStay && actionButton(t("Delete"), { method: "DELETE", path }, () => deleteUser(username)),
+      actionButton(t("New password"), { method: "PUT", path: userPath }, () =>
+        newPassword(username),
+      ),
+    !hasToStay &&
+      actionButton(t("Delete"), { method: "DELETE", path: userPath }, () => deleteUser(username)),
   );
 
 /** @param {import("../../lib/page.js").Page} page */
 export function showUsers(page) {
   page.head(
     t("Accounts"),
-    actionButton(t("New user"), { method: "POST", path }, addUser, { class: "primary" }),
+    actionButton(t("New user"), { method: "POST", path: userPath }, addUser, { class: "primary" }),
   );
   /** @type {LongTable<User>} */
   const users = new LongTable(page, {
@@ -110,4 +119,243 @@ export function showUsers(page) {
     load();
   });
   page.body.append(search, users.element);
+}
+
+// -- Roles --------------------------------------------------------------------
+
+/** @typedef {import("../../lib/action.js").Action} Action */
+/** @typedef {{role: string, username: string}} Binding */
+
+const rolePath = `${auth}/role`;
+
+/** @returns {Action} */
+function giveRole() {
+  const [roles, users] = [nameField("role", t("Role")), nameField("user", t("User"))];
+  return {
+    title: t("Assign a role"),
+    confirm: t("Assign role"),
+    about: [
+      h("p", {}, t("Enter a new name to create a role. A new role has no permissions.")),
+      roles.list,
+      users.list,
+    ],
+    fields: [roles.field, users.field],
+    request: ({ role, username }) => ({ method: "POST", path: rolePath, form: { role, username } }),
+    musterctl: ({ role, username }) =>
+      isArgument(role) ? { words: ["role", "add", role, "--user", username] } : undefined,
+    success: t("The role was assigned."),
+  };
+}
+
+/**
+ * @param {Binding} binding
+ * @returns {Action}
+ */
+const takeRole = ({ role, username }) => ({
+  title: t("Revoke role"),
+  confirm: t("Revoke role"),
+  isDangerous: true,
+  about: [
+    facts([
+      [t("Role"), role],
+      [t("User"), username],
+    ]),
+    h("p", {}, t("The user loses the permissions of this role immediately.")),
+    field({
+      name: "all",
+      type: "checkbox",
+      label: t("Revoke it from all users and delete its permissions"),
+    }),
+  ],
+  request: ({ all }) => ({
+    method: "DELETE",
+    path: rolePath,
+    query: { role, username: all === "true" ? null : username },
+  }),
+  musterctl: ({ all }) =>
+    isArgument(role)
+      ? { words: ["role", "remove", role, ...(all === "true" ? ["--all"] : ["--user", username])] }
+      : undefined,
+  success: t("The role was revoked."),
+});
+
+/** @param {import("../../lib/page.js").Page} page */
+export function showRoles(page) {
+  page.head(
+    t("Accounts"),
+    actionButton(t("Assign a role"), { method: "POST", path: rolePath }, giveRole, {
+      class: "primary",
+    }),
+  );
+  /** @type {LongTable<Binding>} */
+  const bindings = new LongTable(page, {
+    label: t("Roles"),
+    empty: t("No roles found."),
+    columns: [
+      {
+        title: t("Role"),
+        cell: ({ role }) =>
+          role === adminRole
+            ? role
+            : h("a", { href: href("accounts/permissions", { role }) }, whole(role)),
+      },
+      { title: t("User"), cell: (row) => whole(row.username) },
+      {
+        title: t("Actions"),
+        width: "90px",
+        cell: (row) =>
+          row.role !== adminRole &&
+          actionButton(t("Revoke"), { method: "DELETE", path: rolePath }, () => takeRole(row)),
+      },
+    ],
+  });
+  const search = filters(
+    page,
+    [
+      { name: "role", label: t("Role"), type: "search" },
+      { name: "username", label: t("User"), type: "search" },
+    ],
+    (filter) => bindings.load({ request: pagesOf("role", filter) }),
+  );
+  page.body.append(search, bindings.element);
+}
+
+// -- Permissions --------------------------------------------------------------
+
+/** @typedef {Record<string, string>} Permission `role`, `resource` and `action` */
+
+const permissionPath = `${auth}/permission`;
+
+/** @returns {[string, string][]} */
+const accesses = () => [
+  ["r", t("Read only")],
+  ["w", t("Write only")],
+  ["rw", t("Read and write")],
+];
+
+/** @param {string} action */
+export const accessName = (action) => new Map(accesses()).get(action) ?? action;
+
+/** @returns {[string, string][]} */
+const examples = () => [
+  ["public:*:*", t("everything in the namespace public")],
+  ["*:*:naming/*", t("all services")],
+  ["dev:orders:config/app*", t("configs in one group whose names begin with app")],
+  ["nacos/metrics", t("metrics and the overview")],
+  ["nacos/admin", t("server operations: log levels, switches, connections")],
+  ["muster/cluster", t("cluster members")],
+  ["consul/kv", t("Consul KV in this console")],
+  ["consul/sessions", t("Consul sessions in this console")],
+  ["consul/health", t("Consul nodes and health checks in this console")],
+  ["consul/catalog", t("deregistering Consul nodes in this console")],
+  ["consul/acl", t("Consul tokens, roles and policies in this console")],
+];
+
+const help = () =>
+  h(
+    "details",
+    {},
+    h("summary", {}, t("Examples and predefined resources")),
+    h(
+      "ul",
+      {},
+      examples().map(([resource, meaning]) => h("li", {}, h("code", {}, resource), " – ", meaning)),
+    ),
+    h(
+      "p",
+      {},
+      t("Only administrators can manage users, roles, permissions, namespaces and the audit log."),
+    ),
+  );
+
+/**
+ * @param {"add" | "remove"} verb
+ * @param {Permission} permission
+ */
+const commandOf = (verb, { role, resource, action }) => ({
+  words: ["permission", verb, "--role", role, "--resource", resource, "--action", action],
+});
+
+/** @returns {Action} */
+function addPermission() {
+  const roles = nameField("role", t("Role"));
+  const offers = examples().map(([value, meaning]) => h("option", { value }, meaning));
+  return {
+    title: t("New permission"),
+    confirm: t("Add permission"),
+    about: [help(), roles.list, h("datalist", { id: "known-resources" }, offers)],
+    fields: [
+      {
+        ...roles.field,
+        hint: t("The role must already be assigned to a user."),
+        attributes: { ...roles.field.attributes, autofocus: true },
+      },
+      {
+        name: "resource",
+        label: t("Resource"),
+        required: true,
+        hint: t(
+          "Either namespace:group:type/name, where type is config or naming and * is a wildcard, or a predefined resource.",
+        ),
+        attributes: { list: "known-resources", autocapitalize: "none" },
+      },
+      { name: "action", label: t("Access"), options: accesses() },
+    ],
+    request: (entered) => ({ method: "POST", path: permissionPath, form: entered }),
+    musterctl: (entered) => commandOf("add", entered),
+    success: t("The permission was added."),
+  };
+}
+
+/**
+ * @param {Permission} permission
+ * @returns {Action}
+ */
+const removePermission = (permission) => ({
+  title: t("Remove permission"),
+  confirm: t("Remove"),
+  isDangerous: true,
+  about: [
+    facts([
+      [t("Role"), permission.role],
+      [t("Resource"), permission.resource],
+      [t("Access"), accessName(permission.action)],
+    ]),
+    h("p", {}, t("All users with this role lose the permission immediately.")),
+  ],
+  request: () => ({ method: "DELETE", path: permissionPath, query: permission }),
+  musterctl: () => commandOf("remove", permission),
+  success: t("The permission was removed."),
+});
+
+/** @param {import("../../lib/page.js").Page} page */
+export function showPermissions(page) {
+  page.head(
+    t("Accounts"),
+    actionButton(t("New permission"), { method: "POST", path: permissionPath }, addPermission, {
+      class: "primary",
+    }),
+  );
+  /** @type {LongTable<Permission>} */
+  const permissions = new LongTable(page, {
+    label: t("Permissions"),
+    empty: t("No permissions found."),
+    columns: [
+      { title: t("Role"), width: "22%", cell: (row) => whole(row.role) },
+      { title: t("Resource"), cell: (row) => whole(row.resource) },
+      { title: t("Access"), width: "20%", cell: (row) => whole(accessName(row.action)) },
+      {
+        title: t("Actions"),
+        width: "100px",
+        cell: (row) =>
+          actionButton(t("Remove"), { method: "DELETE", path: permissionPath }, () =>
+            removePermission(row),
+          ),
+      },
+    ],
+  });
+  const search = filters(page, [{ name: "role", label: t("Role"), type: "search" }], (filter) =>
+    permissions.load({ request: pagesOf("permission", filter) }),
+  );
+  page.body.append(search, permissions.element);
 }
