@@ -61,6 +61,32 @@ void write_partitions(json_out& out, const common::metric_list& all,
   out.end();
 }
 
+/// The voters of the partitions that this node leads. Every replica reports a
+/// partition without a leader, so that its voters are still known.
+void write_voters(json_out& out, const api::node& node,
+                  const common::metric_list& all) {
+  const auto members = node.members();
+  out.array();
+  for (const auto& series : all.find("muster_raft_term")) {
+    const auto number =
+        std::stoull(std::string(common::label_of(series, "partition")));
+    const auto group = node.group(partition_id{number});
+    if (!group.voters
+        || (group.leader != members->self && group.leader != node_id{}))
+      continue;
+    out.object().member("partition", std::uint64_t{number});
+    out.key("voters").array();
+    for (const auto id : *group.voters)
+      if (const auto* voter = members->find(id))
+        out.value(voter->address());
+    out.end();
+    if (const auto zone = cluster::critical_zone(*members, *group.voters))
+      out.member("criticalZone", *zone);
+    out.end();
+  }
+  out.end();
+}
+
 std::string own_figures(const api::node& node,
                         const common::metrics_registry& metrics) {
   const common::metric_list all(metrics.collect());
@@ -74,6 +100,8 @@ std::string own_figures(const api::node& node,
   write_partitions(out.key("leads"), all, "muster_raft_leader");
   write_partitions(out.key("leaderless"), all,
                    "muster_raft_leaderless_seconds");
+  write_partitions(out.key("replicas"), all, "muster_raft_term");
+  write_voters(out.key("voters"), node, all);
   out.end();
   return json;
 }

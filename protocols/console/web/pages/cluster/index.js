@@ -6,6 +6,7 @@ import { table } from "../../lib/table.js";
 import { count, moment, t } from "../../lib/words.js";
 import { add, drain, mayGo, remove, requests, takeBack } from "./changes.js";
 import { remarker } from "./course.js";
+import { partitionCard } from "./partitions.js";
 
 /** @typedef {import("./changes.js").Member} Member */
 /** @typedef {Member & {isChangeable: boolean, mayGo: boolean}} Row */
@@ -145,7 +146,7 @@ export function show(page) {
   const remarksOf = remarker();
   page.head(t("Cluster"), tools);
   // Remarks go below the table, so that its buttons do not move.
-  fill(page.body, summary, list.element, remarks);
+  fill(page.body, summary, list.element, remarks, partitionCard(page));
   page.watch({ path: requests.add.path }, (/** @type {import("./course.js").Survey} */ survey) => {
     const isChangeable = survey.confirmed;
     members = survey.members;

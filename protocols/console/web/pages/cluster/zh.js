@@ -75,4 +75,14 @@ export default {
   "{address} has not joined yet. Start it with --members, listing an existing member and itself.":
     "正在等待 {address}。请用 --members 启动它，列表包含一个现有成员和它自己。",
   "{address} is no longer a member. You can stop it.": "{address} 已不是集群成员，可以停机。",
+  Learner: "Learner",
+  "Majority in one zone": "多数派在同一可用区",
+  "No leader": "没有 Leader",
+  "No zone": "未设置可用区",
+  Partition: "分区",
+  Partitions: "分区",
+  "To see the partitions, your account needs read permission on nacos/metrics.":
+    "要查看分区，您的账户需要 nacos/metrics 的读权限。",
+  "{zone}: if this zone fails, these partitions lose their majority: {list}":
+    "{zone}：此可用区故障时，这些分区将失去多数派：{list}",
 };
