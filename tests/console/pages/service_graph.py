@@ -1,7 +1,7 @@
 """The graph of which services subscribe to which."""
 
 import contextlib
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 from playwright.sync_api import Locator, expect
 
@@ -28,8 +28,10 @@ class Sdks(contextlib.ExitStack):
         sdk.shown = {"accessToken": self.cluster.token}
         instance = {"ip": ip, "port": 8080, "healthy": healthy, "enabled": True, "weight": 1,
                     "ephemeral": True, "clusterName": "DEFAULT"}
-        calls = [("InstanceRequest", {"serviceName": service, "type": "registerInstance",
-                                      "instance": instance})] if service else []
+        own = {"serviceName": service, "type": "registerInstance", "instance": instance}
+        calls: list[tuple[str, Mapping[str, object]]] = []
+        if service:
+            calls.append(("InstanceRequest", own))
         calls += [("SubscribeServiceRequest", {"serviceName": name, "subscribe": True})
                   for name in needs]
         for kind, body in calls:
