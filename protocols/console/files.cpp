@@ -1,8 +1,8 @@
 #include "protocols/console/files.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <utility>
 #include <vector>
@@ -83,20 +83,22 @@ struct file {
 
 /// Prepares each file on its first use, so that the first page does not wait
 /// for all the others. Returns null for an unknown name.
-const file* find_file(std::string_view name) {
+std::shared_ptr<const file> find_file(std::string_view name) {
   const auto all = embedded();
   const auto found = std::ranges::find(all, name, &embedded_file::name);
   if (found == all.end())
     return nullptr;
-  static std::vector<std::pair<std::once_flag, file>> cache(all.size());
+  static std::vector<std::atomic<std::shared_ptr<const file>>> cache(
+      all.size());
   auto& entry = cache[static_cast<std::size_t>(found - all.begin())];
-  std::call_once(entry.first, [&] {
+  // Two threads may both prepare it, with the same result.
+  if (!entry.load()) {
     const auto bytes = stripped(name, found->bytes);
-    entry.second = {bytes,
-                    std::make_shared<const std::string>(gzip_smallest(bytes)),
-                    "W/\"" + common::md5_hex(bytes) + '"'};
-  });
-  return &entry.second;
+    entry = std::make_shared<const file>(
+        file{bytes, std::make_shared<const std::string>(gzip_smallest(bytes)),
+             "W/\"" + common::md5_hex(bytes) + '"'});
+  }
+  return entry.load();
 }
 
 std::string_view type_of(std::string_view name) {
@@ -110,7 +112,7 @@ std::string_view type_of(std::string_view name) {
 } // namespace
 
 http::response serve_file(std::string_view name, const http::request& asked) {
-  const auto* found = find_file(name);
+  const auto found = find_file(name);
   if (found == nullptr)
     return confined(
         http::reply(404, "text/plain;charset=UTF-8", "no such file\n"));

@@ -109,11 +109,13 @@ std::string session_json(const context& c) {
       .member("isStandalone", c.node.facts().standalone)
       .member("hasAudit", parts.has_audit)
       .member("apolloPort", port_of("apollo"))
-      .member("confluxPort", port_of("conflux"))
-      .member("memquorumPort", port_of("memquorum"))
       .member("xdsPort", port_of("xds"))
       .member("hasKubernetes", parts.find_module("k8s") != nullptr)
       .member("hasFederation", parts.find_module("federation") != nullptr);
+  out.key("ports").object();
+  for (const auto& [name, api] : parts.modules)
+    out.member(name, api.port);
+  out.end();
   write_consul(out.key("consul"), c);
   out.key("permissions").array();
   if (user && table_snapshot)

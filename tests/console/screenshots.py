@@ -73,14 +73,14 @@ def main() -> None:
             desk.open("configs?namespace=production")
             expect(desk.row("orders.yaml")).to_have_count(3)
             shoot(desk, "configs")
-            desk.row("orders.yaml").first.get_by_role("link").click()
+            desk.row("orders.yaml").first.get_by_role("link").first.click()
             desk.main.locator("textarea").first.fill(ORDERS.replace("2000", "3500"))
             desk.button("Review and publish").click()
             expect(desk.dialog).to_contain_text("The syntax is valid.")
             shoot(desk, "publish")
         with contextlib.closing(Desk(browser, cluster, Look("zh", theme="dark"))) as desk:
             desk.open("services")
-            desk.row("orders").get_by_role("link").click()
+            desk.row("orders").get_by_role("link").first.click()
             expect(desk.row("127.0.1.22")).to_be_visible()
             shoot(desk, "service")
 

@@ -188,9 +188,10 @@ EXAMPLES, RECOVERY = "actors/node/settings/command_line.cpp", "actors/node/recov
 # The core has the rules of stored data, and the console has pages for some products. Nacos is
 # missing because the node's own ports, settings and accounts follow it.
 CONFINED = {
-    "memquorum": ("(?i)memquorum", SERVER_FILES, MODULE_LISTS),
+    "memquorum": ("(?i)memquorum", SERVER_FILES, (*MODULE_LISTS, "protocols/console/web/")),
     "conflux": ("(?i)conflux", SERVER_FILES, (*MODULE_LISTS, "actors/core/",
-                "actors/sealing/README.md", "protocols/apollo/module.cpp")),
+                "actors/sealing/README.md", "protocols/apollo/module.cpp",
+                "protocols/console/web/")),
     "apollo": ("(?i)apollo", SERVER_FILES, (*MODULE_LISTS, RECOVERY, "actors/core/",
                                            "protocols/console/")),
     "xds": (r"\bxds(?:\.\w|::|/)", SERVER_FILES, (*MODULE_LISTS, "protocols/console/web/")),

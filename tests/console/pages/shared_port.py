@@ -98,6 +98,7 @@ def versions_are_compared_and_released(desk: Desk, at: Products) -> None:
     expect(desk.dialog.get_by_role("alert")).to_contain_text("name=value")
     desk.enter({"Canary labels": "region=eu, tier=gold"})
     desk.inspect()
+    assert f":{at.port}/api/v1/configs/" in desk.line("curl")
     desk.confirm("Publish")
     assert (at.fetched("region=eu&tier=gold"), at.fetched("region=eu")) == (2, 1)
 
@@ -158,6 +159,7 @@ def keys_are_set_and_deleted(desk: Desk, at: Products) -> None:
     expect(desk.dialog.get_by_role("alert")).to_contain_text("1024")
     expect(desk.dialog.get_by_role("alert")).not_to_contain_text("{")
     desk.enter({"Key": HOSTILE})
+    assert f":{at.port}{MEMORY}/" in desk.line("curl")
     desk.confirm("Save")
     desk.button("View", desk.row("onerror")).click()
     expect(desk.field("Value", desk.dialog)).to_have_value(HOSTILE)
@@ -301,7 +303,7 @@ def both_apis_with_accounts(browser: Browser) -> None:
 def an_address_of_their_own_is_not_bypassed(_browser: Browser) -> None:
     with products(False, {"shared.address": "127.0.0.2"}) as at:
         session = ask(at.cluster.nodes[0], "session", None, method="GET").json
-        assert (session["confluxPort"], session["memquorumPort"]) == (0, 0), session
+        assert not session["ports"].keys() & {"conflux", "memquorum"}, session
         for path in ("/api/v1/mgt/configs", f"{MEMORY}/shards"):
             assert at.relayed("", "GET", path).status == 404, path
 

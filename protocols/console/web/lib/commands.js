@@ -51,7 +51,10 @@ const isApollos = (call) => call.path.startsWith("/openapi/");
  */
 function originOf(call) {
   const other = isConsuls(call) ? session.consul?.port : isApollos(call) && session.apolloPort;
-  const port = other || session.address.split(":").pop();
+  const isMemory = call.path.startsWith("/api/v1/memory/");
+  const shared =
+    call.path.startsWith("/api/") && (isMemory ? session.ports.memquorum : session.ports.conflux);
+  const port = other || shared || session.address.split(":").pop();
   return `${session.isTls ? "https" : "http"}://${location.hostname}:${port}`;
 }
 

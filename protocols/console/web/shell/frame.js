@@ -45,7 +45,7 @@ function groups() {
     area("configs", t("Configs"), "", styled),
     area("kv", t("Consul KV"), "/v1/kv/", consul),
     area("apollo", t("Apollo apps"), "", { ...styled, ...only(session.apolloPort) }),
-    area("conflux", "Conflux", "", only(session.confluxPort)),
+    area("conflux", "Conflux", "", only(session.ports.conflux)),
   ];
   const discovery = [
     area("services", t("Services")),
@@ -60,7 +60,7 @@ function groups() {
   const coordination = [
     area("locks", t("Locks"), "/nacos/v3/admin/core/lock/list"),
     area("sessions", t("Consul sessions"), "/v1/session/list", consul),
-    area("memquorum", "MemQuorum", "", only(session.memquorumPort)),
+    area("memquorum", "MemQuorum", "", only(session.ports.memquorum)),
   ];
   const security = [
     area("accounts", t("Accounts")),

@@ -6,9 +6,9 @@
 #include "actors/core/access/pattern.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/tables.hpp"
-#include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/limits/keyed_table.hpp"
+#include "protocols/frontend/store/store.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
@@ -210,23 +210,18 @@ struct history_scan {
 awaitable<result<void>> scan_history(common::asker by, partition_id partition,
                                      const std::string& prefix,
                                      history_scan& into) {
-  constexpr auto domain = model::config_admin_domain::number;
+  const frontend::store stored(by.node, by.meta, partition);
   question what;
   what.set_kind(question::EXCESS);
   what.mutable_cursor()->set_from(prefix);
   for (std::size_t scanned = 0; scanned < scanned_rows_max;) {
     if (const auto fine = check_time(by); !fine)
       co_return fine;
-    api::query query{by.meta, partition, {}};
-    model::pack(domain, what, query.what);
-    const auto answer =
-        co_await common::ask(by.node.tables(partition), std::move(query));
-    if (!answer)
-      co_return std::unexpected(answer.error());
-    const auto found = model::unpack<findings>(domain, *answer->what);
-    if (!found
-        || found->excess().keys_size()
-               != found->excess().change_times_ms_size())
+    const auto found = co_await stored.read<model::config_admin_domain>(
+        what, frontend::consistency::local);
+    if (!found)
+      co_return std::unexpected(found.error());
+    if (found->excess().keys_size() != found->excess().change_times_ms_size())
       co_return fail(errc::internal,
                      "a partition did not return its history; try again");
     for (int i = 0; i < found->excess().keys_size(); ++i, ++scanned) {

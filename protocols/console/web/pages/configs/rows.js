@@ -18,7 +18,7 @@ const opener = (label, make) =>
 const actionsOf = (row) =>
   h(
     "div",
-    { class: "row quiet" },
+    { class: "row row-actions" },
     h("a", { href: linkTo("history", row) }, t("History")),
     row.mayClone && opener(t("Clone"), () => cloning([row])),
     row.mayWrite && opener(t("Delete"), () => deleting(row)),
