@@ -253,6 +253,15 @@ void check_database(loaded_settings& out) {
     std::erase_if(out.warnings, [](const std::string& each) {
       return each.ends_with(keys::no_database);
     });
+  // A valid URL that is not mirrored to is one of MySQL.
+  if (!parse_database_url(out.values.database.url.text))
+    return;
+  for (auto& each : out.warnings)
+    if (each.ends_with(keys::no_database))
+      each.replace(each.size() - keys::no_database.size(), each.npos,
+                   "Muster uses this MySQL database only with "
+                   "db.mysql.enabled=true, because it would write to it; all "
+                   "data is stored in data.dir");
 }
 
 /// What no single row can see.
