@@ -51,7 +51,7 @@ export const columns = () => [
     title: t("Format"),
     cell: (row) => badge(row.type || "text"),
     sortBy: (row) => row.type || "text",
-    width: "88px",
+    width: "104px",
     isMinor: true,
   },
   {
