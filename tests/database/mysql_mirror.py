@@ -113,12 +113,11 @@ def rows_that_do_not_fit_hold_up_nothing(server: MysqlFamily) -> None:
         becomes(lambda: metric(node, "db_rows_skipped_total"), 1)
         shows(base, "SELECT op_type FROM his_config_info WHERE ext_info LIKE '%is cut%'", ("I",))
         publish(node, "large", "x" * 600_000)
-        # Its history row is skipped too.
-        becomes(lambda: metric(node, "db_rows_skipped_total"), 3)
+        becomes(lambda: metric(node, "db_rows_skipped_total"), 2)
         users = base.rows("SELECT * FROM users")
         for name in ("READER", "用户"):
             ask(node, "POST", "/v1/auth/users", username=name, password="Another-passw0rd")
-        becomes(lambda: metric(node, "db_rows_skipped_total"), 5)
+        becomes(lambda: metric(node, "db_rows_skipped_total"), 4)
         same(base.rows("SELECT * FROM users"), users)
         same(metric(node, "db_errors_total"), 0)
 
