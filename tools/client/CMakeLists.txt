@@ -15,6 +15,9 @@ if(NOT PROJECT_IS_TOP_LEVEL AND COMMAND muster_library)
   list(TRANSFORM sources PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/")
   muster_library(muster_client SOURCES ${sources} DEPS ${dependencies} PCH json)
   target_include_directories(muster_client PUBLIC include)
+  # This keeps the example under the project's warnings and static checks.
+  muster_library(muster_client_example SOURCES "${CMAKE_CURRENT_SOURCE_DIR}/example/shop.cpp"
+    DEPS muster_client)
   return()
 endif()
 
