@@ -30,6 +30,10 @@ var dialed atomic.Uint32
 func dialTCP(address string) (net.Conn, error) {
 	source := net.IPv4(127, 0, 0, byte(1+dialed.Add(1)/8000%200))
 	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: source}, Timeout: httpTimeout}
+	// A node in a network namespace cannot be reached from a loopback address.
+	if !bytes.HasPrefix([]byte(address), []byte("127.")) {
+		dialer.LocalAddr = nil
+	}
 	return dialer.Dial("tcp", address)
 }
 
