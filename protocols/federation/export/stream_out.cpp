@@ -19,12 +19,17 @@ namespace {
 namespace sending {
 
 constexpr milliseconds heartbeat_interval{1'000};
-/// Changes within this time share a batch. The first one is sent at once.
-constexpr milliseconds batch_spacing{15};
 /// The follower reads its whole copy before it asks for a comparison.
 constexpr milliseconds follow_time{600'000};
 constexpr std::size_t step_keys_max = 1'000;
 constexpr std::size_t batch_bytes = std::size_t{1} << 20U;
+
+/// Changes within this time share the next batch. It grows with the load, so
+/// that a key that keeps changing costs both sides little.
+milliseconds spacing_after(std::size_t keys) {
+  constexpr std::size_t longest_ms = 40;
+  return milliseconds{std::min(1 + 2 * keys, longest_ms)};
+}
 
 class stream_out {
 public:
@@ -59,9 +64,10 @@ public:
         co_return sent;
       // A large service that keeps changing must not take over the loop.
       if (step->keys.size() < step_keys_max)
-        co_await pause(std::min(batch_spacing + 2 * (refreshed - began),
-                                heartbeat_interval),
-                       step->last.is_current());
+        co_await pause(
+            std::min(spacing_after(step->keys.size()) + 2 * (refreshed - began),
+                     heartbeat_interval),
+            step->last.is_current());
     }
     batch_.set_must_restart(true);
     co_return co_await flush();
