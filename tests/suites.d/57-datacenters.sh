@@ -2,7 +2,7 @@
 # about: zones, and linked datacenters through cuts, killed leaders and restores; beside a real Consul
 # lane: full
 # needs: release consul-server
-# cpu: 0.5
+# cpu: 0.35
 # seconds: 120
 # minutes: 25
 # covers: protocols/federation/ protocols/consul/ actors/core/federation/ actors/core/model/federation/

@@ -2,8 +2,8 @@
 # about: database mirror, takeover and migration, with a real PostgreSQL, MariaDB and MySQL
 # lane: full
 # needs: release databases mysql
-# cpu: 0.5
-# seconds: 95
+# cpu: 0.45
+# seconds: 85
 # minutes: 15
 # covers: protocols/nacos/ protocols/apollo/ tools/musterctl/ tests/database/ tests/apollo/
 # covers: tests/cluster/ tests/clients/harness/ tests/monitoring/asking.py

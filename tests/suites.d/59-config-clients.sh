@@ -3,7 +3,7 @@
 # lane: full
 # needs: release opentofu
 # cpu: 0.7
-# seconds: 35
+# seconds: 20
 # minutes: 15
 # covers: tools/client/ tools/musterctl/ tests/config_clients/ protocols/conflux/ protocols/nacos/
 # covers: protocols/consul/ deploy/docs/apis/config-as-code.md

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release console-venv console-tools oidc-provider
 # cpu: 0.5
-# seconds: 75
+# seconds: 105
 # minutes: 20
 # covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
 # covers: protocols/apollo/ tests/apollo/shared.py tests/oidc/ tests/ldap/certificates.py

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release console-venv console-tools
 # cpu: 0.65
-# seconds: 100
+# seconds: 135
 # minutes: 20
 # covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
 # covers: tools/musterctl/ tests/clients/harness/
