@@ -98,7 +98,8 @@ class Envoy(contextlib.ExitStack):
     def wait_for(self, host: str, *backends: str) -> None:
         """Until exactly these respond."""
         wait_until(lambda: set(self.count(host, 12)) == set(backends), MAX_WAIT_S,
-                   lambda: f"{backends}, not {self.count(host, 12)}\n{self._log.read_text()}")
+                   lambda: f"{backends}, not {self.count(host, 12)}\n{self._log.read_text()}"
+                   + self.admin("/init_dump") + self.admin("/stats?filter=warming|fetch_timeout"))
 
     def admin(self, path: str) -> str:
         return self.get("localhost", path, port=self.admin_port)
