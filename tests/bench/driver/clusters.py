@@ -39,6 +39,9 @@ class ClusterOf:
                  for each in self.servers]
         return ["-http", ",".join(ports)]
 
+    def pids(self) -> list[int]:
+        return [pid for each in self.servers for pid in each.pids()]
+
     def close(self):
         for each in self.servers:
             each.close()
@@ -60,6 +63,9 @@ class MusterCluster(Cluster):
 
     def loadgen_addresses(self):
         return ["-http", ",".join(node.address for node in self.nodes)]
+
+    def pids(self) -> list[int]:
+        return [node.pid for node in self.nodes]
 
     def cpu_seconds(self):
         return [loadgen.cpu_seconds(node.pid) for node in self.nodes]

@@ -40,6 +40,7 @@ def rate_rows(rate):
     for name, figure in rate.figures.items():
         yield Row(f"{rate.name} {name}", figure["rps"], "/s",
                   note=f"p50 {figure['p50_us'] / 1000:.2f} ms, p99 {figure['p99_us'] / 1000:.2f} ms"
+                       + (f", {figure['cpu_us']:.1f} µs of CPU" if figure["cpu_us"] else "")
                        + (f", {figure['errors']} ERRORS: {figure.get('last_error')}"
                           if figure["errors"] else ""))
     for name, smallest in rate.targets.items():
@@ -48,6 +49,12 @@ def rate_rows(rate):
         elif name in rate.figures:
             ratio = rate.figures["muster"]["rps"] / max(rate.figures[name]["rps"], 1e-9)
             yield Row(f"{rate.name} / {name}", ratio, "x", smallest, at_least=True)
+    ours = rate.figures["muster"]["cpu_us"]
+    for name, figure in rate.figures.items():
+        if name != "muster" and ours and figure["cpu_us"]:
+            yield Row(f"{rate.name} / {name} by CPU", figure["cpu_us"] / ours, "x",
+                      rate.cpu_target if name == "r-nacos" else None, at_least=True,
+                      note=f"{ours:.1f} and {figure['cpu_us']:.1f} µs per request")
 
 
 def paired_row(rate, smallest):

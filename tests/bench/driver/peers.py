@@ -30,6 +30,9 @@ class NacosPeer(Server):
     def loadgen_addresses(self):
         return ["-http", self.address, "-grpc", f"127.0.0.1:{self.sdk_port}"]
 
+    def pids(self) -> list[int]:
+        return [self.pid]
+
 
 class Muster(NacosPeer):
     """With `core.auth.enabled` the load is the first administrator's."""
@@ -124,6 +127,9 @@ class Process:
     def loadgen_addresses(self):
         return ["-http", f"127.0.0.1:{self.port}"]
 
+    def pids(self) -> list[int]:
+        return [self._process.pid]
+
     def close(self):
         if self._process and self._process.poll() is None:
             self._process.terminate()
@@ -145,6 +151,10 @@ class Nginx(Process):
     def __init__(self, answer):
         super().__init__("nginx")
         self._answer = answer
+
+    def pids(self) -> list[int]:
+        """Its CPU time is not reported, because worker processes serve the requests."""
+        return []
 
     def start(self):
         def quoted(text):

@@ -41,19 +41,24 @@ class Rate:
     nodes: int = 1
     groups: int = 1
     settings: dict = field(default_factory=dict)  # of Muster; "as it comes" has none
+    cpu_target: float = None  # the smallest ratio of r-nacos' CPU time per request to Muster's
     figures: dict = field(default_factory=dict)
 
 
 RATES = [
-    Rate("http-get", "http-get", {"nginx": 0.6, "r-nacos": 1.5}, GET, "fill-configs"),
-    Rate("http-list", "http-list", {"nginx": 0.5, "r-nacos": 1.5}, LIST, hold=True),
-    Rate("http-register", "http-register", {"nginx": 0.4, "r-nacos": 1.5}, REGISTER),
-    Rate("http-beat", "http-beat", {"nginx": 0.4}, BEAT, "fill-instances"),
-    Rate("http-publish", "http-publish", {"nginx": 0.2, "r-nacos": 1.5, "etcd": 3.0}, PUBLISH),
+    Rate("http-get", "http-get", {"nginx": 0.6, "r-nacos": 1.5}, GET, "fill-configs",
+         cpu_target=3.2),
+    Rate("http-list", "http-list", {"nginx": 0.5, "r-nacos": 1.5}, LIST, hold=True,
+         cpu_target=2.9),
+    Rate("http-register", "http-register", {"nginx": 0.4, "r-nacos": 1.5}, REGISTER, cpu_target=2),
+    Rate("http-beat", "http-beat", {"nginx": 0.4, "r-nacos": 1.5}, BEAT, "fill-instances",
+         cpu_target=2.7),
+    Rate("http-publish", "http-publish", {"nginx": 0.2, "r-nacos": 1.5, "etcd": 3.0}, PUBLISH,
+         cpu_target=3),
     Rate("http-publish-256", "http-publish", {"nginx": 0.25}, PUBLISH, conns=256),
-    Rate("grpc-query", "grpc-query", {"r-nacos": 2.0}, fill="fill-configs"),
-    Rate("grpc-publish", "grpc-publish", {"r-nacos": 2.0}),
-    Rate("grpc-register", "grpc-register", {"r-nacos": 2.0}),
+    Rate("grpc-query", "grpc-query", {"r-nacos": 2.0}, fill="fill-configs", cpu_target=3),
+    Rate("grpc-publish", "grpc-publish", {"r-nacos": 2.0}, cpu_target=3),
+    Rate("grpc-register", "grpc-register", {"r-nacos": 2.0}, cpu_target=2),
     Rate("accounts-get", "http-get", {PLAIN: 0.9}, fill="fill-configs", settings=ACCOUNTS),
     Rate("accounts-query", "grpc-query", {PLAIN: 0.9}, fill="fill-configs", settings=ACCOUNTS),
     Rate("log-in", "log-in", {}, settings=ACCOUNTS),
@@ -136,12 +141,16 @@ def measure(rate, rounds, seconds, against=None):
             # What one server leaves behind, such as a compaction, slows down the next.
             for peer in reversed(peers) if number % 2 else peers:
                 work = "etcd-put" if peer.name == "etcd" else rate.work
+                if rate.fill == "fill-instances" and peer.name != "nginx":
+                    # The instances can time out while the other servers are measured.
+                    _fill(stack, rate, peer)
                 results[peer.name].append(loadgen.run(
                     peer, work, conns=rate.conns, keys=KEYS, groups=rate.groups,
-                    seconds=seconds))
+                    seconds=seconds, pid=",".join(map(str, peer.pids()))))
     for name, runs in results.items():
         middle = statistics.median_low([run["rps"] for run in runs])
         rate.figures[name] = dict(next(run for run in runs if run["rps"] == middle),
                                   errors=sum(run["errors"] for run in runs),
+                                  cpu_us=statistics.median(run.get("cpu_us", 0) for run in runs),
                                   rounds=[round(run["rps"]) for run in runs])
     return rate.figures

@@ -62,29 +62,28 @@ def _fresh(stack, kind=Muster):
 
 
 def fanout(sizes, name):
-    """p99 from the publisher's answer to the arrival at each of n gRPC listeners."""
+    """The time from sending a publish until each of n gRPC listeners is notified, and the
+    server's CPU time for that, including the acknowledgements."""
     listeners = sizes[name]
     kinds = [Muster, Rnacos] if Rnacos.available() and name == "fanout-1000" else [Muster]
-    p99, cpu = {}, {}
     with ExitStack() as stack:
         peers = [_fresh(stack, kind) for kind in kinds]
-        for peer in peers:
-            runs = [loadgen.run(peer, "fanout", conns=listeners, pid=peer.pid)
-                    for _ in range(sizes["rounds"])]
-            p99[peer.name] = statistics.median(run["p99_us"] for run in runs) / 1000
-            cpu[peer.name] = statistics.median(run["push_cpu_us"] for run in runs)
-            lost = sum(run.get("missing", 0) for run in runs)
-            yield Row(f"{name} {peer.name} never told", lost, "listeners",
-                      0 if peer.name == "muster" else None)
-    for peer, value in p99.items():
-        limit = 100 if name == "fanout-5000" and peer == "muster" else None
-        yield Row(f"{name} {peer} p99", value, "ms", limit, note=f"{listeners} listeners")
-    for peer, value in cpu.items():
-        # From the publish until all were told; half of what gRPC's own server took.
-        limit = 16 if name == "fanout-1000" and peer == "muster" else None
-        yield Row(f"{name} {peer} CPU of a push", value, "µs", limit)
-    if "r-nacos" in p99:
-        yield Row(f"{name} p99 / r-nacos", p99["muster"] / p99["r-nacos"], "x", 0.5)
+        runs = {peer.name: [] for peer in peers}
+        for peer in peers * sizes["rounds"]:
+            runs[peer.name].append(loadgen.run(peer, "fanout", conns=listeners, pid=peer.pid))
+    p99, cpu = {}, {}
+    for peer, own in runs.items():
+        p99[peer] = statistics.median(run["p99_us"] for run in own) / 1000
+        cpu[peer] = statistics.median(run["push_cpu_us"] for run in own)
+        yield Row(f"{name} {peer} not notified", sum(run.get("missing", 0) for run in own),
+                  "listeners", 0 if peer == "muster" else None)
+        yield Row(f"{name} {peer} p99", p99[peer], "ms", 100 if name == "fanout-5000" else None,
+                  note=f"{listeners} listeners")
+        yield Row(f"{name} {peer} CPU of a push", cpu[peer], "µs")
+    if "r-nacos" in runs:
+        for what, values, target in (("p99", p99, 1.3), ("CPU", cpu, 2)):
+            yield Row(f"{name} / r-nacos by {what}", values["r-nacos"] / values["muster"], "x",
+                      target, at_least=True)
 
 
 def idle(sizes, name):
@@ -141,8 +140,11 @@ def memory(sizes, _):
     n = sizes["many"]
     with ExitStack() as stack:
         muster = _fresh(stack)
-        loadgen.wait_until_calm(muster.pid)
+        others = [_fresh(stack, Rnacos)] if Rnacos.available() else []
+        loadgen.wait_until_calm(muster.pid, *(other.pid for other in others))
         yield Row("memory idle", muster.rss_bytes() / MIB, "MiB", 40)
+        for other in others:
+            yield Row(f"memory idle {other.name}", other.rss_bytes() / MIB, "MiB")
         checked(loadgen.run(muster, "fill-configs", keys=n), "fill-configs")
         checked(loadgen.run(muster, "fill-instances", keys=n), "fill-instances")
         yield Row("memory loaded", muster.rss_bytes() / MIB, "MiB", 400,

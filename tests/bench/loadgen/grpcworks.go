@@ -112,7 +112,8 @@ const (
 )
 
 // fanout has o.conns clients listen to one config, publishes it again and again,
-// and measures from the answer to the publisher until each client was told.
+// and measures from sending each publish until each client is notified. The server's CPU
+// time covers the publish, the notifications and their acknowledgements.
 func fanout(o options) (result, error) {
 	var told atomic.Int64
 	arrivals := make([]atomic.Int64, o.conns) // nanoseconds since the start; 0 = none
@@ -145,19 +146,19 @@ func fanout(o options) (result, error) {
 	for round := 0; round <= fanoutRounds; round++ {
 		content := fmt.Sprintf("round-%d-%d", round, start.UnixNano())
 		told.Store(0)
-		before, err := serverCPU(o)
+		before, err := settledCPU(o)
 		if err != nil {
 			return result{}, err
 		}
+		sent := time.Since(start)
 		if err := publishOnce(publisher, content); err != nil {
 			return result{}, err
 		}
-		answered := time.Since(start)
 		if round > 0 { // nobody listens before the first publish
-			for told.Load() < int64(o.conns) && time.Since(start)-answered < fanoutDeadline {
+			for told.Load() < int64(o.conns) && time.Since(start)-sent < fanoutDeadline {
 				time.Sleep(time.Millisecond)
 			}
-			after, err := serverCPU(o)
+			after, err := settledCPU(o)
 			if err != nil {
 				return result{}, err
 			}
@@ -165,7 +166,7 @@ func fanout(o options) (result, error) {
 			missing += o.conns - int(told.Load())
 			for i := range arrivals {
 				if arrival := time.Duration(arrivals[i].Swap(0)); arrival > 0 {
-					t.latency.add(arrival - answered)
+					t.latency.add(arrival - sent)
 				}
 			}
 		}
@@ -177,13 +178,6 @@ func fanout(o options) (result, error) {
 	r.Missing = missing
 	r.PushCPUUs = float64(used.Nanoseconds()) / 1000 / float64(fanoutRounds*o.conns)
 	return r, nil
-}
-
-func serverCPU(o options) (time.Duration, error) {
-	if o.pid == 0 {
-		return 0, nil
-	}
-	return cpuOf(o.pid)
 }
 
 func publishOnce(publisher *httpClient, content string) error {

@@ -21,7 +21,7 @@ type options struct {
 	count    int
 	rounds   int
 	held     bool
-	pid      int
+	pid      string
 	token    string
 	user     string
 	password string
@@ -53,7 +53,7 @@ func run(o options) (result, error) {
 			return result{}, err
 		}
 		defer closeAll(callers)
-		return closedLoop(o, callers, o.keys), nil
+		return withCPU(o, func() result { return closedLoop(o, callers, o.keys) })
 	}
 	work, err := httpWorkOf(o)
 	if err != nil {
@@ -70,7 +70,7 @@ func run(o options) (result, error) {
 	case o.work == "fill-configs", o.work == "fill-instances":
 		return countedLoop(o, callers, 0, keys, keys), nil
 	}
-	return closedLoop(o, callers, keys), nil
+	return withCPU(o, func() result { return closedLoop(o, callers, keys) })
 }
 
 func main() {
@@ -90,7 +90,7 @@ func main() {
 	flag.IntVar(&o.count, "count", 0, "so many requests instead of -seconds")
 	flag.IntVar(&o.rounds, "rounds", 10, "xds-delta, xds-sotw: changes")
 	flag.BoolVar(&o.held, "held", false, "until stdin is closed instead of -seconds")
-	flag.IntVar(&o.pid, "pid", 0, "of the server: fanout tells what CPU a notification costs it")
+	flag.StringVar(&o.pid, "pid", "", "process IDs of the server, with commas, to report its CPU time")
 	flag.StringVar(&o.token, "token", "", "access token that all requests show")
 	flag.StringVar(&o.user, "user", "", "log-in: who")
 	flag.StringVar(&o.password, "password", "", "log-in: by which password; apollo-polls: the token of the Open API")

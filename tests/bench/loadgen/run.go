@@ -35,6 +35,7 @@ type result struct {
 	LastError string  `json:"last_error,omitempty"`
 	Bytes     uint64  `json:"bytes"`
 	Missing   int     `json:"missing,omitempty"`
+	CPUUs     float64 `json:"cpu_us,omitempty"`      // of the server, for one request
 	PushCPUUs float64 `json:"push_cpu_us,omitempty"` // of the server, for one notification
 	FirstRPS  float64 `json:"first_rps,omitempty"`
 	LastRPS   float64 `json:"last_rps,omitempty"`
