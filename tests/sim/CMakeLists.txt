@@ -5,6 +5,8 @@ file(GLOB sim_sources CONFIGURE_DEPENDS
 muster_library(muster_sim SOURCES ${sim_sources} DEPS muster_core PCH model)
 add_executable(raft_sim tool/main.cpp)
 target_link_libraries(raft_sim PRIVATE muster_sim muster_options)
+add_executable(scaling_sim tool/scaling.cpp)
+target_link_libraries(scaling_sim PRIVATE muster_core muster_options)
 muster_test(sim_test DEPS muster_sim LABELS fast)
 target_compile_definitions(sim_test PRIVATE
   MUSTER_SCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/scripts")
