@@ -22,10 +22,18 @@ func apolloPoll(known int64) []byte {
 	return httpRequest("GET", "/notifications/v2?appId=bench&cluster=default&notifications="+url.QueryEscape(names), "", "")
 }
 
+func apolloWrite(method, path, token, body string) []byte {
+	return []byte(fmt.Sprintf("%s %s%s HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: %s\r\n"+
+		"Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", method, apolloNamespace, path, token, len(body), body))
+}
+
 func apolloRelease(token string) []byte {
-	const body = `{"releaseTitle":"bench","releasedBy":"apollo"}`
-	return []byte(fmt.Sprintf("POST %s/releases HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: %s\r\n"+
-		"Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", apolloNamespace, token, len(body), body))
+	return apolloWrite("POST", "/releases", token, `{"releaseTitle":"bench","releasedBy":"apollo"}`)
+}
+
+func apolloItem(token string, number uint64) []byte {
+	return apolloWrite("PUT", "/items/key.0", token,
+		fmt.Sprintf(`{"key":"key.0","value":"%d","dataChangeLastModifiedBy":"apollo"}`, number))
 }
 
 type notification struct {

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"crypto/md5"
 	"fmt"
-	"sync"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -22,52 +22,40 @@ func (g *grpcCaller) call(key int, number uint64) (int, error) {
 
 func (g *grpcCaller) close() { g.conn.close() }
 
-// connectMany opens n connections, a few at a time.
-func connectMany(o options, module string, n int, onPush func(i int) func([]byte)) ([]*nacosConn, error) {
+// connectMany opens n connections, a few at a time, to each address in turn.
+func connectMany(o options, module string, n int, onPush func(i int) func(kind, body []byte)) ([]*nacosConn, error) {
+	addresses := strings.Split(o.grpc, ",")
 	conns := make([]*nacosConn, n)
-	var next atomic.Int64
-	var failure atomic.Value
-	var workers sync.WaitGroup
-	for w := 0; w < 32; w++ {
-		workers.Add(1)
-		go func() {
-			defer workers.Done()
-			for failure.Load() == nil {
-				i := int(next.Add(1) - 1)
-				if i >= n {
-					return
-				}
-				var push func([]byte)
-				if onPush != nil {
-					push = onPush(i)
-				}
-				conn, err := connect(o.grpc, module, push)
-				if err != nil {
-					failure.Store(fmt.Errorf("connection %d: %w", i, err))
-					return
-				}
-				conns[i] = conn
-			}
-		}()
-	}
-	workers.Wait()
-	if err := failure.Load(); err != nil {
-		return nil, err.(error)
+	err := inParallel(n, 32, func(i int) (err error) {
+		var push func(kind, body []byte)
+		if onPush != nil {
+			push = onPush(i)
+		}
+		if conns[i], err = connect(addresses[i%len(addresses)], module, push); err != nil {
+			return fmt.Errorf("connection %d: %w", i, err)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
 	}
 	return conns, nil
 }
 
 func instanceMessage(key int) []byte {
 	service, ip := instanceOf(key)
-	return payload("InstanceRequest", fmt.Sprintf(`{"namespace":"public","serviceName":"%s",`+
-		`"groupName":"DEFAULT_GROUP","type":"registerInstance","instance":{"ip":"%s","port":8080,"weight":1.0,`+
-		`"healthy":true,"enabled":true,"ephemeral":true,"clusterName":"DEFAULT","metadata":{}}}`, service, ip))
+	return registration(service, ip, "")
 }
 
-func publishMessage(key int, number uint64, size int) []byte {
+func queryMessage(key, groups int) []byte {
+	return payload("ConfigQueryRequest",
+		fmt.Sprintf(`{"dataId":"%s","group":"%s","tenant":""}`, dataID(key), groupOf(key, groups)))
+}
+
+func publishMessage(key, groups int, number uint64, size int) []byte {
 	return payload("ConfigPublishRequest", fmt.Sprintf(
 		`{"dataId":"%s","group":"%s","tenant":"","content":"%s","additionMap":{}}`,
-		dataID(key), group, numbered(size, number)))
+		dataID(key), groupOf(key, groups), numbered(size, number)))
 }
 
 func grpcMessages(o options) (module string, make1 func(key int, number uint64) []byte, err error) {
@@ -78,14 +66,13 @@ func grpcMessages(o options) (module string, make1 func(key int, number uint64) 
 			if o.work == "grpc-register" {
 				messages[key] = instanceMessage(key)
 			} else {
-				messages[key] = payload("ConfigQueryRequest",
-					fmt.Sprintf(`{"dataId":"%s","group":"%s","tenant":""}`, dataID(key), group))
+				messages[key] = queryMessage(key, o.groups)
 			}
 		}
 		return map[bool]string{true: "naming", false: "config"}[o.work == "grpc-register"],
 			func(key int, _ uint64) []byte { return messages[key] }, nil
 	case "grpc-publish":
-		return "config", func(key int, number uint64) []byte { return publishMessage(key, number, o.value) }, nil
+		return "config", func(key int, number uint64) []byte { return publishMessage(key, o.groups, number, o.value) }, nil
 	}
 	return "", nil, fmt.Errorf("unknown work %q", o.work)
 }
@@ -118,8 +105,8 @@ func fanout(o options) (result, error) {
 	var told atomic.Int64
 	arrivals := make([]atomic.Int64, o.conns) // nanoseconds since the start; 0 = none
 	start := time.Now()
-	conns, err := connectMany(o, "config", o.conns, func(i int) func([]byte) {
-		return func(kind []byte) {
+	conns, err := connectMany(o, "config", o.conns, func(i int) func(kind, body []byte) {
+		return func(kind, _ []byte) {
 			if bytes.HasPrefix(kind, []byte("ConfigChangeNotify")) {
 				arrivals[i].Store(int64(time.Since(start)))
 				told.Add(1)

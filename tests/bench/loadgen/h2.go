@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"sync"
 )
@@ -48,15 +49,16 @@ type frame struct {
 
 // h2 is one connection. Writing is locked; reading belongs to one goroutine.
 type h2 struct {
-	conn   net.Conn
-	reader *bufio.Reader
-	body   []byte
-	taken  int // bytes read since the last window update
-	write  sync.Mutex
-	output []byte
-	next   uint32
-	known  bool // the header table of the server holds our four headers
-	credit int  // bytes that the server lets us send
+	conn    net.Conn
+	reader  *bufio.Reader
+	body    []byte
+	taken   int // bytes read since the last window update
+	write   sync.Mutex
+	output  []byte
+	next    uint32
+	known   bool // the header table of the server holds our four headers
+	credit  int  // bytes that the server lets us send
+	streams int  // how many streams the server allows at once
 
 	// These are for a connection with one stream that sends large messages.
 	streamWindow int // at the start of a stream
@@ -70,13 +72,13 @@ func dialH2(address string) (*h2, error) {
 		return nil, err
 	}
 	h := &h2{conn: conn, reader: bufio.NewReaderSize(conn, 4096), next: 1, credit: theirWindow,
-		streamWindow: theirWindow}
+		streams: math.MaxInt32, streamWindow: theirWindow}
 	out := []byte(preface)
 	out = appendFrame(out, frameSettings, 0, 0, 12)
 	out = append(out, 0, 2, 0, 0, 0, 0) // no server push
 	out = append(out, 0, 4)             // window of each stream
 	out = binary.BigEndian.AppendUint32(out, ourWindow)
-	out = appendWindowUpdate(out, ourWindow-theirWindow)
+	out = appendWindowUpdate(out, 0, ourWindow-theirWindow)
 	if _, err = conn.Write(out); err != nil {
 		conn.Close()
 		return nil, err
@@ -89,8 +91,8 @@ func appendFrame(to []byte, kind, flags byte, stream uint32, size int) []byte {
 	return binary.BigEndian.AppendUint32(to, stream)
 }
 
-func appendWindowUpdate(to []byte, size uint32) []byte {
-	return binary.BigEndian.AppendUint32(appendFrame(to, frameWindowUpdate, 0, 0, 4), size)
+func appendWindowUpdate(to []byte, stream, size uint32) []byte {
+	return binary.BigEndian.AppendUint32(appendFrame(to, frameWindowUpdate, 0, stream, 4), size)
 }
 
 func text(to []byte, text string) []byte {
@@ -124,12 +126,38 @@ func (h *h2) send(path string, message []byte, end bool) (stream uint32, err err
 	if h.credit < grpcHeadSize+len(message) {
 		return 0, errNoCredit
 	}
+	stream, out := h.appendHeaders(h.output[:0], path)
+	return stream, h.sendData(out, stream, message, end)
+}
+
+// appendHeaders starts the next stream.
+func (h *h2) appendHeaders(to []byte, path string) (stream uint32, out []byte) {
 	stream = h.next
 	h.next += 2
-	out := appendFrame(h.output[:0], frameHeaders, flagEndHeaders, stream, 0)
-	out = h.headers(out, path)
-	out[2] = byte(len(out) - frameHeadSize)
-	return stream, h.sendData(out, stream, message, end)
+	out = h.headers(appendFrame(to, frameHeaders, flagEndHeaders, stream, 0), path)
+	out[len(to)+2] = byte(len(out) - len(to) - frameHeadSize)
+	return stream, out
+}
+
+// encodeCalls returns the frames of as many unary calls as the credit allows. The caller must
+// write them before it starts another call.
+func (h *h2) encodeCalls(messages [][]byte) (streams []uint32, frames []byte) {
+	h.write.Lock()
+	defer h.write.Unlock()
+	for _, message := range messages {
+		if h.credit < grpcHeadSize+len(message) {
+			break
+		}
+		stream, out := h.appendHeaders(frames, pathUnary)
+		streams, frames = append(streams, stream), h.appendData(out, stream, message, true)
+	}
+	return streams, frames
+}
+
+func (h *h2) streamsMax() int {
+	h.write.Lock()
+	defer h.write.Unlock()
+	return h.streams
 }
 
 // more sends another message on a stream that is open; errors as those of send.
@@ -143,6 +171,12 @@ func (h *h2) more(stream uint32, message []byte) error {
 }
 
 func (h *h2) sendData(out []byte, stream uint32, message []byte, end bool) error {
+	h.output = h.appendData(out, stream, message, end)
+	_, err := h.conn.Write(h.output)
+	return err
+}
+
+func (h *h2) appendData(out []byte, stream uint32, message []byte, end bool) []byte {
 	var flags byte
 	if end {
 		flags = flagEndStream
@@ -150,10 +184,8 @@ func (h *h2) sendData(out []byte, stream uint32, message []byte, end bool) error
 	size := grpcHeadSize + len(message)
 	out = appendFrame(out, frameData, flags, stream, size)
 	out = binary.BigEndian.AppendUint32(append(out, 0), uint32(len(message)))
-	h.output = append(out, message...)
 	h.credit -= size
-	_, err := h.conn.Write(h.output)
-	return err
+	return append(out, message...)
 }
 
 // read returns the next frame that concerns a stream; it handles the others.
@@ -199,7 +231,7 @@ func (h *h2) take(size int) error {
 	if h.taken += size; h.taken < windowStep {
 		return nil
 	}
-	update := appendWindowUpdate(nil, uint32(h.taken))
+	update := appendWindowUpdate(nil, 0, uint32(h.taken))
 	h.taken = 0
 	return h.raw(update)
 }
@@ -208,8 +240,13 @@ func (h *h2) control(f frame) error {
 	switch {
 	case f.kind == frameSettings && f.flags&flagAck == 0:
 		for rest := f.body; len(rest) >= 6; rest = rest[6:] {
-			if binary.BigEndian.Uint16(rest) == 4 {
-				h.streamWindow = int(binary.BigEndian.Uint32(rest[2:]))
+			switch value := int(binary.BigEndian.Uint32(rest[2:])); binary.BigEndian.Uint16(rest) {
+			case 3:
+				h.write.Lock()
+				h.streams = value
+				h.write.Unlock()
+			case 4:
+				h.streamWindow = value
 			}
 		}
 		return h.raw(appendFrame(nil, frameSettings, flagAck, 0, 0))

@@ -9,6 +9,7 @@ import (
 	"net"
 	"strconv"
 	"sync/atomic"
+	"syscall"
 	"time"
 )
 
@@ -27,9 +28,18 @@ type httpClient struct {
 // port are near the end of one address' ports.
 var dialed atomic.Uint32
 
+// choosePortLate lets connect choose the source port instead of bind, which would also avoid
+// the ports of closed connections to other servers.
+func choosePortLate(_, _ string, socket syscall.RawConn) error {
+	const ipBindAddressNoPort = 24
+	return socket.Control(func(fd uintptr) {
+		syscall.SetsockoptInt(int(fd), syscall.IPPROTO_IP, ipBindAddressNoPort, 1)
+	})
+}
+
 func dialTCP(address string) (net.Conn, error) {
 	source := net.IPv4(127, 0, 0, byte(1+dialed.Add(1)/8000%200))
-	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: source}, Timeout: httpTimeout}
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: source}, Timeout: httpTimeout, Control: choosePortLate}
 	// A node in a network namespace cannot be reached from a loopback address.
 	if !bytes.HasPrefix([]byte(address), []byte("127.")) {
 		dialer.LocalAddr = nil

@@ -35,7 +35,7 @@ func groupOf(key, groups int) string {
 
 // instanceOf spreads instances over the services, each with an address of its own.
 func instanceOf(key int) (service, ip string) {
-	return "svc-" + strconv.Itoa(key%services),
+	return serviceName(key % services),
 		fmt.Sprintf("10.%d.%d.%d", 1+key>>16, key>>8&255, key&255)
 }
 
@@ -78,6 +78,10 @@ func registerRequest(key int) []byte {
 		fmt.Sprintf("serviceName=%s&ip=%s&port=8080&ephemeral=true", service, ip))
 }
 
+func listRequest(service string) []byte {
+	return httpRequest("GET", "/nacos/v1/ns/instance/list?serviceName="+service, "", "")
+}
+
 func beatRequest(key int) []byte {
 	service, ip := instanceOf(key)
 	beat := fmt.Sprintf(`{"ip":"%s","port":8080,"serviceName":"DEFAULT_GROUP@@%s","cluster":"DEFAULT",`+
@@ -95,6 +99,11 @@ func etcdRequest(key, size int) []byte {
 		"Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
 }
 
+func consulRegistration(key int) []byte {
+	return jsonRequest("PUT", "/v1/catalog/register", fmt.Sprintf(`{"Node":"host-%d","Address":"%s",`+
+		`"Service":{"Service":"web-%d","Port":80,"Meta":{"revision":"%s"}}}`, key, clientIP(key), key, mark))
+}
+
 func httpWorkOf(o options) (*httpWork, error) {
 	switch o.work {
 	case "http-get":
@@ -102,10 +111,7 @@ func httpWorkOf(o options) (*httpWork, error) {
 			return httpRequest("GET", "/nacos/v1/cs/configs?dataId="+dataID(key)+"&group="+groupOf(key, o.groups), "", "")
 		}), nil
 	case "http-list":
-		return prepare(services, "{", func(key int) []byte {
-			service, _ := instanceOf(key)
-			return httpRequest("GET", "/nacos/v1/ns/instance/list?serviceName="+service, "", "")
-		}), nil
+		return prepare(o.services, "{", func(key int) []byte { return listRequest(serviceName(key)) }), nil
 	case "http-register", "fill-instances", "register-chunks":
 		return prepare(o.keys, "ok", registerRequest), nil
 	case "http-beat":
@@ -132,6 +138,16 @@ func httpWorkOf(o options) (*httpWork, error) {
 		}), nil
 	case "conflux-publish":
 		return prepare(o.keys, "{", func(key int) []byte { return confluxPublish(dataID(key), value(o.value)) }), nil
+	case "consul-put":
+		return prepare(o.keys, "true", func(key int) []byte { return jsonRequest("PUT", "/v1/kv/"+dataID(key), value(o.value)) }), nil
+	case "consul-get":
+		return prepare(o.keys, "[{", func(key int) []byte { return httpRequest("GET", "/v1/kv/"+dataID(key), "", "") }), nil
+	case "consul-register":
+		return prepare(o.keys, "true", consulRegistration), nil
+	case "consul-health":
+		return prepare(o.keys, "[{", func(key int) []byte {
+			return httpRequest("GET", "/v1/health/service/web-"+strconv.Itoa(key), "", "")
+		}), nil
 	case "etcd-put":
 		return prepare(o.keys, "{", func(key int) []byte { return etcdRequest(key, o.value) }), nil
 	}

@@ -55,8 +55,8 @@ func idlePolls(o options) (result, error) {
 func idleStreams(o options) (result, error) {
 	start := time.Now()
 	var pushes atomic.Uint64
-	conns, err := connectMany(o, "naming", o.conns, func(int) func([]byte) {
-		return func([]byte) { pushes.Add(1) }
+	conns, err := connectMany(o, "naming", o.conns, func(int) func(kind, body []byte) {
+		return func(_, _ []byte) { pushes.Add(1) }
 	})
 	if err != nil {
 		return result{}, err
@@ -69,11 +69,11 @@ func idleStreams(o options) (result, error) {
 		Done: pushes.Load()}, nil
 }
 
-// holdInstances keeps instancesPerService of each service registered, each set by a
+// holdInstances keeps perService of each service registered, each set by a
 // connection of its own: without beats they do not expire while others measure.
 func holdInstances(o options) (result, error) {
-	const instancesPerService = 3
-	conns, err := connectMany(o, "naming", instancesPerService, nil)
+	const perService = 3
+	conns, err := connectMany(o, "naming", perService, nil)
 	if err != nil {
 		return result{}, err
 	}
@@ -87,6 +87,6 @@ func holdInstances(o options) (result, error) {
 	for _, conn := range conns {
 		conn.listen()
 	}
-	untilTold(instancesPerService * services)
-	return result{Work: o.work, Done: instancesPerService * services}, nil
+	untilTold(perService * services)
+	return result{Work: o.work, Done: perService * services}, nil
 }

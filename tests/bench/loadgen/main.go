@@ -1,5 +1,5 @@
 // loadgen puts one kind of load on one server and prints what it saw as JSON.
-// Closed loop: each connection sends its next request when the last is answered.
+// Without -rate, each connection sends its next request when the last is answered.
 package main
 
 import (
@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"time"
 )
 
 type options struct {
@@ -25,9 +26,32 @@ type options struct {
 	token    string
 	user     string
 	password string
+	rate     float64
+	services int
+	shared   string
+	dns      string
+	xds      string
+}
+
+func (o options) duration() time.Duration { return time.Duration(o.seconds * float64(time.Second)) }
+
+var scenarios = map[string]func(options) (result, error){
+	"hold-services":       holdServices,
+	"count-instances":     countInstances,
+	"grpc-churn":          churn,
+	"reconnect":           reconnect,
+	"rollout-providers":   rolloutProviders,
+	"rollout-subscribers": rolloutSubscribers,
+	"bystanders":          bystanders,
+	"mix":                 mix,
+	"heartbeats":          heartbeats,
+	"soak":                soak,
 }
 
 func run(o options) (result, error) {
+	if scenario, found := scenarios[o.work]; found {
+		return scenario(o)
+	}
 	switch o.work {
 	case "fanout":
 		return fanout(o)
@@ -53,7 +77,7 @@ func run(o options) (result, error) {
 			return result{}, err
 		}
 		defer closeAll(callers)
-		return withCPU(o, func() result { return closedLoop(o, callers, o.keys) })
+		return timedLoop(o, callers, o.keys)
 	}
 	work, err := httpWorkOf(o)
 	if err != nil {
@@ -70,7 +94,7 @@ func run(o options) (result, error) {
 	case o.work == "fill-configs", o.work == "fill-instances":
 		return countedLoop(o, callers, 0, keys, keys), nil
 	}
-	return withCPU(o, func() result { return closedLoop(o, callers, keys) })
+	return timedLoop(o, callers, keys)
 }
 
 func main() {
@@ -79,9 +103,11 @@ func main() {
 		"log-in, etcd-put, grpc-query, grpc-publish, grpc-register, fanout, idle-polls, idle-grpc, "+
 		"fill-configs, fill-instances, hold-instances, register-chunks, "+
 		"memory-get, memory-set, redis-get, redis-set, conflux-fetch, conflux-publish, conflux-watch, "+
-		"apollo-configs, apollo-polls, xds-fill, xds-delta, xds-sotw")
+		"apollo-configs, apollo-polls, xds-fill, xds-delta, xds-sotw, "+
+		"consul-put, consul-get, consul-register, consul-health, hold-services, count-instances, grpc-churn, "+
+		"reconnect, rollout-providers, rollout-subscribers, bystanders, mix, heartbeats, soak")
 	flag.StringVar(&o.http, "http", "127.0.0.1:8848", "addresses of HTTP, with commas; connections take turns. Or that of Redis")
-	flag.StringVar(&o.grpc, "grpc", "127.0.0.1:9848", "address of gRPC")
+	flag.StringVar(&o.grpc, "grpc", "127.0.0.1:9848", "addresses of gRPC, with commas")
 	flag.IntVar(&o.conns, "conns", 64, "connections")
 	flag.Float64Var(&o.seconds, "seconds", 5, "how long")
 	flag.IntVar(&o.keys, "keys", 10000, "configs or instances")
@@ -94,6 +120,11 @@ func main() {
 	flag.StringVar(&o.token, "token", "", "access token that all requests show")
 	flag.StringVar(&o.user, "user", "", "log-in: who")
 	flag.StringVar(&o.password, "password", "", "log-in: by which password; apollo-polls: the token of the Open API")
+	flag.Float64Var(&o.rate, "rate", 0, "requests per second, instead of a closed loop")
+	flag.IntVar(&o.services, "services", services, "services of http-list, grpc-churn, hold-services and count-instances")
+	flag.StringVar(&o.shared, "shared", "", "soak: address of Apollo, Conflux and MemQuorum")
+	flag.StringVar(&o.dns, "dns", "", "soak: address of DNS")
+	flag.StringVar(&o.xds, "xds", "", "soak: address of xDS")
 	flag.Parse()
 	showToken(o.token)
 	r, err := run(o)

@@ -11,9 +11,10 @@ import (
 )
 
 const (
-	grpcTimeout = 10 * time.Second
-	pathUnary   = "/Request/request"
-	pathStream  = "/BiRequestStream/requestBiStream"
+	grpcTimeout  = 10 * time.Second
+	largeMessage = 1 << 16
+	pathUnary    = "/Request/request"
+	pathStream   = "/BiRequestStream/requestBiStream"
 )
 
 func field(to []byte, number byte, value []byte) []byte {
@@ -56,6 +57,19 @@ func kindAndBody(message []byte) (kind, body []byte) {
 
 var successCode = []byte(`"resultCode":200`)
 
+func isSuccess(response []byte) bool { return bytes.Contains(response, successCode) }
+
+// refusal is the body of a response that reports an error.
+type refusal string
+
+func (r refusal) Error() string { return string(r) }
+
+// isRefusal reports whether a request failed although its connection works.
+func isRefusal(err error) bool {
+	_, hasBody := err.(refusal)
+	return hasBody || err == errTrailersOnly
+}
+
 // nacosConn is one client: a connection of its own with its stream. Either the
 // caller of `request` reads (nobody else is woken: least work), or, after `listen`,
 // a goroutine that also hears pushes while nobody calls.
@@ -64,16 +78,21 @@ type nacosConn struct {
 	stream  uint32
 	pushes  []byte // of the stream, from the last incomplete message on
 	answer  []byte // of the call under way
-	onPush  func(kind []byte)
+	onPush  func(kind, body []byte)
+	taken   int // bytes of the stream since its last window update
 	listens bool
 	call    sync.Mutex
 	called  uint32
 	done    chan error
+
+	// These are optional, and are called by the goroutine that reads.
+	onResponse func(kind, body []byte)
+	onClose    func()
 }
 
-// connect does what an SDK does at its start. onPush is told the kind of each push
-// that is acknowledged.
-func connect(address, module string, onPush func(kind []byte)) (*nacosConn, error) {
+// connect does what an SDK does at its start. onPush gets each push before it is
+// acknowledged.
+func connect(address, module string, onPush func(kind, body []byte)) (*nacosConn, error) {
 	h, err := dialH2(address)
 	if err != nil {
 		return nil, err
@@ -123,10 +142,25 @@ func (c *nacosConn) request(message []byte) (err error) {
 	if len(c.answer) < grpcHeadSize {
 		return errTrailersOnly
 	}
-	if _, body := kindAndBody(c.answer[grpcHeadSize:]); !bytes.Contains(body, successCode) {
-		return errors.New(string(body))
+	if _, body := kindAndBody(c.answer[grpcHeadSize:]); !isSuccess(body) {
+		return refusal(body)
+	}
+	if cap(c.answer) > largeMessage {
+		c.answer = nil
 	}
 	return nil
+}
+
+// requestWithRetries repeats a request that the server refuses, as SDKs do.
+func (c *nacosConn) requestWithRetries(message []byte) error {
+	const triesMax = 5
+	for tries := 1; ; tries++ {
+		err := c.request(message)
+		if !isRefusal(err) || tries == triesMax {
+			return err
+		}
+		time.Sleep(sdkRetryPause)
+	}
 }
 
 func (c *nacosConn) start(message []byte) (err error) {
@@ -139,9 +173,11 @@ func (c *nacosConn) start(message []byte) (err error) {
 
 func (c *nacosConn) await() (err error) {
 	if c.listens {
+		timeout := time.NewTimer(grpcTimeout)
+		defer timeout.Stop()
 		select {
 		case err = <-c.done:
-		case <-time.After(grpcTimeout):
+		case <-timeout.C:
 			err = errors.New("no answer in time")
 		}
 		return err
@@ -158,6 +194,9 @@ func (c *nacosConn) listen() {
 	go func() {
 		for {
 			ended, err := c.readOne()
+			if ended && c.onResponse != nil && len(c.answer) > grpcHeadSize {
+				c.onResponse(kindAndBody(c.answer[grpcHeadSize:]))
+			}
 			if err != nil || ended {
 				select {
 				case c.done <- err:
@@ -166,6 +205,9 @@ func (c *nacosConn) listen() {
 			}
 			if err != nil {
 				c.close()
+				if c.onClose != nil {
+					c.onClose()
+				}
 				return
 			}
 		}
@@ -183,8 +225,7 @@ func (c *nacosConn) readOne() (ended bool, err error) {
 	c.call.Unlock()
 	switch {
 	case f.stream == c.stream && f.kind == frameData:
-		c.pushes = append(c.pushes, f.body...)
-		return false, c.handlePushes()
+		return false, c.receivePushes(f.body)
 	case f.stream == c.stream && (f.kind == frameReset || f.flags&flagEndStream != 0):
 		return false, errors.New("the server ended the stream")
 	case f.stream != called:
@@ -197,16 +238,27 @@ func (c *nacosConn) readOne() (ended bool, err error) {
 	return f.flags&flagEndStream != 0, nil
 }
 
-func (c *nacosConn) handlePushes() error {
+// receivePushes takes data of the stream, and acknowledges the pushes that are complete.
+func (c *nacosConn) receivePushes(data []byte) error {
+	c.pushes = append(c.pushes, data...)
+	if c.taken += len(data); c.taken >= windowStep {
+		if err := c.h2.raw(appendWindowUpdate(nil, c.stream, uint32(c.taken))); err != nil {
+			return err
+		}
+		c.taken = 0
+	}
 	for len(c.pushes) >= grpcHeadSize {
 		size := grpcHeadSize + int(binary.BigEndian.Uint32(c.pushes[1:]))
 		if len(c.pushes) < size {
+			if cap(c.pushes) < size { // Growing in steps would copy a large push many times.
+				c.pushes = append(make([]byte, 0, size+size/8), c.pushes...)
+			}
 			return nil
 		}
 		kind, body := kindAndBody(c.pushes[grpcHeadSize:size])
 		if string(kind) != "SetupAckRequest" {
 			if c.onPush != nil {
-				c.onPush(kind)
+				c.onPush(kind, body)
 			}
 			ack := payload(strings.TrimSuffix(string(kind), "Request")+"Response",
 				`{"resultCode":200,"errorCode":0,"success":true,"requestId":"`+requestID(body)+`"}`)
@@ -219,8 +271,14 @@ func (c *nacosConn) handlePushes() error {
 	return nil
 }
 
+// requestID looks at the end of a large push first, to avoid a search through its instances.
 func requestID(body []byte) string {
-	_, rest, _ := bytes.Cut(body, []byte(`"requestId":"`))
+	const tail = 256
+	name := []byte(`"requestId":"`)
+	if len(body) > tail && bytes.Contains(body[len(body)-tail:], name) {
+		body = body[len(body)-tail:]
+	}
+	_, rest, _ := bytes.Cut(body, name)
 	id, _, _ := bytes.Cut(rest, []byte(`"`))
 	return string(id)
 }

@@ -39,6 +39,7 @@ type result struct {
 	PushCPUUs float64 `json:"push_cpu_us,omitempty"` // of the server, for one notification
 	FirstRPS  float64 `json:"first_rps,omitempty"`
 	LastRPS   float64 `json:"last_rps,omitempty"`
+	Values    values  `json:"values,omitempty"`
 }
 
 func summarize(o options, tallies []*tally, took time.Duration) result {
@@ -93,7 +94,7 @@ func closedLoop(o options, callers []caller, keys int) result {
 	if o.held {
 		untilTold(len(callers))
 	} else {
-		time.Sleep(time.Duration(o.seconds * float64(time.Second)))
+		time.Sleep(o.duration())
 	}
 	over.Store(true)
 	workers.Wait()
