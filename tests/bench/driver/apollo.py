@@ -5,11 +5,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from apollo.clients import metric
-from apollo.shared import ADMIN_TOKEN, USER, Portal, path_of
-from support.api_nodes import MAX_WAIT_S, Node, nodes
+from apollo.shared import ADMIN_TOKEN
+from support.api_nodes import MAX_WAIT_S, nodes
 from support.server import wait_until
 
 from . import loadgen
+from .apollo_app import create_app
 from .resources import Row
 from .shared_port import Figure, Side, Sizes, bench, median, note_of
 
@@ -17,7 +18,6 @@ POLLS = 10_000
 ALL_WITHIN_MS = 500
 ONE_WITHIN_MS = 100
 INSTANCES = 1000
-VALUE = "v" * 40
 # Where open files are few, the ports share them.
 SETTINGS = {"apollo.enabled": "true", "apollo.admin-token": ADMIN_TOKEN,
             "shared.max-connections": POLLS + 1000, "server.http.max-connections": 100,
@@ -33,14 +33,6 @@ class Across(Side):
         return ["-http", f"127.0.0.1:{self.releasing_port},127.0.0.1:{self.port}"]
 
 
-def fill(node: Node) -> None:
-    portal = Portal(node)
-    portal.do("POST", "/apps", {"app": {
-        "appId": "bench", "name": "bench", "orgId": "TEST1", "orgName": "Tests", "ownerName": USER,
-        "ownerEmail": "owner@example.com", "dataChangeCreatedBy": USER}})
-    portal.release(path_of("bench"), {f"key.{n}": VALUE for n in range(20)})
-
-
 def response(name: str, figure: Figure, limit_ms: int) -> Row:
     return Row(f"{name}, p99", figure["p99_us"] / 1000, "ms", limit_ms,
                note=f"p50 {figure['p50_us'] / 1000:.1f} ms")
@@ -48,7 +40,7 @@ def response(name: str, figure: Figure, limit_ms: int) -> Row:
 
 def measure(sizes: Sizes) -> Iterator[Row]:
     with nodes(1, SETTINGS, name="bench-apollo") as (node,):
-        fill(node)
+        create_app(node)
         side = Side("muster", node.http_port, node.server.pid)
         yield response("a release to one poll",
                        side.load("apollo-polls", conns=1, password=ADMIN_TOKEN), ONE_WITHIN_MS)
@@ -66,7 +58,7 @@ def measure(sizes: Sizes) -> Iterator[Row]:
                                    seconds=sizes["seconds"]) for _ in range(sizes["rounds"])])
         yield Row("reads of /configs", figure["rps"], "/s", note=note_of(figure))
     with nodes(3, SETTINGS, name="bench-apollo-cluster") as three:
-        fill(three[0])
+        create_app(three[0])
         figures = [Across("muster", node.http_port, node.server.pid, three[at - 1].http_port).load(
             "apollo-polls", conns=1, password=ADMIN_TOKEN) for at, node in enumerate(three)]
         yield response("a release to a poll on another node of three, the slowest pair",

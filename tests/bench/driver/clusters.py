@@ -25,6 +25,17 @@ IDLE_S = 20
 # Of the contents that fill a cluster, about what Nacos allows.
 VALUE_KIB = 64
 JOIN_S = 300
+# The placement acts every second while it has something to move.
+STABLE_S = 2.5
+# This serves the Consul API on the main port, so that a node needs no further free port.
+CONSUL = {"consul.enabled": "true", "consul.on-main-port": "true", "consul.port": 0,
+          "consul.unix-socket.path": "consul.sock"}
+
+
+def addresses_of(servers):
+    """The generator's address options for several servers of one kind."""
+    options = [dict(zip(*[iter(each.loadgen_addresses())] * 2)) for each in servers]
+    return [word for name in options[0] for word in (name, ",".join(each[name] for each in options))]
 
 
 class ClusterOf:
@@ -35,9 +46,7 @@ class ClusterOf:
         self.servers = servers
 
     def loadgen_addresses(self):
-        ports = [dict(zip(*[iter(each.loadgen_addresses())] * 2))["-http"]
-                 for each in self.servers]
-        return ["-http", ",".join(ports)]
+        return addresses_of(self.servers)
 
     def pids(self) -> list[int]:
         return [pid for each in self.servers for pid in each.pids()]
@@ -47,14 +56,31 @@ class ClusterOf:
             each.close()
 
 
+class Through:
+    """Directs a load at some of Muster's nodes."""
+
+    name = "muster"
+
+    def __init__(self, nodes):
+        self._nodes = nodes
+
+    def loadgen_addresses(self):
+        return ["-http", ",".join(node.address for node in self._nodes),
+                "-grpc", ",".join(f"{node.host}:{node.sdk_port}" for node in self._nodes)]
+
+
 class MusterCluster(Cluster):
     name = "muster"
 
     @classmethod
-    def of(cls, nodes=NODES, spares=0):
+    def of(cls, nodes=NODES, spares=0, settings=None):
         network = Loopback(nodes + spares)
         cluster = cls.on_network(network, "bench", spares=spares)
         cluster._network = network
+        for node in cluster.nodes + cluster.spares:
+            # Tests compare the replicas' tables much more often than the default does.
+            del node.env["MUSTER_CLUSTER_COMPARE_EVERY"]
+            node.args += [f"--{key}={value}" for key, value in (settings or {}).items()]
         return cluster
 
     def start(self):
@@ -62,7 +88,11 @@ class MusterCluster(Cluster):
         return self
 
     def loadgen_addresses(self):
-        return ["-http", ",".join(node.address for node in self.nodes)]
+        return Through(self.nodes).loadgen_addresses()
+
+    @property
+    def servers(self):
+        return self.nodes
 
     def pids(self) -> list[int]:
         return [node.pid for node in self.nodes]
@@ -83,6 +113,7 @@ class MusterCluster(Cluster):
 
 
 def metric(node, name):
+    """The sum over all labels. `name` can end with all labels of one series."""
     with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=5) as answer:
         lines = answer.read().decode().splitlines()
     values = [float(line.split()[-1]) for line in lines
@@ -146,17 +177,33 @@ class RnacosCluster(ClusterOf):
         return Rnacos.available()
 
 
-def _started(stack, nodes=NODES, spares=0):
-    cluster = MusterCluster.of(nodes, spares)
+def started(stack, nodes=NODES, spares=0, settings=None):
+    cluster = MusterCluster.of(nodes, spares, settings)
     stack.callback(cluster.close)
     return cluster.start()
+
+
+def balanced(stack, nodes=NODES, settings=None):
+    """A started cluster whose leaders have stopped moving."""
+    cluster = started(stack, nodes, settings=settings)
+    cluster.wait_all_up()
+    previous = None
+
+    def is_unchanged():
+        nonlocal previous
+        members = cluster.members(cluster.nodes[0])
+        before, previous = previous, {at: (m["votes"], m["leads"]) for at, m in members.items()}
+        return members and before == previous
+    wait_until(is_unchanged, JOIN_S, "votes and leaders stop moving", pause_s=STABLE_S)
+    loadgen.settle(*cluster.pids())
+    return cluster
 
 
 def per_write(sizes, _):
     """What one write costs with one, three and five nodes."""
     for nodes in (1, 3, 5):
         with ExitStack() as stack:
-            cluster = _started(stack, nodes)
+            cluster = started(stack, nodes)
             cpu, syncs = sum(cluster.cpu_seconds()), cluster.counted("muster_log_syncs_total")
             sent = cluster.counted("muster_peer_messages_sent_total") if nodes > 1 else 0
             disk = sum(cluster.disk_bytes())
@@ -177,7 +224,7 @@ def per_write(sizes, _):
 def idle(sizes, _):
     """Three nodes that nobody uses."""
     with ExitStack() as stack:
-        cluster = _started(stack)
+        cluster = started(stack)
         loadgen.wait_until_calm(*(node.pid for node in cluster.nodes))
         cpu, sent = cluster.cpu_seconds(), cluster.counted("muster_peer_messages_sent_total")
         time.sleep(IDLE_S)
@@ -195,7 +242,7 @@ def join(sizes, _):
     # Other groups than those that are filled.
     load = {"conns": 16, "keys": 10_000, "groups": GROUPS - 1}
     with ExitStack() as stack:
-        cluster = _started(stack, spares=1)
+        cluster = started(stack, spares=1)
         fourth, first = cluster.spares[0], cluster.nodes[0]
         checked(loadgen.run(cluster, "http-publish", conns=16, keys=count, groups=GROUPS,
                             value=VALUE_KIB * KIB, count=count), "filling")

@@ -1,16 +1,16 @@
-"""Builds and runs the load generator; reads what /proc says of a server."""
+"""Builds and runs the load generator; reads the CPU time of a server."""
 
 import json
-import os
 import subprocess
+import time
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from pathlib import Path
+from typing import Any
 
 from support.server import ROOT, wait_until
 
 SOURCES = ROOT / "tests/bench/loadgen"
 PROGRAM = ROOT / "build/bench/loadgen"
-TICKS_PER_S = os.sysconf("SC_CLK_TCK")
 # Of a core, over so long: more is work left over from a start or a load.
 CALM_SHARE = 0.05
 CALM_S = 2
@@ -60,9 +60,42 @@ def held(peer, work, **members):
             process.wait()
 
 
+@contextmanager
+def staged(peer: Any, work: str, **members: object
+           ) -> Iterator[tuple[dict[str, Any], Callable[[], dict[str, Any]]]]:
+    """Runs a work that has stages. Yields the result of the first stage, and a function that
+    runs the next stage and returns its result. The clients stay connected until the block ends."""
+    with subprocess.Popen(_command(peer, work, members), stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE, bufsize=0) as process:
+        def result() -> dict[str, Any]:
+            line = process.stdout.readline()
+            if not line:
+                raise RuntimeError(f"loadgen {work} against {peer.name} ended early")
+            return json.loads(line)
+
+        def next_stage() -> dict[str, Any]:
+            process.stdin.write(b"\n")
+            return result()
+        try:
+            yield result(), next_stage
+        finally:
+            process.kill()
+
+
+def settle(*pids: int, within_s: float = 10) -> None:
+    """Waits until the servers are nearly idle. Unlike wait_until_calm it then goes on anyway,
+    because a server with many clients may never be idle."""
+    period_s, busy_share = 0.5, 0.1
+    for _ in range(round(within_s / period_s)):
+        before = [cpu_seconds(pid) for pid in pids]
+        time.sleep(period_s)
+        if all(cpu_seconds(pid) - used < busy_share * period_s for pid, used in zip(pids, before)):
+            return
+
+
 def cpu_seconds(pid):
-    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / TICKS_PER_S
+    """Reads the clock that clock_getcpuclockid(3) returns on Linux."""
+    return time.clock_gettime(~pid << 3 | 2)
 
 
 def wait_until_calm(*pids):

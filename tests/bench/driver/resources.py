@@ -6,6 +6,7 @@ import time
 import urllib.error
 import urllib.request
 from contextlib import ExitStack
+from typing import Any
 
 from support.server import wait_until
 
@@ -18,6 +19,9 @@ KIB = 1 << 10
 IDLE_WATCH_S = 10
 # Files a server needs besides its clients' connections.
 SPARE_FILES = 1000
+
+Sizes = dict[str, Any]
+Figure = dict[str, Any]
 
 
 class Row:
@@ -55,7 +59,7 @@ def checked(result, what):
     return result
 
 
-def _fresh(stack, kind=Muster):
+def fresh(stack, kind=Muster):
     peer = kind()
     stack.callback(peer.close)
     return peer.start()
@@ -67,7 +71,7 @@ def fanout(sizes, name):
     listeners = sizes[name]
     kinds = [Muster, Rnacos] if Rnacos.available() and name == "fanout-1000" else [Muster]
     with ExitStack() as stack:
-        peers = [_fresh(stack, kind) for kind in kinds]
+        peers = [fresh(stack, kind) for kind in kinds]
         runs = {peer.name: [] for peer in peers}
         for peer in peers * sizes["rounds"]:
             runs[peer.name].append(loadgen.run(peer, "fanout", conns=listeners, pid=peer.pid))
@@ -92,7 +96,7 @@ def idle(sizes, name):
     with ExitStack() as stack:
         # The node divides its files between the ports.
         http, grpc = (clients, 0) if name == "idle-polls" else (0, clients)
-        muster = _fresh(stack, lambda: Muster(settings={
+        muster = fresh(stack, lambda: Muster(settings={
             "server.http.max-connections": http + 100, "server.grpc.max-connections": grpc + 100}))
         checked(loadgen.run(muster, "fill-configs", keys=1000), "fill-configs")
         loadgen.wait_until_calm(muster.pid)
@@ -113,7 +117,7 @@ def idle(sizes, name):
 def start_up(sizes, _):
     """From exec to the first answer that needs a stored config."""
     with ExitStack() as stack:
-        muster = _fresh(stack)
+        muster = fresh(stack)
         checked(loadgen.run(muster, "fill-configs", keys=10_000), "fill-configs")
         url = muster.url("/v1/cs/configs?dataId=key-9999&group=bench")
         took = []
@@ -139,8 +143,8 @@ def memory(sizes, _):
     """Idle; then with many configs and instances."""
     n = sizes["many"]
     with ExitStack() as stack:
-        muster = _fresh(stack)
-        others = [_fresh(stack, Rnacos)] if Rnacos.available() else []
+        muster = fresh(stack)
+        others = [fresh(stack, Rnacos)] if Rnacos.available() else []
         loadgen.wait_until_calm(muster.pid, *(other.pid for other in others))
         yield Row("memory idle", muster.rss_bytes() / MIB, "MiB", 40)
         for other in others:
@@ -155,7 +159,7 @@ def memory_flat(sizes, _):
     """Publishes over the same keys: after the first fifth memory must not grow."""
     count = sizes["publishes"]
     with ExitStack() as stack:
-        muster = _fresh(stack)
+        muster = fresh(stack)
         marks = []
         for _ in range(5):
             checked(loadgen.run(muster, "http-publish", count=count // 5, keys=10_000),
@@ -171,7 +175,7 @@ def get_flat(sizes, _):
     with ExitStack() as stack:
         servers = {}
         for keys in (1000, sizes["many"]):
-            servers[keys] = _fresh(stack)
+            servers[keys] = fresh(stack)
             checked(loadgen.run(servers[keys], "fill-configs", keys=keys), "fill-configs")
         rates = {keys: [] for keys in servers}
         for _ in range(sizes["rounds"]):
@@ -187,7 +191,7 @@ def get_flat(sizes, _):
 def register_flat(sizes, _):
     """The last thousand of many instances against the first thousand."""
     with ExitStack() as stack:
-        muster = _fresh(stack)
+        muster = fresh(stack)
         run = checked(loadgen.run(muster, "register-chunks", keys=sizes["many"]), "register")
     yield Row("register rate, last / first 1,000", run["last_rps"] / run["first_rps"], "x",
               0.9, at_least=True,

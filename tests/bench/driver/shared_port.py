@@ -4,14 +4,10 @@ import argparse
 import statistics
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any
 
 from . import loadgen
 from .main import report, show
-from .resources import Row, raise_file_limit
-
-Sizes = dict[str, Any]
-Figure = dict[str, Any]
+from .resources import Figure, Row, Sizes, raise_file_limit
 
 
 @dataclass(frozen=True)
