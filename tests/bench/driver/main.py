@@ -12,17 +12,31 @@ from support.server import ROOT
 
 from . import loadgen
 from .clusters import CLUSTERS
+from .million import million
+from .overload import overload
 from .peers import Muster
 from .rates import OTHER_BUILD, RATES, measure
+from .reconnect import reconnect
 from .resources import RESOURCES, Row, raise_file_limit
+from .rollout import rollout
+from .scaling import scaling
+from .soak import soak
 
 OUTPUT = ROOT / "build/bench"
 FULL = {"rounds": 3, "seconds": 5.0, "many": 100_000, "publishes": 5_000_000, "idle": 20_000,
         "fanout-1000": 1000, "fanout-5000": 5000, "fail-over-minutes": 7,
-        "join-mib": 1024}
+        "join-mib": 1024, "services": 100_000, "sdks": 15_000, "watch-seconds": 45,
+        "rollout-instances": 5000, "overload-seconds": 20, "soak-minutes": 30,
+        "cluster-sizes": (3, 5, 9), "replicated-services": 10_000}
 QUICK = {"rounds": 1, "seconds": 1.0, "many": 10_000, "publishes": 50_000, "idle": 1000,
          "fanout-1000": 200, "fanout-5000": 500, "fail-over-minutes": 0,
-         "join-mib": 16}
+         "join-mib": 16, "services": 2000, "sdks": 300, "watch-seconds": 3,
+         "rollout-instances": 500, "overload-seconds": 4, "soak-minutes": 0.3,
+         "cluster-sizes": (3,), "replicated-services": 1000}
+SCENARIOS = {"million": million, "rollout": rollout, "overload": overload}
+CLUSTER_SCENARIOS = {"reconnect": reconnect, "cluster-overload": overload, "scaling": scaling}
+# These run only when --only names them.
+ON_REQUEST = {"soak": soak}
 # Two builds differ by less than a machine's speed does from one second to the next.
 PAIRED_ROUNDS, PAIRED_SECONDS = 40, 0.25
 VERDICTS = {True: "pass", False: "MISS", None: ""}
@@ -32,7 +46,7 @@ def show(row):
     limit = ""
     if row.limit is not None:
         limit = ("at least " if row.at_least else "at most ") + f"{row.limit:g}"
-    print(f"{row.name:38} {row.value:>12,.2f} {row.unit:12} {limit:14} "
+    print(f"{row.name:52} {row.value:>12,.2f} {row.unit:12} {limit:14} "
           f"{VERDICTS[row.met]:5} {row.note}", flush=True)
 
 
@@ -79,15 +93,16 @@ def side_by_side(function, sizes, name):
 
 def parse(arguments):
     of_one = [rate.name for rate in RATES if rate.nodes == 1] + list(RESOURCES)
-    of_many = [rate.name for rate in RATES if rate.nodes > 1] + list(CLUSTERS)
-    names = of_one + of_many
+    of_many = [rate.name for rate in RATES if rate.nodes > 1] + [*CLUSTERS, *CLUSTER_SCENARIOS]
+    named = [*of_one, *SCENARIOS, *ON_REQUEST]
+    names = named + of_many
     parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__,
                                      epilog="Beside Consul: tools/bench --consul --help. "
                                             "Back-ups: tools/bench --backup --help. "
                                             "Likewise --memory, --conflux, --apollo, --xds, --k8s "
                                             "and --federation")
     parser.add_argument("--only", action="append", metavar="WORK", default=[],
-                        help="may be repeated or a comma list; there are: " + ", ".join(of_one))
+                        help="may be repeated or a comma list; there are: " + ", ".join(named))
     parser.add_argument("--cluster", action="store_true",
                         help="the works of clusters instead of those of one node: "
                              + ", ".join(of_many))
@@ -99,6 +114,10 @@ def parse(arguments):
                         help="compare the works of one node with this other build of the server, "
                              f"instead of with the peers; rates then take {PAIRED_ROUNDS} "
                              f"rounds of {PAIRED_SECONDS} s")
+    parser.add_argument("--minutes", type=float, help="of soak, default 30")
+    parser.add_argument("--default-retention", action="store_true",
+                        help="soak keeps the default retention of histories, versions and logs, "
+                             "instead of limits that it reaches within minutes")
     options = parser.parse_args(arguments)
     only = [name for each in options.only for name in each.split(",")]
     for name in only:
@@ -110,9 +129,13 @@ def parse(arguments):
     for key in ("rounds", "seconds"):
         if getattr(options, key):
             sizes[key] = getattr(options, key)
+    sizes["soak-minutes"] = options.minutes or sizes["soak-minutes"]
+    sizes["default-retention"] = options.default_retention
     sizes["rate-rounds"] = (sizes["rounds"], sizes["seconds"])
     if options.against and not options.quick:
         sizes["rate-rounds"] = (options.rounds or PAIRED_ROUNDS, options.seconds or PAIRED_SECONDS)
+    if not options.against:
+        of_one += SCENARIOS
     return only or (of_many if options.cluster else of_one), sizes
 
 
@@ -129,7 +152,7 @@ def main(arguments):
                 show(row)
         except (AssertionError, RuntimeError, OSError) as problem:
             failures.append(f"{name}: {problem}")
-            print(f"{name:38} could not be measured: {problem}", flush=True)
+            print(f"{name:52} could not be measured: {problem}", flush=True)
 
     for rate in RATES:
         if rate.name in wanted:
@@ -137,7 +160,8 @@ def main(arguments):
                 measure(rate, *sizes["rate-rounds"], sizes["against"])
                 return rate_rows(rate)
             collect(rate.name, produce)
-    for name, function in (RESOURCES | CLUSTERS).items():
+    works = RESOURCES | SCENARIOS | CLUSTERS | CLUSTER_SCENARIOS | ON_REQUEST
+    for name, function in works.items():
         if name in wanted:
             collect(name, lambda: side_by_side(function, sizes, name) if sizes["against"]
                     else function(sizes, name))
