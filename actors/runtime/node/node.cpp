@@ -29,6 +29,7 @@
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
 #include "actors/runtime/watch/row_hub.hpp"
+#include "actors/scheduler/scheduler.hpp"
 
 namespace muster::runtime {
 
@@ -42,10 +43,9 @@ caf::actor_system_config& configured(caf::actor_system_config& cfg,
   const auto workers = std::max(1U, std::thread::hardware_concurrency() / 2);
   const std::size_t threads =
       options.scheduler_threads != 0 ? options.scheduler_threads : workers;
-  // `sharing` sleeps when idle (about 0.2% of a core, against 4% for
-  // `stealing`). The throughput limit keeps an actor from hogging its worker.
-  cfg.set("scheduler.policy", caf::atom("sharing"));
+  scheduling::use_scheduler(cfg);
   cfg.set("scheduler.max-threads", threads);
+  // The throughput limit keeps an actor from hogging its thread.
   cfg.set("scheduler.max-throughput", std::size_t{50});
   cfg.set("logger.verbosity", caf::atom("quiet"));
   if (options.cluster)

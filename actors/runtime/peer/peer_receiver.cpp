@@ -18,6 +18,7 @@
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_calls.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
+#include "actors/scheduler/scheduler.hpp"
 #include "muster/command.pb.h"
 #include "muster/peer.pb.h"
 #include "muster/query.pb.h"
@@ -355,6 +356,7 @@ peer_receiver_state::ask_clients(const peer_clients& m) {
 using receiver_ptr = caf::stateful_actor<peer_receiver_state>*;
 
 caf::behavior peer_receiver(receiver_ptr self, const peer_parts& parts) {
+  scheduling::add_trait(*self, scheduling::trait::urgent);
   auto& s = self->state;
   s.start(parts);
   // A newer node may send such a message, and CAF would print it to stdout.

@@ -16,6 +16,7 @@
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_calls.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
+#include "actors/scheduler/scheduler.hpp"
 #include "muster/peer.pb.h"
 
 namespace muster::runtime {
@@ -146,8 +147,9 @@ private:
   link* forwarding_to(node_id to) {
     auto* l = linked(to);
     // The breaker is closed while probes succeed, so its lock is not needed.
-    return l != nullptr && (l->probes_lost == 0 || l->breaker->admit()) ? l
-                                                                        : nullptr;
+    return l != nullptr && (l->probes_lost == 0 || l->breaker->admit())
+               ? l
+               : nullptr;
   }
 
   gate_impl::pointer self_;
@@ -513,6 +515,7 @@ using peer_sender_ptr = gate_impl::stateful_pointer<peer_sender_state>;
 
 gate_impl::behavior_type peer_sender(peer_sender_ptr self,
                                      const peer_parts& parts) {
+  scheduling::add_trait(*self, scheduling::trait::urgent);
   auto& s = self->state;
   s.start(parts);
   return {

@@ -1,3 +1,4 @@
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -7,6 +8,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/api/actor_runner.hpp"
 #include "actors/api/errors.hpp"
 #include "actors/runtime/raft/log_writer.hpp"
 #include "actors/trace/commands.hpp"
@@ -41,6 +43,7 @@ struct log_writer_state {
   };
   std::vector<raft::append_batch> batches;
   std::vector<notice> notices;
+  std::unique_ptr<api::actor_runner> runner;
 };
 
 using log_writer_ptr = log_writer_impl::stateful_pointer<log_writer_state>;
@@ -77,9 +80,11 @@ void flush(log_writer_ptr self, raft::log_store& logs, node_figures& figures) {
   figures.log_syncs.add();
   for (const auto& batch : batches)
     figures.log_entries.add(batch.entries.size());
-  for (auto& n : notices)
-    caf::anon_send<caf::message_priority::high>(n.replica,
-                                                log_written{n.write});
+  api::send_and_run(*self->state.runner, [&notices] {
+    for (auto& n : notices)
+      caf::anon_send<caf::message_priority::high>(n.replica,
+                                                  log_written{n.write});
+  });
 }
 
 /// Runs after the earlier appends. If the store rejects the change as not
@@ -103,6 +108,7 @@ caf::result<api::done> change(log_writer_ptr self, F&& f, raft::log_store& logs,
 
 log_writer_impl::behavior_type
 log_writer(log_writer_ptr self, raft::log_store* logs, node_figures* figures) {
+  self->state.runner = api::make_runner(self->system());
   return {
       [=](const append_log& m) {
         auto& s = self->state;

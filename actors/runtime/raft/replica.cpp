@@ -14,6 +14,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/describe.hpp"
 #include "actors/runtime/node/messages.hpp"
+#include "actors/scheduler/scheduler.hpp"
 #include "actors/trace/commands.hpp"
 
 namespace muster::runtime {
@@ -462,6 +463,8 @@ using replica_ptr = replica_impl::stateful_pointer<replica_state>;
 
 replica_impl::behavior_type replica(replica_ptr self,
                                     const replica_parts& parts) {
+  scheduling::add_trait(*self, scheduling::trait::runs_on_caller);
+  scheduling::add_trait(*self, scheduling::trait::urgent);
   auto& s = self->state;
   s.start(parts);
   return {

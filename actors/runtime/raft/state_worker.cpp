@@ -14,6 +14,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/api/actor_runner.hpp"
 #include "actors/api/burst.hpp"
 #include "actors/core/config/finder.hpp"
 #include "actors/core/model/apply.hpp"
@@ -57,6 +58,7 @@ public:
 
   void start(state_worker_parts parts) {
     parts_.emplace(std::move(parts));
+    runner_ = api::make_runner(self_->system());
     // The index lacks what a predecessor applied but did not publish.
     parts_->index.clear();
   }
@@ -138,6 +140,7 @@ private:
 
   actor_type::pointer self_;
   std::optional<state_worker_parts> parts_;
+  std::unique_ptr<api::actor_runner> runner_;
   std::vector<queued_work> queued_;
   std::unordered_map<partition_id, raft::log_position> applied_;
   std::unordered_map<partition_id, config::finder> finders_;
@@ -197,11 +200,13 @@ bool state_worker_state::apply_all() {
     stop(e.reason);
     return false;
   }
-  for (const auto& w : works) {
-    if (w.replica)
-      caf::anon_send(w.replica, applied_upto{applied_[w.work->partition]});
-    tell_advance(w.work->partition);
-  }
+  api::send_and_run(*runner_, [&] {
+    for (const auto& w : works) {
+      if (w.replica)
+        caf::anon_send(w.replica, applied_upto{applied_[w.work->partition]});
+      tell_advance(w.work->partition);
+    }
+  });
   return true;
 }
 

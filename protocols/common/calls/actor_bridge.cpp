@@ -17,6 +17,7 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/api/actor_runner.hpp"
 #include "actors/api/burst.hpp"
 #include "actors/api/row_events.hpp"
 #include "actors/core/base/invariant.hpp"
@@ -98,11 +99,25 @@ struct actor_bridge::impl : api::sleeper,
   impl(asio::io_context& context, caf::actor_system& system, const clock& t,
        settings s)
       : io(context), time(t), conf(s), sweeper(context),
-        handle(system.spawn<caf::actor_companion, caf::hidden>()) {
+        handle(system.spawn<caf::actor_companion, caf::hidden>()),
+        runner(api::make_runner(system, [this] {
+          post([me = shared_from_this()] { me->run_actors(); });
+        })) {
     companion().on_enqueue([this](caf::mailbox_element_ptr element) {
-      if (arrived.push(std::move(element)) && !api::burst::hold(shared_from_this()))
+      if (arrived.push(std::move(element)) && running_actors != this
+          && !api::burst::hold(shared_from_this()))
         wake();
     });
+  }
+
+  /// Runs after the requests that are ready now, so that actors see batches.
+  void run_actors() {
+    if (!runner)
+      return;
+    running_actors = this;
+    runner->run();
+    running_actors = nullptr;
+    drain();
   }
 
   void wake() override {
@@ -161,6 +176,9 @@ struct actor_bridge::impl : api::sleeper,
   bool closed = false;
   api::any_actor handle;
   burst arrived;
+  std::unique_ptr<api::actor_runner> runner; ///< null after the bridge's end
+  /// Responses from this bridge's own thread need no wake-up.
+  static inline thread_local const impl* running_actors = nullptr;
 
   std::vector<slot> slots;
   std::vector<std::size_t> free_slots;
@@ -483,6 +501,7 @@ actor_bridge::actor_bridge(asio::io_context& io, caf::actor_system& system,
 
 actor_bridge::~actor_bridge() {
   leave_thread();
+  impl_->runner.reset();
   impl_->closed = true;
   // 0.17.6 declares disconnect() but its library does not have it.
   impl_->companion().on_enqueue(nullptr);
@@ -500,11 +519,14 @@ actor_bridge& actor_bridge::here() {
 
 void actor_bridge::enter_thread() {
   current = this;
+  impl_->runner->enter();
 }
 
 void actor_bridge::leave_thread() {
-  if (current == this)
-    current = nullptr;
+  if (current != this)
+    return;
+  current = nullptr;
+  impl_->runner->leave();
 }
 
 asio::io_context& actor_bridge::io() noexcept {

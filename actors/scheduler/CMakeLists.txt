@@ -1,0 +1,1 @@
+muster_library(muster_scheduler DEPS muster_api CAF::core PCH actors)

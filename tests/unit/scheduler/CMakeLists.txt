@@ -1,0 +1,1 @@
+muster_test(scheduler_test DEPS muster_scheduler PCH actors)
