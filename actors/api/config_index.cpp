@@ -6,6 +6,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include "actors/core/model/cached_key_hash.hpp"
+
 namespace muster::api {
 
 namespace {
@@ -35,7 +37,8 @@ struct entry {
 } // namespace
 
 struct config_index::shard {
-  using map_type = std::unordered_map<config_key, entry, key_hash, key_equal>;
+  using map_type =
+      std::unordered_map<config_key, entry, cached_key_hash, key_equal>;
   mutable std::shared_mutex mutex;
   map_type map;
   /// Entries in clock order; the hand is the front.

@@ -4,13 +4,17 @@
 #include <shared_mutex>
 #include <unordered_map>
 
+#include "actors/core/model/cached_key_hash.hpp"
+
 namespace muster::api {
 
 struct service_directory::shard {
   mutable std::shared_mutex mutex;
-  std::unordered_map<service_key, std::shared_ptr<service_slot>, key_hash,
-                     key_equal>
+  std::unordered_map<service_key, std::shared_ptr<service_slot>,
+                     cached_key_hash, key_equal>
     map;
+  /// Its own cache line, because readers write to the mutex.
+  alignas(64) std::atomic<std::size_t> size{0};
 };
 
 service_directory::service_directory()
@@ -38,6 +42,7 @@ service_directory::insert(const service_key& key) {
     auto view = std::make_shared<naming::service_view>();
     view->key = key;
     slot->publish(std::move(view));
+    s.size = s.map.size();
   }
   return slot;
 }
@@ -46,6 +51,7 @@ void service_directory::erase(const service_key& key) {
   auto& s = (*shards_)[key_hash{}(key) % shard_count];
   const std::unique_lock lock(s.mutex);
   s.map.erase(key);
+  s.size = s.map.size();
 }
 
 std::vector<std::shared_ptr<service_slot>>
@@ -72,10 +78,8 @@ std::vector<std::string> service_directory::spaces() const {
 
 std::size_t service_directory::size() const noexcept {
   std::size_t n = 0;
-  for (const auto& s : *shards_) {
-    const std::shared_lock lock(s.mutex);
-    n += s.map.size();
-  }
+  for (const auto& s : *shards_)
+    n += s.size.load(std::memory_order_relaxed);
   return n;
 }
 

@@ -9,6 +9,7 @@
 
 #include "actors/core/distro/table.hpp"
 #include "actors/core/distro/wire.hpp"
+#include "actors/core/model/cached_key_hash.hpp"
 #include "muster/journal.pb.h"
 
 namespace muster::distro {
@@ -59,24 +60,48 @@ host_differences compare_hosts(const naming::host_list& before,
   return out;
 }
 
-/// Avoids the hash that is stable across nodes, because that one is slow.
-struct quick_hash {
-  std::size_t operator()(const publication_name& n) const noexcept {
-    return key_hash{}(n.service) ^ std::hash<std::string_view>{}(n.client_id);
+/// The records of one service, in the order in which they were written.
+struct service_history {
+  std::shared_ptr<const service_key> key;
+  std::vector<publication_ptr> all;
+  std::size_t compacted_size = 0;
+
+  /// Keeps the last record of each client, unless that is a removal.
+  void compact() {
+    std::ranges::reverse(all);
+    const auto client = [](const publication_ptr& p) -> const std::string& {
+      return p->client_id;
+    };
+    std::ranges::stable_sort(all, {}, client);
+    all.erase(std::ranges::unique(all, {}, client).begin(), all.end());
+    std::erase_if(all, [](const publication_ptr& p) { return p->removed(); });
+    compacted_size = all.size();
+  }
+
+  void add(publication_ptr p) {
+    constexpr std::size_t slack = 16;
+    all.push_back(std::move(p));
+    if (all.size() > 2 * compacted_size + slack)
+      compact();
   }
 };
-/// The keys are views into the values.
-using last_words =
-    std::unordered_map<publication_name, publication_ptr, quick_hash>;
 
-void put(last_words& all, publication_ptr p) {
-  const auto [known, fresh] = all.try_emplace(name_of(*p), p);
-  if (fresh)
-    return;
-  auto replaced = all.extract(known);
-  replaced.key() = name_of(*p);
-  replaced.mapped() = std::move(p);
-  all.insert(std::move(replaced));
+void add_hosts(const publication& p, const naming::origin_ptr& from,
+               std::vector<hosted_ptr>& to) {
+  for (const auto& i : p.instances) {
+    auto host = std::make_shared<hosted_instance>();
+    host->from = from;
+    host->registered = host->shown = i;
+    host->client_id = p.client_id;
+    const bool healthy = p.health == naming::beat_health::healed;
+    if (p.health != naming::beat_health::as_registered
+        && healthy != i->healthy) {
+      auto shown = std::make_shared<naming::instance>(*i);
+      shown->healthy = healthy;
+      host->shown = std::move(shown);
+    }
+    to.push_back(std::move(host));
+  }
 }
 
 const naming::host_list& ephemeral_hosts(const service_view* view) {
@@ -104,21 +129,24 @@ std::vector<publication_ptr> difference(const service_view* before,
     p->from = no_origin;
     all.emplace(client, std::move(p));
   }
+  const auto add = [&all](const hosted_ptr& host) {
+    const auto found = all.find(host->client_id);
+    if (found == all.end())
+      return;
+    auto& p = *found->second;
+    p.from = origin_of(*host);
+    // An instance registered as unhealthy looks the same when heartbeats are
+    // missing.
+    if (const auto health = health_of(*host);
+        health != naming::beat_health::as_registered)
+      p.health = health;
+    p.instances.push_back(host->registered);
+  };
   // A heartbeat client has one instance. Others may have unchanged ones too.
-  const auto candidates = std::ranges::all_of(changed, naming::lives_by_beats)
-                              ? fresh
-                              : std::vector(hosts.begin(), hosts.end());
-  for (const auto& host : candidates)
-    if (const auto found = all.find(host->client_id); found != all.end()) {
-      auto& p = *found->second;
-      p.from = origin_of(*host);
-      // An instance registered as unhealthy looks the same when heartbeats are
-      // missing.
-      if (const auto health = health_of(*host);
-          health != naming::beat_health::as_registered)
-        p.health = health;
-      p.instances.push_back(host->registered);
-    }
+  if (std::ranges::all_of(changed, naming::lives_by_beats))
+    std::ranges::for_each(fresh, add);
+  else
+    std::ranges::for_each(hosts, add);
   std::vector<publication_ptr> out;
   out.reserve(all.size());
   for (auto& [_, p] : all)
@@ -128,45 +156,37 @@ std::vector<publication_ptr> difference(const service_view* before,
 
 std::vector<service_view_ptr>
 views_of(const std::vector<publication_ptr>& all) {
-  std::unordered_map<key_view, std::shared_ptr<service_view>, key_hash,
+  std::unordered_map<key_view, std::vector<const publication*>, cached_key_hash,
                      key_equal>
       by_service;
-  for (const auto& p : all) {
-    auto& view = by_service[p->service->view()];
-    if (!view) {
-      view = std::make_shared<service_view>();
-      view->key = *p->service;
-      view->kind_fixed = true;
-    }
-    const auto from = std::make_shared<const naming::origin>(p->from);
-    for (const auto& i : p->instances) {
-      auto host = std::make_shared<hosted_instance>();
-      host->from = from;
-      host->registered = host->shown = i;
-      host->client_id = p->client_id;
-      const bool healthy = p->health == naming::beat_health::healed;
-      if (p->health != naming::beat_health::as_registered
-          && healthy != i->healthy) {
-        auto shown = std::make_shared<naming::instance>(*i);
-        shown->healthy = healthy;
-        host->shown = std::move(shown);
-      }
-      const hosted_ptr made = std::move(host);
-      const auto behind = view->hosts.partition_point(
-          [&](const auto& one) { return !naming::stands_before(made, one); });
-      view->hosts.insert(behind.index(), made);
-    }
-  }
+  for (const auto& p : all)
+    by_service[p->service->view()].push_back(p.get());
   std::vector<service_view_ptr> out;
   out.reserve(by_service.size());
-  for (auto& [_, view] : by_service)
+  naming::origin_ptr from; // all are equal on a standalone node
+  std::vector<hosted_ptr> hosts;
+  for (const auto& [key, publications] : by_service) {
+    hosts.clear();
+    for (const auto* p : publications) {
+      if (!from || *from != p->from || from->registered != p->from.registered)
+        from = std::make_shared<const naming::origin>(p->from);
+      add_hosts(*p, from, hosts);
+    }
+    std::ranges::stable_sort(hosts, naming::stands_before);
+    auto view = std::make_shared<service_view>();
+    view->key = *publications.front()->service;
+    view->kind_fixed = true;
+    view->hosts = {hosts.begin(), hosts.end()};
     out.push_back(std::move(view));
+  }
   return out;
 }
 
 remembered read_journal(record_file& file) {
   remembered out;
-  last_words last;
+  // The keys are views into the values.
+  std::unordered_map<key_view, service_history, cached_key_hash, key_equal>
+      services;
   pb::JournalRecord record;
   file.read([&](std::string_view bytes) {
     if (!record.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
@@ -174,13 +194,18 @@ remembered read_journal(record_file& file) {
     out.until = std::max(out.until, record.time_ms());
     if (!record.has_publication())
       return;
-    if (auto p = from_wire(record.publication()))
-      put(last, std::move(*p));
+    auto read = from_wire(record.publication());
+    if (!read)
+      return;
+    auto& history = services[(*read)->service->view()];
+    if (!history.key)
+      history.key = (*read)->service;
+    history.add(std::move(*read));
   });
-  out.publications.reserve(last.size());
-  for (auto& [_, p] : last)
-    if (!p->removed())
-      out.publications.push_back(std::move(p));
+  for (auto& [key, history] : services) {
+    history.compact();
+    std::ranges::move(history.all, std::back_inserter(out.publications));
+  }
   return out;
 }
 

@@ -33,6 +33,11 @@ bool is_same_place(const hosted_ptr& a, const hosted_ptr& b) {
   return x.port == y.port && x.ip == y.ip && x.cluster == y.cluster;
 }
 
+/// A view that is taken over can show overrides that the core has not loaded.
+bool differs(const hosted_ptr& h) {
+  return h->shown != h->registered;
+}
+
 bool is_at(const hosted_ptr& h, const instance_place& place) {
   const auto& i = *h->registered;
   return i.port == place.port && i.ip == place.ip && i.cluster == place.cluster;
@@ -62,7 +67,8 @@ std::uint32_t to_ms(milliseconds t) {
 } // namespace
 
 bool stands_before(const hosted_ptr& a, const hosted_ptr& b) {
-  return order_of(a) < order_of(b);
+  // Comparisons of two views mostly meet the same host on both sides.
+  return a != b && order_of(a) < order_of(b);
 }
 
 std::string kind_refusal(const service_key& key, bool is_ephemeral) {
@@ -85,10 +91,10 @@ service_core::service_core(service_key key, const service_rules& rules,
 void service_core::take_over(const service_view& last, steady_time now) {
   definition_ = last.definition;
   kind_fixed_ = last.kind_fixed && !last.kind_is_open;
-  hosts_ = {};
-  for (const auto& h : last.hosts)
-    if (h->is_own())
-      hosts_.push_back(h);
+  hosts_ = last.hosts;
+  for (auto n = hosts_.size(); n-- > 0;)
+    if (!hosts_[n]->is_own())
+      hosts_.erase(n);
   version_ = last.version;
   last_ref_ms_ = last.last_ref_ms;
   for (const auto& h : hosts_) {
@@ -133,6 +139,8 @@ void service_core::load(stored_service stored, steady_time now) {
     if (!h->registered->ephemeral)
       old.push_back(h);
   erase(old);
+  const bool has_overrides = !overrides_.empty() || !stored.overrides.empty()
+                             || std::ranges::any_of(hosts_, differs);
   overrides_.clear();
   away_.clear();
   for (auto& [place, values] : stored.overrides) {
@@ -150,7 +158,8 @@ void service_core::load(stored_service stored, steady_time now) {
   kind_fixed_ = has_record_ || by_registration;
   definition_ = std::move(stored.definition).value_or(service_definition{});
 
-  lay_overrides_anew();
+  if (has_overrides)
+    lay_overrides_anew();
   for (const auto& i : stored.instances)
     add_persistent(i);
   load_synced(std::move(stored.synced), now);
@@ -288,22 +297,26 @@ void service_core::place(std::string_view client_id, client_kind kind,
                          steady_time now) {
   kind_fixed_ = true;
   auto found = clients_.find(client_id);
-  if (found != clients_.end())
-    erase(found->second.hosts);
-  else
+  if (found == clients_.end())
     found = clients_.try_emplace(std::string(client_id)).first;
   auto& c = found->second;
+  const auto old = std::exchange(c.hosts, {});
   c.kind = kind;
   c.state = state;
   c.from = std::move(from);
   c.seen = now;
-  c.hosts.clear();
   c.hosts.reserve(instances.size());
   for (const auto& i : instances)
     c.hosts.push_back(host(filled_in(i), client_id, c.state, c.from));
   set_times(c);
-  insert(c.hosts);
-  if (kind == client_kind::stream)
+  if (old.size() == 1 && c.hosts.size() == 1
+      && is_same_place(old.front(), c.hosts.front())) {
+    hosts_.replace(locate(hosts_, old.front()).index(), c.hosts.front());
+  } else {
+    erase(old);
+    insert(c.hosts);
+  }
+  if (kind == client_kind::stream && (has_orphans_ || shared_))
     each_other_connection(c.hosts.front(), [&](const auto&, const client& other) {
       // A live connection of this node is a second publisher, not a former one.
       if (other.kind != client_kind::stream)
@@ -569,8 +582,13 @@ hosted_ptr service_core::host(instance_ptr registered,
 
 host_list::iterator service_core::locate(const host_list& in,
                                          const hosted_ptr& host) {
-  const auto first = in.partition_point(
-    [&](const hosted_ptr& h) { return stands_before(h, host); });
+  // Each step of a binary search costs cache misses, and a scan reads no host.
+  constexpr std::size_t scanned_max = 128;
+  const auto first = in.size() <= scanned_max
+                         ? in.begin()
+                         : in.partition_point([&](const hosted_ptr& h) {
+                             return stands_before(h, host);
+                           });
   const auto it = std::find(first, in.end(), host);
   MUSTER_INVARIANT(it != in.end(), "a client's host is in the list");
   return it;

@@ -172,12 +172,17 @@ void journal_writer::begin() {
 
 void journal_writer::write() {
   armed_ = false;
+  const auto began = context_.time.steady();
   for (const auto& each : shown_.take()) {
     // A removed service may have a successor with the same name.
     const auto slot = context_.services.find(each->key().view());
     journal_.update(each->key(), slot ? slot->view() : nullptr);
   }
+  const auto compared = context_.time.steady() - began;
   flush();
+  // Longer pauses merge more changes, but a crash loses those of one pause.
+  constexpr milliseconds comparison_pause_max{500};
+  wait_ = std::max(wait_, std::min(9 * compared, comparison_pause_max));
 }
 
 void journal_writer::flush() {

@@ -97,8 +97,10 @@ private:
   const std::string space_;
 
   service_map services_;
+  std::size_t services_up_ = 0;
   std::map<std::string, api::config_group_actor, std::less<>> groups_;
-  std::unordered_map<caf::actor_addr, service_key> service_of_;
+  std::unordered_map<caf::actor_addr, std::shared_ptr<api::service_slot>>
+      service_of_;
   std::unordered_map<caf::actor_addr, std::string> group_of_;
 
   watch::hub<caf::actor> hub_;
@@ -113,12 +115,8 @@ private:
 
 name_space::name_space(namespace_actor::pointer self, node_context& node,
                        std::string space)
-  : self_(self),
-    node_(node),
-    rules_(node.naming),
-    space_(std::move(space)),
-    hub_(rules_.watches_max),
-    watched_(self) {
+    : self_(self), node_(node), rules_(node.naming), space_(std::move(space)),
+      hub_(rules_.watches_max), watched_(self) {
   node_.owners.put_space(space_, caf::actor_cast<caf::actor>(self_));
   for (auto& slot : node_.services.in_space(space_))
     add(std::move(slot));
@@ -140,8 +138,8 @@ name_space::~name_space() {
 void name_space::load() {
   load_delay_.started(node_.serving.now());
   const auto again = [this](const caf::error& e) {
-    const auto wait
-      = std::max(load_delay_.died(node_.serving.now()), backoff::first);
+    const auto wait =
+        std::max(load_delay_.died(node_.serving.now()), backoff::first);
     spdlog::warn("cannot list the stored services of namespace {}: {}; "
                  "retrying in {} ms",
                  space_, api::from_caf(e).message, wait.count());
@@ -170,11 +168,8 @@ void name_space::loaded(const pb::ServiceNames& stored) {
 }
 
 void name_space::check_ready() {
-  if (ready_ || !loaded_)
+  if (ready_ || !loaded_ || services_up_ < services_.size())
     return;
-  for (const auto& [key, child] : services_)
-    if (!child.up)
-      return;
   ready_ = true;
   for (auto& run : std::exchange(waiting_, {}))
     run();
@@ -188,8 +183,8 @@ name_space::add(std::shared_ptr<api::service_slot> slot) {
   child.slot = std::move(slot);
   child.actor = child.slot->actor();
   if (child.actor) {
-    // Left by a namespace actor that died: its successor starts when it is gone,
-    // so that a slot never has two writers.
+    // Left by a namespace actor that died: its successor starts when it is
+    // gone, so that a slot never has two writers.
     supervise(child);
     caf::anon_send_exit(child.actor, caf::exit_reason::user_shutdown);
   } else {
@@ -199,7 +194,7 @@ name_space::add(std::shared_ptr<api::service_slot> slot) {
 }
 
 void name_space::supervise(const service_child& child) {
-  service_of_.emplace(child.actor.address(), child.slot->key());
+  service_of_.emplace(child.actor.address(), child.slot);
   self_->monitor(child.actor);
 }
 
@@ -214,8 +209,8 @@ name_space::service_child*
 name_space::child_of(const std::shared_ptr<api::service_slot>& slot) {
   const auto found = services_.find(slot->key());
   return found == services_.end() || found->second.slot != slot
-           ? nullptr
-           : &found->second;
+             ? nullptr
+             : &found->second;
 }
 
 void name_space::handle(const api::open_service& m, reply to) {
@@ -224,7 +219,7 @@ void name_space::handle(const api::open_service& m, reply to) {
     if (services_.size() >= rules_.services_per_space_max) {
       to.fail({errc::resource_exhausted,
                "too many services in one namespace: the limit is "
-                 + std::to_string(rules_.services_per_space_max)});
+                   + std::to_string(rules_.services_per_space_max)});
       return;
     }
     add(node_.services.insert(m.key)).opening.push_back(std::move(to));
@@ -239,7 +234,8 @@ void name_space::on_up(const service_up& m) {
   auto* child = child_of(m.slot);
   if (!child)
     return;
-  child->up = true;
+  if (!std::exchange(child->up, true))
+    ++services_up_;
   for (auto& to : std::exchange(child->opening, {}))
     to.deliver(api::service_opened{child->slot});
   check_ready();
@@ -262,13 +258,14 @@ void name_space::on_down(const caf::down_msg& m) {
   const auto known = service_of_.find(m.source);
   if (known == service_of_.end())
     return;
-  const auto key = std::move(known->second);
+  const auto key = known->second->key();
   service_of_.erase(known);
   const auto found = services_.find(key);
   if (found == services_.end() || found->second.actor.address() != m.source)
     return;
   auto& child = found->second;
-  child.up = false;
+  if (std::exchange(child.up, false))
+    --services_up_;
   child.actor = nullptr;
   child.slot->set_actor(api::service_actor{});
   const auto wait = child.delay.died(node_.serving.now());
@@ -293,6 +290,8 @@ caf::result<api::done> name_space::retire(const retire_service& m) {
   if (child && !child->opening.empty())
     return api::to_caf({errc::failed_precondition, "the service is starting"});
   if (child) {
+    if (child->up)
+      --services_up_;
     service_of_.erase(child->actor.address());
     node_.services.erase(m.slot->key());
     report_view(node_, m.slot->key());
@@ -326,11 +325,11 @@ void name_space::handle(const api::open_config_group& m, reply to) {
   if (groups_.size() >= rules_.groups_per_space_max) {
     to.fail({errc::resource_exhausted,
              "too many watched config groups in one namespace: the limit is "
-               + std::to_string(rules_.groups_per_space_max)});
+                 + std::to_string(rules_.groups_per_space_max)});
     return;
   }
-  auto actor
-    = spawn_config_group(self_->system(), {node_, space_, m.group, self_});
+  auto actor =
+      spawn_config_group(self_->system(), {node_, space_, m.group, self_});
   node_.owners.put_group(space_, m.group, actor);
   groups_.emplace(m.group, actor);
   group_of_.emplace(actor.address(), m.group);
@@ -386,8 +385,9 @@ void name_space::fire(api::name_kind kind, std::string_view group,
   const bool idle = telling_.empty();
   auto id = hub_name(kind);
   id.append(1, '\0').append(group).append(1, '\0').append(name);
-  telling_.add(std::move(id), hub_.fire(hub_name(kind)),
-               {{}, kind, space_, std::string(group), std::string(name), added});
+  telling_.add(
+      std::move(id), hub_.fire(hub_name(kind)),
+      {{}, kind, space_, std::string(group), std::string(name), added});
   if (idle)
     tell();
 }
@@ -406,24 +406,26 @@ run_namespace(namespace_actor::stateful_pointer<holder<name_space>> self,
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
   using api::done;
   return {
-    [&s](const api::open_service& m) {
-      return s.accept<api::service_opened>(m);
-    },
-    [&s](const api::open_config_group& m) {
-      return s.accept<api::config_group_actor>(m);
-    },
-    [&s](const api::list_services& m) { return s.accept<api::service_page>(m); },
-    [&s](const api::watch_names& m) { return s.accept<done>(m); },
-    [&s](const api::unwatch_names& m) { return s.accept<done>(m); },
-    [&s](const service_up& m) { s.on_up(m); },
-    [&s](const service_presence& m) { s.on_presence(m); },
-    [&s](const retire_service& m) { return s.retire(m); },
-    [&s](const retire_group& m) { return s.retire(m); },
-    [&s](const await_stored& m) { return s.accept<done>(m); },
-    [&s](const model::event& e) { s.on_event(e); },
-    [&s](load_stored) { s.load(); },
-    [&s](const restart_service& m) { s.restart(m.key); },
-    [&s](tell_names) { s.tell(); },
+      [&s](const api::open_service& m) {
+        return s.accept<api::service_opened>(m);
+      },
+      [&s](const api::open_config_group& m) {
+        return s.accept<api::config_group_actor>(m);
+      },
+      [&s](const api::list_services& m) {
+        return s.accept<api::service_page>(m);
+      },
+      [&s](const api::watch_names& m) { return s.accept<done>(m); },
+      [&s](const api::unwatch_names& m) { return s.accept<done>(m); },
+      [&s](const service_up& m) { s.on_up(m); },
+      [&s](const service_presence& m) { s.on_presence(m); },
+      [&s](const retire_service& m) { return s.retire(m); },
+      [&s](const retire_group& m) { return s.retire(m); },
+      [&s](const await_stored& m) { return s.accept<done>(m); },
+      [&s](const model::event& e) { s.on_event(e); },
+      [&s](load_stored) { s.load(); },
+      [&s](const restart_service& m) { s.restart(m.key); },
+      [&s](tell_names) { s.tell(); },
   };
 }
 
