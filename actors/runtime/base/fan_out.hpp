@@ -1,7 +1,7 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
+#include <list>
 #include <string>
 #include <utility>
 #include <vector>
@@ -32,6 +32,14 @@ public:
       return;
     std::erase_if(jobs_, [&](const job& j) { return j.name == name; });
     jobs_.push_back({std::move(name), std::move(to), 0, std::move(event)});
+  }
+
+  /// Those who have not been notified yet get this event instead.
+  void renew(const Event& event) {
+    for (auto& j : jobs_) {
+      j.event = event;
+      j.made = {};
+    }
   }
 
   bool empty() const noexcept { return jobs_.empty(); }
@@ -66,7 +74,7 @@ private:
     target->enqueue(nullptr, caf::make_message_id(), j.made, nullptr);
   }
 
-  std::deque<job> jobs_;
+  std::list<job> jobs_; ///< an empty deque would take 600 bytes per service
 };
 
 } // namespace muster::runtime

@@ -34,6 +34,9 @@ public:
       self_->demonitor(target);
   }
 
+  /// Leaves the monitors in place, because their targets are about to end too.
+  void abandon() { watched_.clear(); }
+
   /// A down message came from it.
   void gone(const caf::actor_addr& target) { watched_.erase(target); }
 

@@ -5,8 +5,11 @@
 #include <caf/actor_system.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/naming/client_list.hpp"
+#include "actors/core/watch/push_pace.hpp"
 #include "actors/runtime/base/key_text.hpp"
 #include "actors/runtime/client/spawn_connection.hpp"
+#include "actors/scheduler/scheduler.hpp"
 
 namespace muster::runtime {
 
@@ -48,7 +51,9 @@ caf::error too_many_services() {
                       "this connection has reached its limit of services"});
 }
 
-config_key group_of(const config_key& key) { return {key.space, key.group, {}}; }
+config_key group_of(const config_key& key) {
+  return {key.space, key.group, {}};
+}
 
 watch::push_core::limits push_limits(const naming_settings& rules) {
   watch::push_core::limits out;
@@ -71,16 +76,12 @@ api::push_tallies* tallies_of(watch::push_kind kind) {
 connection::connection(connection_impl::pointer self, node_context& node,
                        api::client_info info,
                        std::shared_ptr<api::push_sink> sink)
-  : self_(self),
-    node_(node),
-    rules_(node.naming),
-    id_(std::move(info.connection_id)),
-    sink_(std::move(sink)),
-    service_links_(self, service_hooks()),
-    group_links_(self, group_hooks()),
-    space_links_(self, space_hooks()),
-    pushes_(push_limits(rules_), now() + settle_time),
-    liveness_({rules_.idle_before_probe, rules_.probe_timeout}, now()) {
+    : self_(self), node_(node), rules_(node.naming),
+      id_(std::move(info.connection_id)), sink_(std::move(sink)),
+      service_links_(self, service_hooks()), group_links_(self, group_hooks()),
+      space_links_(self, space_hooks()),
+      pushes_(push_limits(rules_), now() + settle_time),
+      liveness_({rules_.idle_before_probe, rules_.probe_timeout}, now()) {
   schedule();
 }
 
@@ -89,6 +90,8 @@ connection::~connection() {
                 client_ended_ ? "closed by the client" : end_reason_.c_str());
   if (!client_ended_)
     sink_->close(end_reason_);
+  if (node_.draining)
+    service_links_.abandon();
 }
 
 // -- services -----------------------------------------------------------------
@@ -96,48 +99,48 @@ connection::~connection() {
 template <class Answer, class M, class F>
 void connection::ask_service(const service_key& key, owed_reply to, M message,
                              F on_answer) {
-  ++services_[key].in_progress;
+  ++use_of(key).in_progress;
   schedule();
   const auto failed = [this, key, to](const error& e) {
     to->fail(e);
-    --services_[key].in_progress;
+    --use_of(key).in_progress;
     tidy_service(key);
   };
   const auto ask = [this, key, failed, message = std::move(message),
                     on_answer](const api::service_actor& actor) {
     self_->request(actor, rules_.request_timeout, message)
-      .then(
-        [this, key, on_answer](const Answer& a) {
-          auto& use = services_[key];
-          --use.in_progress;
-          on_answer(use, a);
-          tidy_service(key);
-        },
-        [failed](const caf::error& e) { failed(api::from_caf(e)); });
+        .then(
+            [this, key, on_answer](const Answer& a) {
+              auto& use = use_of(key);
+              --use.in_progress;
+              on_answer(use, a);
+              tidy_service(key);
+            },
+            [failed](const caf::error& e) { failed(api::from_caf(e)); });
   };
   service_links_.with(key, ask, failed);
 }
 
 template <class M, class F>
 void connection::leave_to_service(const service_key& key, M message, F sent) {
-  ++services_[key].in_progress;
+  ++use_of(key).in_progress;
   schedule();
   auto owed = share(reply{self_});
   service_links_.with(
-    key,
-    [this, key, owed, message = std::move(message),
-     sent](const api::service_actor& actor) {
-      auto& use = services_[key];
-      --use.in_progress;
-      sent(use);
-      owed->pass_on(actor, message);
-      tidy_service(key);
-    },
-    [this, key, owed](const error& e) {
-      owed->fail(e);
-      --services_[key].in_progress;
-      tidy_service(key);
-    });
+      key,
+      [this, key, owed, message = std::move(message),
+       sent](const api::service_actor& actor) {
+        auto& use = use_of(key);
+        --use.in_progress;
+        sent(use);
+        owed->pass_on(actor, message);
+        tidy_service(key);
+      },
+      [this, key, owed](const error& e) {
+        owed->fail(e);
+        --use_of(key).in_progress;
+        tidy_service(key);
+      });
 }
 
 bool connection::has_room_for(const service_key& key) const {
@@ -147,13 +150,23 @@ bool connection::has_room_for(const service_key& key) const {
 
 caf::result<api::done> connection::publish(const api::client_publish& m) {
   alive();
+  // This is the short form of what follows, for a service that is in use.
+  if (const auto actor = service_links_.find(m.key);
+      actor && !m.instances.empty()) {
+    use_of(m.key).instances = m.instances;
+    reply{self_}.pass_on(
+        actor, api::publish_instances{m.meta, id_, me().target, m.instances});
+    return caf::delegated<api::done>{};
+  }
   if (!has_room_for(m.key))
     return too_many_services();
   // Counts from when it is sent: if the service's actor dies before it answers,
   // its successor is told.
   leave_to_service(
-    m.key, api::publish_instances{m.meta, id_, me().target, m.instances},
-    [instances = m.instances](service_use& use) { use.instances = instances; });
+      m.key, api::publish_instances{m.meta, id_, me().target, m.instances},
+      [instances = m.instances](service_use& use) {
+        use.instances = instances;
+      });
   return caf::delegated<api::done>{};
 }
 
@@ -184,35 +197,34 @@ connection::subscribe(const api::client_subscribe& m) {
     return too_many_services();
   auto to = share(reply{self_});
   ask_service<naming::service_view_ptr>(
-    m.key, to, api::watch_service{me()},
-    [to, clusters = m.clusters](service_use& use,
-                                const naming::service_view_ptr& view) {
-      if (!use.subscribed)
-        use.pushed = false;
-      use.subscribed = true;
-      use.counted = api::tally_share(api::tallies().subscriptions);
-      use.clusters = clusters;
-      use.view = view;
-      to->deliver(view);
-    });
+      m.key, to, api::watch_service{me()},
+      [to, clusters = m.clusters](service_use& use,
+                                  const naming::service_view_ptr& view) {
+        if (!use.subscribed)
+          use.subscribed = std::make_unique<subscription>();
+        use.subscribed->counted =
+            api::tally_share(api::tallies().subscriptions);
+        use.subscribed->clusters = clusters;
+        use.subscribed->view = view;
+        to->deliver(view);
+      });
   return caf::delegated<naming::service_view_ptr>{};
 }
 
-caf::result<api::done> connection::unsubscribe(const api::client_unsubscribe& m) {
+caf::result<api::done>
+connection::unsubscribe(const api::client_unsubscribe& m) {
   alive();
   const auto found = services_.find(m.key);
   if (found == services_.end())
     return api::done{};
   auto to = share(reply{self_});
-  ask_service<api::done>(m.key, to, api::unwatch_service{me()},
-                         [this, to, key = m.key](service_use& use,
-                                                 const api::done& d) {
-                           use.subscribed = false;
-                           use.counted = {};
-                           use.view = nullptr;
-                           forget(push_key_of(key));
-                           to->deliver(d);
-                         });
+  ask_service<api::done>(
+      m.key, to, api::unwatch_service{me()},
+      [this, to, key = m.key](service_use& use, const api::done& d) {
+        use.subscribed = nullptr;
+        forget(push_key_of(key));
+        to->deliver(d);
+      });
   return caf::delegated<api::done>{};
 }
 
@@ -221,10 +233,10 @@ void connection::fired(const api::service_fired& m) {
 }
 
 /// Also what it was answered when it subscribed, but for once.
-bool connection::is_news(const service_use& use,
+bool connection::is_news(const subscription& to,
                          const naming::service_view& view) {
-  return view.version > use.view->version
-         || (view.version == use.view->version && !use.pushed);
+  return view.version > to.view->version
+         || (view.version == to.view->version && !to.pushed);
 }
 
 void connection::service_seen(const service_key& key,
@@ -233,21 +245,31 @@ void connection::service_seen(const service_key& key,
     seen_elsewhere(*view);
     return;
   }
-  const auto found = services_.find(key);
-  if (found == services_.end() || !found->second.subscribed
-      || (found->second.view && !is_news(found->second, *view)))
+  auto* const to = subscription_to(key);
+  if (to == nullptr || (to->view && !is_news(*to, *view)))
     return;
-  found->second.view = std::move(view);
-  push_service(key, found->second);
+  const auto before = std::exchange(to->view, std::move(view));
+  // After a node's failure, its clients register the same instances again.
+  if (to->pushed && before && naming::lists_same_instances(*before, *to->view))
+    return;
+  to->held_back = to->view->hosts.size() >= watch::large_list_instances
+                  && items_.contains(push_key_of(key));
+  if (!to->held_back)
+    push_service(*to);
 }
 
-void connection::push_service(const service_key& key, service_use& use) {
-  use.pushed = true;
+void connection::push_service(subscription& to) {
+  to.pushed = true;
   api::push_item item;
   item.kind = api::push_item::what::service;
-  item.service = use.view;
-  item.key = push_key_of(key);
+  item.service = to.view;
+  item.key = push_key_of(to.view->key);
   push(watch::push_kind::service, std::move(item));
+}
+
+void connection::push_held_back(const service_key& key) {
+  if (auto* const to = subscription_to(key); to && to->held_back && !outlived_)
+    push_service(*to);
 }
 
 // -- configs ------------------------------------------------------------------
@@ -267,15 +289,15 @@ void connection::ask_group(const config_key& group, std::shared_ptr<joint> job,
   const auto ask = [this, group, job, failed, message = std::move(message),
                     on_done](const api::config_group_actor& actor) {
     self_->request(actor, rules_.request_timeout, message)
-      .then(
-        [this, group, job, on_done](const api::done&) {
-          auto& use = groups_[group];
-          --use.in_progress;
-          on_done(use);
-          job->settle();
-          tidy_group(group);
-        },
-        [failed](const caf::error& e) { failed(api::from_caf(e)); });
+        .then(
+            [this, group, job, on_done](const api::done&) {
+              auto& use = groups_[group];
+              --use.in_progress;
+              on_done(use);
+              job->settle();
+              tidy_group(group);
+            },
+            [failed](const caf::error& e) { failed(api::from_caf(e)); });
   };
   group_links_.with(group, ask, failed);
 }
@@ -323,8 +345,9 @@ api::client_watches connection::watches(const api::list_watches& m) const {
   }
   if (m.service)
     for (const auto& [key, use] : services_)
-      if (use.subscribed && (*m.service == service_key{} || *m.service == key))
-        out.clusters.emplace_back(key, use.clusters);
+      if (use.subscribed
+          && (*m.service == service_key{} || *m.service == *key.key))
+        out.clusters.emplace_back(*key.key, use.subscribed->clusters);
   return out;
 }
 
@@ -429,7 +452,8 @@ void connection::remove_watch(name_watch& w) {
 
 /// The watch counts before the namespace actor confirms it. All watches of a
 /// kind share one subscription there, which a cancellation must not end now.
-caf::result<api::done> connection::watch_names(const api::client_watch_names& m) {
+caf::result<api::done>
+connection::watch_names(const api::client_watch_names& m) {
   alive();
   auto* entry = find_watch(m.kind, m.space, m.pattern);
   if (!entry)
@@ -450,15 +474,15 @@ caf::result<api::done> connection::watch_names(const api::client_watch_names& m)
     to->deliver(d);
   };
   space_links_.with(
-    m.space,
-    [this, m, registered, failed](const caf::actor& actor) {
-      self_
-        ->request(actor, rules_.request_timeout,
-                  api::watch_names{me(), m.kind, m.space})
-        .then(registered,
-              [failed](const caf::error& e) { failed(api::from_caf(e)); });
-    },
-    failed);
+      m.space,
+      [this, m, registered, failed](const caf::actor& actor) {
+        self_
+            ->request(actor, rules_.request_timeout,
+                      api::watch_names{me(), m.kind, m.space})
+            .then(registered,
+                  [failed](const caf::error& e) { failed(api::from_caf(e)); });
+      },
+      failed);
   return caf::delegated<api::done>{};
 }
 
@@ -473,19 +497,19 @@ connection::unwatch_names(const api::client_unwatch_names& m) {
     return api::done{};
   auto to = share(reply{self_});
   space_links_.with(
-    m.space,
-    [this, m, to](const caf::actor& actor) {
-      self_
-        ->request(actor, rules_.request_timeout,
-                  api::unwatch_names{me(), m.kind, m.space})
-        .then(
-          [this, to, space = m.space](const api::done& d) {
-            to->deliver(d);
-            space_links_.tidy(space);
-          },
-          fail_with(to));
-    },
-    [to](const error& e) { to->fail(e); });
+      m.space,
+      [this, m, to](const caf::actor& actor) {
+        self_
+            ->request(actor, rules_.request_timeout,
+                      api::unwatch_names{me(), m.kind, m.space})
+            .then(
+                [this, to, space = m.space](const api::done& d) {
+                  to->deliver(d);
+                  space_links_.tidy(space);
+                },
+                fail_with(to));
+      },
+      [to](const error& e) { to->fail(e); });
   return caf::delegated<api::done>{};
 }
 
@@ -578,11 +602,12 @@ bool connection::send(const std::string& key, std::uint64_t request_id) {
     return false;
   auto& item = found->second;
   if (item.kind == api::push_item::what::service) {
-    const auto use = services_.find(item.service->key);
-    if (use == services_.end() || !use->second.subscribed)
+    auto* const to = subscription_to(item.service->key);
+    if (to == nullptr || !to->view)
       return false;
-    item.service = use->second.view;
-    item.clusters = use->second.clusters;
+    to->held_back = false;
+    item.service = to->view;
+    item.clusters = to->clusters;
     if (item.service->hosts.empty())
       api::tallies().empty_pushes.add();
   }
@@ -599,8 +624,11 @@ void connection::carry_out(watch::push_core::output out) {
   for (const auto& key : out.given_up)
     items_.erase(key);
   for (const auto& key : out.done) {
-    if (const auto done = items_.extract(key))
+    if (const auto done = items_.extract(key)) {
       done.mapped().meter.acknowledged();
+      if (const auto& view = done.mapped().service)
+        push_held_back(view->key);
+    }
     if (key == probe_key)
       liveness_.probe_answered(true, now());
     sync_answered(key);
@@ -637,17 +665,17 @@ void connection::tick(const connection_tick& m) {
   }
   tick_at_.reset();
   switch (liveness_.tick(now())) {
-    case watch::liveness::verdict::alive:
-      break;
-    case watch::liveness::verdict::probe: {
-      api::push_item item;
-      item.key = probe_key;
-      push(watch::push_kind::probe, std::move(item));
-      break;
-    }
-    case watch::liveness::verdict::dead:
-      close("the client did not respond to a probe");
-      return;
+  case watch::liveness::verdict::alive:
+    break;
+  case watch::liveness::verdict::probe: {
+    api::push_item item;
+    item.key = probe_key;
+    push(watch::push_kind::probe, std::move(item));
+    break;
+  }
+  case watch::liveness::verdict::dead:
+    close("the client did not respond to a probe");
+    return;
   }
   carry_out(pushes_.tick(now()));
 }
@@ -660,7 +688,7 @@ void connection::schedule() {
   // In whole seconds: silent clients are probed many at a time, and a burst
   // costs a fraction of as many single wake-ups of clock, worker and socket.
   steady_time due =
-    std::chrono::ceil<std::chrono::seconds>(liveness_.next_due());
+      std::chrono::ceil<std::chrono::seconds>(liveness_.next_due());
   if (const auto push_due = pushes_.next_due())
     due = std::min(due, *push_due);
   // What is overdue must not put off the tick that is on its way.
@@ -684,29 +712,30 @@ run_connection(connection_impl::stateful_pointer<holder<connection>> self,
                node_context* node, const api::client_info& info,
                const std::shared_ptr<api::push_sink>& sink) {
   auto& c = self->state.it.emplace(self, *node, info, sink);
+  scheduling::add_trait(*self, scheduling::trait::runs_on_caller);
   drop_unexpected(self);
   self->set_down_handler([&c](const caf::down_msg& m) { c.on_down(m); });
   return {
-    [&c](const api::client_publish& m) { return c.publish(m); },
-    [&c](const api::client_retract& m) { return c.retract(m); },
-    [&c](const api::client_subscribe& m) { return c.subscribe(m); },
-    [&c](const api::client_unsubscribe& m) { return c.unsubscribe(m); },
-    [&c](const api::client_listen& m) { return c.listen(m); },
-    [&c](const api::list_watches& m) { return c.watches(m); },
-    [&c](const api::client_watch_names& m) { return c.watch_names(m); },
-    [&c](const api::client_unwatch_names& m) { return c.unwatch_names(m); },
-    [&c](const api::client_sync_names& m) { c.sync_names(m); },
-    [&c](const api::client_reset& m) { c.reset(m); },
-    [&c](const api::push_answered& m) { c.answered(m); },
-    [&c](api::client_active) { c.alive(); },
-    [&c](api::stream_closed) { c.client_ended(); },
-    [&c](const api::config_fired& m) { c.fired(m); },
-    [&c](const api::publish_refused& m) { c.refused(m); },
-    [&c](const api::service_fired& m) { c.fired(m); },
-    [&c](const api::name_fired& m) { c.fired(m); },
-    [&c](const connection_tick& m) { c.tick(m); },
-    [&c](const push_later& m) { c.push_now(m); },
-    [&c](const retry_link& m) { c.retry(m); },
+      [&c](const api::client_publish& m) { return c.publish(m); },
+      [&c](const api::client_retract& m) { return c.retract(m); },
+      [&c](const api::client_subscribe& m) { return c.subscribe(m); },
+      [&c](const api::client_unsubscribe& m) { return c.unsubscribe(m); },
+      [&c](const api::client_listen& m) { return c.listen(m); },
+      [&c](const api::list_watches& m) { return c.watches(m); },
+      [&c](const api::client_watch_names& m) { return c.watch_names(m); },
+      [&c](const api::client_unwatch_names& m) { return c.unwatch_names(m); },
+      [&c](const api::client_sync_names& m) { c.sync_names(m); },
+      [&c](const api::client_reset& m) { c.reset(m); },
+      [&c](const api::push_answered& m) { c.answered(m); },
+      [&c](api::client_active) { c.alive(); },
+      [&c](api::stream_closed) { c.client_ended(); },
+      [&c](const api::config_fired& m) { c.fired(m); },
+      [&c](const api::publish_refused& m) { c.refused(m); },
+      [&c](const api::service_fired& m) { c.fired(m); },
+      [&c](const api::name_fired& m) { c.fired(m); },
+      [&c](const connection_tick& m) { c.tick(m); },
+      [&c](const push_later& m) { c.push_now(m); },
+      [&c](const retry_link& m) { c.retry(m); },
   };
 }
 

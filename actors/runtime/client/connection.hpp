@@ -23,7 +23,8 @@
 /// The inside of a connection actor; `spawn_connection` is what others use.
 namespace muster::runtime {
 
-/// Messages to oneself. Something may be due; only the newest generation counts.
+/// Messages to oneself. Something may be due; only the newest generation
+/// counts.
 struct connection_tick {
   std::uint64_t generation = 0;
 };
@@ -47,10 +48,10 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::retry_link)
 namespace muster::runtime {
 
 using connection_impl = api::connection_actor::extend<
-  caf::reacts_to<api::config_fired>, caf::reacts_to<api::service_fired>,
-  caf::reacts_to<api::name_fired>, caf::reacts_to<connection_tick>,
-  caf::reacts_to<push_later>, caf::reacts_to<retry_link>,
-  caf::reacts_to<api::publish_refused>>;
+    caf::reacts_to<api::config_fired>, caf::reacts_to<api::service_fired>,
+    caf::reacts_to<api::name_fired>, caf::reacts_to<connection_tick>,
+    caf::reacts_to<push_later>, caf::reacts_to<retry_link>,
+    caf::reacts_to<api::publish_refused>>;
 
 /// What one client published and watches, and what it is told. Everything runs
 /// on the actor's thread.
@@ -93,16 +94,25 @@ public:
   }
 
 private:
-  /// What this client has to do with one service.
+  /// A key that all connections share with the service's slot, if it exists.
+  struct shared_service_key {
+    std::shared_ptr<const service_key> key;
+    operator const service_key&() const noexcept { return *key; }
+  };
+  struct subscription {
+    api::tally_share counted;
+    bool pushed = false; ///< since it subscribed
+    /// `view` is pushed when the client has acknowledged the previous one.
+    bool held_back = false;
+    std::string clusters;
+    naming::service_view_ptr view; ///< the newest one seen
+  };
+  /// What this client has to do with one service. A node holds millions.
   struct service_use {
     /// What a successor of the service's actor is told; empty = none.
     std::vector<naming::instance_ptr> instances;
-    api::tally_share counted; ///< while the client subscribes
-    bool subscribed = false;
-    bool pushed = false; ///< since it subscribed
-    std::string clusters;
-    naming::service_view_ptr view; ///< newest one told
-    std::size_t in_progress = 0;   ///< requests without an answer yet
+    std::unique_ptr<subscription> subscribed;
+    std::size_t in_progress = 0; ///< requests without an answer yet
     bool needed() const {
       return !instances.empty() || subscribed || in_progress > 0;
     }
@@ -140,9 +150,11 @@ private:
   struct open_push : api::push_item {
     api::push_meter meter;
   };
-  using service_links = links<service_key, api::service_actor>;
+  using service_links =
+      links<service_key, api::service_actor, shared_service_key>;
   using group_links = links<config_key, api::config_group_actor>;
-  using space_links = links<std::string, caf::actor, std::hash<std::string>>;
+  using space_links = links<std::string, caf::actor, std::string,
+                            std::hash<std::string>, std::equal_to<>>;
 
   service_links::hooks service_hooks();
   group_links::hooks group_hooks();
@@ -160,6 +172,11 @@ private:
   /// this one was asked by. `sent(use)` comes just before.
   template <class M, class F>
   void leave_to_service(const service_key& key, M message, F sent);
+  shared_service_key share_key(const service_key& key) const;
+  /// Creates it if necessary.
+  service_use& use_of(const service_key& key);
+  /// Returns null if the client does not subscribe.
+  subscription* subscription_to(const service_key& key);
   bool has_room_for(const service_key& key) const;
   void redo_service(const service_key& key, const api::service_actor& actor);
   void redo_group(const config_key& group,
@@ -191,16 +208,17 @@ private:
   /// What was published here stays, while the client publishes it elsewhere,
   /// and goes unnoticed then. False: it has ended.
   bool outlive_stream();
-  /// A client that was asked to move has so long to go, and from then on so long
-  /// to publish elsewhere what it has published here: clients redo that within
-  /// 30 s.
+  /// A client that was asked to move has so long to go, and from then on so
+  /// long to publish elsewhere what it has published here: clients redo that
+  /// within 30 s.
   static constexpr milliseconds moved_kept{30'000};
   /// A view of a service whose instances are kept for a client that moved.
   void seen_elsewhere(const naming::service_view& view);
 
   void push_config(const config_key& key);
-  static bool is_news(const service_use& use, const naming::service_view& view);
-  void push_service(const service_key& key, service_use& use);
+  static bool is_news(const subscription& to, const naming::service_view& view);
+  void push_service(subscription& to);
+  void push_held_back(const service_key& key);
   void push(watch::push_kind kind, api::push_item item);
   void forget(const std::string& key);
   bool send(const std::string& key, std::uint64_t request_id);
@@ -222,7 +240,9 @@ private:
   const std::string id_;
   const std::shared_ptr<api::push_sink> sink_;
 
-  std::unordered_map<service_key, service_use, key_hash> services_;
+  std::unordered_map<shared_service_key, service_use, cached_key_hash,
+                     key_equal>
+      services_;
   std::unordered_map<config_key, group_use, key_hash> groups_;
   /// Includes those that the namespace actor has not confirmed yet.
   std::vector<name_watch> name_watches_;

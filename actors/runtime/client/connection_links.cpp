@@ -23,6 +23,25 @@ constexpr std::uint64_t unused_token = 1;
 
 // -- services -----------------------------------------------------------------
 
+connection::shared_service_key
+connection::share_key(const service_key& key) const {
+  if (const auto used = services_.find(key); used != services_.end())
+    return used->first;
+  if (const auto slot = node_.services.find(key.view()))
+    return {{slot, &slot->key()}};
+  return {std::make_shared<const service_key>(key)};
+}
+
+connection::service_use& connection::use_of(const service_key& key) {
+  const auto found = services_.find(key);
+  return found != services_.end() ? found->second : services_[share_key(key)];
+}
+
+connection::subscription* connection::subscription_to(const service_key& key) {
+  const auto found = services_.find(key);
+  return found == services_.end() ? nullptr : found->second.subscribed.get();
+}
+
 connection::service_links::hooks connection::service_hooks() {
   const auto open = [this](const service_key& key) {
     if (const auto slot = node_.services.find(key.view()))
@@ -36,34 +55,35 @@ connection::service_links::hooks connection::service_hooks() {
       return;
     }
     self_->request(root, rules_.request_timeout, api::open_service{{}, key})
-      .then(
-        [this, key](const api::service_opened& o) {
-          service_links_.opened(key, o.slot->actor());
-        },
-        [this, key](const caf::error& e) {
-          service_links_.failed(key, api::from_caf(e));
-        });
+        .then(
+            [this, key](const api::service_opened& o) {
+              service_links_.opened(key, o.slot->actor());
+            },
+            [this, key](const caf::error& e) {
+              service_links_.failed(key, api::from_caf(e));
+            });
   };
   return {.open = open,
           .wanted =
-            [this](const service_key& key) {
-              const auto found = services_.find(key);
-              return found != services_.end() && found->second.needed();
-            },
+              [this](const service_key& key) {
+                const auto found = services_.find(key);
+                return found != services_.end() && found->second.needed();
+              },
           .redo =
-            [this](const service_key& key, const api::service_actor& actor) {
-              redo_service(key, actor);
-            },
+              [this](const service_key& key, const api::service_actor& actor) {
+                redo_service(key, actor);
+              },
           .later =
-            [this](const service_key& key, milliseconds wait) {
-              self_->delayed_send(self_, wait, retry_link{key, {}, {}});
-            },
-          .now = [this] { return now(); }};
+              [this](const service_key& key, milliseconds wait) {
+                self_->delayed_send(self_, wait, retry_link{key, {}, {}});
+              },
+          .now = [this] { return now(); },
+          .store = [this](const service_key& key) { return share_key(key); }};
 }
 
 void connection::redo_service(const service_key& key,
                               const api::service_actor& actor) {
-  const auto& use = services_[key];
+  const auto& use = use_of(key);
   const auto again = [this, key](const caf::error& e) {
     const auto why = api::from_caf(e);
     spdlog::warn(
@@ -73,15 +93,15 @@ void connection::redo_service(const service_key& key,
   };
   // What it refuses comes back as `publish_refused`.
   if (!use.instances.empty())
-    caf::anon_send(
-      actor, api::publish_instances{{}, id_, me().target, use.instances});
+    caf::anon_send(actor,
+                   api::publish_instances{{}, id_, me().target, use.instances});
   if (use.subscribed)
     self_->request(actor, rules_.request_timeout, api::watch_service{me()})
-      .then(
-        [this, key](const naming::service_view_ptr& view) {
-          service_seen(key, view);
-        },
-        again);
+        .then(
+            [this, key](const naming::service_view_ptr& view) {
+              service_seen(key, view);
+            },
+            again);
 }
 
 void connection::tidy_service(const service_key& key) {
@@ -102,36 +122,37 @@ connection::group_links::hooks connection::group_hooks() {
       return;
     }
     self_
-      ->request(root, rules_.request_timeout,
-                api::open_config_group{{}, group.space, group.group})
-      .then(
-        [this, group](const api::config_group_actor& actor) {
-          group_links_.opened(group, actor);
-        },
-        [this, group](const caf::error& e) {
-          group_links_.failed(group, api::from_caf(e));
-        });
+        ->request(root, rules_.request_timeout,
+                  api::open_config_group{{}, group.space, group.group})
+        .then(
+            [this, group](const api::config_group_actor& actor) {
+              group_links_.opened(group, actor);
+            },
+            [this, group](const caf::error& e) {
+              group_links_.failed(group, api::from_caf(e));
+            });
   };
   return {.open = open,
           .wanted =
-            [this](const config_key& group) {
-              const auto found = groups_.find(group);
-              return found != groups_.end() && found->second.needed();
-            },
+              [this](const config_key& group) {
+                const auto found = groups_.find(group);
+                return found != groups_.end() && found->second.needed();
+              },
           .redo =
-            [this](const config_key& group,
-                   const api::config_group_actor& actor) {
-              redo_group(group, actor);
-            },
+              [this](const config_key& group,
+                     const api::config_group_actor& actor) {
+                redo_group(group, actor);
+              },
           .later =
-            [this](const config_key& group, milliseconds wait) {
-              self_->delayed_send(self_, wait, retry_link{{}, group, {}});
-            },
-          .now = [this] { return now(); }};
+              [this](const config_key& group, milliseconds wait) {
+                self_->delayed_send(self_, wait, retry_link{{}, group, {}});
+              },
+          .now = [this] { return now(); },
+          .store = std::identity{}};
 }
 
-/// What changed while nobody told us is not known: every name is pushed, and the
-/// client compares.
+/// What changed while nobody told us is not known: every name is pushed, and
+/// the client compares.
 void connection::redo_group(const config_key& group,
                             const api::config_group_actor& actor) {
   std::vector<std::string> ids;
@@ -140,14 +161,16 @@ void connection::redo_group(const config_key& group,
   if (ids.empty())
     return;
   self_
-    ->request(actor, rules_.request_timeout,
-              api::watch_configs{me(), std::move(ids)})
-    .then(
-      [this, group](const api::done&) {
-        for (const auto& [id, md5] : groups_[group].data_ids)
-          push_config({group.space, group.group, id});
-      },
-      [this, group](const caf::error&) { group_links_.redo_failed(group); });
+      ->request(actor, rules_.request_timeout,
+                api::watch_configs{me(), std::move(ids)})
+      .then(
+          [this, group](const api::done&) {
+            for (const auto& [id, md5] : groups_[group].data_ids)
+              push_config({group.space, group.group, id});
+          },
+          [this, group](const caf::error&) {
+            group_links_.redo_failed(group);
+          });
 }
 
 void connection::tidy_group(const config_key& group) {
@@ -169,31 +192,30 @@ connection::space_links::hooks connection::space_hooks() {
     }
     // A request without an effect, which makes the namespace's actor exist.
     self_
-      ->request(root, rules_.request_timeout,
-                api::unwatch_names{{me().target, unused_token}, {}, space})
-      .then(
-        [this, space](const api::done&) {
-          space_links_.opened(space, node_.owners.space(space));
-        },
-        [this, space](const caf::error& e) {
-          space_links_.failed(space, api::from_caf(e));
-        });
+        ->request(root, rules_.request_timeout,
+                  api::unwatch_names{{me().target, unused_token}, {}, space})
+        .then(
+            [this, space](const api::done&) {
+              space_links_.opened(space, node_.owners.space(space));
+            },
+            [this, space](const caf::error& e) {
+              space_links_.failed(space, api::from_caf(e));
+            });
   };
   return {.open = open,
           .wanted =
-            [this](const std::string& space) {
-              return watches_any(api::name_kind::config, space)
-                     || watches_any(api::name_kind::service, space);
-            },
-          .redo =
-            [this](const std::string& space, const caf::actor& actor) {
-              redo_space(space, actor);
-            },
+              [this](const std::string& space) {
+                return watches_any(api::name_kind::config, space)
+                       || watches_any(api::name_kind::service, space);
+              },
+          .redo = [this](const std::string& space,
+                         const caf::actor& actor) { redo_space(space, actor); },
           .later =
-            [this](const std::string& space, milliseconds wait) {
-              self_->delayed_send(self_, wait, retry_link{{}, {}, space});
-            },
-          .now = [this] { return now(); }};
+              [this](const std::string& space, milliseconds wait) {
+                self_->delayed_send(self_, wait, retry_link{{}, {}, space});
+              },
+          .now = [this] { return now(); },
+          .store = std::identity{}};
 }
 
 /// What came and went meanwhile is not known here; clients synchronise their
@@ -202,12 +224,12 @@ void connection::redo_space(const std::string& space, const caf::actor& actor) {
   for (const auto kind : {api::name_kind::config, api::name_kind::service})
     if (watches_any(kind, space))
       self_
-        ->request(actor, rules_.request_timeout,
-                  api::watch_names{me(), kind, space})
-        .then([](const api::done&) {},
-              [this, space](const caf::error&) {
-                space_links_.redo_failed(space);
-              });
+          ->request(actor, rules_.request_timeout,
+                    api::watch_names{me(), kind, space})
+          .then([](const api::done&) {},
+                [this, space](const caf::error&) {
+                  space_links_.redo_failed(space);
+                });
 }
 
 // -- all ----------------------------------------------------------------------

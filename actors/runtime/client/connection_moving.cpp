@@ -65,18 +65,24 @@ bool connection::may_be_elsewhere() const {
 bool connection::outlive_stream() {
   if (outlived_)
     return true;
+  // No other node can take over, so the instances stay until this one ends.
+  if (node_.draining && !node_.distro) {
+    outlived_ = true;
+    ++tick_generation_;
+    return true;
+  }
   std::vector<service_key> kept;
   for (auto& [key, use] : services_) {
-    use.view = nullptr;
-    use.subscribed = !use.instances.empty();
-    if (use.subscribed)
-      kept.push_back(key);
+    use.subscribed = nullptr;
+    if (use.instances.empty())
+      continue;
+    use.subscribed = std::make_unique<subscription>();
+    kept.push_back(*key.key);
   }
   if (!may_be_elsewhere() || kept.empty())
     return false;
   outlived_ = true;
-  self_->delayed_send(self_, moved_kept,
-                      connection_tick{++tick_generation_});
+  self_->delayed_send(self_, moved_kept, connection_tick{++tick_generation_});
   for (const auto& key : kept)
     service_links_.with(
         key,
@@ -100,7 +106,7 @@ void connection::seen_elsewhere(const naming::service_view& view) {
       || !is_doubled(view, id_))
     return;
   found->second.instances.clear();
-  found->second.subscribed = false;
+  found->second.subscribed = nullptr;
   service_links_.with(
       view.key,
       [this](const api::service_actor& actor) {

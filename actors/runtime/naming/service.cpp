@@ -14,43 +14,17 @@
 #include "actors/core/base/backoff.hpp"
 #include "actors/core/naming/change_rules.hpp"
 #include "actors/runtime/base/accept.hpp"
-#include "actors/runtime/base/fan_out.hpp"
 #include "actors/runtime/base/key_text.hpp"
 #include "actors/runtime/base/monitors.hpp"
 #include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/naming/distro.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
+#include "actors/runtime/naming/service_steps.hpp"
+#include "actors/runtime/naming/service_watchers.hpp"
+#include "actors/runtime/naming/shared_id.hpp"
 #include "actors/runtime/watch/memory_events.hpp"
+#include "actors/scheduler/scheduler.hpp"
 #include "actors/trace/commands.hpp"
-
-namespace muster::runtime {
-
-namespace {
-
-/// Messages to oneself. Publish one view for all that changed meanwhile.
-struct flush_view {};
-/// Something may be due. Only the newest generation counts.
-struct service_tick {
-  std::uint64_t generation = 0;
-};
-/// The merge window is over: tell watchers.
-struct push_view {};
-struct push_more {};
-/// Try again to read what is stored.
-struct reload_stored {};
-/// Nobody can find this actor any more.
-struct retired_long_enough {};
-
-} // namespace
-
-} // namespace muster::runtime
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::flush_view)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::service_tick)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::push_view)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::push_more)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::reload_stored)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::retired_long_enough)
 
 namespace muster::runtime {
 
@@ -70,10 +44,18 @@ public:
   static constexpr const char* actor_name = "service";
 
   service(impl_actor::pointer self, service_parts parts);
+  ~service();
 
   template <class Answer, class M>
   caf::result<Answer> accept(const M& m) {
+    // Without other messages to merge, the view need not wait for its turn.
+    const bool flushes = !flush_sent_ && self_->mailbox().empty();
+    flush_sent_ = flush_sent_ || flushes;
     take<Answer>(m, reply{self_});
+    if (flushes && core_.dirty() && loaded_)
+      flush();
+    else if (flushes)
+      flush_sent_ = false;
     return caf::delegated<Answer>{};
   }
 
@@ -89,7 +71,7 @@ public:
     loading_ = false;
     load();
   }
-  std::size_t watchers() const { return hub_.size(); }
+  std::size_t watchers() const { return watchers_.size(); }
 
 private:
   using answer = std::variant<api::done, api::beat_answer, model::outcome>;
@@ -193,10 +175,9 @@ private:
   bool early_;
   naming::service_core core_;
   monitors monitored_;
-  /// Client ids by the connection that published.
-  std::unordered_map<caf::actor_addr, std::string> owners_;
-  watch::hub<caf::actor> hub_;
-  fan_out<api::service_fired> telling_;
+  /// Client ids by the connection that published, which is monitored.
+  std::unordered_map<caf::actor_addr, shared_id> owners_;
+  service_watchers watchers_;
   /// The last sampled request behind the next view, and behind the next push.
   trace_context view_cause_, push_cause_;
   trace_context own_cause_; ///< behind what other nodes are told next
@@ -205,10 +186,6 @@ private:
   std::vector<owed_answer> owed_;
   bool flush_sent_ = false;
   bool push_armed_ = false;
-  /// A view was published since watchers were told.
-  bool untold_ = false;
-  /// Watches that began since then.
-  std::vector<watch::hub<caf::actor>::fired> newcomers_;
   /// What the parent was told about hosts.
   std::optional<bool> present_;
 
@@ -243,9 +220,19 @@ service::service(impl_actor::pointer self, service_parts parts)
              && parts_.node.shown->open_since() == shown_services::not_yet),
       core_(parts_.slot->key(), rules_.service, now(),
             share_ ? &share_->sharing : nullptr),
-      monitored_(self), hub_(rules_.watches_max) {
+      monitored_(self), watchers_(rules_.watches_max) {
   core_.take_over(*parts_.slot->view(), now());
   load();
+}
+
+/// Ending a monitor walks through all of its target's. When the node stops,
+/// that would take time in the square of a connection's services.
+service::~service() {
+  if (parts_.node.draining)
+    monitored_.abandon();
+  else
+    for (const auto& [owner, id] : owners_)
+      self_->demonitor(owner);
 }
 
 // -- requests -----------------------------------------------------------------
@@ -267,9 +254,10 @@ void service::handle(const api::publish_instances& m, reply to) {
     to.fail(ok.error());
     return;
   }
-  if (m.owner) {
-    owners_.insert_or_assign(m.owner.address(), m.client_id);
-    monitored_.add(m.owner);
+  if (m.owner && !owners_.contains(m.owner.address())) {
+    owners_.emplace(m.owner.address(),
+                    share_id(m.owner.address().id(), m.client_id));
+    self_->monitor(m.owner);
   }
   spdlog::debug("client {} has {} instances in {}", m.client_id,
                 m.instances.size(), core_.key());
@@ -317,26 +305,19 @@ void service::handle(const api::change_service& m, reply to) {
 }
 
 void service::handle(const api::watch_service& m, reply to) {
-  static const std::vector<std::string> only_name{std::string{}};
-  const auto watchers_before = hub_.size();
-  if (const auto ok = hub_.watch({m.who.target, m.who.token}, only_name); !ok) {
+  if (const auto ok = watchers_.add(m.who); !ok) {
     to.fail(ok.error());
     return;
   }
-  // A first watch is followed by a notification of its own: Java's client
-  // subscribes anew after a break and does not read the answer.
-  if (hub_.size() > watchers_before) {
-    newcomers_.push_back({m.who.target, {m.who.token}});
-    arm_push();
-  }
+  arm_push();
   monitored_.add(m.who.target);
   core_.set_watched(true, now());
   to.deliver(parts_.slot->view());
 }
 
 void service::handle(const api::unwatch_service& m, reply to) {
-  hub_.unwatch({m.who.target, m.who.token}, {});
-  core_.set_watched(!hub_.empty(), now());
+  watchers_.remove(m.who);
+  core_.set_watched(!watchers_.empty(), now());
   schedule();
   to.deliver(api::done{});
 }
@@ -351,12 +332,12 @@ void service::on_down(const caf::down_msg& m) {
     // When this node stops, its clients connect to others or to its next
     // process: it is not said that they ended.
     if (m.reason != caf::exit_reason::user_shutdown)
-      core_.disconnect(owner->second, now());
+      core_.disconnect(*owner->second, now());
     owners_.erase(owner);
   }
   if (const auto target = caf::actor_cast<caf::actor>(m.source))
-    hub_.drop(target);
-  core_.set_watched(!hub_.empty(), now());
+    watchers_.drop(target);
+  core_.set_watched(!watchers_.empty(), now());
   changed();
 }
 
@@ -379,10 +360,9 @@ void service::flush() {
       parts_.node.shown->changed(parts_.slot);
     announce_view(parts_.node, core_.key(), view_cause_);
     tell_others();
-    untold_ = true;
-    if (!hub_.empty())
-      arm_push();
-    if (!hub_.empty() && view_cause_.is_sampled())
+    watchers_.outdate();
+    arm_push();
+    if (!watchers_.empty() && view_cause_.is_sampled())
       push_cause_ = view_cause_;
   }
   view_cause_ = own_cause_ = {};
@@ -400,36 +380,35 @@ void service::tell_presence() {
 }
 
 void service::arm_push() {
-  if (std::exchange(push_armed_, true))
+  if (!watchers_.needs_push() || std::exchange(push_armed_, true))
     return;
-  self_->delayed_send(self_, rules_.push_merge, push_view{});
+  const auto least =
+      watchers_.is_paced() ? watch::paced_view_period : milliseconds{0};
+  self_->delayed_send(self_, std::max(rules_.push_merge, least), push_view{});
 }
 
 void service::push() {
   if (api::naming_paused().pushes) {
-    newcomers_.clear(); // all are told afterwards
-    untold_ = true;
+    watchers_.outdate();
     self_->delayed_send(self_, service_tick_min, push_view{});
     return;
   }
   push_armed_ = false;
-  const bool idle = telling_.empty();
-  auto newcomers = std::exchange(newcomers_, {});
   api::service_fired event{{}, parts_.slot->view()};
   event.traced = trace::push_span(std::exchange(push_cause_, {}),
-                                  "push service", hub_.size());
-  if (std::exchange(untold_, false))
-    telling_.add({}, hub_.fire({}), std::move(event));
-  else
-    telling_.add("newcomers", std::move(newcomers), std::move(event));
-  if (idle)
+                                  "push service", watchers_.size());
+  if (watchers_.push(std::move(event)))
     push_more_now();
 }
 
 void service::push_more_now() {
-  telling_.step(rules_.fan_out_chunk);
-  if (!telling_.empty())
+  const auto pause = watchers_.step(rules_.fan_out_chunk);
+  if (!pause)
+    arm_push();
+  else if (*pause == milliseconds{0})
     self_->send(self_, push_more{});
+  else
+    self_->delayed_send(self_, *pause, push_more{});
 }
 
 // -- other nodes --------------------------------------------------------------
@@ -760,6 +739,7 @@ impl_actor::behavior_type
 run_service(impl_actor::stateful_pointer<holder<service>> self,
             const service_parts& parts) {
   auto& s = self->state.it.emplace(self, parts);
+  scheduling::add_trait(*self, scheduling::trait::runs_on_caller);
   drop_unexpected(self);
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
   using api::done;

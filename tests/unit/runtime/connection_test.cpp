@@ -646,3 +646,92 @@ TEST_CASE("connection: who stayed long after it was asked ends as others do") {
   f.run();
   CHECK(f.shown().empty());
 }
+
+namespace {
+
+std::vector<naming::instance_ptr> many_instances(std::size_t count) {
+  std::vector<naming::instance_ptr> all;
+  for (std::size_t port = 1; port <= count; ++port)
+    all.push_back(at("1.1.1.1", static_cast<std::uint16_t>(port)));
+  return all;
+}
+
+} // namespace
+
+TEST_CASE("connection: a large list waits for the previous acknowledgment") {
+  fixture f;
+  REQUIRE(f.publish(many_instances(300)));
+  REQUIRE(f.subscribe());
+  f.pass(50ms);
+  REQUIRE(f.sink->pushes.size() == 1);
+  for (const std::size_t count : {301U, 302U}) {
+    REQUIRE(f.publish(many_instances(count)));
+    f.pass(100ms);
+  }
+  CHECK(f.sink->pushes.size() == 1);
+  f.answer(0);
+  CHECK(f.pushed(1).service->hosts.size() == 302);
+
+  // The retry of a push that is never acknowledged has the newest list.
+  REQUIRE(f.publish(many_instances(303)));
+  f.pass(6100ms);
+  CHECK(f.pushed(2).service->hosts.size() == 303);
+  f.answer(2);
+  f.pass(1s);
+  CHECK(f.sink->pushes.size() == 3);
+}
+
+TEST_CASE("connection: a list is pushed only if its instances have changed") {
+  fixture f;
+  const auto other = f.connect("other", std::make_shared<recording_sink>());
+  const auto pushes_after = [&](const auto& to, const auto& message) {
+    REQUIRE(f.ask<api::done>(to, message));
+    f.pass(100ms);
+    f.answer(f.sink->pushes.size() - 1);
+    return f.sink->pushes.size();
+  };
+  REQUIRE(f.subscribe());
+  const api::client_publish same{{}, key, {at("1.1.1.1")}};
+  CHECK(pushes_after(f.conn, same) == 1);
+  CHECK(pushes_after(f.conn, same) == 1);
+  CHECK(pushes_after(other, same) == 1);
+  CHECK(pushes_after(f.conn, api::client_retract{{}, key}) == 1);
+  auto heavier = std::make_shared<naming::instance>(*at("1.1.1.1"));
+  heavier->weight = 2;
+  CHECK(pushes_after(f.conn, api::client_publish{{}, key, {heavier}}) == 2);
+  CHECK(pushes_after(other, api::client_retract{{}, key}) == 3);
+  CHECK(pushes_after(f.conn, same) == 4);
+  CHECK(pushes_after(f.conn, api::client_retract{{}, key}) == 5);
+  CHECK(f.pushed(4).service->hosts.empty());
+}
+
+TEST_CASE("service: paced pushes reach everybody despite constant changes") {
+  fixture f;
+  REQUIRE(f.publish(many_instances(1000)));
+  const auto slot = f.services.find(key.view());
+  std::vector<told> watchers(100);
+  for (auto& each : watchers)
+    REQUIRE(f.ask<naming::service_view_ptr>(
+        slot->actor(), api::watch_service{{f.watcher(each), 0}}));
+  const auto notified = [&] {
+    return std::ranges::count_if(
+        watchers, [](const told& each) { return !each.services.empty(); });
+  };
+  f.pass(50ms);
+  CHECK(notified() == 5);
+
+  // The test's clock allows one slice per step, so a push takes 20 steps.
+  for (int change = 0; change < 25; ++change) {
+    REQUIRE(f.ask<api::done>(slot->actor(),
+                             publish("2.2.2." + std::to_string(change))));
+    f.pass(50ms);
+  }
+  CHECK(notified() == 100);
+  CHECK(watchers.back().services.front().view->hosts.size() > 1000);
+  f.pass(5s);
+  for (const auto& each : watchers) {
+    CHECK(each.services.back().view == slot->view());
+    CHECK(each.services.size() <= 3);
+  }
+  f.stop();
+}
