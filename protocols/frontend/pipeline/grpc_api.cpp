@@ -95,6 +95,8 @@ public:
 
   boost::asio::awaitable<void> run() {
     auto& call = *call_;
+    if (from_->is_excess() && call.method_.needs.is_rate_limited())
+      co_return respond(fail(errc::resource_exhausted, rpc::overload_text));
     auto found = call.begin_admission(from_->request());
     if (!found)
       co_return respond(std::unexpected(std::move(found.error())));

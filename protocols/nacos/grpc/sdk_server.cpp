@@ -26,6 +26,7 @@ rpc::server_settings shell_settings(const sdk_server_settings& s) {
   out.message_bytes_max = s.message_bytes_max * escape_room + envelope_bytes;
   out.memory_bytes_max = s.memory_bytes_max;
   out.calls_max = s.calls_max;
+  out.overload = s.overload;
   out.streams = s.streams;
   out.pings = s.keepalive;
   out.send_budget = s.send_budget;
@@ -38,7 +39,7 @@ struct sdk_server::impl {
   impl(api::node& n, const sdk_server_settings& s)
       : clients(std::make_shared<registry>()),
         limits(s.fuzzy_configs, s.fuzzy_services),
-        streams{n,       *clients, limits, s.rules, {s.auth, n, s.authn},
+        streams{n,         *clients, limits, s.rules, {s.auth, n, s.authn},
                 s.traffic, s.audit},
         metrics(std::make_shared<call_metrics>(
             [all = clients] { return all->size(); }, s.threads)),
@@ -48,14 +49,14 @@ struct sdk_server::impl {
   }
 
   rpc::method_table methods() {
-    return {{"/Request/request",
-             rpc::unary_handler([this](rpc::unary_call& call) {
-               serve_unary(unary, call);
-             })},
-            {"/BiRequestStream/requestBiStream",
-             rpc::stream_handler([this](std::shared_ptr<rpc::stream> stream) {
-               return std::make_shared<bi_stream>(streams, std::move(stream));
-             })}};
+    return {
+        {"/Request/request", rpc::unary_handler([this](rpc::unary_call& call) {
+           serve_unary(unary, call);
+         })},
+        {"/BiRequestStream/requestBiStream",
+         rpc::stream_handler([this](std::shared_ptr<rpc::stream> stream) {
+           return std::make_shared<bi_stream>(streams, std::move(stream));
+         })}};
   }
 
   const std::shared_ptr<registry> clients; ///< shared with a scrape
@@ -104,8 +105,8 @@ std::shared_ptr<prometheus::Collectable> sdk_server::metrics() const {
 }
 
 std::shared_ptr<api::client_streams> sdk_server::streams() const {
-  return std::make_shared<remote::streams>(
-    impl_->clients, impl_->streams.node.time(), port());
+  return std::make_shared<remote::streams>(impl_->clients,
+                                           impl_->streams.node.time(), port());
 }
 
 void sdk_server::wait_empty(milliseconds at_most) const {

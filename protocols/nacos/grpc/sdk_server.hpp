@@ -32,6 +32,7 @@ struct sdk_server_settings {
   /// Of requests that are being received, all clients together.
   std::size_t memory_bytes_max = 1U << 30U;
   std::size_t calls_max = 50'000;
+  rpc::overload_rules overload;
   std::size_t threads = 2;
   /// Bytes of requests being worked on, all clients together.
   std::size_t bytes_max = 512U << 20U;

@@ -23,6 +23,7 @@
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/request_audit.hpp"
 #include "protocols/nacos/grpc/resources.hpp"
+#include "protocols/transport/grpc/overload.hpp"
 
 namespace muster::nacos::remote {
 
@@ -167,6 +168,9 @@ std::optional<reply> job::open() {
   if (auto refused = check_sender())
     return refused;
   // Before anything of the body is read.
+  if (call_.is_excess() && type_->needs.is_rate_limited())
+    return failure(type_->answer, code::busy, rpc::overload_text,
+                   type_->failure_members);
   if (const auto over = chain().limit_address(view()))
     return refusal_of(*over);
   if (auto refused = read_body())

@@ -40,6 +40,9 @@ public:
       const std::function<void(std::string_view, std::string_view)>& each)
       const = 0;
   virtual std::string_view request() const noexcept = 0;
+  /// Whether the port is overloaded and this connection has more than its share
+  /// of calls. The product refuses such a call, unless it is a health check.
+  virtual bool is_excess() const noexcept = 0;
 
   /// Metadata of the answer, for its head or its end; before `finish` or
   /// `fail`. Names in lower case; values of "-bin" in base64.

@@ -21,7 +21,8 @@ struct server_core {
   server_core(server_settings s, method_table m)
       : settings(std::move(s)), methods(std::move(m)),
         calls(settings.calls_max), bytes(settings.memory_bytes_max),
-        shares(bytes, 2 * settings.message_bytes_max) {}
+        shares(bytes, 2 * settings.message_bytes_max),
+        overload(settings.overload) {}
 
   const server_settings settings;
   const method_table methods;
@@ -29,6 +30,7 @@ struct server_core {
   common::permits bytes; ///< bytes of messages that are being received
   /// The shares of `bytes`. A compressed message is held in both forms.
   common::receive_shares shares;
+  overload_detector overload;
 };
 
 /// The headers that start every response.
@@ -69,6 +71,13 @@ private:
   /// It needs no limit: a stream enters it once to send, and once to close.
   common::batch_queue<std::shared_ptr<stream_exchange>> waiting_{
       std::numeric_limits<std::size_t>::max()};
+};
+
+/// The calls that an event loop has read since it last polled its sockets. The
+/// last of them has waited at least as long as the round has lasted.
+struct loop_round {
+  overload_detector::time_point began;
+  std::size_t calls = 0;
 };
 
 } // namespace muster::rpc

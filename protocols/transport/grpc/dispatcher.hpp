@@ -11,6 +11,7 @@ namespace muster::rpc {
 /// refused at once. On the connection's thread, whose outbox it is.
 std::shared_ptr<http2::exchange>
 begin_call(const std::shared_ptr<server_core>& core,
-           const std::shared_ptr<outbox>& home, http2::stream& to);
+           const std::shared_ptr<outbox>& home,
+           const std::shared_ptr<loop_round>& round, http2::stream& to);
 
 } // namespace muster::rpc

@@ -76,8 +76,10 @@ greeter::greeter(std::shared_ptr<server_core> core, net::executor thread)
     : core_(std::move(core)),
       sessions_(std::make_shared<http2::worker>(
           settings_of(core_->settings),
-          [core = core_, home = std::make_shared<outbox>(thread)](
-              http2::stream& to) { return begin_call(core, home, to); })) {}
+          [core = core_, home = std::make_shared<outbox>(thread),
+           round = std::make_shared<loop_round>()](http2::stream& to) {
+            return begin_call(core, home, round, to);
+          })) {}
 
 std::function<asio::awaitable<void>()>
 greeter::welcome(tcp_socket socket, net::admission::place place) {

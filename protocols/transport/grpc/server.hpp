@@ -11,6 +11,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/transport/grpc/call.hpp"
+#include "protocols/transport/grpc/overload.hpp"
 
 namespace muster::common {
 class io_pool;
@@ -61,6 +62,7 @@ struct server_settings {
   std::uint32_t connection_calls_max = 1'000;
   /// Unary calls being worked on; more are refused (RESOURCE_EXHAUSTED).
   std::size_t calls_max = 50'000;
+  overload_rules overload;
   /// For a unary call to arrive whole.
   milliseconds receive_timeout{60'000};
   stream_limits streams;

@@ -63,6 +63,8 @@ void unary_exchange::on_end() {
         {errc::unimplemented, "a unary call must have a request message"});
   if (!core_->calls.take())
     return stop_with({errc::resource_exhausted, "too many calls at a time"});
+  received_ = to_->turn_began();
+  is_excess_ = core_->overload.is_excess(to_->open_streams(), received_);
   if (is_small())
     return handle({});
   common::io_pool::spawn_here(
@@ -120,6 +122,9 @@ void unary_exchange::stop_with(const error& status) {
 
 template <class F>
 void unary_exchange::answer(F f) {
+  if (const auto calls = core_->calls.in_use();
+      calls >= core_->settings.overload.calls)
+    core_->overload.observe(received_, std::chrono::steady_clock::now(), calls);
   core_->calls.give();
   auto me = std::move(self_);
   if (thread_.running_in_this_thread()) {

@@ -38,6 +38,7 @@ public:
     });
   }
   std::string_view request() const noexcept override { return request_; }
+  bool is_excess() const noexcept override { return is_excess_; }
   void add_header(std::string_view name, std::string_view value) override {
     metadata().head.add(name, value);
   }
@@ -79,6 +80,8 @@ private:
   std::string_view request_; ///< in `reader_`
   bool has_request_ = false;
   const bool has_deadline_;
+  bool is_excess_ = false;
+  net::io_time received_;                     ///< when the request was complete
   std::atomic<bool> over_{false};             ///< nobody waits for a response
   std::unique_ptr<answer_metadata> metadata_; ///< most responses have none
   std::shared_ptr<unary_exchange> self_;

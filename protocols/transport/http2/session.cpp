@@ -120,7 +120,12 @@ void session::on_writable() {
 /// Sends at the end of this turn, or else in a new turn after the thread's
 /// queued work, which may produce more output for this client.
 void session::send_soon() {
-  if (in_turn_ || phase_ == phase::closed || std::exchange(turn_due_, true))
+  if (!in_turn_)
+    post_turn();
+}
+
+void session::post_turn() {
+  if (phase_ == phase::closed || std::exchange(turn_due_, true))
     return;
   asio::post(to_.socket().get_executor(), [me = shared_from_this()] {
     me->turn_due_ = false;
@@ -191,6 +196,11 @@ void session::write_all() {
     const auto is_full = out_.size() >= home_->settings.out_bytes_max;
     if (!write_out() || !is_full)
       break;
+    // A large response yields to other connections. A GOAWAY must not wait.
+    if (!draining_ && !leaving_) {
+      post_turn();
+      break;
+    }
   }
   if (!out_.empty())
     return;

@@ -58,6 +58,7 @@ private:
   void wait_writable();
   void on_writable();
   void send_soon();
+  void post_turn();
   void begin_turn();
   void end_turn();
 

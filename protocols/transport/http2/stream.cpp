@@ -17,6 +17,14 @@ net::executor stream::thread() const {
   return session_.to_.socket().get_executor();
 }
 
+std::size_t stream::open_streams() const noexcept {
+  return session_.streams_.size();
+}
+
+net::io_time stream::turn_began() const noexcept {
+  return session_.now_;
+}
+
 void stream::ask_for_body() {
   if (closed_ || responded_)
     return;

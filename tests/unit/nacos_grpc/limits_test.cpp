@@ -30,7 +30,8 @@ namespace {
 constexpr std::string_view names[] = {"ConfigQuery", "ConfigPublish"};
 
 struct limited_node {
-  explicit limited_node(const common::traffic_limits& limits)
+  explicit limited_node(const common::traffic_limits& limits,
+                        const rpc::overload_rules& overload = {})
       : traffic(
           std::make_shared<common::traffic_control>(limits, names, time)) {
     runtime::node_options options;
@@ -43,6 +44,7 @@ struct limited_node {
     settings.address = "127.0.0.1";
     settings.port = 0;
     settings.traffic = traffic;
+    settings.overload = overload;
     auto opened = sdk_server::open(*node, node->system(), settings);
     REQUIRE(opened);
     sdk = std::move(*opened);
@@ -171,4 +173,17 @@ TEST_CASE("SDK limits: a client too many sees its stream end") {
     std::this_thread::yield();
   sdk_client third(node);
   CHECK(third.stream->receive(20s));
+}
+
+TEST_CASE("SDK limits: overload refuses requests, but no health check") {
+  // The port is always overloaded, and the SDK's stream uses up its share.
+  limited_node node(
+      {}, {.delay = 0ms, .calls = 0, .hold = 1h, .connection_calls = 1});
+  sdk_client client(node);
+  REQUIRE(client.stream->receive(20s));
+  const auto refused = client.query();
+  CHECK(refused.type == "ConfigQueryResponse");
+  CHECK(refused.code == 503);
+  CHECK(refused.message == "the server is overloaded; retry later");
+  CHECK(client.ask("HealthCheckRequest").code == 0);
 }
