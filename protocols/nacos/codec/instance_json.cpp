@@ -21,12 +21,14 @@ constexpr unsigned cache_ms = 10'000;
 
 /// Java leaves the generator's name out if there is metadata without it; the
 /// recorded answers do so too.
-void write_generator(json_out& out, const naming::metadata_map& metadata) {
-  const auto it = metadata.find(id_generator_key);
-  if (it != metadata.end())
-    out.member("instanceIdGenerator", it->second);
-  else if (metadata.empty())
-    out.member("instanceIdGenerator", "simple");
+void append_generator(std::string& to, const naming::metadata_map& metadata) {
+  if (metadata.empty()) {
+    to += R"(,"instanceIdGenerator":"simple")";
+  } else if (const auto it = metadata.find(id_generator_key);
+             it != metadata.end()) {
+    to += R"(,"instanceIdGenerator":)";
+    common::append_json_string(to, it->second);
+  }
 }
 
 void write_head(json_out& out, const key_view& key, std::string_view grouped,
@@ -113,25 +115,36 @@ void write_instance(json_out& out, const naming::instance& instance,
                     bool with_valid) {
   const auto times = heartbeat_times(instance.metadata);
   const auto healthy = show_healthy || instance.healthy;
-  out.object()
-      .member("instanceId", instance.instance_id)
-      .member("ip", instance.ip)
-      .member("port", instance.port)
-      .member("weight", instance.weight)
-      .member("healthy", healthy);
+  // Lists repeat these keys for each instance, so they are not escaped anew.
+  thread_local std::string text;
+  text.clear();
+  const auto add = [](std::string_view key, const auto& value) {
+    text += key;
+    json_out(text).value(value);
+  };
+  add(R"({"instanceId":)", instance.instance_id);
+  add(R"(,"ip":)", instance.ip);
+  add(R"(,"port":)", instance.port);
+  if (instance.weight == 1.0)
+    text += R"(,"weight":1.0)";
+  else
+    add(R"(,"weight":)", instance.weight);
+  add(R"(,"healthy":)", healthy);
   if (with_valid)
-    out.member("valid", healthy);
-  out.member("enabled", instance.enabled)
-      .member("ephemeral", instance.ephemeral)
-      .member("clusterName", instance.cluster)
-      .member("serviceName", grouped)
-      .key("metadata");
-  write_metadata(out, instance.metadata);
-  out.member("instanceHeartBeatInterval", times.interval.count())
-      .member("instanceHeartBeatTimeOut", times.timeout.count())
-      .member("ipDeleteTimeout", times.remove_after.count());
-  write_generator(out, instance.metadata);
-  out.end();
+    add(R"(,"valid":)", healthy);
+  add(R"(,"enabled":)", instance.enabled);
+  add(R"(,"ephemeral":)", instance.ephemeral);
+  add(R"(,"clusterName":)", instance.cluster);
+  add(R"(,"serviceName":)", grouped);
+  text += R"(,"metadata":)";
+  json_out metadata(text);
+  write_metadata(metadata, instance.metadata);
+  add(R"(,"instanceHeartBeatInterval":)", times.interval.count());
+  add(R"(,"instanceHeartBeatTimeOut":)", times.timeout.count());
+  add(R"(,"ipDeleteTimeout":)", times.remove_after.count());
+  append_generator(text, instance.metadata);
+  text += '}';
+  out.raw(text);
 }
 
 void write_service_info(json_out& out, const naming::service_view& view,

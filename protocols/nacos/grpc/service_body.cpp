@@ -27,7 +27,9 @@ service_body(const naming::service_view& view, std::string_view clusters,
       render(view, clusters, healthy_only));
   if (auto kept = view.rendered.find(common::service_slot::grpc_list))
     return kept;
-  return view.rendered.keep(common::service_slot::grpc_list, render(view, {}, false));
+  auto made = render(view, {}, false);
+  made.shrink_to_fit(); // it stays as long as the view
+  return view.rendered.keep(common::service_slot::grpc_list, std::move(made));
 }
 
 } // namespace muster::nacos::remote
