@@ -45,8 +45,12 @@ target_link_libraries(muster_application
     muster_protocols_muster)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.
+muster_library(muster_huge_pages SOURCES huge_pages.cpp)
+target_link_libraries(muster_application PRIVATE muster_huge_pages)
 if(NOT MUSTER_SANITIZE)
   target_link_libraries(muster_application PUBLIC ${MUSTER_TCMALLOC})
+  target_link_libraries(muster_huge_pages PRIVATE ${MUSTER_TCMALLOC})
+  target_compile_definitions(muster_huge_pages PRIVATE MUSTER_HAS_TCMALLOC)
 endif()
 
 # The sample server in the tests has the same main().

@@ -7,6 +7,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/node/huge_pages.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "actors/node/settings/memory_shares.hpp"
 
@@ -32,6 +33,10 @@ void fit_resources(loaded_settings& loaded) {
   const auto& s = loaded.values;
   const auto limit = s.memory.limit != 0 ? std::optional(s.memory.limit)
                                          : cgroup_memory_limit();
+  // Huge pages keep more freed memory resident, which a small limit cannot
+  // bear.
+  if (!limit || *limit > (std::uint64_t{1} << 30U))
+    use_huge_pages();
   if (!limit) {
     spdlog::info("resources: {} CPU(s), no memory limit", usable_cpus());
     return;
