@@ -5,7 +5,7 @@
 #include <caf/actor_system.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/core/naming/client_list.hpp"
+#include "actors/core/naming/moved_clients.hpp"
 #include "actors/core/watch/push_pace.hpp"
 #include "actors/runtime/base/key_text.hpp"
 #include "actors/runtime/client/spawn_connection.hpp"
@@ -249,8 +249,9 @@ void connection::service_seen(const service_key& key,
   if (to == nullptr || (to->view && !is_news(*to, *view)))
     return;
   const auto before = std::exchange(to->view, std::move(view));
-  // After a node's failure, its clients register the same instances again.
-  if (to->pushed && before && naming::lists_same_instances(*before, *to->view))
+  // A failover would push every list again. Like Nacos, a node does push when
+  // a client repeats its registration there.
+  if (to->pushed && before && naming::only_clients_moved(*before, *to->view))
     return;
   to->held_back = to->view->hosts.size() >= watch::large_list_instances
                   && items_.contains(push_key_of(key));

@@ -681,28 +681,38 @@ TEST_CASE("connection: a large list waits for the previous acknowledgment") {
   CHECK(f.sink->pushes.size() == 3);
 }
 
-TEST_CASE("connection: a list is pushed only if its instances have changed") {
+TEST_CASE("connection: a move of a client to another node is not pushed") {
   fixture f;
-  const auto other = f.connect("other", std::make_shared<recording_sink>());
-  const auto pushes_after = [&](const auto& to, const auto& message) {
-    REQUIRE(f.ask<api::done>(to, message));
-    f.pass(100ms);
-    f.answer(f.sink->pushes.size() - 1);
-    return f.sink->pushes.size();
-  };
   REQUIRE(f.subscribe());
-  const api::client_publish same{{}, key, {at("1.1.1.1")}};
-  CHECK(pushes_after(f.conn, same) == 1);
-  CHECK(pushes_after(f.conn, same) == 1);
-  CHECK(pushes_after(other, same) == 1);
-  CHECK(pushes_after(f.conn, api::client_retract{{}, key}) == 1);
-  auto heavier = std::make_shared<naming::instance>(*at("1.1.1.1"));
-  heavier->weight = 2;
-  CHECK(pushes_after(f.conn, api::client_publish{{}, key, {heavier}}) == 2);
-  CHECK(pushes_after(other, api::client_retract{{}, key}) == 3);
-  CHECK(pushes_after(f.conn, same) == 4);
-  CHECK(pushes_after(f.conn, api::client_retract{{}, key}) == 5);
-  CHECK(f.pushed(4).service->hosts.empty());
+  auto version = f.services.find(key.view())->view()->version;
+  const auto host = [](std::uint64_t node, double weight = 1) {
+    auto one = std::make_shared<naming::instance>(*at("1.1.1.1"));
+    one->weight = weight;
+    return std::make_shared<const naming::hosted_instance>(
+        one, one, "client-" + std::to_string(node),
+        std::make_shared<const naming::origin>(
+            1, naming::node_life{node_id{node}, 1}));
+  };
+  const auto is_pushed = [&](const naming::host_list& hosts) {
+    auto view = std::make_shared<naming::service_view>();
+    view->key = key;
+    view->version = ++version;
+    view->hosts = hosts;
+    const auto before = f.sink->pushes.size();
+    caf::anon_send(caf::actor_cast<caf::actor>(f.conn),
+                   api::service_fired{{}, view});
+    f.run();
+    return f.sink->pushes.size() > before;
+  };
+  CHECK(is_pushed({host(1)}));
+  const auto first = host(1);
+  const auto second = host(2);
+  CHECK(is_pushed({first})); // repeated at the same node
+  CHECK_FALSE(is_pushed({first, second}));
+  CHECK_FALSE(is_pushed({second}));
+  CHECK_FALSE(is_pushed({host(3)}));
+  CHECK(is_pushed({host(1, 2)}));
+  CHECK(is_pushed({}));
 }
 
 TEST_CASE("service: paced pushes reach everybody despite constant changes") {
