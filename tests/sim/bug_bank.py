@@ -30,7 +30,9 @@ RELEASE = ROOT / "build/release"
 PATCHES = ROOT / "tests/sim/bugs"
 
 BUILT = ("actors/core/cluster", "actors/core/raft", "tests/sim/groups", "tests/sim/model",
-         "tests/sim/raft", "tests/sim/tool")
+         "tests/sim/raft")
+# The other programs in its folder stay out, because the first main() would win.
+MAIN = "tests/sim/tool/main.cpp"
 # All the rest. Their unity batches also define what is built here; the first definition wins.
 LIBRARIES = (RELEASE / "actors/core/libmuster_core.a",
              RELEASE / "actors/core/model/ai/libmuster_core_ai.a",
@@ -96,8 +98,8 @@ def common_sources():
     alone = {name for patch in PATCHES.glob("*.patch") for name in changed_by(patch)}
     names = [str(path.relative_to(ROOT))
              for folder in BUILT for path in sorted((ROOT / folder).rglob("*.cpp"))]
-    alone.add("tests/sim/tool/main.cpp")
     sources = [(ROOT / name, name) for name in names if name in alone]
+    sources.append((ROOT / MAIN, MAIN))
     for top in ("actors", "tests"):
         joined = BANK / f"{top}.cpp"
         joined.write_text("".join(f'#include "{name}"\n' for name in names
