@@ -68,6 +68,8 @@ RATES = [
     Rate("traces-publish", "http-publish", {PLAIN: 0.9}, settings=TRACES),
     Rate("cluster-publish", "http-publish", {"etcd": 1.5, "r-nacos": 1.5}, nodes=NODES,
          groups=GROUPS),
+    # All writes go to one Raft group, as they do in etcd.
+    Rate("cluster-publish-one", "http-publish", {"etcd": 1.5}, nodes=NODES),
     Rate("cluster-publish-256", "http-publish", {"etcd": 1.5, "r-nacos": 1.5}, conns=256,
          nodes=NODES, groups=GROUPS),
     Rate("cluster-get", "http-get", {"r-nacos": 1.5}, fill="fill-configs", nodes=NODES,
