@@ -51,9 +51,7 @@ caf::error too_many_services() {
                       "this connection has reached its limit of services"});
 }
 
-config_key group_of(const config_key& key) {
-  return {key.space, key.group, {}};
-}
+config_key group_of(const config_key& key) { return {key.space, key.group, {}}; }
 
 watch::push_core::limits push_limits(const naming_settings& rules) {
   watch::push_core::limits out;
@@ -76,12 +74,16 @@ api::push_tallies* tallies_of(watch::push_kind kind) {
 connection::connection(connection_impl::pointer self, node_context& node,
                        api::client_info info,
                        std::shared_ptr<api::push_sink> sink)
-    : self_(self), node_(node), rules_(node.naming),
-      id_(std::move(info.connection_id)), sink_(std::move(sink)),
-      service_links_(self, service_hooks()), group_links_(self, group_hooks()),
-      space_links_(self, space_hooks()),
-      pushes_(push_limits(rules_), now() + settle_time),
-      liveness_({rules_.idle_before_probe, rules_.probe_timeout}, now()) {
+  : self_(self),
+    node_(node),
+    rules_(node.naming),
+    id_(std::move(info.connection_id)),
+    sink_(std::move(sink)),
+    service_links_(self, service_hooks()),
+    group_links_(self, group_hooks()),
+    space_links_(self, space_hooks()),
+    pushes_(push_limits(rules_), now() + settle_time),
+    liveness_({rules_.idle_before_probe, rules_.probe_timeout}, now()) {
   schedule();
 }
 
@@ -163,10 +165,8 @@ caf::result<api::done> connection::publish(const api::client_publish& m) {
   // Counts from when it is sent: if the service's actor dies before it answers,
   // its successor is told.
   leave_to_service(
-      m.key, api::publish_instances{m.meta, id_, me().target, m.instances},
-      [instances = m.instances](service_use& use) {
-        use.instances = instances;
-      });
+    m.key, api::publish_instances{m.meta, id_, me().target, m.instances},
+    [instances = m.instances](service_use& use) { use.instances = instances; });
   return caf::delegated<api::done>{};
 }
 
@@ -211,8 +211,7 @@ connection::subscribe(const api::client_subscribe& m) {
   return caf::delegated<naming::service_view_ptr>{};
 }
 
-caf::result<api::done>
-connection::unsubscribe(const api::client_unsubscribe& m) {
+caf::result<api::done> connection::unsubscribe(const api::client_unsubscribe& m) {
   alive();
   const auto found = services_.find(m.key);
   if (found == services_.end())
@@ -290,15 +289,15 @@ void connection::ask_group(const config_key& group, std::shared_ptr<joint> job,
   const auto ask = [this, group, job, failed, message = std::move(message),
                     on_done](const api::config_group_actor& actor) {
     self_->request(actor, rules_.request_timeout, message)
-        .then(
-            [this, group, job, on_done](const api::done&) {
-              auto& use = groups_[group];
-              --use.in_progress;
-              on_done(use);
-              job->settle();
-              tidy_group(group);
-            },
-            [failed](const caf::error& e) { failed(api::from_caf(e)); });
+      .then(
+        [this, group, job, on_done](const api::done&) {
+          auto& use = groups_[group];
+          --use.in_progress;
+          on_done(use);
+          job->settle();
+          tidy_group(group);
+        },
+        [failed](const caf::error& e) { failed(api::from_caf(e)); });
   };
   group_links_.with(group, ask, failed);
 }
@@ -453,8 +452,7 @@ void connection::remove_watch(name_watch& w) {
 
 /// The watch counts before the namespace actor confirms it. All watches of a
 /// kind share one subscription there, which a cancellation must not end now.
-caf::result<api::done>
-connection::watch_names(const api::client_watch_names& m) {
+caf::result<api::done> connection::watch_names(const api::client_watch_names& m) {
   alive();
   auto* entry = find_watch(m.kind, m.space, m.pattern);
   if (!entry)
@@ -475,15 +473,15 @@ connection::watch_names(const api::client_watch_names& m) {
     to->deliver(d);
   };
   space_links_.with(
-      m.space,
-      [this, m, registered, failed](const caf::actor& actor) {
-        self_
-            ->request(actor, rules_.request_timeout,
-                      api::watch_names{me(), m.kind, m.space})
-            .then(registered,
-                  [failed](const caf::error& e) { failed(api::from_caf(e)); });
-      },
-      failed);
+    m.space,
+    [this, m, registered, failed](const caf::actor& actor) {
+      self_
+        ->request(actor, rules_.request_timeout,
+                  api::watch_names{me(), m.kind, m.space})
+        .then(registered,
+              [failed](const caf::error& e) { failed(api::from_caf(e)); });
+    },
+    failed);
   return caf::delegated<api::done>{};
 }
 
@@ -498,19 +496,19 @@ connection::unwatch_names(const api::client_unwatch_names& m) {
     return api::done{};
   auto to = share(reply{self_});
   space_links_.with(
-      m.space,
-      [this, m, to](const caf::actor& actor) {
-        self_
-            ->request(actor, rules_.request_timeout,
-                      api::unwatch_names{me(), m.kind, m.space})
-            .then(
-                [this, to, space = m.space](const api::done& d) {
-                  to->deliver(d);
-                  space_links_.tidy(space);
-                },
-                fail_with(to));
-      },
-      [to](const error& e) { to->fail(e); });
+    m.space,
+    [this, m, to](const caf::actor& actor) {
+      self_
+        ->request(actor, rules_.request_timeout,
+                  api::unwatch_names{me(), m.kind, m.space})
+        .then(
+          [this, to, space = m.space](const api::done& d) {
+            to->deliver(d);
+            space_links_.tidy(space);
+          },
+          fail_with(to));
+    },
+    [to](const error& e) { to->fail(e); });
   return caf::delegated<api::done>{};
 }
 
@@ -666,17 +664,17 @@ void connection::tick(const connection_tick& m) {
   }
   tick_at_.reset();
   switch (liveness_.tick(now())) {
-  case watch::liveness::verdict::alive:
-    break;
-  case watch::liveness::verdict::probe: {
-    api::push_item item;
-    item.key = probe_key;
-    push(watch::push_kind::probe, std::move(item));
-    break;
-  }
-  case watch::liveness::verdict::dead:
-    close("the client did not respond to a probe");
-    return;
+    case watch::liveness::verdict::alive:
+      break;
+    case watch::liveness::verdict::probe: {
+      api::push_item item;
+      item.key = probe_key;
+      push(watch::push_kind::probe, std::move(item));
+      break;
+    }
+    case watch::liveness::verdict::dead:
+      close("the client did not respond to a probe");
+      return;
   }
   carry_out(pushes_.tick(now()));
 }
@@ -689,7 +687,7 @@ void connection::schedule() {
   // In whole seconds: silent clients are probed many at a time, and a burst
   // costs a fraction of as many single wake-ups of clock, worker and socket.
   steady_time due =
-      std::chrono::ceil<std::chrono::seconds>(liveness_.next_due());
+    std::chrono::ceil<std::chrono::seconds>(liveness_.next_due());
   if (const auto push_due = pushes_.next_due())
     due = std::min(due, *push_due);
   // What is overdue must not put off the tick that is on its way.
@@ -717,26 +715,26 @@ run_connection(connection_impl::stateful_pointer<holder<connection>> self,
   drop_unexpected(self);
   self->set_down_handler([&c](const caf::down_msg& m) { c.on_down(m); });
   return {
-      [&c](const api::client_publish& m) { return c.publish(m); },
-      [&c](const api::client_retract& m) { return c.retract(m); },
-      [&c](const api::client_subscribe& m) { return c.subscribe(m); },
-      [&c](const api::client_unsubscribe& m) { return c.unsubscribe(m); },
-      [&c](const api::client_listen& m) { return c.listen(m); },
-      [&c](const api::list_watches& m) { return c.watches(m); },
-      [&c](const api::client_watch_names& m) { return c.watch_names(m); },
-      [&c](const api::client_unwatch_names& m) { return c.unwatch_names(m); },
-      [&c](const api::client_sync_names& m) { c.sync_names(m); },
-      [&c](const api::client_reset& m) { c.reset(m); },
-      [&c](const api::push_answered& m) { c.answered(m); },
-      [&c](api::client_active) { c.alive(); },
-      [&c](api::stream_closed) { c.client_ended(); },
-      [&c](const api::config_fired& m) { c.fired(m); },
-      [&c](const api::publish_refused& m) { c.refused(m); },
-      [&c](const api::service_fired& m) { c.fired(m); },
-      [&c](const api::name_fired& m) { c.fired(m); },
-      [&c](const connection_tick& m) { c.tick(m); },
-      [&c](const push_later& m) { c.push_now(m); },
-      [&c](const retry_link& m) { c.retry(m); },
+    [&c](const api::client_publish& m) { return c.publish(m); },
+    [&c](const api::client_retract& m) { return c.retract(m); },
+    [&c](const api::client_subscribe& m) { return c.subscribe(m); },
+    [&c](const api::client_unsubscribe& m) { return c.unsubscribe(m); },
+    [&c](const api::client_listen& m) { return c.listen(m); },
+    [&c](const api::list_watches& m) { return c.watches(m); },
+    [&c](const api::client_watch_names& m) { return c.watch_names(m); },
+    [&c](const api::client_unwatch_names& m) { return c.unwatch_names(m); },
+    [&c](const api::client_sync_names& m) { c.sync_names(m); },
+    [&c](const api::client_reset& m) { c.reset(m); },
+    [&c](const api::push_answered& m) { c.answered(m); },
+    [&c](api::client_active) { c.alive(); },
+    [&c](api::stream_closed) { c.client_ended(); },
+    [&c](const api::config_fired& m) { c.fired(m); },
+    [&c](const api::publish_refused& m) { c.refused(m); },
+    [&c](const api::service_fired& m) { c.fired(m); },
+    [&c](const api::name_fired& m) { c.fired(m); },
+    [&c](const connection_tick& m) { c.tick(m); },
+    [&c](const push_later& m) { c.push_now(m); },
+    [&c](const retry_link& m) { c.retry(m); },
   };
 }
 

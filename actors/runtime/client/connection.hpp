@@ -23,8 +23,7 @@
 /// The inside of a connection actor; `spawn_connection` is what others use.
 namespace muster::runtime {
 
-/// Messages to oneself. Something may be due; only the newest generation
-/// counts.
+/// Messages to oneself. Something may be due; only the newest generation counts.
 struct connection_tick {
   std::uint64_t generation = 0;
 };
@@ -48,10 +47,10 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::retry_link)
 namespace muster::runtime {
 
 using connection_impl = api::connection_actor::extend<
-    caf::reacts_to<api::config_fired>, caf::reacts_to<api::service_fired>,
-    caf::reacts_to<api::name_fired>, caf::reacts_to<connection_tick>,
-    caf::reacts_to<push_later>, caf::reacts_to<retry_link>,
-    caf::reacts_to<api::publish_refused>>;
+  caf::reacts_to<api::config_fired>, caf::reacts_to<api::service_fired>,
+  caf::reacts_to<api::name_fired>, caf::reacts_to<connection_tick>,
+  caf::reacts_to<push_later>, caf::reacts_to<retry_link>,
+  caf::reacts_to<api::publish_refused>>;
 
 /// What one client published and watches, and what it is told. Everything runs
 /// on the actor's thread.
@@ -208,9 +207,9 @@ private:
   /// What was published here stays, while the client publishes it elsewhere,
   /// and goes unnoticed then. False: it has ended.
   bool outlive_stream();
-  /// A client that was asked to move has so long to go, and from then on so
-  /// long to publish elsewhere what it has published here: clients redo that
-  /// within 30 s.
+  /// A client that was asked to move has so long to go, and from then on so long
+  /// to publish elsewhere what it has published here: clients redo that within
+  /// 30 s.
   static constexpr milliseconds moved_kept{30'000};
   /// A view of a service whose instances are kept for a client that moved.
   void seen_elsewhere(const naming::service_view& view);

@@ -82,7 +82,8 @@ bool connection::outlive_stream() {
   if (!may_be_elsewhere() || kept.empty())
     return false;
   outlived_ = true;
-  self_->delayed_send(self_, moved_kept, connection_tick{++tick_generation_});
+  self_->delayed_send(self_, moved_kept,
+                      connection_tick{++tick_generation_});
   for (const auto& key : kept)
     service_links_.with(
         key,

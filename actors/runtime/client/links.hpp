@@ -17,9 +17,8 @@
 namespace muster::runtime {
 
 /// The actors a connection leans on, by what they serve. Work for one whose
-/// handle is not known yet waits, in order, until it is opened; one that dies
-/// is opened anew as long as something is wanted of it, and told all of that
-/// first.
+/// handle is not known yet waits, in order, until it is opened; one that dies is
+/// opened anew as long as something is wanted of it, and told all of that first.
 ///
 /// Owned by one actor. `Stored` is how keys are kept, and converts to `Key`.
 template <class Key, class Handle, class Stored = Key,

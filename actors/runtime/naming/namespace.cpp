@@ -115,8 +115,12 @@ private:
 
 name_space::name_space(namespace_actor::pointer self, node_context& node,
                        std::string space)
-    : self_(self), node_(node), rules_(node.naming), space_(std::move(space)),
-      hub_(rules_.watches_max), watched_(self) {
+  : self_(self),
+    node_(node),
+    rules_(node.naming),
+    space_(std::move(space)),
+    hub_(rules_.watches_max),
+    watched_(self) {
   node_.owners.put_space(space_, caf::actor_cast<caf::actor>(self_));
   for (auto& slot : node_.services.in_space(space_))
     add(std::move(slot));
@@ -138,8 +142,8 @@ name_space::~name_space() {
 void name_space::load() {
   load_delay_.started(node_.serving.now());
   const auto again = [this](const caf::error& e) {
-    const auto wait =
-        std::max(load_delay_.died(node_.serving.now()), backoff::first);
+    const auto wait
+      = std::max(load_delay_.died(node_.serving.now()), backoff::first);
     spdlog::warn("cannot list the stored services of namespace {}: {}; "
                  "retrying in {} ms",
                  space_, api::from_caf(e).message, wait.count());
@@ -183,8 +187,8 @@ name_space::add(std::shared_ptr<api::service_slot> slot) {
   child.slot = std::move(slot);
   child.actor = child.slot->actor();
   if (child.actor) {
-    // Left by a namespace actor that died: its successor starts when it is
-    // gone, so that a slot never has two writers.
+    // Left by a namespace actor that died: its successor starts when it is gone,
+    // so that a slot never has two writers.
     supervise(child);
     caf::anon_send_exit(child.actor, caf::exit_reason::user_shutdown);
   } else {
@@ -209,8 +213,8 @@ name_space::service_child*
 name_space::child_of(const std::shared_ptr<api::service_slot>& slot) {
   const auto found = services_.find(slot->key());
   return found == services_.end() || found->second.slot != slot
-             ? nullptr
-             : &found->second;
+           ? nullptr
+           : &found->second;
 }
 
 void name_space::handle(const api::open_service& m, reply to) {
@@ -219,7 +223,7 @@ void name_space::handle(const api::open_service& m, reply to) {
     if (services_.size() >= rules_.services_per_space_max) {
       to.fail({errc::resource_exhausted,
                "too many services in one namespace: the limit is "
-                   + std::to_string(rules_.services_per_space_max)});
+                 + std::to_string(rules_.services_per_space_max)});
       return;
     }
     add(node_.services.insert(m.key)).opening.push_back(std::move(to));
@@ -325,11 +329,11 @@ void name_space::handle(const api::open_config_group& m, reply to) {
   if (groups_.size() >= rules_.groups_per_space_max) {
     to.fail({errc::resource_exhausted,
              "too many watched config groups in one namespace: the limit is "
-                 + std::to_string(rules_.groups_per_space_max)});
+               + std::to_string(rules_.groups_per_space_max)});
     return;
   }
-  auto actor =
-      spawn_config_group(self_->system(), {node_, space_, m.group, self_});
+  auto actor
+    = spawn_config_group(self_->system(), {node_, space_, m.group, self_});
   node_.owners.put_group(space_, m.group, actor);
   groups_.emplace(m.group, actor);
   group_of_.emplace(actor.address(), m.group);
@@ -385,9 +389,8 @@ void name_space::fire(api::name_kind kind, std::string_view group,
   const bool idle = telling_.empty();
   auto id = hub_name(kind);
   id.append(1, '\0').append(group).append(1, '\0').append(name);
-  telling_.add(
-      std::move(id), hub_.fire(hub_name(kind)),
-      {{}, kind, space_, std::string(group), std::string(name), added});
+  telling_.add(std::move(id), hub_.fire(hub_name(kind)),
+               {{}, kind, space_, std::string(group), std::string(name), added});
   if (idle)
     tell();
 }
@@ -406,26 +409,24 @@ run_namespace(namespace_actor::stateful_pointer<holder<name_space>> self,
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
   using api::done;
   return {
-      [&s](const api::open_service& m) {
-        return s.accept<api::service_opened>(m);
-      },
-      [&s](const api::open_config_group& m) {
-        return s.accept<api::config_group_actor>(m);
-      },
-      [&s](const api::list_services& m) {
-        return s.accept<api::service_page>(m);
-      },
-      [&s](const api::watch_names& m) { return s.accept<done>(m); },
-      [&s](const api::unwatch_names& m) { return s.accept<done>(m); },
-      [&s](const service_up& m) { s.on_up(m); },
-      [&s](const service_presence& m) { s.on_presence(m); },
-      [&s](const retire_service& m) { return s.retire(m); },
-      [&s](const retire_group& m) { return s.retire(m); },
-      [&s](const await_stored& m) { return s.accept<done>(m); },
-      [&s](const model::event& e) { s.on_event(e); },
-      [&s](load_stored) { s.load(); },
-      [&s](const restart_service& m) { s.restart(m.key); },
-      [&s](tell_names) { s.tell(); },
+    [&s](const api::open_service& m) {
+      return s.accept<api::service_opened>(m);
+    },
+    [&s](const api::open_config_group& m) {
+      return s.accept<api::config_group_actor>(m);
+    },
+    [&s](const api::list_services& m) { return s.accept<api::service_page>(m); },
+    [&s](const api::watch_names& m) { return s.accept<done>(m); },
+    [&s](const api::unwatch_names& m) { return s.accept<done>(m); },
+    [&s](const service_up& m) { s.on_up(m); },
+    [&s](const service_presence& m) { s.on_presence(m); },
+    [&s](const retire_service& m) { return s.retire(m); },
+    [&s](const retire_group& m) { return s.retire(m); },
+    [&s](const await_stored& m) { return s.accept<done>(m); },
+    [&s](const model::event& e) { s.on_event(e); },
+    [&s](load_stored) { s.load(); },
+    [&s](const restart_service& m) { s.restart(m.key); },
+    [&s](tell_names) { s.tell(); },
   };
 }
 

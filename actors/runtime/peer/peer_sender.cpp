@@ -147,9 +147,8 @@ private:
   link* forwarding_to(node_id to) {
     auto* l = linked(to);
     // The breaker is closed while probes succeed, so its lock is not needed.
-    return l != nullptr && (l->probes_lost == 0 || l->breaker->admit())
-               ? l
-               : nullptr;
+    return l != nullptr && (l->probes_lost == 0 || l->breaker->admit()) ? l
+                                                                        : nullptr;
   }
 
   gate_impl::pointer self_;
