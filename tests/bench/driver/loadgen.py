@@ -4,7 +4,7 @@ import json
 import subprocess
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Any
 
 from support.server import ROOT, wait_until
@@ -82,28 +82,23 @@ def staged(peer: Any, work: str, **members: object
             process.kill()
 
 
-def settle(*pids: int, within_s: float = 10) -> None:
-    """Waits until the servers are nearly idle. Unlike wait_until_calm it then goes on anyway,
-    because a server with many clients may never be idle."""
-    period_s, busy_share = 0.5, 0.1
-    for _ in range(round(within_s / period_s)):
-        before = [cpu_seconds(pid) for pid in pids]
-        time.sleep(period_s)
-        if all(cpu_seconds(pid) - used < busy_share * period_s for pid, used in zip(pids, before)):
-            return
-
-
 def cpu_seconds(pid):
     """Reads the clock that clock_getcpuclockid(3) returns on Linux."""
     return time.clock_gettime(~pid << 3 | 2)
 
 
-def wait_until_calm(*pids):
+def wait_until_calm(*pids, within_s=CALM_WITHIN_S, period_s=CALM_S, share=CALM_SHARE):
     """Until none of them has work left; AssertionError if that takes too long."""
     used = [float("-inf")] * len(pids)
 
     def is_calm():
         nonlocal used
         before, used = used, [cpu_seconds(pid) for pid in pids]
-        return all(now - then < CALM_SHARE * CALM_S for now, then in zip(used, before))
-    wait_until(is_calm, CALM_WITHIN_S, "the servers are idle", pause_s=CALM_S)
+        return all(now - then < share * period_s for now, then in zip(used, before))
+    wait_until(is_calm, within_s, "the servers are idle", pause_s=period_s)
+
+
+def settle(*pids: int, within_s: float = 10) -> None:
+    """Waits briefly and then goes on anyway, because a server with many clients may never idle."""
+    with suppress(AssertionError):
+        wait_until_calm(*pids, within_s=within_s, period_s=0.5, share=0.1)
