@@ -115,7 +115,7 @@ void write_instance(json_out& out, const naming::instance& instance,
                     bool with_valid) {
   const auto times = heartbeat_times(instance.metadata);
   const auto healthy = show_healthy || instance.healthy;
-  // Lists repeat these keys for each instance, so they are not escaped anew.
+  // Lists repeat these keys for each instance, so they are literals.
   thread_local std::string text;
   text.clear();
   const auto add = [](std::string_view key, const auto& value) {
