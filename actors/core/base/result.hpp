@@ -46,11 +46,17 @@ enum class errc : std::uint8_t {
 /// Name of a code in lower snake case, for logs and metric labels.
 std::string_view to_string(errc code) noexcept;
 
+/// Tells errors with the same code apart. The values are in error_reason.hpp,
+/// so that adding one does not recompile everything. 0 means no reason.
+enum class error_reason : std::uint16_t;
+
 /// An error value: a code and a sentence for a person. Value type, any thread.
 struct error {
   errc code = errc::internal;
   /// Names the field or resource at fault; no secrets, no contents.
   std::string message;
+  /// Programs decide by this and by the code, never by the message.
+  error_reason reason = {};
 
   /// Whether repeating the same request may succeed and cannot do it twice.
   bool retriable() const noexcept {
@@ -65,8 +71,9 @@ template <class T>
 using result = std::expected<T, error>;
 
 /// `return fail(errc::not_found, "config a/b");`
-inline std::unexpected<error> fail(errc code, std::string message) {
-  return std::unexpected(error{code, std::move(message)});
+inline std::unexpected<error> fail(errc code, std::string message,
+                                   error_reason reason = {}) {
+  return std::unexpected(error{code, std::move(message), reason});
 }
 
 } // namespace muster
