@@ -18,7 +18,7 @@ result<void> check_command(const pb::Command& command);
 
 /// Nodes skip the commands that they do not know. So kinds of commands come in
 /// sets, and one of a newer set has to wait until all members apply that.
-inline constexpr std::uint32_t newest_commands = 8;
+inline constexpr std::uint32_t newest_commands = 9;
 std::uint32_t command_set(const pb::Command& command);
 
 /// What a domain's check says of a field that is empty.

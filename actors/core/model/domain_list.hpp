@@ -36,7 +36,8 @@
 /// `apply` and in a function `differences`.
 ///
 /// A domain that older versions do not know declares the `command_set` that
-/// introduced its commands.
+/// introduced its commands. If some of them are newer than that, it also has a
+/// function `command_set_of` that takes the body and returns the set.
 ///
 /// All functions are pure. `check` can also take the whole command. A kind that
 /// lacks one of its functions does not compile.
@@ -89,12 +90,12 @@ public:
     return out;
   }
 
-  /// Returns the command set of the command's domain, or 0 if there is none.
+  /// Returns the command set of the command, or 0 if no domain handles it.
   template <class Command>
   static std::uint32_t command_set(const Command& command) {
     std::uint32_t out = 0;
     (on_command(typename Domain::commands{}, command,
-                [&](const auto&) { out = command_set_of<Domain>(); })
+                [&](const auto& body) { out = command_set_of<Domain>(body); })
      || ...);
     return out;
   }
@@ -114,9 +115,11 @@ public:
   }
 
 private:
-  template <class One>
-  static constexpr std::uint32_t command_set_of() {
-    if constexpr (requires { One::command_set; })
+  template <class One, class Body>
+  static std::uint32_t command_set_of(const Body& body) {
+    if constexpr (requires { One::command_set_of(body); })
+      return One::command_set_of(body);
+    else if constexpr (requires { One::command_set; })
       return One::command_set;
     else
       return 1;
