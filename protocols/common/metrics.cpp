@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <unordered_map>
 #include <utility>
 
@@ -74,6 +75,24 @@ std::vector<MetricFamily> joined(std::vector<MetricFamily> all) {
   return out;
 }
 
+/// The series without a code is always there, so that the metric is too.
+MetricFamily count_by_code(const std::vector<warning>& warnings) {
+  std::map<std::string, double> counts{{"", 0}};
+  for (const auto& each : warnings)
+    ++counts[each.code];
+  MetricFamily out{"muster_warnings",
+                   "Conditions that need an operator, as listed by musterctl "
+                   "status",
+                   MetricType::Gauge,
+                   {}};
+  for (const auto& [code, count] : counts) {
+    auto& series = out.metric.emplace_back();
+    series.label.push_back({"code", code});
+    series.gauge.value = count;
+  }
+  return out;
+}
+
 /// `…_max` is over this window and the one before it, as Micrometer's is.
 constexpr std::chrono::seconds max_window{60};
 
@@ -97,8 +116,26 @@ void metrics_registry::add_value(std::string name, std::string help,
   add(source);
 }
 
+void metrics_registry::add_warnings(warning_source source) {
+  using list = std::vector<warning_source>;
+  const auto before = warning_sources_.load();
+  auto all = std::make_shared<list>(before ? *before : list{});
+  all->push_back(std::move(source));
+  warning_sources_.store(std::move(all));
+}
+
+std::vector<warning> metrics_registry::warnings() const {
+  std::vector<warning> all;
+  if (const auto sources = warning_sources_.load())
+    for (const auto& append : *sources)
+      append(all);
+  return all;
+}
+
 std::vector<MetricFamily> metrics_registry::collect() const {
   std::vector<MetricFamily> all;
+  if (warning_sources_.load())
+    all.push_back(count_by_code(warnings()));
   if (const auto sources = sources_.load())
     for (const auto& weak : *sources)
       if (const auto source = weak.lock())

@@ -19,6 +19,17 @@
 /// What is counted, and how it gets out.
 namespace muster::common {
 
+/// A condition that needs an operator. It is shown by `musterctl status` and
+/// the console, and counted in the metric `muster_warnings`.
+struct warning {
+  /// A stable name in lower snake case, such as `certificate_expiring`.
+  std::string code;
+  /// States the problem and the command that fixes it. It contains no secrets.
+  /// If several members report the same text, it is shown once.
+  std::string message;
+};
+using warning_source = std::function<void(std::vector<warning>& to)>;
+
 /// The sources of the process's metrics. One thread adds them. Any thread may
 /// scrape, so a source must allow concurrent calls.
 class metrics_registry {
@@ -29,6 +40,10 @@ public:
   /// `read` must be callable on any thread for as long as the registry lives.
   void add_value(std::string name, std::string help, std::string_view type,
                  std::function<double()> read);
+  /// `source` appends the conditions that hold now. It must not block, and must
+  /// be callable on any thread for as long as the registry lives.
+  void add_warnings(warning_source source);
+  std::vector<warning> warnings() const;
   /// All of it in Prometheus' text format (version 0.0.4).
   std::string text() const;
   std::vector<prometheus::MetricFamily> collect() const;
@@ -38,6 +53,8 @@ private:
 
   /// Replaced as a whole, so that scrapes do not wait for each other.
   api::handle_cell<std::shared_ptr<const source_list>> sources_;
+  api::handle_cell<std::shared_ptr<const std::vector<warning_source>>>
+      warning_sources_;
   std::vector<std::shared_ptr<prometheus::Collectable>> own_;
 };
 

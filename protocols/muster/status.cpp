@@ -102,6 +102,13 @@ std::string own_figures(const api::node& node,
                    "muster_raft_leaderless_seconds");
   write_partitions(out.key("replicas"), all, "muster_raft_term");
   write_voters(out.key("voters"), node, all);
+  out.key("warnings").array();
+  for (const auto& each : metrics.warnings())
+    out.object()
+        .member("code", each.code)
+        .member("message", each.message)
+        .end();
+  out.end();
   out.end();
   return json;
 }

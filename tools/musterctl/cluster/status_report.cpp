@@ -83,10 +83,19 @@ void add_member_warnings(const json::value& status, const json::array& members,
     out.emplace_back("with 2 members, writes stop if one fails; add a third");
 }
 
+void add_reported_warnings(const json::value& status, json::array& out) {
+  std::set<std::string> seen;
+  for (const auto& member : doc::list_of(doc::member(status, "figures")))
+    for (const auto& each : doc::list_of(doc::member(member, "warnings")))
+      if (auto text = doc::text_at(each, "message"); seen.insert(text).second)
+        out.emplace_back(text);
+}
+
 json::array warnings_in(const status_sources& from,
                         const json::array& members) {
   json::array out;
   add_member_warnings(from.status, members, out);
+  add_reported_warnings(from.status, out);
   std::set<std::size_t> leaderless;
   for (const auto& each : doc::list_of(doc::member(from.status, "figures")))
     for (const auto& number : doc::list_of(doc::member(each, "leaderless")))
