@@ -3,11 +3,13 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <vector>
 
 #include "actors/core/base/ids.hpp"
+#include "actors/core/jobs/integration.hpp"
 #include "actors/core/jobs/schedule.hpp"
 #include "actors/core/model/state_view.hpp"
 
@@ -37,6 +39,9 @@ struct job_spec {
   std::vector<table_id> tables = {};
   jobs::timing timing = {};
   runs_while state = runs_while::serving;
+  /// Set if the job writes to another system. No round starts while that
+  /// integration is suspended.
+  std::optional<jobs::integration> integration = {};
 };
 
 /// One job, shared by its owner and the node. It outlasts restarts of the job's
@@ -69,6 +74,7 @@ struct job_status {
   std::uint64_t rounds = 0;
   std::uint64_t failures = 0;
   wall_time last_success{}; ///< the epoch if there was none
+  std::optional<jobs::integration> integration = {};
 };
 
 struct fenced_replica; // fenced_proposal.hpp
@@ -82,6 +88,12 @@ public:
   virtual std::shared_ptr<job_control> add(job_spec spec) = 0;
   virtual std::vector<job_status> status() const = 0;
   virtual fenced_replica replica(partition_id partition) const = 0;
+
+  /// Whether the integration must not contact other systems. That is so after a
+  /// restore or a recovery until an operator resumes it, and on every start
+  /// until the node has loaded its data. For work that is not a job's round.
+  virtual bool is_suspended(jobs::integration feature) const = 0;
+  virtual void set_suspended(jobs::integration_set features) = 0;
 };
 
 } // namespace muster::api

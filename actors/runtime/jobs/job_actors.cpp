@@ -28,6 +28,7 @@ constexpr milliseconds job_state_poll_interval{25};
 struct job_dependencies {
   api::node& node;
   api::row_watches& watches;
+  const api::job_host& host;
 };
 
 /// Feeds the events of a job's slot into its schedule, and launches the rounds.
@@ -121,7 +122,8 @@ private:
     if (events.rows_changed)
       schedule_->rows_changed();
     const auto due = schedule_->next_round();
-    if (!due)
+    // Resuming the integration wakes the job.
+    if (!due || is_suspended())
       return;
     if (*due > now)
       set_timer(*due, now);
@@ -129,6 +131,11 @@ private:
       set_timer(now + job_state_poll_interval, now);
     else
       slot_->launch(generation_, schedule_->begin(), std::move(events.stop));
+  }
+
+  bool is_suspended() const {
+    const auto feature = slot_->spec().integration;
+    return feature && with_.host.is_suspended(*feature);
   }
 
   bool node_state_allows_round() const {
@@ -232,8 +239,8 @@ private:
 
 caf::actor spawn_job_supervisor(api::node& node, api::row_watches& watches,
                                 job_registry& registry) {
-  return node.system().spawn<job_supervisor>(job_dependencies{node, watches},
-                                             &registry);
+  return node.system().spawn<job_supervisor>(
+      job_dependencies{node, watches, registry}, &registry);
 }
 
 } // namespace muster::runtime

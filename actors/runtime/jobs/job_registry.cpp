@@ -48,6 +48,18 @@ api::fenced_replica job_registry::replica(partition_id partition) const {
   return {handles_.replicas.at(partition.value).load()};
 }
 
+bool job_registry::is_suspended(jobs::integration feature) const {
+  return suspended_.load().test(jobs::bit_of(feature));
+}
+
+void job_registry::set_suspended(jobs::integration_set features) {
+  const auto resumed = suspended_.exchange(features) & ~features;
+  for (const auto& each : slots())
+    if (const auto feature = each->spec().integration;
+        feature && resumed.test(jobs::bit_of(*feature)))
+      each->wake();
+}
+
 void job_registry::set_leadership(partition_id partition, std::uint64_t term) {
   {
     const std::lock_guard lock(mutex_);

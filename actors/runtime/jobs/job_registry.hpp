@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -24,6 +25,8 @@ public:
   std::shared_ptr<api::job_control> add(api::job_spec spec) override;
   std::vector<api::job_status> status() const override;
   api::fenced_replica replica(partition_id partition) const override;
+  bool is_suspended(jobs::integration feature) const override;
+  void set_suspended(jobs::integration_set features) override;
 
   /// This node leads the partition in `term` and has applied all entries of
   /// earlier terms; 0: it no longer leads. Calls for one partition are ordered.
@@ -39,6 +42,7 @@ public:
 private:
   const node_handles& handles_;
   const clock& time_;
+  std::atomic<jobs::integration_set> suspended_{};
 
   mutable std::mutex mutex_;
   std::vector<std::shared_ptr<job_slot>> slots_;

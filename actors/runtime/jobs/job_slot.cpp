@@ -10,6 +10,7 @@ namespace muster::runtime {
 job_slot::job_slot(api::job_spec spec, const clock& time)
     : spec_(std::move(spec)), time_(time) {
   status_.name = spec_.name;
+  status_.integration = spec_.integration;
 }
 
 bool job_slot::is_active() const {
