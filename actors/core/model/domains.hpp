@@ -24,6 +24,7 @@
 #include "actors/core/model/quota/domain.hpp"
 #include "actors/core/model/releases/domain.hpp"
 #include "actors/core/model/releases/mirror.hpp"
+#include "actors/core/model/suspension/domain.hpp"
 #include "actors/core/model/sync/domain.hpp"
 
 namespace muster::model {
@@ -35,14 +36,13 @@ namespace muster::model {
 /// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199,
 /// the sync domain has 200 to 202, and the federation 203 to 212. The storage
 /// engine uses 255, and events about data in memory 20 to 23, 25 and 26.
-using domains =
-    domain_list<config_domain, memory_domain, naming_domain, catalog_domain,
-                cluster_domain, account_domain, config_value_domain,
-                import_domain, config_admin_domain, lock_domain, checks_domain,
-                releases_domain, release_mirror_domain, apollo_clients_domain,
-                apollo_access_domain, apollo_structure_domain,
-                apollo_nacos_domain, apollo_migration_domain,
-                apollo_releases_domain, apollo_items_domain, quota_domain,
-                ai_domain, consul_domain, sync_domain, federation_domain>;
+using domains = domain_list<
+    config_domain, memory_domain, naming_domain, catalog_domain, cluster_domain,
+    account_domain, config_value_domain, import_domain, config_admin_domain,
+    lock_domain, checks_domain, releases_domain, release_mirror_domain,
+    apollo_clients_domain, apollo_access_domain, apollo_structure_domain,
+    apollo_nacos_domain, apollo_migration_domain, apollo_releases_domain,
+    apollo_items_domain, quota_domain, ai_domain, consul_domain, sync_domain,
+    federation_domain, suspension_domain>;
 
 } // namespace muster::model
