@@ -146,6 +146,9 @@ restore:
   # The name of an archive in the backup claim. While it is set, no node runs, and a Job restores
   # the archive to a new claim for the first pod. Follow the steps in the manual.
   archive: ""
+  # Set it if the cluster that made the archive will never run again. Otherwise, the restored cluster
+  # does not write to other systems until you run `musterctl resume`.
+  originalIsGone: false
 
 # Installs the operator instead of a cluster: deploy/docs/getting-started/operator.md
 operator:

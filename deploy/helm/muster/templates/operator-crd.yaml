@@ -160,6 +160,7 @@ spec:
                   properties:
                     archive: {type: string, maxLength: 255, pattern: '^[A-Za-z0-9][-A-Za-z0-9._]*$'}
                     claimName: {description: The claim with the archive. The default is NAME-backup., {{ $objectName }}}
+                    originalIsGone: {description: The restored cluster can write to other systems at once., type: boolean}
             status:
               type: object
               properties:

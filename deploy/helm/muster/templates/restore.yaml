@@ -1,7 +1,8 @@
 {{- with .Values.restore.archive }}
 {{- $name := include "muster.name" $ }}
+{{- $flag := ternary " --original-is-gone" "" (default false $.Values.restore.originalIsGone) }}
 {{- $pod := include "muster.jobPod" (dict "root" $
-  "script" "musterctl restore \"/backup/$ARCHIVE\" --data /var/lib/muster/data"
+  "script" (print "musterctl restore \"/backup/$ARCHIVE\" --data /var/lib/muster/data" $flag)
   "env" (dict "ARCHIVE" .)
   "claims" (dict "/backup" (include "muster.backupClaim" $) "/var/lib/muster" (printf "data-%s-0" $name))) -}}
 # The StatefulSet's first pod finds this claim by its name. Existing data is never overwritten:

@@ -388,6 +388,8 @@ json::value restore_job(const cluster_resource& cluster) {
       "/usr/bin/musterctl", "restore",
       "/backup/" + std::string(text_at(cluster.spec, {"restore", "archive"})),
       "--data", "/var/lib/muster/data"};
+  if (k8s::flag_at(cluster.spec, {"restore", "originalIsGone"}))
+    pod.container["command"].as_array().emplace_back("--original-is-gone");
   pod.claim("backup", "/backup", cluster.restore_claim());
   pod.claim("data", "/var/lib/muster", cluster.data_claim(0));
   return manifest::owned(
