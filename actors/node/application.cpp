@@ -46,6 +46,7 @@
 #include "protocols/common/access/oidc_log_in.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/metrics.hpp"
+#include "protocols/muster/suspension.hpp"
 #include "storage/journal/generations.hpp"
 
 namespace muster {
@@ -299,6 +300,8 @@ struct application::parts {
     metrics->add(key_figures);
     limit_clients();
     keep_audit_log();
+    suspension = admin::follow_suspension({*node, node->job_host(), *pool},
+                                          engine->tables(), *metrics);
     keep_mirror();
     if (seed)
       seed->start({*node, node->job_host(), *pool});
@@ -363,6 +366,7 @@ struct application::parts {
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
   std::shared_ptr<prometheus::Collectable> process_figures, access_log;
   std::unique_ptr<common::io_pool> pool;
+  std::shared_ptr<const void> suspension;
   std::shared_ptr<database_mirror> mirror; ///< null: there is none
   std::unique_ptr<config_seed> seed; ///< null: nothing to import
   std::shared_ptr<common::traffic_control> traffic;
@@ -519,6 +523,7 @@ void application::stop() {
     p.seed->stop();
   if (p.mirror)
     p.mirror->stop();
+  p.suspension.reset();
   if (p.pool)
     p.pool->stop();
   p.node->stop();

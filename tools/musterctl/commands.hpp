@@ -28,6 +28,7 @@ void add_tls(CLI::App& app, action& chosen);
 void add_member(CLI::App& app, action& chosen);
 void add_migrate(CLI::App& app, action& chosen);
 void add_backup(CLI::App& app, action& chosen);
+void add_resume(CLI::App& app, action& chosen);
 void add_login(CLI::App& app, action& chosen);
 void add_user(CLI::App& app, action& chosen);
 void add_config(CLI::App& app, action& chosen);

@@ -23,6 +23,7 @@
 #include "protocols/muster/lock_jobs.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/muster/status.hpp"
+#include "protocols/muster/suspension.hpp"
 #include "protocols/transport/http/server.hpp"
 
 namespace muster {
@@ -38,6 +39,7 @@ void add_own_products(std::vector<common::product>& all,
   all.push_back(admin::import_product());
   all.push_back(admin::http_product());
   all.push_back(admin::backup_product(std::move(backup)));
+  all.push_back(admin::resume_product());
   admin::add_health(all, from != nullptr ? &from->pool : nullptr, path);
   all.push_back(
       admin::status_product([from] { return from->node.balancer(); }));

@@ -9,6 +9,7 @@
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/cluster/former_cluster.hpp"
 #include "actors/core/model/cluster/tables.hpp"
+#include "actors/core/model/suspension/domain.hpp"
 #include "actors/core/raft/members.hpp"
 
 namespace muster::recovery {
@@ -135,6 +136,9 @@ void replace_cluster_rows(state_writer& rows,
       rows.erase(id, key);
   }
   model::cluster_table::put(rows, model::cluster_record_key, cluster);
+  using model::suspension_domain;
+  rows.put(suspension_domain::records, suspension_domain::record_key,
+           suspension_domain::all_suspended(pb::SuspensionRecord::RECOVERY));
 }
 
 result<void> advance_tables(raft::log_store& logs, raft::state_store& tables,

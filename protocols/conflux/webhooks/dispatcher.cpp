@@ -89,7 +89,8 @@ public:
   webhook_dispatcher(frontend::job_context context, reach within)
       : node_(context.node), reach_(std::move(within)),
         job_(context, {.name = "conflux-webhooks",
-                       .tables = {model::releases::delivery_table}}) {}
+                       .tables = {model::releases::delivery_table},
+                       .integration = jobs::integration::webhooks}) {}
   webhook_dispatcher(const webhook_dispatcher&) = delete;
   webhook_dispatcher& operator=(const webhook_dispatcher&) = delete;
   ~webhook_dispatcher() = default;

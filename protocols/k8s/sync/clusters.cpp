@@ -25,7 +25,8 @@ struct clusters::slot {
                       // The interval keeps the metrics current.
                       .timing = {.interval = milliseconds{5'000},
                                  .retry_min = milliseconds{800},
-                                 .retry_max = milliseconds{30'000}}}) {}
+                                 .retry_max = milliseconds{30'000}},
+                      .integration = jobs::integration::kubernetes}) {}
 
   void end_task() {
     if (const auto ended = std::exchange(running, nullptr))

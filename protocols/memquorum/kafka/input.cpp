@@ -353,9 +353,10 @@ struct running_input {
   running_input(frontend::job_context context,
                 std::shared_ptr<shared_state> state)
       : shared(std::move(state)),
-        job(context, {.name = "memquorum-kafka-input",
-                      .timing = {.retry_min = rejoin_after,
-                                 .retry_max = rejoin_after}}) {}
+        job(context,
+            {.name = "memquorum-kafka-input",
+             .timing = {.retry_min = rejoin_after, .retry_max = rejoin_after},
+             .integration = jobs::integration::kafka}) {}
   running_input(const running_input&) = delete;
   running_input& operator=(const running_input&) = delete;
 

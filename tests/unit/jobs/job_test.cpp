@@ -360,3 +360,24 @@ TEST_CASE("a blocking round is interrupted by its token, or abandoned") {
   }
   CHECK(seen->superseded.load() == 1);
 }
+
+TEST_CASE("a suspended integration has no rounds until it is resumed") {
+  using jobs::integration;
+  whole_node n;
+  auto& host = n.node->job_host();
+  jobs::integration_set suspended;
+  host.set_suspended(suspended.set(jobs::bit_of(integration::kafka)));
+  const jobs::timing often{.interval = milliseconds{1}};
+  running_job kafka(
+      n, {.name = "kafka", .timing = often, .integration = integration::kafka});
+  running_job other(
+      n,
+      {.name = "other", .timing = often, .integration = integration::webhooks});
+  kafka.start();
+  other.start();
+  whole_node::wait([&] { return other.seen->ended >= 5; });
+  CHECK(kafka.seen->started == 0);
+  CHECK(host.is_suspended(integration::kafka));
+  host.set_suspended({});
+  whole_node::wait([&] { return kafka.seen->ended > 0; });
+}

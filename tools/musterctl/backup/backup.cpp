@@ -24,6 +24,7 @@ struct archive_request {
   node_options at;
   std::string file, directory;
   std::uint32_t timeout_s = 60;
+  bool is_original_gone = false;
 };
 
 void print_note(const std::string& text) {
@@ -70,6 +71,19 @@ result<archive::summary> back_up(const archive_request& wanted) {
   }
 }
 
+result<archive::summary> restore_archive(const archive_request& wanted) {
+  using enum archive::original_cluster;
+  auto done =
+      archive::restore(wanted.file, wanted.directory,
+                       wanted.is_original_gone ? is_gone : may_be_running);
+  if (done && !wanted.is_original_gone)
+    print_note("The restored cluster will not use federation links, the SQL "
+               "mirror, the Kubernetes sync, webhooks or Kafka. If the "
+               "original cluster is gone for good, start the new one and run: "
+               "musterctl resume");
+  return done;
+}
+
 } // namespace
 
 void add_backup(CLI::App& app, action& chosen) {
@@ -94,13 +108,15 @@ void add_backup(CLI::App& app, action& chosen) {
   });
   auto* restore =
       add("restore", "Create a data directory from an archive", [wanted] {
-        return described(wanted->directory,
-                         archive::restore(wanted->file, wanted->directory));
+        return described(wanted->directory, restore_archive(*wanted));
       });
   restore
       ->add_option("--data", wanted->directory, "New or empty data directory")
       ->option_text("DIR")
       ->required();
+  restore->add_flag("--original-is-gone", wanted->is_original_gone,
+                    "The cluster that made the archive will never run again, "
+                    "so the restored one can write to other systems at once");
 }
 
 } // namespace muster::ctl

@@ -37,7 +37,8 @@ std::vector<command_group> command_groups() {
         "operator"}},
       {"Data", {"config", "service", "instance", "namespace", "kv", "apply"}},
       {"Access control", {"login", "logout", "user", "role", "permission"}},
-      {"Backup and migration", {"backup", "verify", "restore", "migrate"}},
+      {"Backup and migration",
+       {"backup", "verify", "restore", "resume", "migrate"}},
       {"Conflux", {"release", "admin", "auth"}}};
 }
 
@@ -84,6 +85,8 @@ constexpr auto examples = std::to_array<std::string_view>({
     "backup monday.archive",
     "verify monday.archive",
     "restore monday.archive --data /var/lib/muster",
+    "resume",
+    "resume sql-mirror kafka",
     "migrate --from mysql://db1/nacos --from-user nacos --dry-run",
     "migrate --from mysql://db1/ApolloConfigDB --from-user apollo --env DEV",
     "release apply db.toml --tenant acme --app shop --env prod --version 2",

@@ -96,7 +96,8 @@ std::string status_as_text(const boost::json::value& status,
                "what was imported from it.\n";
   auto out = k8s::flag_at(status, {"running"})
                  ? as_table(tasks)
-                 : "No member runs the sync at the moment.\n";
+                 : "No member runs the sync at the moment. After a restore, it "
+                   "waits for `musterctl resume`.\n";
   if (wanted.lists_items || !wanted.filter.empty())
     out += '\n' + as_table(items)
            + (has_more ? "There are more; select them with --filter.\n" : "");

@@ -3,10 +3,12 @@
 #include <cerrno>
 #include <random>
 #include <system_error>
+#include <utility>
 
 #include <sys/stat.h>
 
 #include "actors/core/model/cluster/former_cluster.hpp"
+#include "actors/core/model/suspension/domain.hpp"
 #include "storage/rocksdb/engine.hpp"
 
 namespace muster::archive {
@@ -14,6 +16,7 @@ namespace muster::archive {
 namespace {
 
 namespace fs = std::filesystem;
+using model::suspension_domain;
 
 /// Inside the data directory, because that may be a separate file system.
 constexpr const char* unfinished = "unfinished-restore";
@@ -23,18 +26,28 @@ constexpr const char* unfinished = "unfinished-restore";
 /// the IDs and indexes that clients have seen are log positions.
 class group_importer final : public importer {
 public:
-  group_importer(storage::engine& stores, partition_id partition)
+  group_importer(storage::engine& stores, partition_id partition,
+                 original_cluster original)
       : stores_(stores), partition_(partition),
-        rows_(stores.tables().import_group(partition)) {}
+        rows_(stores.tables().import_group(partition)),
+        lacks_suspension_(partition == partition_id{0}
+                          && original == original_cluster::may_be_running) {}
 
   result<void> add(table_id table, std::string_view key,
                    std::string_view value) override {
+    // Rows must be imported in the order of their tables.
+    if (table > suspension_domain::records)
+      if (auto done = add_suspension(); !done)
+        return done;
     return model::is_of_former_cluster(table, key)
+                   || table == suspension_domain::records
                ? result<void>{}
                : rows_->add(table, key, value);
   }
 
   result<void> finish(const raft::snapshot_meta& meta) override {
+    if (auto done = add_suspension(); !done)
+      return done;
     auto alone = meta;
     alone.members.voters.push_back(stores_.owner().node);
     if (auto done = rows_->finish(alone); !done)
@@ -48,9 +61,18 @@ public:
   }
 
 private:
+  result<void> add_suspension() {
+    if (!std::exchange(lacks_suspension_, false))
+      return {};
+    return rows_->add(
+        suspension_domain::records, suspension_domain::record_key,
+        suspension_domain::all_suspended(pb::SuspensionRecord::RESTORE));
+  }
+
   storage::engine& stores_;
   partition_id partition_;
   std::unique_ptr<importer> rows_;
+  bool lacks_suspension_;
 };
 
 /// An entry named `own` is allowed.
@@ -71,7 +93,7 @@ result<void> check_empty(const fs::path& directory, std::string_view own = {}) {
 
 /// Generates new IDs, so that the node rejects members of the old cluster.
 result<void> fill(const fs::path& directory, const fs::path& file,
-                  const manifest& checked) {
+                  const manifest& checked, original_cluster original) {
   std::random_device device;
   std::uniform_int_distribution<std::uint64_t> any(1);
   storage::engine_options options;
@@ -82,8 +104,8 @@ result<void> fill(const fs::path& directory, const fs::path& file,
   const auto stores = storage::engine::open(options);
   if (!stores)
     return std::unexpected(stores.error());
-  const auto found = read(file, [&stores](partition_id partition) {
-    return std::make_unique<group_importer>(**stores, partition);
+  const auto found = read(file, [&stores, original](partition_id partition) {
+    return std::make_unique<group_importer>(**stores, partition, original);
   });
   if (!found)
     return std::unexpected(found.error());
@@ -108,7 +130,8 @@ result<void> move_up(const fs::path& directory) {
 
 } // namespace
 
-result<summary> restore(const fs::path& file, const fs::path& directory) {
+result<summary> restore(const fs::path& file, const fs::path& directory,
+                        original_cluster original) {
   if (const auto empty = check_empty(directory); !empty)
     return std::unexpected(empty.error());
   auto checked = read(file);
@@ -123,7 +146,7 @@ result<summary> restore(const fs::path& file, const fs::path& directory) {
     return system_failure(work, "cannot create the directory");
   auto done = is_new ? sync_directory(directory / "..") : result<void>{};
   if (done)
-    done = fill(work, file, checked->about);
+    done = fill(work, file, checked->about, original);
   if (done)
     done = move_up(directory);
   std::error_code ignored;
