@@ -2,7 +2,7 @@
 
     network = Network(folder / "dns")           # first, before any thread starts
     with (ControlPlane(folder / "control", network.gateway) as control,
-          Kubelet(control, network, {"muster:0.3.0": image}, folder / "node") as kubelet):
+          Kubelet(control, network, {"muster:0.4.0": image}, folder / "node") as kubelet):
         control.kubectl("apply", "-f", "pod.yaml")
 
 It needs root and the step `kubernetes`.

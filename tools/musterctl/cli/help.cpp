@@ -53,7 +53,7 @@ constexpr auto examples = std::to_array<std::string_view>({
     "tls init --dir tls --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "xds bootstrap envoy --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "xds status",
-    "operator --image registry.example.com/muster:0.3.0",
+    "operator --image registry.example.com/muster:0.4.0",
     "config list --namespace prod --data-id 'app*'",
     "config get app.yml",
     "config put app.yml --file app.yml --validate",
