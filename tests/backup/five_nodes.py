@@ -3,7 +3,7 @@ steps of deploy/docs/operating/recovery.md."""
 
 import contextlib
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
@@ -106,7 +106,7 @@ def back_up_under_load(shell: Shell, nodes: list[Node], chains: list[Chain],
                 chain.check(restored, at_least)
 
 
-def restore_to_three(shell: Shell, archive: str, ports: list[int]) -> list[Node]:
+def restore_to_three(shell: Shell, archive: str, ports: Sequence[int | None]) -> list[Node]:
     shell.does("restore", archive, "--data", "first")
     first = shell.node(data="first", port=ports[0])
     cluster = Cluster([first])

@@ -11,6 +11,7 @@ from conflux.quick_start import leader_among
 from conflux.shared import Config, create, ok, refused
 from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.consul_api import Answer
+from support.restoring import replace_by_backup, resume, wait_for_suspension
 from support.server import wait_until
 
 HOOKS = "/_config/webhooks"
@@ -226,9 +227,24 @@ def a_new_leader_makes_the_pending_call() -> None:
         config.await_content("n = 2\n")
 
 
+def a_restored_cluster_calls_nobody_until_it_is_resumed() -> None:
+    with nodes(1, shared.settings()) as (node,), listening(lambda _: (200, {})) as outside:
+        config = guarded_config(node)
+        hook(config, outside.url + "/in")
+        replace_by_backup(node.server)
+        node.server.start()
+        proposal = propose(config)
+        wait_for_suspension(node.server, "webhooks")
+        resume(node.server, "kafka")
+        assert not outside.calls
+        resume(node.server, "webhooks")
+        assert outside.await_calls("/in", 1)[0].json["proposal_id"] == proposal
+        wait_for_suspension(node.server, "")
+
+
 CHECKS = [an_approval_goes_its_whole_way_though_calls_fail, a_signature_is_good_for_one_decision,
           a_signature_is_a_credential_in_strict_mode, a_named_webhook_decides_also_without_accounts,
           a_slow_target_holds_up_no_other_and_tries_end, calls_stay_within_the_networks,
           unreachable_systems_open_their_breakers_and_use_every_try,
           administrators_keep_webhooks_and_see_no_secret,
-          a_new_leader_makes_the_pending_call]
+          a_new_leader_makes_the_pending_call, a_restored_cluster_calls_nobody_until_it_is_resumed]

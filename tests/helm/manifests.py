@@ -37,7 +37,7 @@ VALUE_SETS: dict[str, Object] = {
         "networkPolicy": {"enabled": False}, "podDisruptionBudget": {"enabled": False},
         "spread": {"zone": "", "host": ""}, "serviceMonitor": {"enabled": True},
         "backup": {"enabled": True, "existingClaim": "archives"},
-        "restore": {"archive": "monday.archive"}},
+        "restore": {"archive": "monday.archive", "originalIsGone": True}},
 }
 # Values that only the schema refuses, and the part of its message that names each.
 INVALID = {
@@ -127,6 +127,7 @@ def value_sets(control: ControlPlane) -> None:
     control.create_namespace("dry-run")
     accepted = {name: submit(control, values) for name, values in VALUE_SETS.items()}
     assert not any(name.startswith("Secret/") for name in accepted["minimal"])
+    assert "/data --original-is-gone" in str(accepted["minimal"])
     assert_xds(accepted["defaults"], enabled=False)
     assert_xds(accepted["everything"], enabled=True)
 

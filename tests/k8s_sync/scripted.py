@@ -20,6 +20,7 @@ from k8s_sync.world import WORLD
 from service_mesh.nodes import Node, nodes
 
 from kubernetes.api import Object
+from support.restoring import replace_by_backup, resume, wait_for_suspension
 
 NAMES = ("a", "b", "c")
 
@@ -143,5 +144,21 @@ def unusable_credentials_are_reported_and_read_again() -> None:
         becomes(lambda: present(node), ["a", "b", "c"])
 
 
+def a_restored_cluster_waits_for_the_operator() -> None:
+    with three_services() as server, node_for(server) as node:
+        becomes(lambda: (present(node), len(server.watches("services")),
+                         len(server.watches("endpointslices"))), (["a", "b", "c"], 1, 1))
+        replace_by_backup(node.server)
+        server.objects["services"] = [service("c")]
+        requests = len(server.requests)
+        node.server.start()
+        wait_for_suspension(node.server, "kubernetes")
+        assert node.metric('muster_warnings{code="integrations_suspended"}') == 1
+        assert (present(node), len(server.requests)) == (["a", "b", "c"], requests)
+        resume(node.server)
+        becomes(lambda: present(node), ["c"])
+
+
 CHECKS = [lists_and_watches_follow_the_protocol, a_list_never_empties_the_registry,
-          several_clusters_feed_one_service, unusable_credentials_are_reported_and_read_again]
+          several_clusters_feed_one_service, unusable_credentials_are_reported_and_read_again,
+          a_restored_cluster_waits_for_the_operator]

@@ -21,6 +21,7 @@ from monitoring.asking import ask, value_in
 from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.checks import run_checks
 from support.consul_tally import becomes, same
+from support.restoring import replace_by_backup, resume, wait_for_suspension
 from support.server import Server
 
 GROUP = "memquorum-group"
@@ -143,6 +144,19 @@ def failures_of_brokers_lose_and_repeat_nothing() -> None:
             expect(node, "k", "2", range(8))
             same(metric(node, "applied_total"), 8)
             same(value(node, "ann", "last"), "by REST")
+
+
+def a_restored_cluster_stays_out_of_the_group_until_it_is_resumed() -> None:
+    with mock_cluster(1) as cluster:
+        topic = cluster.topic("input", 1)
+        with nodes(1, settings_of(topic), name="kafka") as (node,):
+            replace_by_backup(node.server)
+            topic.produce(sets("k", "1", range(2)))
+            node.server.start()
+            wait_for_suspension(node.server, "kafka")
+            same([metric(node, name) for name in ("partitions", "read_total")], [0, 0])
+            resume(node.server, "kafka")
+            expect(node, "k", "1", range(2))
 
 
 def _recreate(topic: Topic, records: list[Record]) -> None:
@@ -314,6 +328,7 @@ def main() -> int:
             broker()  # takes its time beside the first checks
         return run_checks([bad_settings_are_refused, failures_of_brokers_lose_and_repeat_nothing,
                            scram_with_an_old_librdkafka_is_reported_at_startup,
+                           a_restored_cluster_stays_out_of_the_group_until_it_is_resumed,
                            a_recreated_topic_is_read_from_its_beginning,
                            transaction_markers_are_not_records,
                            a_consumer_of_a_deleted_topic_is_replaced,

@@ -6,6 +6,7 @@
 #include <string>
 
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
 #include "tools/musterctl/operator/plan/election.hpp"
 #include "tools/musterctl/operator/plan/manifests.hpp"
@@ -119,6 +120,16 @@ TEST_CASE_FIXTURE(fixture, "a restore never touches claims that have data") {
   add_claim(0, true);
   CHECK(reason("Restored") == "NotRestored");
   CHECK(run().writes.empty());
+}
+
+TEST_CASE_FIXTURE(fixture, "only the spec declares that the original is gone") {
+  for (const bool is_gone : {false, true}) {
+    spec()["restore"] = json::object{{"archive", "a"}};
+    if (is_gone)
+      spec()["restore"].as_object()["originalIsGone"] = true;
+    CHECK(json::serialize(restore_job(cluster())).contains("--original-is-gone")
+          == is_gone);
+  }
 }
 
 TEST_CASE_FIXTURE(fixture, "the spec at the time of the deletion counts") {
