@@ -90,10 +90,15 @@ public:
   bool loaded() const noexcept { return loaded_; }
   /// Repeats the load if it learned nothing certain and skipped a peer that has
   /// been seen since. That happens when a node starts before it is a member, or
-  /// while it is cut off.
+  /// while it is cut off. Call it whenever `loaded()` becomes true, until it stays
+  /// true: the load is repeated until a serving peer, if there is one, has sent
+  /// everything.
   void reload_if_incomplete(steady_time now);
   /// Makes the load count as incomplete, because the node has missed changes.
   void invalidate_load();
+  /// Until the next complete load, peers must not rely on this node's table,
+  /// because it is not a member yet.
+  void mark_incomplete() noexcept { is_incomplete_ = true; }
   std::size_t size() const noexcept { return table_.size(); }
   const table& known() const noexcept { return table_; }
 
@@ -108,6 +113,7 @@ private:
     } loading = load::waiting;
     bool unsent = false;
     bool knows = false;   ///< it does not only remember
+    bool was_serving = false; ///< when the load from it began
     std::size_t lost = 0; ///< pulls in a row
     /// At start, of parts that do not fit into one answer: what it only
     /// remembers and has told.
@@ -168,6 +174,8 @@ private:
   bool loaded_ = false;
   /// A peer that knew told all it knows.
   bool informed_ = false;
+  bool has_reloaded_ = false;
+  bool is_incomplete_ = false;
   /// What this node and peers that also only remember knew at `until_`, or
   /// shortly before. Empty once the load is over.
   table remembered_;

@@ -228,6 +228,7 @@ void distro_core::load(steady_time now) {
     using phase = peer_state::load;
     if (p.loading == phase::waiting && !over) {
       p.loading = phase::running;
+      p.was_serving = ring_->find(id)->takes_clients;
       p.asks.want_all();
       p.unsent = false;
     }
@@ -254,25 +255,35 @@ void distro_core::load(steady_time now) {
 
 void distro_core::reload_if_incomplete(steady_time now) {
   using phase = peer_state::load;
-  if (!loaded_ || informed_)
+  if (!loaded_)
     return;
+  const bool is_first = !std::exchange(has_reloaded_, true);
+  const bool has_all = std::ranges::any_of(peers_, [](const auto& each) {
+    return each.second.loading == phase::complete && each.second.was_serving;
+  });
   for (const auto id : reachable()) {
     auto& p = peers_[id];
-    if (p.loading == phase::complete || ring_->find(id)->boot == 0)
+    const auto& other = *ring_->find(id);
+    const bool is_skipped = is_first && p.loading != phase::complete;
+    const bool is_needed = !has_all && other.takes_clients;
+    if (informed_ || other.boot == 0 || (!is_skipped && !is_needed))
       continue;
     p.loading = phase::waiting;
     p.lost = 0;
     p.asks.give_up();
     loaded_ = false;
   }
-  if (loaded_)
+  if (loaded_) {
+    is_incomplete_ = false;
     return;
+  }
   started_ = progressed_ = now;
   load(now);
 }
 
 void distro_core::invalidate_load() {
-  informed_ = false;
+  informed_ = has_reloaded_ = false;
+  is_incomplete_ = true;
   for (auto& [id, p] : peers_)
     p.loading = peer_state::load::given_up;
 }
@@ -322,7 +333,8 @@ void distro_core::take_remembered() {
 }
 
 bool distro_core::only_remembers(steady_time now) const {
-  return !informed_ && now - started_ < settings_.knows_after;
+  return !informed_
+         && (is_incomplete_ || now - started_ < settings_.knows_after);
 }
 
 // -- calls --------------------------------------------------------------------

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <utility>
 
@@ -78,17 +79,20 @@ private:
                 const distro::call_answer& answer);
   bool has_joined() const;
   void check_ready();
+  void report_ready();
 
   distro_impl::pointer self_;
   distro_parts parts_;
   distro::distro_core core_;
   api::member_list_ptr members_;
-  std::optional<steady_time> loaded_at_;
   /// Who waits for the end of a call.
   std::unordered_map<std::uint64_t, reply> callers_;
   distro_traces to_tell_, heard_;
-  /// Orders that no service has acknowledged yet, in batches.
+  /// Batches of the load that no service has acknowledged yet. Later changes do
+  /// not count, because a busy cluster always has some in flight.
   std::size_t unshown_ = 0;
+  /// Services that missed a batch of the load. The next tick sends it again.
+  std::set<service_key> to_repeat_;
   bool carry_sent_ = false;
   bool tell_armed_ = false;
   bool load_checked_ = false;
@@ -162,13 +166,15 @@ void distro_state::tick() {
   follow_members();
   if (ready_ && parts_.context.outsider) {
     ready_ = load_checked_ = false;
-    loaded_at_.reset();
     parts_.share.is_outdated = true;
     core_.invalidate_load();
   }
+  if (!ready_ && (parts_.context.outsider || parts_.context.join_reason.load()))
+    core_.mark_incomplete();
   core_.tick(now());
   parts_.handles.figures.publications.set(core_.size());
   carry_out_now();
+  to_repeat_.clear();
   self_->delayed_send(self_, tick_every, distro_tick{});
 }
 
@@ -244,18 +250,25 @@ void distro_state::with_service(const service_key& key, Job job,
 /// What a service does not acknowledge is given to its successor.
 void distro_state::give(const service_key& key,
                         std::vector<distro::order> orders) {
-  ++unshown_;
+  const bool is_of_load =
+      !ready_ && (!load_checked_ || to_repeat_.contains(key));
+  unshown_ += is_of_load ? 1 : 0;
   trace_context cause;
   for (const auto& each : orders)
     if (!cause.is_sampled())
       cause = heard_.find(key, each.publication->client_id);
-  const auto shown = [this](const api::done&) {
-    --unshown_;
-    check_ready();
+  const auto shown = [this, is_of_load](const api::done&) {
+    if (is_of_load && --unshown_ == 0)
+      later();
   };
-  const auto failed = [this, key](const error&) {
-    --unshown_;
+  const auto failed = [this, key, is_of_load](const error& why) {
     core_.missed(key);
+    if (!is_of_load)
+      return;
+    --unshown_;
+    // A service beyond this node's limits would keep it from ever being ready.
+    if (why.code != errc::resource_exhausted)
+      to_repeat_.insert(key);
   };
   with_service(
       key,
@@ -283,21 +296,25 @@ bool distro_state::has_joined() const {
 void distro_state::check_ready() {
   if (ready_ || !core_.loaded() || !has_joined())
     return;
-  if (!std::exchange(load_checked_, true)) {
+  if (!load_checked_) {
     follow_members();
     core_.reload_if_incomplete(now());
+    load_checked_ = core_.loaded();
     later();
     return;
   }
-  const auto timeout = parts_.context.naming.request_timeout;
-  loaded_at_ = loaded_at_.value_or(now());
-  const bool late =
-      now() - *loaded_at_ >= parts_.share.settings.load_at_most + timeout;
-  if ((unshown_ > 0 || core_.has_missed()) && !late)
+  if (unshown_ > 0 || !to_repeat_.empty())
     return;
   ready_ = true;
   parts_.share.remembered = {};
+  report_ready();
+}
+
+void distro_state::report_ready() {
   const auto report = [this] {
+    // The node may have been removed in the meantime.
+    if (!ready_)
+      return;
     spdlog::info("loaded {} registrations of ephemeral instances",
                  core_.size());
     parts_.share.is_outdated = false;
@@ -306,9 +323,12 @@ void distro_state::check_ready() {
   // Consul's API and DNS read the services through the catalog. A catalog actor
   // that is starting reads all of them by itself.
   if (const auto catalog = parts_.context.catalog_manager())
-    self_->request(caf::actor_cast<caf::actor>(catalog), timeout, merge_views{})
+    self_
+        ->request(caf::actor_cast<caf::actor>(catalog),
+                  parts_.context.naming.request_timeout, merge_views{})
         .then([report](const api::done&) { report(); },
-              [report](const caf::error&) { report(); });
+              // The next tick checks again.
+              [this](const caf::error&) { ready_ = false; });
   else
     report();
 }

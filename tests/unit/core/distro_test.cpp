@@ -245,6 +245,22 @@ TEST_CASE("distro: a load that reached no peer is repeated") {
   CHECK(nodes.b.loaded());
 }
 
+TEST_CASE("distro: the load is repeated until a serving peer has responded") {
+  pair_of_nodes nodes;
+  nodes.a.found(made(1, {node_id{1}, 1}, 100));
+  nodes.meet();
+  for (int round = 0; round < 3; ++round) {
+    nodes.pass(nodes.settings.load_at_most + 1s, false);
+    REQUIRE(nodes.b.loaded());
+    nodes.b.reload_if_incomplete(nodes.now);
+    REQUIRE_FALSE(nodes.b.loaded());
+  }
+  nodes.pass(100ms);
+  nodes.b.reload_if_incomplete(nodes.now);
+  CHECK(nodes.b.loaded());
+  CHECK(nodes.b.size() == 1);
+}
+
 TEST_CASE("distro: a long load continues while responses arrive") {
   distro_settings small;
   small.message_bytes_max = 2'000;
