@@ -18,6 +18,7 @@
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_calls.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
+#include "actors/runtime/peer/random_node_id.hpp"
 #include "actors/scheduler/scheduler.hpp"
 #include "muster/command.pb.h"
 #include "muster/peer.pb.h"
@@ -445,6 +446,7 @@ result<void> check_own_place(const pb::MembershipRecord* record,
 
 void allow_peers(caf::actor_system_config& config) {
   config.load<caf::io::middleman>();
+  use_random_node_id(config);
   config.add_message_type<peer_hello>("muster_peer_hello")
       .add_message_type<peer_traffic>("muster_peer_traffic")
       .add_message_type<peer_received>("muster_peer_received")
