@@ -279,6 +279,10 @@
 # password. It also replaces Nacos' default password "nacos" after a migration.
 #security.initial-admin-password: ""
 
+# Members refuse a node whose authentication settings are weaker than theirs.
+# Set this on each node that you restart with weaker settings on purpose.
+#security.allow-downgrade: false
+
 # Require clients to present a token, or a user name and password.
 #core.auth.enabled: false
 

@@ -102,6 +102,10 @@ struct member_survey {
     std::size_t held = 0; ///< groups with a replica there; 0: did not answer
     std::size_t votes = 0;
     std::size_t leads = 0;
+    /// Groups that have too few voters until it votes in them.
+    std::vector<partition_id> awaited_in{};
+    /// Groups without a leader in which it votes, or may vote.
+    std::vector<partition_id> needed_by{};
   };
   std::vector<row> rows;
   /// Groups of which a leader answered, and all there are.

@@ -16,6 +16,8 @@ public:
   /// returns "" if its own state is fine. It names no other member and is
   /// thread-safe.
   virtual std::string not_ready_reason() const = 0;
+  /// The reason, if the cluster has removed or refuses this node; otherwise "".
+  virtual std::string exclusion_reason() const = 0;
   /// How long this node's replica has had no leader. It is 0 if there is one,
   /// or if the node has no replica of the partition. Thread-safe.
   virtual milliseconds leaderless_for(partition_id partition) const = 0;
@@ -26,6 +28,11 @@ inline std::string not_ready_reason(const node& of) {
   if (const auto* detailed = dynamic_cast<const readiness*>(&of))
     return detailed->not_ready_reason();
   return of.state() == node_state::serving ? "" : "the node is not serving";
+}
+
+inline std::string exclusion_reason(const node& of) {
+  const auto* detailed = dynamic_cast<const readiness*>(&of);
+  return detailed != nullptr ? detailed->exclusion_reason() : std::string();
 }
 
 inline milliseconds leaderless_for(const node& of, partition_id partition) {

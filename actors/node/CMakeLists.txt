@@ -29,7 +29,7 @@ muster_library(muster_application PCH node BATCH 10 SOURCES accounts.cpp address
   front_ends/backup_parts.cpp front_ends/sdk_port.cpp
   front_ends/module_ports.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
-  join/join_setup.cpp join/leaving.cpp
+  join/join_setup.cpp join/leaving.cpp join/security_settings.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
   node_metrics.cpp oidc.cpp resources.cpp startup_signals.cpp
   own_data.cpp reload.cpp run.cpp tracing.cpp

@@ -29,6 +29,7 @@
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/join/join_setup.hpp"
 #include "actors/node/join/leaving.hpp"
+#include "actors/node/join/security_settings.hpp"
 #include "actors/node/limits.hpp"
 #include "actors/node/monitoring/access_files.hpp"
 #include "actors/node/monitoring/process_metrics.hpp"
@@ -105,6 +106,7 @@ runtime::cluster_options cluster_of(const settings& s,
   // has a random one, and may always become a cluster.
   o.may_found = s.cluster.initial_state != "existing"
                 || o.self.id != cluster::id_of(o.self.host, o.self.http_port);
+  o.security = security_settings_of(s);
   o.failures_max = s.cluster.failures_max;
   o.placement.replace_after = s.cluster.replace_after;
   o.comparisons.rules.every = s.cluster.compare_every;
@@ -292,6 +294,10 @@ struct application::parts {
     metrics = std::make_shared<common::metrics_registry>();
     node_figures = node_metrics(*node);
     metrics->add(node_figures);
+    metrics->add_warnings([&member = *node](std::vector<common::warning>& to) {
+      for (auto& each : member.warnings())
+        to.push_back({std::move(each.code), std::move(each.message)});
+    });
     process_figures = process_metrics(chosen.storage.data_dir);
     metrics->add(process_figures);
     access_log = open_access_log(chosen);
@@ -437,7 +443,8 @@ application::start(const settings& wanted,
 }
 
 bool application::serving() const {
-  return parts_->node->state() == api::node_state::serving;
+  return parts_->node->state() == api::node_state::serving
+         && !parts_->node->awaits_votes();
 }
 
 bool application::failed() const { return parts_->stores_lost; }

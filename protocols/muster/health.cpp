@@ -69,6 +69,8 @@ std::string storage_trouble(const context& c) {
 }
 
 std::string cluster_trouble(const context& c) {
+  if (auto excluded = api::exclusion_reason(c.node); !excluded.empty())
+    return excluded;
   std::vector<partition_id> all;
   for (std::uint64_t n = 0; n <= c.node.facts().partitions; ++n)
     all.push_back(partition_id{n});

@@ -2,6 +2,7 @@
 
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/api/node.hpp"
 #include "actors/core/cluster/member_address.hpp"
@@ -34,6 +35,13 @@ std::string_view name_of(pb::MemberRecord::State state) {
   }
 }
 
+void write_partition_list(json_out& out, const std::vector<partition_id>& all) {
+  out.array();
+  for (const auto each : all)
+    out.value(each.value);
+  out.end();
+}
+
 void write_row(json_out& out, const api::member_survey::row& row,
                bool all_known) {
   const auto& record = row.record;
@@ -49,8 +57,10 @@ void write_row(json_out& out, const api::member_survey::row& row,
       .member("votes", row.votes)
       .member("leads", row.leads)
       .member("drained", record.state() != pb::MemberRecord::ACTIVE && all_known
-                             && row.votes == 0 && row.leads == 0)
-      .end();
+                             && row.votes == 0 && row.leads == 0);
+  write_partition_list(out.key("awaitedIn"), row.awaited_in);
+  write_partition_list(out.key("neededBy"), row.needed_by);
+  out.end();
 }
 
 awaitable<response> change(context& c, change_kind kind) {

@@ -1,5 +1,6 @@
 #include "actors/core/cluster/admission.hpp"
 
+#include "actors/core/cluster/peer_checks.hpp"
 #include "actors/core/cluster/record.hpp"
 
 namespace muster::cluster {
@@ -15,9 +16,15 @@ admission admit(const pb::MembershipRecord& record, const pb::JoinStatus& own,
   if (!applicant.cluster().empty() && applicant.cluster() != own.cluster())
     return {.progress = "refused: the data directory belongs to cluster "
                         + applicant.cluster() + ", not " + own.cluster()};
+  const auto& at = applicant.node().address();
+  if (const auto missing =
+          missing_protections(own.security(), applicant.security());
+      !missing.empty() && !applicant.security().allows_downgrade())
+    return {
+        admission::action::refuse_weaker,
+        weaker_security_text(address_text(at.host(), at.http_port()), missing)};
   const node_id id{applicant.node().id()};
-  const auto named =
-      member_named(record, member_at(id, applicant.node().address()));
+  const auto named = member_named(record, member_at(id, at));
   if (!named)
     return {.progress = "refused: " + named.error().message};
   const auto* entry = find(record, *named);

@@ -18,6 +18,8 @@ struct admission {
     add,
     /// Remove the member at the node's address, whose disk the node has lost.
     remove_former,
+    /// The node would open the cluster; `progress` is a warning for operators.
+    refuse_weaker,
   };
   action what = action::none;
   /// A message for the log of the joining node.

@@ -49,6 +49,16 @@ public:
     return std::move(out_);
   }
 
+  std::map<node_id, std::vector<partition_id>> awaited() {
+    choose_voters();
+    std::map<node_id, std::vector<partition_id>> out;
+    for (const auto& n : nodes_)
+      for (std::size_t i = 0; i < groups_.size(); ++i)
+        if (is_home(n) && awaits(groups_[i], wanted_[i], n.id))
+          out[n.id].push_back(groups_[i].group);
+    return out;
+  }
+
 private:
   static bool stays(const placed_node& n) {
     return n.wants == placed_node::wish::stay;
@@ -79,6 +89,8 @@ private:
         voters, [&](node_id n) { return find(n)->zone == zone; }));
   }
 
+  bool awaits(const placed_group& g, const node_set& wanted,
+              node_id node) const;
   std::size_t meta_voter_count() const;
   void choose_voters();
   void spread(node_set& voters) const;
@@ -105,6 +117,22 @@ private:
   std::size_t changing_ = 0;
   placement_steps out_;
 };
+
+bool rebalancing::awaits(const placed_group& g, const node_set& wanted,
+                         node_id node) const {
+  // The voters are unknown. In a small cluster, every node must be one.
+  if (g.leader.value == 0)
+    return std::cmp_less_equal(std::ranges::count_if(nodes_, stays),
+                               rules_.data_voters);
+  // A new vote counts only once the change is committed.
+  if (raft::is_voter(g.members, node))
+    return !g.settled;
+  const auto staying = std::ranges::count_if(nodes_, [&](const auto& n) {
+    return stays(n) && raft::is_voter(g.members, n.id);
+  });
+  return wanted.contains(node)
+         && (!g.settled || std::cmp_less(staying, wanted.size()));
+}
 
 /// Whoever votes goes on, unless it goes or is lost; living ones with the
 /// fewest votes come to them; the lost ones stay where nobody else is there.
@@ -439,6 +467,13 @@ placement_steps rebalance(const std::vector<placed_node>& nodes,
                           const std::vector<placed_group>& groups,
                           const placement_rules& rules) {
   return rebalancing(nodes, groups, rules).run();
+}
+
+std::map<node_id, std::vector<partition_id>>
+awaited_votes(const std::vector<placed_node>& nodes,
+              const std::vector<placed_group>& groups,
+              const placement_rules& rules) {
+  return rebalancing(nodes, groups, rules).awaited();
 }
 
 } // namespace muster::cluster

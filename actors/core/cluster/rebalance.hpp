@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -103,5 +104,12 @@ struct placement_steps {
 placement_steps rebalance(const std::vector<placed_node>& nodes,
                           const std::vector<placed_group>& groups,
                           const placement_rules& rules);
+
+/// For each node, the groups that tolerate fewer failures than they should until
+/// it votes in them. Votes that only move to even out the load are left out.
+std::map<node_id, std::vector<partition_id>>
+awaited_votes(const std::vector<placed_node>& nodes,
+              const std::vector<placed_group>& groups,
+              const placement_rules& rules);
 
 } // namespace muster::cluster

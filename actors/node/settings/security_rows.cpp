@@ -31,6 +31,7 @@ constexpr std::string_view other_security_names[] = {"core.auth.", "auth.",
 /// `tls.enabled: true` is left out on purpose: a later `false` turns TLS off.
 constexpr std::pair<std::string_view, std::string_view> stock_values[] = {
     {"security.mode", "compatible"},
+    {"security.allow-downgrade", "false"},
     {"core.auth.enabled", "false"},
     {"core.auth.admin.enabled", "false"},
     {"core.auth.console.enabled", "false"},

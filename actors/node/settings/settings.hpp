@@ -290,6 +290,8 @@ struct settings : keys::setting_groups {
     std::string mode = "compatible";
     /// If no administrator exists, the node creates one with this password.
     secret initial_admin_password;
+    /// The cluster accepts this node although its settings are weaker.
+    bool allows_downgrade = false;
 
     bool is_strict() const noexcept { return mode == "strict"; }
   } security;

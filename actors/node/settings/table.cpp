@@ -286,6 +286,8 @@ constexpr row rows[] = {
     "security.mode", "compatible|strict"),
   hidden_text<&s::security, &s::security_group::initial_admin_password>(
     "security.initial-admin-password"),
+  flag<&s::security, &s::security_group::allows_downgrade>(
+    "security.allow-downgrade"),
   flag<&s::auth, &s::auth_group::enabled>("core.auth.enabled"),
   flag<&s::auth, &s::auth_group::admin_enabled>("core.auth.admin.enabled"),
   flag<&s::auth, &s::auth_group::console_enabled>("core.auth.console.enabled"),

@@ -21,6 +21,7 @@ constexpr milliseconds admission_step_timeout{10'000};
 struct admission_task {
   caf::event_based_actor* self;
   placement_actor placement;
+  membership_actor membership;
   pb::JoinStatus own;
   pb::JoinStatus applicant;
   std::function<void(const std::string&)> done;
@@ -79,10 +80,15 @@ void decide_admission(const admission_task_ptr& task,
     });
   };
   const auto next = cluster::admit(record, task->own, task->applicant, is_down);
-  if (next.what == cluster::admission::action::none)
-    task->done(next.progress);
-  else
+  using action = cluster::admission::action;
+  if (next.what == action::refuse_weaker && task->membership)
+    task->self->send(task->membership,
+                     peer_refused{{cluster::refusal_cause::weaker_security,
+                                   task->member().id, 0, next.progress}});
+  if (next.what == action::add || next.what == action::remove_former)
     change_members(task, next);
+  else
+    task->done(next.progress);
 }
 
 void survey_for_admission(const admission_task_ptr& task) {
@@ -103,7 +109,8 @@ void admit_node(caf::event_based_actor* self, const joiner_parts& parts,
                 const pb::JoinStatus& own, const pb::JoinStatus& applicant,
                 std::function<void(const std::string&)> done) {
   const auto task = std::make_shared<const admission_task>(admission_task{
-      self, parts.handles.placement.load(), own, applicant, std::move(done)});
+      self, parts.handles.placement.load(), parts.handles.membership.load(),
+      own, applicant, std::move(done)});
   if (!task->placement) {
     task->postpone("the member is starting");
     return;

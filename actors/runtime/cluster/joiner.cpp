@@ -120,6 +120,7 @@ pb::JoinStatus joiner_state::status() const {
   *out.mutable_node() = join_node_of(parts_->options.self);
   out.set_incarnation(parts_->options.incarnation);
   out.set_partitions(parts_->partitions);
+  *out.mutable_security() = parts_->options.security;
   const auto record = parts_->context.cluster.load();
   // The membership actor may not have published what the node remembers yet.
   if (const auto& remembered = parts_->options.remembered;

@@ -1,6 +1,7 @@
 #include "actors/runtime/cluster/membership.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -12,6 +13,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/cluster/directory_age.hpp"
+#include "actors/core/cluster/peer_checks.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/table.hpp"
@@ -127,6 +129,11 @@ public:
     core_->heard(m.from, m.facts, now());
     tell();
     note_applied(m.from, m.facts.applied);
+    refusals_.responded(m.from, m.facts.boot);
+    if (m.clock_offset)
+      clock_offsets_.insert_or_assign(m.from, *m.clock_offset);
+    else
+      clock_offsets_.erase(m.from);
     if (!m.clustered) {
       beginning_->heard_of_none(m.from);
       let_groups_begin();
@@ -145,9 +152,13 @@ public:
     tell();
     adopt_founders();
     note_joined();
+    publish_warnings();
     // Retry in case the founders could not be stored earlier.
     let_groups_begin();
     self_->delayed_send(self_, membership_interval, look_at_self{});
+  }
+  void refused(const peer_refused& m) {
+    refusals_.refused(m.what, parts_->context.time.steady());
   }
   void greeted(const pb::PeerHello& hello);
   void age();
@@ -158,6 +169,7 @@ public:
 private:
   void adopt_founders();
   void note_joined();
+  void publish_warnings();
   void stay_out(const pb::MembershipRecord& record);
   void follow(const pb::MembershipRecord& record);
   std::uint32_t presumed_command_set(const pb::MemberRecord& member) const;
@@ -187,6 +199,8 @@ private:
   std::set<std::string> other_clusters_;
   /// Addresses that members have reported but that are not in the record yet.
   std::map<node_id, cluster::member> located_;
+  cluster::refusal_watch refusals_;
+  std::map<node_id, milliseconds> clock_offsets_;
   std::optional<cluster::beginning> beginning_;
   std::optional<membership_parts> parts_;
   std::optional<cluster::membership_core> core_;
@@ -206,6 +220,25 @@ void membership_state::tell() {
     }
   }
   check_versions();
+}
+
+void membership_state::publish_warnings() {
+  auto& context = parts_->context;
+  const auto members = context.members.load();
+  std::erase_if(clock_offsets_,
+                [&](const auto& each) { return !members->find(each.first); });
+  auto all = refusals_.warnings(context.time.steady());
+  std::ranges::move(cluster::clock_warnings(*members, clock_offsets_),
+                    std::back_inserter(all));
+  const auto known = context.directories.load();
+  std::ranges::move(
+      cluster::security_warnings(
+          *members, parts_->options.security,
+          known ? *known : pb::KnownDirectories::default_instance()),
+      std::back_inserter(all));
+  context.member_warnings =
+      std::make_shared<const std::vector<cluster::member_warning>>(
+          std::move(all));
 }
 
 void membership_state::log_state(const cluster::member& m) const {
@@ -416,7 +449,8 @@ void membership_state::locate(const pb::PeerHello& hello) {
       || !cluster::is_member(*record, from, hello.incarnation()))
     return;
   auto now = cluster::member_at(from, at);
-  if (now.address() == known->address())
+  // A copy of the member must not take its place while it may still respond.
+  if (now.address() == known->address() || known->failures == 0)
     return;
   spdlog::info("member {} has moved to {}", known->address(), now.address());
   located_.insert_or_assign(from, std::move(now));
@@ -429,8 +463,12 @@ void membership_state::greeted(const pb::PeerHello& hello) {
   // Members announce a new state at once. Only this node's own probes decide
   // whether a member is reachable.
   const auto list = context.members.load();
-  if (const auto* m = list->find(node_id{hello.from()});
-      m != nullptr && m->boot == hello.boot() && m->failures == 0) {
+  const auto* m = list->find(node_id{hello.from()});
+  // Only the process that has responded at the member's address counts. The age
+  // of a clone would make the real member look like an outdated copy.
+  if (m == nullptr || m->boot != hello.boot())
+    return;
+  if (m->failures == 0) {
     core_->heard(m->id, facts_of(hello), now());
     tell();
   }
@@ -439,7 +477,10 @@ void membership_state::greeted(const pb::PeerHello& hello) {
                    : std::make_shared<pb::KnownDirectories>();
   // A newer hello may have arrived since the peer receiver or sender checked
   // this one.
-  if (!cluster::check_age(*now, hello) || !cluster::note_age(*now, hello))
+  if (!cluster::check_age(*now, hello))
+    return;
+  const bool is_older = cluster::note_age(*now, hello);
+  if (!cluster::note_security(*now, hello) && !is_older)
     return;
   if (const auto& remember = parts_->options.remember_directories; remember)
     if (const auto done = remember(*now); !done)
@@ -534,6 +575,7 @@ void membership_state::stay_out(const pb::MembershipRecord& record) {
       std::make_shared<const std::string>(reason));
   if (!context.outsider.exchange(true) || !before || *before != reason)
     spdlog::log(level, "{} (cluster ID {})", reason, record.id());
+  context.has_its_votes = false;
 }
 
 /// A founder may enter first. Other nodes enter only if they were added.
@@ -589,6 +631,7 @@ membership_impl::behavior_type membership(membership_ptr self,
       [&s](const peer_missed& m) { s.missed(m); },
       [&s](const record_heard& m) { s.learn(*m.record); },
       [&s](const member_greeted& m) { s.greeted(*m.hello); },
+      [&s](const peer_refused& m) { s.refused(m); },
       [&s](look_at_self) { s.look(); },
       [&s](read_cluster) { s.read_record(); },
       [&s](grow_older) { s.age(); },

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include <caf/allowed_unsafe_message_type.hpp>
@@ -8,6 +9,7 @@
 
 #include "actors/api/actors.hpp"
 #include "actors/api/message_code.hpp"
+#include "actors/core/cluster/member_warnings.hpp"
 #include "actors/core/cluster/membership_core.hpp"
 
 namespace muster::pb {
@@ -33,6 +35,8 @@ struct peer_heard {
   cluster::member_facts facts;
   /// The node knows of a cluster.
   bool clustered = false;
+  /// How far its clock is ahead, if it reports the time.
+  std::optional<milliseconds> clock_offset{};
 };
 struct peer_missed {
   node_id from;
@@ -43,10 +47,15 @@ struct peer_missed {
 struct member_greeted {
   std::shared_ptr<const pb::PeerHello> hello;
 };
+/// To the membership actor: this node has refused a process.
+struct peer_refused {
+  cluster::peer_refusal what;
+};
 /// Tracks which members are alive (membership.hpp).
 using membership_actor =
     caf::typed_actor<caf::reacts_to<peer_heard>, caf::reacts_to<peer_missed>,
                      caf::reacts_to<member_greeted>,
+                     caf::reacts_to<peer_refused>,
                      caf::reacts_to<record_heard>>;
 
 /// Decides where the groups are placed (placement.hpp).
@@ -59,4 +68,5 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::placement_here)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::record_heard)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::peer_heard)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::peer_missed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::peer_refused)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::member_greeted)

@@ -91,6 +91,7 @@ struct cluster_options {
   placement_settings placement;
   comparison_settings comparisons{};
   join_options join{};
+  pb::SecuritySettings security{};
 };
 
 } // namespace muster::runtime

@@ -17,6 +17,7 @@
 #include "actors/core/cluster/zones.hpp"
 #include "actors/core/raft/members.hpp"
 #include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/cluster/placement_survey.hpp"
 #include "muster/command.pb.h"
 
 namespace muster::runtime {
@@ -25,33 +26,28 @@ namespace {
 
 /// To oneself: see how things are, if this node leads partition 0.
 struct look_around {};
+/// A message to self: check whether partitions wait for this node's vote.
+struct check_own_votes {};
 
 } // namespace
 
 } // namespace muster::runtime
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_around)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::check_own_votes)
 
 namespace muster::runtime {
 
 namespace {
 
-using placement_impl = placement_actor::extend<caf::reacts_to<look_around>>;
+using placement_impl = placement_actor::extend<caf::reacts_to<look_around>, caf::reacts_to<check_own_votes>>;
 
 constexpr milliseconds replica_timeout{2'000};
 constexpr milliseconds propose_timeout{10'000};
 constexpr unsigned hurried_max = 100;
+constexpr milliseconds vote_check_interval{100};
 
 using record_ptr = std::shared_ptr<const pb::MembershipRecord>;
-
-/// What the nodes that answered say.
-struct reported {
-  /// Of all groups, by number; the leader is 0 where none answered.
-  std::vector<cluster::placed_group> groups;
-  std::map<node_id, std::set<partition_id>> holds;
-  std::map<node_id, std::set<partition_id>> bound;
-  std::map<node_id, std::set<partition_id>> alone;
-};
 
 /// An order as a phrase for the log.
 std::string told(const pb::GroupOrder& what,
@@ -90,9 +86,11 @@ public:
   void start(placement_parts parts) {
     parts_.emplace(std::move(parts));
     look_later();
+    check_votes();
   }
 
   void look();
+  void check_votes();
   caf::result<std::string> serve(const placement_here& m);
   caf::result<api::member_survey> survey(const api::survey_members& m);
   caf::result<model::outcome> change(const api::change_member& m);
@@ -182,6 +180,13 @@ void placement_state::report(
     if (!member)
       continue;
     g->report.add_holds(p);
+    const auto voters = parts_->handles.figures.partitions[p].voters.load();
+    if (voters && !voters->empty()) {
+      auto& known = *g->report.add_voters();
+      known.set_group(p);
+      for (const auto each : *voters)
+        known.add_voters(each.value);
+    }
     ++g->open;
     self_->request(member, replica_timeout, get_group{})
         .then(
@@ -321,6 +326,9 @@ void placement_state::take(node_id from, const pb::PlacementReport& report,
     q.found.holds[from].emplace(partition);
   for (const auto partition : report.bound())
     q.found.bound[from].emplace(partition);
+  for (const auto& each : report.voters())
+    for (const auto voter : each.voters())
+      q.found.voters[partition_id{each.group()}].emplace(voter);
   auto& groups = q.found.groups;
   for (const auto& each : report.leads()) {
     const auto members = raft::decode_configuration(each.members());
@@ -399,6 +407,33 @@ void placement_state::look() {
           [this](const caf::error&) { look_later(); });
 }
 
+void placement_state::check_votes() {
+  auto& context = parts_->context;
+  const auto again = [this, &context] {
+    self_->delayed_send(self_,
+                        context.has_its_votes ? parts_->settings.look_every
+                                              : vote_check_interval,
+                        check_own_votes{});
+  };
+  if (context.has_its_votes || context.outsider || !context.cluster.load())
+    return again();
+  load_record(
+      replica_timeout,
+      [this, &context, again](const record_ptr& record) {
+        ask_all([this, &context, record, again](const reported& now) {
+          const auto* own = cluster::find(*record, parts_->self);
+          const auto awaited =
+              votes_awaited_by(nodes_of(*record), now, parts_->settings.rules,
+                               *context.members.load());
+          if (own != nullptr && own->state() != pb::MemberRecord::LEAVING
+              && !awaited.contains(parts_->self) && !context.outsider)
+            context.has_its_votes = true;
+          again();
+        });
+      },
+      [again](const error&) { again(); });
+}
+
 void placement_state::confirm_lead() {
   load_record(
       propose_timeout,
@@ -464,11 +499,8 @@ bool placement_state::go_on(const record_ptr& record, const reported& now) {
     each.bound = of(now.bound, each.id);
     each.alone = of(now.alone, each.id);
   }
-  auto rules = parts_->settings.rules;
   const auto members = parts_->context.members.load();
-  for (const auto& each : members->all)
-    rules.data_voters =
-        std::max<std::size_t>(rules.data_voters, each.wishes.replicas);
+  const auto rules = rules_with_wishes(parts_->settings.rules, *members);
   const auto steps = cluster::rebalance(nodes, now.groups, rules);
   if (steps.changes.empty() && steps.moves.empty() && steps.dismissals.empty())
     warn_of_zones(*members, now);
@@ -649,6 +681,8 @@ placement_state::survey_of(const pb::MembershipRecord& record,
   api::member_survey out;
   out.groups = now.groups.size();
   const auto seen = parts_->context.members.load();
+  auto awaited =
+      votes_awaited_by(nodes_of(record), now, parts_->settings.rules, *seen);
   for (const auto& each : record.members()) {
     auto& row = out.rows.emplace_back();
     row.record = each;
@@ -657,6 +691,8 @@ placement_state::survey_of(const pb::MembershipRecord& record,
       row.state = m->state;
       row.since = m->changed;
     }
+    row.awaited_in = std::move(awaited[id]);
+    row.needed_by = leaderless_groups_of(id, now);
     const auto held = now.holds.find(id);
     row.held = held != now.holds.end() ? held->second.size() : 0;
     for (const auto& g : now.groups) {
@@ -703,6 +739,7 @@ placement_impl::behavior_type placement(placement_ptr self,
   s.start(parts);
   return {
       [&s](look_around) { s.look(); },
+      [&s](check_own_votes) { s.check_votes(); },
       [&s](const placement_here& m) { return s.serve(m); },
       [&s](const api::survey_members& m) { return s.survey(m); },
       [&s](const api::change_member& m) { return s.change(m); },

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "actors/api/accounts.hpp"
 #include "actors/api/actors.hpp"
@@ -14,6 +15,7 @@
 #include "actors/api/message_code.hpp"
 #include "actors/api/service_directory.hpp"
 #include "actors/core/base/clock.hpp"
+#include "actors/core/cluster/member_warnings.hpp"
 #include "actors/core/raft/types.hpp"
 #include "actors/runtime/naming/settings.hpp"
 #include "actors/runtime/node/event_directory.hpp"
@@ -93,6 +95,12 @@ struct node_context {
   std::atomic<std::shared_ptr<const std::string>> join_reason{};
   /// This process makes no further attempt to join a cluster.
   std::atomic<bool> has_joined{false};
+  /// No partition waits for this node's vote. The placement actor sets it, and
+  /// the membership actor resets it when the node is not a member.
+  std::atomic<bool> has_its_votes{false};
+  /// May be null. Written by the membership actor.
+  std::atomic<std::shared_ptr<const std::vector<cluster::member_warning>>>
+      member_warnings{};
   /// Called, if set, once the cluster record is known and no write has to wait
   /// for a member to report its version.
   std::function<void()> members_ready{};

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -63,6 +64,12 @@ struct node_handles {
   /// wiring writes this.
   std::atomic<std::shared_ptr<api::client_streams>> clients{};
   std::atomic<std::shared_ptr<const api::question_handler>> questions{};
+  /// The process (`member::boot`) of each member to which this node has a
+  /// connection; may be null. The peer sender writes this.
+  std::atomic<std::shared_ptr<const std::map<node_id, std::uint64_t>>>
+      connected_boots{};
+  /// Why a member refuses this node, if one does. The peer sender writes this.
+  std::atomic<cluster::refusal_cause> refused_as{cluster::refusal_cause::none};
   /// False from the moment a store stops until replicas may write again.
   std::atomic<bool> stores_work{true};
   /// Meanwhile, this actor rejects writes with the reason (store_recovery.hpp).

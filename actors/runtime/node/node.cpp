@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <condition_variable>
+#include <iterator>
 #include <mutex>
 #include <random>
 #include <string>
@@ -433,6 +434,8 @@ std::string node::not_ready_reason() const {
     return "the node is not a member yet: " + *joining;
   if (i.context.outsider.load())
     return *i.context.outsider_reason.load();
+  if (auto excluded = exclusion_reason(); !excluded.empty())
+    return excluded;
   if (now == api::node_state::impaired)
     return i.handles.stores_work
                ? "the node is catching up after a storage failure"
@@ -449,7 +452,50 @@ std::string node::not_ready_reason() const {
       record ? cluster::find(*record, i.options.cluster->self.id) : nullptr;
   if (own != nullptr && own->state() == pb::MemberRecord::LEAVING)
     return "the node is being removed from the cluster";
-  return {};
+  return awaits_votes() ? "the node is waiting to become a voter of its "
+                          "partitions; stop no other member until then"
+                        : "";
+}
+
+std::string node::exclusion_reason() const {
+  const auto& context = impl_->context;
+  if (context.outsider && context.was_removed)
+    return *context.outsider_reason.load();
+  return state() == api::node_state::starting && !context.outsider
+             ? cluster::explain_own_refusal(impl_->handles.refused_as)
+             : std::string();
+}
+
+bool node::awaits_votes() const {
+  const auto& i = *impl_;
+  if (!i.options.cluster || i.context.has_its_votes)
+    return false;
+  const auto record = i.context.cluster.load();
+  const auto* own =
+      record ? cluster::find(*record, i.options.cluster->self.id) : nullptr;
+  return own == nullptr || own->state() == pb::MemberRecord::ACTIVE;
+}
+
+std::vector<cluster::member_warning> node::warnings() const {
+  const auto& context = impl_->context;
+  std::vector<cluster::member_warning> out;
+  const auto record = context.cluster.load();
+  // A node that is not a member has only outdated knowledge.
+  if (!record || context.outsider)
+    return out;
+  if (const auto published = context.member_warnings.load())
+    out = *published;
+  std::vector<cluster::led_partition> led;
+  const auto& partitions = figures().partitions;
+  for (std::uint64_t p = 0; p < partitions.size(); ++p)
+    if (const auto voters = partitions[p].voters.load();
+        voters && partitions[p].leads.get() != 0)
+      led.push_back({partition_id{p}, *voters});
+  const auto active = static_cast<std::size_t>(std::ranges::count(
+      record->members(), pb::MemberRecord::ACTIVE, &pb::MemberRecord::state));
+  std::ranges::move(cluster::voter_warnings(*members(), active, led),
+                    std::back_inserter(out));
+  return out;
 }
 
 milliseconds node::leaderless_for(partition_id partition) const {

@@ -145,7 +145,14 @@ public:
 
   const node_figures& figures() const;
 
+  /// Whether some partition has too few voters until this node votes in it. The
+  /// node serves requests meanwhile, but is not ready. Any thread.
+  bool awaits_votes() const;
+  /// The conditions of the members that need an operator. Any thread.
+  std::vector<cluster::member_warning> warnings() const;
+
   std::string not_ready_reason() const override;
+  std::string exclusion_reason() const override;
   milliseconds leaderless_for(partition_id partition) const override;
 
   /// The actors by name, for tests that kill them.

@@ -132,13 +132,11 @@ result<void> check_own_place(const pb::MembershipRecord* record,
                              const pb::PeerHello& own);
 
 /// Whether `theirs`, said by `from`, fits to `own` and to what is known of the
-/// cluster and of its data directories (may be null). `failed_precondition` if
-/// the two do not belong together: another version or cluster, or a member with
-/// another data directory than the one it entered with, or with an older copy of
-/// that, which has forgotten its votes.
+/// cluster (may be null). `failed_precondition` if the two do not belong
+/// together: another version or cluster, or a member with another data directory
+/// than the one it entered with. `cluster::check_process` has the other checks.
 result<void> check_hello(const pb::PeerHello& theirs, const pb::PeerHello& own,
-                         node_id from, const pb::MembershipRecord* known,
-                         const pb::KnownDirectories* directories = nullptr);
+                         node_id from, const pb::MembershipRecord* known);
 
 /// The way out: batches what replicas say to members elsewhere, one message per
 /// peer and round, keeps the connections, and makes time pass for the replicas.

@@ -9,7 +9,7 @@
 #include <caf/stateful_actor.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/core/cluster/directory_age.hpp"
+#include "actors/core/cluster/peer_checks.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/raft/wire.hpp"
 #include "actors/runtime/base/accept.hpp"
@@ -60,6 +60,10 @@ private:
                                [&](const auto& p) { return p.id == node; });
   }
   void warn(const pb::PeerHello& hello, const std::string& why);
+  std::uint64_t connected_boot(node_id node) const {
+    const auto all = parts_->handles.connected_boots.load();
+    return all && all->contains(node) ? all->at(node) : 0;
+  }
   member_actor replica(std::uint64_t partition) const {
     const auto& all = parts_->handles.replicas;
     return partition < all.size() ? all[partition].load() : member_actor{};
@@ -118,12 +122,21 @@ caf::result<peer_hello> peer_receiver_state::greet(const peer_hello& m) {
     self_->send(membership,
                 record_heard{
                     std::make_shared<const pb::MembershipRecord>(in.record())});
-  auto fine =
-      check_hello(in, own, from, known.get(), parts_->directories().get());
+  auto fine = check_hello(in, own, from, known.get());
   if (fine && !is_peer(from))
     fine = fail(errc::failed_precondition,
                 sender_name(in) + " is not in the member list of "
                     + sender_name(own));
+  const auto directories = parts_->directories();
+  const cluster::peer_knowledge about{known.get(), directories.get(),
+                                      connected_boot(from)};
+  if (auto refusal =
+          fine ? cluster::check_process(in, own, about) : std::nullopt) {
+    fine = fail(errc::failed_precondition, refusal->message);
+    own.set_refusal_cause(std::to_underlying(refusal->cause));
+    if (membership)
+      self_->send(membership, peer_refused{std::move(*refusal)});
+  }
   if (!fine) {
     // Members contact a joining node before it knows them.
     if (known || !parts_->peers().empty())
@@ -395,8 +408,7 @@ cluster::member_facts facts_of(const pb::PeerHello& hello) {
 }
 
 result<void> check_hello(const pb::PeerHello& theirs, const pb::PeerHello& own,
-                         node_id from, const pb::MembershipRecord* known,
-                         const pb::KnownDirectories* directories) {
+                         node_id from, const pb::MembershipRecord* known) {
   const auto refuse = [](std::string why) {
     return fail(errc::failed_precondition, std::move(why));
   };
@@ -429,8 +441,7 @@ result<void> check_hello(const pb::PeerHello& theirs, const pb::PeerHello& own,
     return refuse(other
                   + " joined the cluster with another data directory; if that "
                     "was lost, remove the member and add it again");
-  return directories != nullptr ? cluster::check_age(*directories, theirs)
-                                : result<void>{};
+  return {};
 }
 
 result<void> check_own_place(const pb::MembershipRecord* record,
@@ -464,6 +475,7 @@ peer_parts peers_of(const supervisor_parts& parts) {
   const auto hello = [self = parts.self, partitions = parts.partitions,
                       incarnation = parts.cluster->incarnation, known,
                       address = cluster::address_of(parts.cluster->self),
+                      security = parts.cluster->security,
                       &context = parts.context, facts = parts.own_facts] {
     const auto now = facts();
     pb::PeerHello out;
@@ -493,6 +505,8 @@ peer_parts peers_of(const supervisor_parts& parts) {
     out.set_compares(now.compares);
     out.set_command_set(now.command_set);
     out.set_applied(now.applied.value);
+    *out.mutable_security() = security;
+    out.set_time_ms(to_unix_ms(context.time.wall()));
     return out;
   };
   const auto peers = [&context = parts.context, self = parts.self] {

@@ -11,6 +11,7 @@
 
 #include "actors/breakers/breaker.hpp"
 #include "actors/core/base/backoff.hpp"
+#include "actors/core/cluster/peer_checks.hpp"
 #include "actors/core/raft/wire.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/peer/peer.hpp"
@@ -109,6 +110,9 @@ private:
     caf::actor peer_receiver; ///< null while there is no connection
     bool connecting = false;
     unsigned probes_lost = 0;
+    std::uint64_t boot = 0; ///< of the process that was last accepted there
+    /// Why its last response refused this node.
+    cluster::refusal_cause refusal = cluster::refusal_cause::none;
     bool replaced = false; ///< another node answered there last
     std::string trouble;   ///< why it was not reached last
     backoff delay{reconnect_longest};
@@ -127,7 +131,8 @@ private:
   void silent(link& l, const caf::actor_addr& asked, const std::string& why);
   void leave(link& l);
   void announce(link& l);
-  result<void> read_hello(link& l, const peer_hello& m);
+  void publish_links();
+  result<void> read_hello(link& l, const peer_hello& m, wall_time asked);
   peer_hello own_hello(const link& l) const;
   void on_down(const caf::down_msg& m);
   error no_way(node_id to) const;
@@ -184,6 +189,20 @@ void peer_sender_state::follow_members() {
   for (auto& [_, l] : links_)
     if (!l.wanted)
       leave(l);
+  publish_links();
+}
+
+void peer_sender_state::publish_links() {
+  auto boots = std::make_shared<std::map<node_id, std::uint64_t>>();
+  auto refusal = cluster::refusal_cause::none;
+  for (const auto& [id, l] : links_) {
+    if (l.peer_receiver)
+      boots->emplace(id, l.boot);
+    else if (l.wanted && l.refusal != cluster::refusal_cause::none)
+      refusal = l.refusal;
+  }
+  parts_->handles.connected_boots = std::move(boots);
+  parts_->handles.refused_as = refusal;
 }
 
 /// Sends this node's state and record without waiting for the next probe. A
@@ -231,6 +250,7 @@ void peer_sender_state::connect(node_id to) {
                                           ? caf::exit_reason::kill
                                           : caf::exit_reason::user_shutdown);
             l.replaced = false;
+            l.refusal = cluster::refusal_cause::none;
             failed(l, api::from_caf(e).message);
           });
 }
@@ -242,7 +262,8 @@ peer_hello peer_sender_state::own_hello(const link& l) const {
 }
 
 /// If all is well, membership has heard of that node.
-result<void> peer_sender_state::read_hello(link& l, const peer_hello& m) {
+result<void> peer_sender_state::read_hello(link& l, const peer_hello& m,
+ wall_time asked) {
   const auto said = std::make_shared<pb::PeerHello>();
   auto& in = *said;
   if (!in.ParseFromString(m.bytes))
@@ -251,20 +272,29 @@ result<void> peer_sender_state::read_hello(link& l, const peer_hello& m) {
   if (in.has_record())
     tell_membership(record_heard{
         std::make_shared<const pb::MembershipRecord>(in.record())});
+  l.refusal = static_cast<cluster::refusal_cause>(in.refusal_cause());
   if (!in.refused().empty())
     return fail(errc::failed_precondition, in.refused());
   const auto known = parts_->cluster();
   const auto own = parts_->hello();
-  if (auto fine = check_hello(in, own, l.peer.id, known.get(),
-                              parts_->directories().get());
-      !fine)
+  if (auto fine = check_hello(in, own, l.peer.id, known.get()); !fine)
     return fine;
+  const auto directories = parts_->directories();
+  if (const auto refusal =
+          cluster::check_process(in, own, {known.get(), directories.get()}))
+    return fail(errc::failed_precondition, refusal->message);
   // Who is a member may know it sooner than the other one.
   if (auto fine =
           check_own_place(in.has_record() ? &in.record() : nullptr, own);
       !fine && !known)
     return fine;
-  tell_membership(peer_heard{l.peer.id, facts_of(in), !in.cluster().empty()});
+  l.boot = in.boot();
+  peer_heard heard{l.peer.id, facts_of(in), !in.cluster().empty()};
+  if (in.time_ms() != 0)
+    heard.clock_offset = cluster::clock_offset(
+        asked, wall_time(milliseconds(static_cast<std::int64_t>(in.time_ms()))),
+        parts_->time.wall());
+  tell_membership(std::move(heard));
   tell_membership(member_greeted{said});
   return {};
 }
@@ -274,8 +304,8 @@ void peer_sender_state::greet(link& l,
   const auto handle = caf::actor_cast<caf::actor>(peer_receiver);
   self_->request(handle, peer_hello_timeout, own_hello(l))
       .then(
-          [this, &l, handle](const peer_hello& m) {
-            if (const auto fine = read_hello(l, m); !fine)
+          [this, &l, handle, sent = parts_->time.wall()](const peer_hello& m) {
+            if (const auto fine = read_hello(l, m, sent); !fine)
               failed(l, fine.error().message);
             else
               connected(l, handle);
@@ -297,10 +327,12 @@ void peer_sender_state::connected(link& l, const caf::actor& peer_receiver) {
   l.probes_lost = 0;
   l.breaker->reset();
   self_->monitor(peer_receiver);
+  publish_links();
 }
 
 void peer_sender_state::failed(link& l, const std::string& why) {
   l.connecting = false;
+  publish_links();
   if (!l.wanted)
     return;
   l.breaker->unreachable(no_way(l.peer.id));
@@ -340,8 +372,9 @@ void peer_sender_state::probe() {
     }
     self_->request(l.peer_receiver, peer_hello_timeout, own_hello(l))
         .then(
-            [this, &l, asked = l.peer_receiver.address()](const peer_hello& m) {
-              const auto fine = read_hello(l, m);
+            [this, &l, asked = l.peer_receiver.address(),
+             sent = parts_->time.wall()](const peer_hello& m) {
+              const auto fine = read_hello(l, m, sent);
               if (!fine) {
                 silent(l, asked, fine.error().message);
                 return;

@@ -5,6 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/api/readiness.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/frontend/pipeline/unchecked.hpp"
 
@@ -34,6 +35,8 @@ common::refusal refusal_of(denial denied, const common::route& row,
         node.state() == api::node_state::impaired
             ? "this node cannot write to storage; retry on another node"
             : "server is STARTING now, please try again later!";
+    if (auto excluded = api::exclusion_reason(node); !excluded.empty())
+      out.detail = std::move(excluded);
     break;
   case denial::cause::rate_limit:
     out.kind = kind::over_limit;

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "actors/core/cluster/members.hpp"
+#include "actors/core/cluster/rebalance.hpp"
+
+/// What the placement actor concludes from the members' reports. No I/O.
+namespace muster::runtime {
+
+/// The reports of the nodes that responded.
+struct reported {
+  /// All groups, by number. The leader is 0 where none responded.
+  std::vector<cluster::placed_group> groups;
+  std::map<node_id, std::set<partition_id>> holds;
+  std::map<node_id, std::set<partition_id>> bound;
+  std::map<node_id, std::set<partition_id>> alone;
+  /// The nodes that any replica of the group takes for voters.
+  std::map<partition_id, std::set<node_id>> voters;
+};
+
+/// The greatest number of replicas that a member asks for applies.
+cluster::placement_rules rules_with_wishes(cluster::placement_rules rules,
+                                           const cluster::member_list& members);
+
+/// `cluster::awaited_votes`, for a node that does not place the groups itself.
+std::map<node_id, std::vector<partition_id>>
+votes_awaited_by(const std::vector<cluster::placed_node>& nodes,
+                 const reported& now, const cluster::placement_rules& rules,
+                 const cluster::member_list& members);
+
+/// The groups without a leader in which `node` votes, or whose voters are
+/// unknown.
+std::vector<partition_id> leaderless_groups_of(node_id node,
+                                               const reported& now);
+
+} // namespace muster::runtime
