@@ -80,6 +80,24 @@ TEST_CASE("musterctl member --wait: when a wish has come true") {
   CHECK(expected.text.find("--members") != std::string::npos);
 }
 
+TEST_CASE("musterctl member --wait: a silent member may still be needed") {
+  const auto table = read(R"({"leaderless":[{"partition":3},{"partition":5}],
+    "members":[
+    {"address":"a:1","state":"DOWN","held":0,"votes":0,"neededBy":[5]},
+    {"address":"b:1","state":"DOWN","held":0,"votes":0,"neededBy":[]},
+    {"address":"c:1","state":"DOWN","held":0,"votes":0},
+    {"address":"d:1","state":"UP","held":2,"entered":true,"awaitedIn":[1,2]}]})");
+  const auto text = [&](const char* address) {
+    return state_of(member_wish::removed, address, table).text;
+  };
+  CHECK(text("a:1").contains("without a leader (5); keep its data"));
+  CHECK(text("b:1").ends_with("until these partitions have a leader: 3, 5"));
+  CHECK(text("c:1").contains("without a leader (3, 5); keep its data"));
+  const auto added = state_of(member_wish::added, "d:1", table);
+  CHECK_FALSE(added.done);
+  CHECK(added.text.ends_with("in partitions 1-2"));
+}
+
 TEST_CASE("musterctl member list: sorted, with typed fields") {
   const auto table = read(R"({"members":[
     {"address":"10.0.0.10:8848","held":17,"drained":false},

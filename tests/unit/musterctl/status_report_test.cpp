@@ -21,6 +21,7 @@ TEST_CASE("musterctl status: every problem is listed") {
 Health:         not ready: why
 Security mode:  unknown
 Partitions:     17
+Can fail:       unknown
 Data:           configs unknown, services unknown, instances unknown
 
 member    state  version  partitions led
@@ -35,4 +36,22 @@ Warnings:
   - members run different versions; finish the upgrade
   - partitions without a leader: 0-1, 3
 )");
+}
+
+TEST_CASE("musterctl status: the weakest partition limits the failures") {
+  const auto tolerance = [](const std::string& second_partition) {
+    status_sources from;
+    from.status = boost::json::parse(R"({"partitions":2,"members":[
+      {"address":"a","state":"UP"},{"address":"b","state":"UP"},
+      {"address":"c","state":"ISOLATION"},{"address":"silent","state":"UP"}],
+      "figures":[{"address":"c"},
+        {"address":"a","voters":[{"partition":0,"voters":["a","b","c"]}]},
+        {"address":"b","voters":[)" + second_partition
+                                     + "]}]}");
+    return status_report(from).at("failureTolerance").as_int64();
+  };
+  CHECK(tolerance(R"({"partition":1,"voters":["a","b","c"]})") == 1);
+  CHECK(tolerance(R"({"partition":1,"voters":["a","b"]})") == 0);
+  CHECK(tolerance(R"({"partition":1,"voters":["a","b","silent"]})") == 0);
+  CHECK(tolerance("") == 0);
 }

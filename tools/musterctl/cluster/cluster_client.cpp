@@ -30,18 +30,34 @@ std::optional<wall_time> time_in(const json::object& row) {
   return wall_time(milliseconds(value->get_int64()));
 }
 
+std::optional<std::vector<std::size_t>> partitions_in(const json::object& row,
+                                                      const char* name) {
+  const auto* value = row.if_contains(name);
+  if (!value || !value->is_array())
+    return std::nullopt;
+  std::vector<std::size_t> out;
+  for (const auto& each : value->get_array())
+    if (each.is_int64())
+      out.push_back(static_cast<std::size_t>(each.get_int64()));
+  return out;
+}
+
 member_row member_of(const json::object& row) {
   // Older nodes write IPv6 addresses without brackets.
-  return {.address = to_ask(cell_text(row, "address")),
-          .wish = cell_text(row, "wish"),
-          .state = cell_text(row, "state"),
-          .held = cell_text(row, "held"),
-          .votes = cell_text(row, "votes"),
-          .leads = cell_text(row, "leads"),
-          .drained = cell_text(row, "drained"),
-          .entered = cell_text(row, "entered"),
-          .since = time_in(row),
-          .id = cell_text(row, "id")};
+  return {
+      .address = to_ask(cell_text(row, "address")),
+      .wish = cell_text(row, "wish"),
+      .state = cell_text(row, "state"),
+      .held = cell_text(row, "held"),
+      .votes = cell_text(row, "votes"),
+      .leads = cell_text(row, "leads"),
+      .drained = cell_text(row, "drained"),
+      .entered = cell_text(row, "entered"),
+      .since = time_in(row),
+      .id = cell_text(row, "id"),
+      .awaited_in =
+          partitions_in(row, "awaitedIn").value_or(std::vector<std::size_t>{}),
+      .needed_by = partitions_in(row, "neededBy")};
 }
 
 } // namespace

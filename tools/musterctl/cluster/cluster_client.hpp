@@ -20,6 +20,11 @@ struct member_row {
   std::string wish, state, held, votes, leads, drained, entered;
   std::optional<wall_time> since; ///< when `state` began
   std::string id;
+  /// Partitions that have too few voters until it votes in them.
+  std::vector<std::size_t> awaited_in{};
+  /// Partitions without a leader that may need its data. Older nodes do not
+  /// report them.
+  std::optional<std::vector<std::size_t>> needed_by{};
 };
 
 struct member_table {

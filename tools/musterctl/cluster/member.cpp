@@ -134,6 +134,10 @@ result<std::string> change_member(const member_request& wanted,
       warn(address + " is not a member");
     else if (const auto risk = quorum_warning(*before, address); !risk.empty())
       warn(risk);
+    // With --wait, the progress says the same.
+    if (const auto* row = before->find(address); row != nullptr && !wanted.wait)
+      if (const auto needed = needed_data_text(*before, *row); !needed.empty())
+        warn(address + " " + needed);
   }
   if (what.wish == member_wish::removed)
     stop_sending_logins_to(address);

@@ -26,7 +26,40 @@ bool is_missing(const member_row& row) {
   return row.state != "UP" && row.state != "ISOLATION" && row.state != "?";
 }
 
+std::vector<std::size_t> leaderless_partitions(const member_table& from) {
+  std::vector<std::size_t> out;
+  out.reserve(from.without_leader.size());
+  for (const auto& each : from.without_leader)
+    out.push_back(each.partition);
+  return out;
+}
+
+/// A member that does not respond reports no replicas, and a partition without
+/// a leader reports no votes. Neither means that the member is no longer
+/// needed.
+std::string removal_progress(const member_table& now, const member_row& row) {
+  if (auto needed = needed_data_text(now, row); !needed.empty())
+    return needed;
+  if (!now.without_leader.empty())
+    return "cannot leave until these partitions have a leader: "
+           + cluster::ranges_of(leaderless_partitions(now));
+  if (row.held != "0")
+    return "still holds " + row.held + " partitions";
+  if (row.votes != "0")
+    return "still votes in " + row.votes + " partitions";
+  return "votes in no partition and is leaving the cluster";
+}
+
 } // namespace
+
+std::string needed_data_text(const member_table& from, const member_row& row) {
+  const auto needed = row.needed_by.value_or(leaderless_partitions(from));
+  return needed.empty() ? std::string()
+                        : "may be needed by partitions without a leader ("
+                              + cluster::ranges_of(needed)
+                              + "); keep its data directory, and start the "
+                                "members that are down";
+}
 
 std::string table_text(const member_table& from) {
   constexpr std::size_t first_width = 32;
@@ -90,13 +123,11 @@ std::string trouble_text(const member_table& from, const std::string& node) {
   for (const auto& row : from.rows)
     if (is_missing(row))
       out += row.address + " is " + row.state + text_of(row.since) + "\n";
-  std::vector<std::size_t> lost;
+  const auto lost = leaderless_partitions(from);
   std::optional<wall_time> earliest;
-  for (const auto& each : from.without_leader) {
-    lost.push_back(each.partition);
+  for (const auto& each : from.without_leader)
     if (each.since && (!earliest || *each.since < *earliest))
       earliest = each.since;
-  }
   if (!lost.empty())
     out += "without a leader" + text_of(earliest) + ": partitions "
            + cluster::ranges_of(lost) + "\n";
@@ -107,13 +138,12 @@ wish_state state_of(member_wish what, const std::string& address,
                     const member_table& now) {
   const auto* row = now.find(address);
   if (what == member_wish::removed)
-    return {row == nullptr,
-            row == nullptr ? ""
-            : row->held == "0"
-                ? "has handed over its partitions and is leaving the cluster"
-                : "still holds " + row->held + " partitions"};
+    return {row == nullptr, row == nullptr ? "" : removal_progress(now, *row)};
   if (row == nullptr)
     return {false, "is not a member"};
+  if (what == member_wish::drained && !now.without_leader.empty())
+    return {false, "cannot be drained until these partitions have a leader: "
+                       + cluster::ranges_of(leaderless_partitions(now))};
   if (what == member_wish::drained)
     return {row->drained == "true", "still votes in " + row->votes
                                         + " partitions and leads "
@@ -121,6 +151,9 @@ wish_state state_of(member_wish what, const std::string& address,
   if (row->entered != "true")
     return {false, "has not joined yet; if it is not running, start it with "
                    "--members set to its own address and that of a member"};
+  if (row->state == "UP" && !row->awaited_in.empty())
+    return {false, "does not vote yet in partitions "
+                       + cluster::ranges_of(row->awaited_in)};
   return {row->state == "UP" && row->held != "0",
           row->state == "UP" || row->state == "ISOLATION"
               ? "is becoming active and holds " + row->held + " partitions"

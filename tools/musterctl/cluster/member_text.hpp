@@ -20,6 +20,9 @@ text_table typed_table(const member_table& from);
 std::string quorum_warning(const member_table& from,
                            const std::string& address);
 
+/// Says which partitions without a leader may need the member's data, or "".
+std::string needed_data_text(const member_table& from, const member_row& row);
+
 /// Returns one line per problem, or "" if there are none.
 std::string trouble_text(const member_table& from, const std::string& node);
 

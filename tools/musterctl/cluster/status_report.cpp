@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <set>
 #include <utility>
 #include <vector>
@@ -119,6 +120,40 @@ json::array warnings_in(const status_sources& from,
   return out;
 }
 
+/// How many more members can fail, whichever they are, before a partition loses
+/// its majority. Null if the node does not report the voters.
+json::value failure_tolerance(const json::value& status,
+                              const json::array& members) {
+  const auto& figures = doc::list_of(doc::member(status, "figures"));
+  if (std::ranges::none_of(figures, [](const json::value& each) {
+        return doc::member(each, "voters").is_array();
+      }))
+    return nullptr;
+  std::set<std::string> working;
+  for (const auto& each : members) {
+    auto address = doc::text_at(each, "address");
+    const auto state = doc::text_at(each, "state");
+    if ((state == "UP" || state == "ISOLATION")
+        && !metrics_of(status, address).is_null())
+      working.insert(std::move(address));
+  }
+  auto fewest = static_cast<std::int64_t>(members.size());
+  std::set<std::string> reported;
+  for (const auto& member : figures)
+    for (const auto& group : doc::list_of(doc::member(member, "voters"))) {
+      const auto& voters = doc::list_of(doc::member(group, "voters"));
+      const auto up = std::ranges::count_if(voters, [&](const json::value& v) {
+        return working.contains(doc::text_of(v));
+      });
+      const auto majority = static_cast<std::int64_t>(voters.size() / 2 + 1);
+      fewest = std::min<std::int64_t>(fewest, up - majority);
+      reported.insert(doc::text_at(group, "partition"));
+    }
+  const bool has_all =
+      std::to_string(reported.size()) == doc::text_at(status, "partitions");
+  return has_all ? std::max<std::int64_t>(fewest, 0) : 0;
+}
+
 /// `columns`: the heading and the field of each.
 std::string
 table_of(const json::value& rows,
@@ -148,6 +183,8 @@ boost::json::object status_report(const status_sources& from) {
       {"securityMode", conflux::member(from.exposure, "mode")}};
   for (const auto* name : {"partitions", "configs", "services", "instances"})
     out[name] = conflux::member(from.status, name);
+  out["failureTolerance"] =
+      status_parts::failure_tolerance(from.status, members);
   out["members"] = members;
   if (!from.federation.is_null())
     out["links"] = conflux::member(from.federation, "links");
@@ -171,14 +208,18 @@ std::string status_text(const boost::json::value& report) {
         return !conflux::text_at(each, "zone").empty();
       }))
     columns.emplace_back("zone", "zone");
+  auto tolerance = field("failureTolerance");
+  if (tolerance != "unknown")
+    tolerance += tolerance == "1" ? " more node" : " more nodes";
   auto out =
       "Node:           " + field("node") + "\nHealth:         "
       + (field("ready") == "true" ? "ready"
                                   : "not ready: " + field("notReadyReason"))
-      + "\nSecurity mode:  " + field("securityMode") + "\nPartitions:     "
-      + field("partitions") + "\nData:           configs " + field("configs")
-      + ", services " + field("services") + ", instances " + field("instances")
-      + '\n' + status_parts::table_of(members, columns)
+      + "\nSecurity mode:  " + field("securityMode")
+      + "\nPartitions:     " + field("partitions")
+      + "\nCan fail:       " + tolerance + "\nData:           configs "
+      + field("configs") + ", services " + field("services") + ", instances "
+      + field("instances") + '\n' + status_parts::table_of(members, columns)
       + status_parts::table_of(
           conflux::member(report, "links"),
           {{"link", "name"}, {"state", "state"}, {"lag in ms", "lagMs"}})
