@@ -152,6 +152,19 @@
 # means no limit.
 #limits.connections-per-address: 0
 
+# Milliseconds for which a read by a Nacos SDK is held, instead of rejected,
+# while it exceeds a rate limit or a standalone node is starting.
+#limits.read-hold-ms: 2000
+
+# Calls that each thread of a gRPC port works on at once. Further calls are
+# queued, and clients take turns. With 0, every call is queued.
+#limits.overload.calls-per-thread: 1000
+
+# Once a gRPC connection has had calls queued for after-ms without a break,
+# those that have waited for max-wait-ms are refused.
+#limits.overload.after-ms: 4000
+#limits.overload.max-wait-ms: 1000
+
 ## Circuit breakers
 
 # Failures in a row to reach a system (SQL mirror, LDAP, OpenID Connect, the

@@ -246,6 +246,7 @@ struct application::parts {
     traffic = traffic_control_of(chosen);
     limit_rules.emplace(chosen.storage.data_dir, traffic);
     metrics->add(traffic);
+    warn_of_overload(*metrics, traffic);
   }
 
   void keep_audit_log() {

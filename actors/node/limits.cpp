@@ -10,6 +10,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/node/settings/text_file.hpp"
+#include "protocols/common/metrics.hpp"
 #include "protocols/nacos/codec/limit_rules.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/http/routes.hpp"
@@ -72,8 +73,27 @@ std::shared_ptr<common::traffic_control> traffic_control_of(const settings& s) {
   wanted.address_requests = s.limits.requests_per_address;
   wanted.user_requests = s.limits.requests_per_user;
   wanted.address_connections = s.limits.connections_per_address;
+  wanted.read_hold = s.limits.read_hold;
   return std::make_shared<common::traffic_control>(wanted, points(),
                                                    system_clock());
+}
+
+rpc::overload_rules overload_rules_of(const settings& s) {
+  return {.calls = s.limits.overload_calls,
+          .after = s.limits.overload_after,
+          .max_wait = s.limits.overload_max_wait};
+}
+
+void warn_of_overload(common::metrics_registry& into,
+                      std::shared_ptr<const common::traffic_control> traffic) {
+  into.add_warnings([traffic = std::move(traffic)](auto& warnings) {
+    if (traffic->was_overloaded(std::chrono::minutes{1}))
+      warnings.push_back(
+          {"grpc_overloaded",
+           "gRPC calls were refused within the last minute because the node is "
+           "overloaded; add cores or nodes, or limit busy clients with "
+           "--limits.requests-per-address"});
+  });
 }
 
 limit_files::limit_files(const std::string& data_directory,

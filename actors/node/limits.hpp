@@ -9,12 +9,19 @@
 #include "actors/node/certificates.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "protocols/common/limits/traffic_control.hpp"
+#include "protocols/transport/grpc/overload.hpp"
 
 /// Traffic limits per address, per user and for all clients together.
 namespace muster {
 
 /// Creates the traffic control that HTTP and gRPC share.
 std::shared_ptr<common::traffic_control> traffic_control_of(const settings& s);
+
+rpc::overload_rules overload_rules_of(const settings& s);
+
+/// Warns for a minute after a gRPC port has refused a call for overload.
+void warn_of_overload(common::metrics_registry& into,
+                      std::shared_ptr<const common::traffic_control> traffic);
 
 /// Loads Nacos' rule files in the data directory: `connection/limitRule` and
 /// `tps/<point>`. An invalid file is logged and its rule keeps its previous

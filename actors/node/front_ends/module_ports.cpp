@@ -18,6 +18,7 @@
 #include "actors/core/base/database_url.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/interfaces.hpp"
+#include "actors/node/limits.hpp"
 #include "actors/node/security/strict_routes.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/runtime/cluster/messages.hpp"
@@ -240,6 +241,7 @@ private:
     wanted.memory_bytes_max = s.memory.grpc_receive_bytes;
     wanted.calls_max =
         std::min<std::size_t>(wanted.calls_max, s.memory.requests_max);
+    wanted.overload = overload_rules_of(s);
     wanted.send_budget = parts_.send_budget;
     wanted.streams.stalled_after = s.grpc.push_timeout;
     wanted.pings = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,

@@ -8,6 +8,7 @@
 #include "actors/core/cluster/client_balance.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
+#include "actors/node/limits.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "protocols/nacos/grpc/sdk_server.hpp"
 #include "protocols/nacos/module.hpp"
@@ -31,6 +32,7 @@ nacos::remote::sdk_server_settings grpc_of(const settings& s) {
       o.bytes_max,
       std::max(s.memory.request_bytes, s.grpc.inbound_bytes_max * 3 / 2));
   o.calls_max = std::min<std::size_t>(o.calls_max, s.memory.requests_max);
+  o.overload = overload_rules_of(s);
   o.streams.queued_messages_max = s.grpc.push_queue_max;
   o.auth = switches_of(s);
   o.streams.stalled_after = s.grpc.push_timeout;

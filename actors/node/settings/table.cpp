@@ -195,6 +195,14 @@ constexpr row rows[] = {
     "limits.requests-per-user", 0, many),
   number<&s::limits, &s::limits_group::connections_per_address>(
     "limits.connections-per-address", 0, many),
+  number<&s::limits, &s::limits_group::read_hold>(
+    "limits.read-hold-ms", 0, 60'000),
+  number<&s::limits, &s::limits_group::overload_calls>(
+    "limits.overload.calls-per-thread", 0, many),
+  number<&s::limits, &s::limits_group::overload_after>(
+    "limits.overload.after-ms", 0, day_ms),
+  number<&s::limits, &s::limits_group::overload_max_wait>(
+    "limits.overload.max-wait-ms", 0, day_ms),
   size<&s::memory, &s::memory_group::limit>("limits.memory", 0, 1024 * bytes_max),
   flag<&s::memory, &s::memory_group::fits_request_sizes>(
     "limits.fit-request-sizes"),

@@ -52,10 +52,29 @@ traffic_control::place::~place() {
     home_->leave(key_);
 }
 
+traffic_control::delay_slot::delay_slot(traffic_control& home,
+                                        std::string_view address)
+    : home_(home), key_(network_of(address)) {
+  if (!home_.delayed_by_address_.take(key_))
+    return;
+  is_taken_ = home_.delayed_.take();
+  if (!is_taken_)
+    home_.delayed_by_address_.give(key_);
+}
+
+traffic_control::delay_slot::~delay_slot() {
+  if (!is_taken_)
+    return;
+  home_.delayed_by_address_.give(key_);
+  home_.delayed_.give();
+}
+
 traffic_control::traffic_control(const traffic_limits& limits,
                                  std::span<const std::string_view> points,
                                  const clock& time)
     : limits_(limits), time_(time), delayed_(limits.delayed_max),
+      // One address must not use up the slots of all others.
+      delayed_by_address_(limits.delayed_max - limits.delayed_max / 4),
       rules_(no_eviction),
       on_(limits.address_requests != 0 || limits.user_requests != 0),
       connections_(limits.address_connections), clients_max_(any_number) {
@@ -156,6 +175,16 @@ std::optional<overload> traffic_control::go_on(std::string_view point,
   return take_by_rule(find(point));
 }
 
+void traffic_control::count_overload(std::string_view point) {
+  ++find(point).refused[static_cast<std::size_t>(kind::overload)];
+  overloaded_at_.store(time_.steady(), std::memory_order_relaxed);
+}
+
+bool traffic_control::was_overloaded(milliseconds within) const {
+  return overloaded_at_.load(std::memory_order_relaxed)
+         > time_.steady() - within;
+}
+
 // -- long-lived clients ------------------------------------------------------
 
 result<traffic_control::place> traffic_control::enter(std::string key) {
@@ -219,7 +248,8 @@ std::vector<MetricFamily> traffic_control::Collect() const {
       "Requests and connections that exceeded a monitor-only limit",
       MetricType::Counter,
       {}};
-  constexpr std::array<const char*, kinds> names{"point", "address", "user"};
+  constexpr std::array<const char*, kinds> names{"point", "address", "user",
+                                                 "overload"};
   for (const auto& [name, point] : points_) {
     const auto shown = name.empty() ? no_point : std::string_view(name);
     for (std::size_t i = 0; i < kinds; ++i)

@@ -40,6 +40,11 @@ struct traffic_limits {
   /// requests, which stay in memory meanwhile. Others are sent at once.
   std::size_t delayed_max = 2'000;
   std::size_t delayed_bytes_max = 64U << 10U;
+  /// Some SDKs report a rejected read as an empty result. Such a read is held
+  /// for up to this long, and admitted as soon as that is possible.
+  milliseconds read_hold{0};
+  /// How often a held read is checked again.
+  milliseconds hold_interval{200};
 };
 
 /// A limit on all requests of one control point together.
@@ -75,6 +80,8 @@ class traffic_control final
 public:
   /// A slot for a long-lived client, which is released on destruction.
   class place;
+  /// A slot for a delayed or held request, which is released on destruction.
+  class delay_slot;
 
   /// `points` has the names that rules can use. `time` must outlive the object.
   traffic_control(const traffic_limits& limits,
@@ -105,6 +112,11 @@ public:
   /// Whether the address can exceed the connection limit. Counts the excess.
   bool lets_exceed(std::string_view address);
 
+  /// Counts a call that an overloaded port refuses.
+  void count_overload(std::string_view point);
+  /// Whether `count_overload` was called within this time.
+  bool was_overloaded(milliseconds within) const;
+
   const traffic_limits& limits() const noexcept { return limits_; }
   /// The permits for delayed rejections.
   permits& delayed() noexcept { return delayed_; }
@@ -112,8 +124,8 @@ public:
   std::vector<prometheus::MetricFamily> Collect() const override;
 
 private:
-  enum class kind : std::uint8_t { point, address, user };
-  static constexpr std::size_t kinds = 3;
+  enum class kind : std::uint8_t { point, address, user, overload };
+  static constexpr std::size_t kinds = 4;
   struct counted_point;
   struct active_rule;
   using network_set = std::set<std::string, std::less<>>;
@@ -130,6 +142,8 @@ private:
   const clock& time_;
   rate_limiter by_key_;
   permits delayed_;
+  keyed_permits delayed_by_address_;
+  std::atomic<steady_time> overloaded_at_{steady_time::min()};
   /// Keyed by name. The empty name collects the requests without a point.
   text_map<std::unique_ptr<counted_point>> points_;
   keyed_table<const counted_point*, active_rule> rules_;
@@ -142,6 +156,21 @@ private:
   std::array<std::atomic<std::uint64_t>, 3> connections_over_{};
   /// Null until `apply`, which replaces it as a whole.
   api::handle_cell<std::shared_ptr<const network_set>> watched_;
+};
+
+class traffic_control::delay_slot {
+public:
+  delay_slot(traffic_control& home, std::string_view address);
+  delay_slot(const delay_slot&) = delete;
+  delay_slot& operator=(const delay_slot&) = delete;
+  ~delay_slot();
+  /// False if there are too many, from this address or in total.
+  explicit operator bool() const noexcept { return is_taken_; }
+
+private:
+  traffic_control& home_;
+  const std::string key_;
+  bool is_taken_ = false;
 };
 
 class traffic_control::place {

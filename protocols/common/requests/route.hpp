@@ -324,6 +324,9 @@ struct product {
   audit_words audit = {};
   /// Called before every handler in `scope::product`. May be null.
   product_authenticator authenticate = nullptr;
+  /// Whether the client would report a rejection as an empty result, so that
+  /// the request is held instead (`traffic_limits::read_hold`). May be null.
+  bool (*hides_errors)(const route&, const http::request&) = nullptr;
 };
 
 } // namespace muster::common

@@ -23,6 +23,10 @@ constexpr milliseconds unary_timeout{5'000};
 constexpr std::size_t grpc_codes = 17;
 constexpr std::size_t held_bytes_max = std::size_t{8} << 20U;
 
+bool is_always_probe(std::string_view /*request*/) {
+  return true;
+}
+
 error grpc_status_of(denial denied) {
   if (denied.by != denial::cause::anonymous)
     return std::move(denied.why);
@@ -95,8 +99,11 @@ public:
 
   boost::asio::awaitable<void> run() {
     auto& call = *call_;
-    if (from_->is_excess() && call.method_.needs.is_rate_limited())
+    if (from_->is_excess() && call.method_.needs.is_rate_limited()) {
+      if (const auto& traffic = call.api_->with.traffic)
+        traffic->count_overload({});
       co_return respond(fail(errc::resource_exhausted, rpc::overload_text));
+    }
     auto found = call.begin_admission(from_->request());
     if (!found)
       co_return respond(std::unexpected(std::move(found.error())));
@@ -212,12 +219,13 @@ void served_api::add_to(rpc::method_table& table) {
   for (const auto& method : api.methods) {
     auto& handler = table[api.path_of(method)];
     if (method.unary != nullptr)
-      handler = rpc::unary_handler([self = shared_from_this(),
-                                    &method](rpc::unary_call& from) {
-        common::io_pool::spawn_here(
-            [job = std::make_shared<unary_job>(self->begin(method, from),
-                                               from)] { return job->run(); });
-      });
+      handler = rpc::unary_handler(
+          [self = shared_from_this(), &method](rpc::unary_call& from) {
+            common::io_pool::spawn_here(
+                [job = std::make_shared<unary_job>(
+                     self->begin(method, from), from)] { return job->run(); });
+          },
+          method.needs.is_rate_limited() ? nullptr : &is_always_probe);
     else
       handler = rpc::stream_handler([self = shared_from_this(), &method](
                                         std::shared_ptr<rpc::stream> opened) {

@@ -53,7 +53,8 @@ reply success(std::string_view type, std::string_view members = {});
 reply failure(std::string_view type, code what, std::string_view text,
               std::string_view members = {});
 
-/// `ErrorResponse`: refusals of the transport, after which Java retries.
+/// `ErrorResponse`, the only failure after which the SDKs retry. Use it for
+/// every temporary refusal: Go's SDK takes a typed one for an empty list.
 reply refusal(code what, std::string_view text);
 
 /// The one table from our error codes to Nacos'.

@@ -200,13 +200,19 @@ config_form read_form(const request& r, json_fields& in, json_fields& extra,
   return form;
 }
 
+/// Nacos reports every failed write with the same code.
+reply failed_write(const request& r, const error& e) {
+  return e.code == errc::unavailable ? bad(r, e)
+                                     : bad(r, code::server, e.message);
+}
+
 reply published(const request& r, const result<model::outcome>& outcome) {
   if (outcome)
     return good(r);
   if (outcome.error().code == errc::aborted)
     return bad(r, code::server,
                "Cas publish fail, server md5 may have changed.");
-  return bad(r, code::server, outcome.error().message);
+  return failed_write(r, outcome.error());
 }
 
 } // namespace
@@ -263,7 +269,7 @@ awaitable<reply> remove_config(request& r) {
                   "there is no gray version " + std::string{gray});
   if (outcome || missing)
     co_return good(r);
-  co_return bad(r, code::server, outcome.error().message);
+  co_return failed_write(r, outcome.error());
 }
 
 // -- listen ---------------------------------------------------------------------

@@ -127,4 +127,17 @@ const message_type* find_message_type(std::string_view name) noexcept {
   return it != table.end() && it->name == name ? &*it : nullptr;
 }
 
+reply bad(const request& r, const error& e) {
+  const auto what = to_code(e.code);
+  // A write that timed out may have taken effect, and a quota does not pass.
+  const bool is_temporary =
+      e.code == errc::unavailable
+      || (r.type.needs.what == action::read
+          && (what == code::server || what == code::busy));
+  // Java would repeat a listen request every 50 ms.
+  return is_temporary && r.type.point != points::config_listen
+             ? refusal(what, e.message)
+             : bad(r, what, e.message);
+}
+
 } // namespace muster::nacos::remote

@@ -69,9 +69,8 @@ inline reply good(const request& r, std::string_view members = {}) {
 inline reply bad(const request& r, code what, std::string_view text) {
   return failure(r.type.answer, what, text, r.type.failure_members);
 }
-inline reply bad(const request& r, const error& e) {
-  return bad(r, to_code(e.code), e.message);
-}
+/// An `ErrorResponse` if it is safe and useful for the SDK to retry.
+reply bad(const request& r, const error& e);
 /// A member of the body has an impossible type.
 inline reply malformed() {
   return refusal(code::malformed, "the body is not a request of this type");

@@ -49,14 +49,14 @@ struct sdk_server::impl {
   }
 
   rpc::method_table methods() {
-    return {
-        {"/Request/request", rpc::unary_handler([this](rpc::unary_call& call) {
-           serve_unary(unary, call);
-         })},
-        {"/BiRequestStream/requestBiStream",
-         rpc::stream_handler([this](std::shared_ptr<rpc::stream> stream) {
-           return std::make_shared<bi_stream>(streams, std::move(stream));
-         })}};
+    return {{"/Request/request",
+             rpc::unary_handler(
+                 [this](rpc::unary_call& call) { serve_unary(unary, call); },
+                 &is_probe)},
+            {"/BiRequestStream/requestBiStream",
+             rpc::stream_handler([this](std::shared_ptr<rpc::stream> stream) {
+               return std::make_shared<bi_stream>(streams, std::move(stream));
+             })}};
   }
 
   const std::shared_ptr<registry> clients; ///< shared with a scrape

@@ -1,5 +1,6 @@
 #include "protocols/nacos/grpc/unary.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <exception>
 #include <functional>
@@ -20,6 +21,7 @@
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/frontend/pipeline/chain.hpp"
+#include "protocols/nacos/codec/limit_points.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/request_audit.hpp"
 #include "protocols/nacos/grpc/resources.hpp"
@@ -88,6 +90,12 @@ public:
   /// Decodes and checks. What is to be answered already, or nothing: then
   /// `ask()` can be called, unless `has_to_log_in()`.
   std::optional<reply> open();
+  /// The checks of `open`, which a held call repeats.
+  std::optional<reply> admit();
+  /// Whether the last refusal can end soon enough to hold the call instead.
+  bool can_hold() const;
+  void mark_delayed() { call_.mark_delayed(); }
+  std::string peer_address() const { return parse_peer(call_.peer()).ip; }
   /// Whether a password has to be looked at first.
   bool has_to_log_in() const noexcept { return has_to_log_in_; }
   boost::asio::awaitable<std::optional<reply>> log_in();
@@ -121,7 +129,9 @@ private:
     return {shared.node, shared.auth, shared.traffic.get()};
   }
   message_view view() const { return {*type_, wire_, body_, address()}; }
-  reply refusal_of(const pipeline::denial& denied) const;
+  reply refusal_of(const pipeline::denial& denied);
+  reply refuse_while_closed();
+  reply busy(std::string_view text) const;
   std::optional<reply> take(const pipeline::verdict& found);
   void audit(const reply& r) const;
   void end_span(const reply& r);
@@ -141,7 +151,10 @@ private:
   access::caller caller_;
   api::request_meta meta_;
   trace::span traced_;
+  /// Set by a refusal that the call can be held for: the time until it ends.
+  std::optional<milliseconds> retry_in_;
   bool is_read_ = false; ///< type, sender and body are known
+  bool is_parsed_ = false;
   bool has_to_log_in_ = false;
   bool answered_ = false;
 };
@@ -160,21 +173,31 @@ std::optional<reply> job::open() {
     parent = wire_.header("traceparent");
   meta_.trace = trace::parse_traceparent(parent).value_or(trace_context{});
   traced_ = trace::span::enter(meta_.trace);
+  return admit();
+}
+
+std::optional<reply> job::admit() {
+  retry_in_.reset();
+  is_read_ = false; // the client of a held call can be gone by now
   if (api::is_closed(parts_.streams.node))
-    return refusal(code::starting, "the server is starting, try again later");
+    return refuse_while_closed();
   if (wire_.type == server_check)
     return check_server();
   type_ = find_message_type(wire_.type);
   if (auto refused = check_sender())
     return refused;
   // Before anything of the body is read.
-  if (call_.is_excess() && type_->needs.is_rate_limited())
-    return failure(type_->answer, code::busy, rpc::overload_text,
-                   type_->failure_members);
+  if (call_.is_excess() && type_->needs.is_rate_limited()) {
+    if (parts_.streams.traffic)
+      traffic().count_overload(type_->point);
+    return busy(rpc::overload_text);
+  }
   if (const auto over = chain().limit_address(view()))
     return refusal_of(*over);
-  if (auto refused = read_body())
-    return refused;
+  if (!is_parsed_)
+    if (auto refused = read_body())
+      return refused;
+  is_parsed_ = true;
   const auto now = parts_.streams.node.time().steady();
   from_->touch(now);
   meta_.deadline = now + parts_.request_timeout;
@@ -204,18 +227,51 @@ std::optional<reply> job::check_sender() {
   return std::nullopt;
 }
 
-/// Typed, or Java does not log in again.
-reply job::refusal_of(const pipeline::denial& denied) const {
+reply job::refuse_while_closed() {
+  const auto& node = parts_.streams.node;
+  // With the code `starting`, Go's SDK counts a health check as passed. With
+  // any other code, it does the same with a server check.
+  if (node.state() == api::node_state::impaired && wire_.type != server_check)
+    return refusal(code::busy,
+                   "this node cannot write to storage; retry on another node");
+  // The clients of a cluster are better served by trying the next member.
+  if (node.facts().standalone && wire_.type == server_check)
+    retry_in_ = milliseconds{0};
+  return refusal(code::starting, "the server is starting, try again later");
+}
+
+reply job::busy(std::string_view text) const {
+  // SDKs repeat a listen request on their own. After an `ErrorResponse`, Java
+  // would do so every 50 ms.
+  if (type_->point == points::config_listen)
+    return failure(type_->answer, code::busy, text, type_->failure_members);
+  return refusal(code::busy, text);
+}
+
+reply job::refusal_of(const pipeline::denial& denied) {
   const auto& why = denied.why;
-  const bool is_limit = denied.by == pipeline::denial::cause::rate_limit;
-  const auto later =
-      why.code == errc::resource_exhausted || why.code == errc::unavailable;
-  auto out = failure(type_->answer, later ? code::busy : code::forbidden,
-                     (is_limit ? "Tps Flow restricted:" : "") + why.message,
-                     type_->failure_members);
-  out.delayed =
-      is_limit && bytes_.size() <= traffic().limits().delayed_bytes_max;
+  // Typed, or Java does not log in again.
+  if (!why.retriable())
+    return failure(type_->answer, code::forbidden, why.message,
+                   type_->failure_members);
+  if (denied.by != pipeline::denial::cause::rate_limit)
+    return busy(why.message);
+  auto out = busy("Tps Flow restricted:" + why.message);
+  out.delayed = bytes_.size() <= traffic().limits().delayed_bytes_max;
+  // Java's getConfig returns null after an error.
+  if (type_->point == points::config_query)
+    retry_in_ = denied.wait;
   return out;
+}
+
+bool job::can_hold() const {
+  if (!retry_in_ || !parts_.streams.traffic)
+    return false;
+  const auto& limits = traffic().limits();
+  const auto waited = std::chrono::steady_clock::now() - began_;
+  return bytes_.size() <= limits.delayed_bytes_max
+         && waited + std::max(*retry_in_, limits.hold_interval)
+                <= limits.read_hold;
 }
 
 std::optional<reply> job::read_body() {
@@ -306,20 +362,36 @@ void job::answer(const reply& r) {
     call_.finish(make_payload(r.type, r.body));
 }
 
-/// Holds no thread, and no more than some at a time.
+void run_admitted(const std::shared_ptr<job>& work);
+
+/// Holds a refused call until it is admitted, or else delays its refusal. This
+/// blocks no thread, and the number of such calls is limited.
 boost::asio::awaitable<void> answer_late(std::shared_ptr<job> work, reply r) {
-  auto& traffic = work->traffic();
-  const common::held_permit one(traffic.delayed());
-  if (one) {
-    const auto here = co_await boost::asio::this_coro::executor;
-    boost::asio::steady_timer until(here, traffic.limits().refusal_delay);
-    co_await until.async_wait(boost::asio::use_awaitable);
+  const auto& limits = work->traffic().limits();
+  const common::traffic_control::delay_slot slot(work->traffic(),
+                                                 work->peer_address());
+  if (!slot)
+    co_return work->answer(r);
+  work->mark_delayed();
+  const auto here = co_await boost::asio::this_coro::executor;
+  boost::asio::steady_timer timer(here);
+  if (!work->can_hold()) {
+    timer.expires_after(limits.refusal_delay);
+    co_await timer.async_wait(boost::asio::use_awaitable);
+  }
+  while (work->can_hold()) {
+    timer.expires_after(limits.hold_interval);
+    co_await timer.async_wait(boost::asio::use_awaitable);
+    auto again = work->admit();
+    if (!again)
+      co_return run_admitted(work);
+    r = std::move(*again);
   }
   work->answer(r);
 }
 
 void say_no(const std::shared_ptr<job>& work, const reply& r) {
-  if (r.delayed)
+  if (r.delayed || work->can_hold())
     common::io_pool::spawn_here([work, r] { return answer_late(work, r); });
   else
     work->answer(r);
@@ -375,6 +447,13 @@ boost::asio::awaitable<void> log_in(std::shared_ptr<job> work) {
     go_on(work);
 }
 
+void run_admitted(const std::shared_ptr<job>& work) {
+  if (work->has_to_log_in())
+    common::io_pool::spawn_here([work] { return log_in(work); });
+  else
+    go_on(work);
+}
+
 /// Whether the message is too long; the gRPC server bounds it more loosely.
 bool too_long(const unary_parts& parts, const job& work) {
   return work.bytes().size() > parts.message_bytes_max
@@ -411,10 +490,7 @@ void serve_decoded(const std::shared_ptr<job>& work, result<void> decoded) {
     say_no(work, *done);
     return;
   }
-  if (work->has_to_log_in())
-    common::io_pool::spawn_here([work] { return log_in(work); });
-  else
-    go_on(work);
+  run_admitted(work);
 }
 
 } // namespace
@@ -429,6 +505,12 @@ std::size_t unescaped_size(std::string_view message) noexcept {
     ++i;
   }
   return size;
+}
+
+bool is_probe(std::string_view request) {
+  const auto wire = parse_envelope(request);
+  return wire
+         && (wire->type == "HealthCheckRequest" || wire->type == server_check);
 }
 
 void serve_unary(const unary_parts& parts, rpc::unary_call& call) {

@@ -27,6 +27,9 @@ struct unary_parts {
 /// is that of Nacos.
 void serve_unary(const unary_parts& parts, rpc::unary_call& call);
 
+/// Whether a request is a health check or a server check.
+bool is_probe(std::string_view request);
+
 /// Size of a message with JSON escapes counted as what they stand for.
 std::size_t unescaped_size(std::string_view message) noexcept;
 

@@ -538,6 +538,13 @@ common::product http_product(std::shared_ptr<const http_parts> parts,
   auto out =
       product_beside(http_routes(), std::move(parts), std::move(context_path));
   out.name_resources = &resources_of;
+  // After an error, the 1.x SDKs return no config or an empty instance list.
+  out.hides_errors = [](const common::route& row, const http::request& asked) {
+    return (row.point == points::config_query
+            || row.point == points::service_subscribe)
+           && (asked.has_header("Client-Version")
+               || asked.header("User-Agent").starts_with("Nacos-"));
+  };
   return out;
 }
 

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "actors/core/base/result.hpp"
 
@@ -40,9 +41,12 @@ public:
       const std::function<void(std::string_view, std::string_view)>& each)
       const = 0;
   virtual std::string_view request() const noexcept = 0;
-  /// Whether the port is overloaded and this connection has more than its share
-  /// of calls. The product refuses such a call, unless it is a health check.
+  /// Whether the product must refuse the call, because its connection keeps
+  /// sending more than its share of an overloaded port.
   virtual bool is_excess() const noexcept = 0;
+  /// Declares that the product delays the call on purpose. From now on it does
+  /// not count as load, so the product must limit the number of such calls.
+  virtual void mark_delayed() = 0;
 
   /// Metadata of the answer, for its head or its end; before `finish` or
   /// `fail`. Names in lower case; values of "-bin" in base64.
@@ -56,8 +60,20 @@ protected:
   ~unary_call() = default;
 };
 
-/// Called on the connection's thread; must not block.
-using unary_handler = std::function<void(unary_call&)>;
+/// A unary method. Its functions are called on the connection's thread and must
+/// not block.
+struct unary_handler {
+  using probe_test = bool (*)(std::string_view request);
+
+  explicit unary_handler(std::function<void(unary_call&)> handler = {},
+                         probe_test test = nullptr)
+      : run(std::move(handler)), is_probe(test) {}
+
+  std::function<void(unary_call&)> run;
+  /// Recognizes health checks, which are never queued or refused for overload.
+  /// It may be null, and is asked only about calls that cannot start at once.
+  probe_test is_probe;
+};
 
 /// The server's side of a bidirectional stream. Any thread may call the
 /// members; they are safe after the end.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <limits>
 #include <memory>
@@ -21,8 +22,7 @@ struct server_core {
   server_core(server_settings s, method_table m)
       : settings(std::move(s)), methods(std::move(m)),
         calls(settings.calls_max), bytes(settings.memory_bytes_max),
-        shares(bytes, 2 * settings.message_bytes_max),
-        overload(settings.overload) {}
+        shares(bytes, 2 * settings.message_bytes_max) {}
 
   const server_settings settings;
   const method_table methods;
@@ -30,7 +30,10 @@ struct server_core {
   common::permits bytes; ///< bytes of messages that are being received
   /// The shares of `bytes`. A compressed message is held in both forms.
   common::receive_shares shares;
-  overload_detector overload;
+  /// Once the server has stopped, its threads can end at any time. `stop` waits
+  /// for the other threads that are posting work to them.
+  std::atomic<bool> is_stopped{false};
+  std::atomic<std::size_t> posting{0};
 };
 
 /// The headers that start every response.
@@ -71,13 +74,6 @@ private:
   /// It needs no limit: a stream enters it once to send, and once to close.
   common::batch_queue<std::shared_ptr<stream_exchange>> waiting_{
       std::numeric_limits<std::size_t>::max()};
-};
-
-/// The calls that an event loop has read since it last polled its sockets. The
-/// last of them has waited at least as long as the round has lasted.
-struct loop_round {
-  overload_detector::time_point began;
-  std::size_t calls = 0;
 };
 
 } // namespace muster::rpc

@@ -4,8 +4,6 @@
 #include <string_view>
 #include <utility>
 
-#include <boost/asio/post.hpp>
-
 #include "protocols/transport/grpc/framing.hpp"
 #include "protocols/transport/grpc/stream_exchange.hpp"
 #include "protocols/transport/grpc/unary_exchange.hpp"
@@ -45,23 +43,12 @@ bool is_grpc(std::string_view type) {
   return type.empty() || type.front() == '+' || type.front() == ';';
 }
 
-/// Reads are answered as they are parsed, so only the length of the round shows
-/// how long they wait in their sockets.
-void count_in(const std::shared_ptr<loop_round>& round, server_core& core,
-              const http2::stream& call) {
-  if (round->calls++ == 0) {
-    round->began = call.turn_began();
-    boost::asio::post(call.thread(), [round] { round->calls = 0; });
-  }
-  core.overload.observe(round->began, call.turn_began(), round->calls);
-}
-
 } // namespace
 
 std::shared_ptr<http2::exchange>
 begin_call(const std::shared_ptr<server_core>& core,
            const std::shared_ptr<outbox>& home,
-           const std::shared_ptr<loop_round>& round, http2::stream& to) {
+           const std::shared_ptr<call_scheduler>& scheduler, http2::stream& to) {
   const auto line = read(to.head());
   const auto no = [&to](errc code, const char* why, const char* http = "200") {
     refuse(to, {code, why}, http);
@@ -90,11 +77,10 @@ begin_call(const std::shared_ptr<server_core>& core,
     made->open(*make);
     return made;
   }
-  count_in(round, *core, to);
   if (!time)
     to.expire_after(core->settings.receive_timeout);
   return std::make_shared<unary_exchange>(
-      core, std::get<unary_handler>(found->second), to, coded,
+      core, scheduler, std::get<unary_handler>(found->second), to, coded,
       time.has_value());
 }
 

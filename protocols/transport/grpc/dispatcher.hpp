@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "protocols/transport/grpc/call_scheduler.hpp"
 #include "protocols/transport/grpc/core.hpp"
 #include "protocols/transport/http2/stream.hpp"
 
@@ -12,6 +13,6 @@ namespace muster::rpc {
 std::shared_ptr<http2::exchange>
 begin_call(const std::shared_ptr<server_core>& core,
            const std::shared_ptr<outbox>& home,
-           const std::shared_ptr<loop_round>& round, http2::stream& to);
+           const std::shared_ptr<call_scheduler>& scheduler, http2::stream& to);
 
 } // namespace muster::rpc

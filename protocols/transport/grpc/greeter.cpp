@@ -72,13 +72,16 @@ struct greeter::guest {
   const std::shared_ptr<greeter> home;
 };
 
-greeter::greeter(std::shared_ptr<server_core> core, net::executor thread)
+greeter::greeter(std::shared_ptr<server_core> core, net::executor thread,
+                 std::size_t threads)
     : core_(std::move(core)),
       sessions_(std::make_shared<http2::worker>(
           settings_of(core_->settings),
           [core = core_, home = std::make_shared<outbox>(thread),
-           round = std::make_shared<loop_round>()](http2::stream& to) {
-            return begin_call(core, home, round, to);
+           scheduler = std::make_shared<call_scheduler>(
+               thread, core_->settings.overload,
+               core_->settings.calls_max / threads)](http2::stream& to) {
+            return begin_call(core, home, scheduler, to);
           })) {}
 
 std::function<asio::awaitable<void>()>

@@ -18,7 +18,8 @@ namespace muster::rpc {
 /// and creates its session. Only that thread uses it.
 class greeter : public std::enable_shared_from_this<greeter> {
 public:
-  greeter(std::shared_ptr<server_core> core, net::executor thread);
+  greeter(std::shared_ptr<server_core> core, net::executor thread,
+          std::size_t threads);
 
   /// Takes a new connection. Returns a coroutine for the steps that must wait,
   /// or an empty function if there are none.

@@ -1,5 +1,6 @@
 #include "protocols/transport/grpc/server.hpp"
 
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -35,8 +36,8 @@ struct server::impl {
         guests(std::make_shared<net::admission>(
             core->settings.connections_max, core->settings.connections_max)) {
     for (std::size_t i = 0; i < pool.size(); ++i)
-      threads.push_back(
-          std::make_shared<greeter>(core, pool.io(i).get_executor()));
+      threads.push_back(std::make_shared<greeter>(
+          core, pool.io(i).get_executor(), pool.size()));
   }
 
   template <class F>
@@ -98,6 +99,9 @@ void server::stop(milliseconds grace) {
     impl_->guests->wait_empty(abort_time);
   }
   impl_->threads.clear();
+  impl_->core->is_stopped = true;
+  while (impl_->core->posting != 0)
+    std::this_thread::yield();
 }
 
 } // namespace muster::rpc

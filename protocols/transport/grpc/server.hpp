@@ -60,7 +60,8 @@ struct server_settings {
   std::size_t memory_bytes_max = 1U << 30U;
   /// Calls open at a time on one connection.
   std::uint32_t connection_calls_max = 1'000;
-  /// Unary calls being worked on; more are refused (RESOURCE_EXHAUSTED).
+  /// Unary calls being worked on; more are refused (RESOURCE_EXHAUSTED). About
+  /// as many can be queued.
   std::size_t calls_max = 50'000;
   overload_rules overload;
   /// For a unary call to arrive whole.

@@ -1,6 +1,7 @@
 #include "protocols/transport/grpc/unary_exchange.hpp"
 
 #include <array>
+#include <exception>
 #include <functional>
 #include <utility>
 
@@ -19,14 +20,24 @@ constexpr std::array<http2::field, 1> good_end{{{"grpc-status", "0"}}};
 } // namespace
 
 unary_exchange::unary_exchange(std::shared_ptr<server_core> core,
+                               std::shared_ptr<call_scheduler> scheduler,
                                const unary_handler& handle, http2::stream& to,
                                coding of, bool has_deadline)
-    : core_(std::move(core)), handle_(handle), thread_(to.thread()), to_(&to),
-      peer_(to.client()), head_(to.take_head()),
+    : core_(std::move(core)), scheduler_(std::move(scheduler)),
+      flow_(call_scheduler::flow_of(to)), handle_(handle), thread_(to.thread()),
+      to_(&to), peer_(to.client()), head_(to.take_head()),
       reader_(of, core_->settings.message_bytes_max, core_->bytes,
               core_->shares, *peer_),
       has_deadline_(has_deadline) {
   reader_.leave_compressed();
+}
+
+template <class F>
+void unary_exchange::post_home(F f) {
+  ++core_->posting;
+  if (!core_->is_stopped)
+    boost::asio::post(thread_, std::move(f));
+  --core_->posting;
 }
 
 void unary_exchange::on_data(std::string_view bytes) {
@@ -61,14 +72,57 @@ void unary_exchange::on_end() {
   if (!has_request_)
     return stop_with(
         {errc::unimplemented, "a unary call must have a request message"});
-  if (!core_->calls.take())
+  is_small_ = is_small();
+  const auto now = to_->turn_began();
+  is_running_ = scheduler_->try_start(*flow_, now);
+  if (is_running_ || is_probe())
+    return start();
+  if (!scheduler_->push(flow_, shared_from_this(), now))
+    resume(true);
+}
+
+bool unary_exchange::is_probe() const {
+  return is_small_ && handle_.is_probe != nullptr && handle_.is_probe(request_);
+}
+
+void unary_exchange::resume(bool is_refused) {
+  is_running_ = !is_refused;
+  is_excess_ = is_refused;
+  // A write that its client has abandoned must not overwrite a later one.
+  if (!to_)
+    return leave_scheduler();
+  try {
+    start();
+  } catch (const std::exception&) {
+    leave_scheduler();
+    stop_with({errc::internal, "internal error"});
+  }
+}
+
+void unary_exchange::start() {
+  has_permit_ = core_->calls.take();
+  if (!has_permit_ && !is_probe()) {
+    leave_scheduler();
     return stop_with({errc::resource_exhausted, "too many calls at a time"});
-  received_ = to_->turn_began();
-  is_excess_ = core_->overload.is_excess(to_->open_streams(), received_);
-  if (is_small())
+  }
+  if (is_small_)
     return handle({});
   common::io_pool::spawn_here(
       [me = shared_from_this()] { return me->handle_large(); });
+}
+
+void unary_exchange::leave_scheduler() {
+  if (std::exchange(is_running_, false))
+    scheduler_->finish(flow_);
+}
+
+void unary_exchange::mark_delayed() {
+  if (std::exchange(has_permit_, false))
+    core_->calls.give();
+  if (thread_.running_in_this_thread())
+    leave_scheduler();
+  else
+    post_home([me = shared_from_this()] { me->leave_scheduler(); });
 }
 
 /// Inflates the request if it is small.
@@ -86,7 +140,7 @@ bool unary_exchange::is_small() {
 void unary_exchange::handle(const result<void>& is_ready) {
   self_ = shared_from_this();
   if (is_ready)
-    handle_(*this);
+    handle_.run(*this);
   else
     fail(is_ready.error());
 }
@@ -122,19 +176,17 @@ void unary_exchange::stop_with(const error& status) {
 
 template <class F>
 void unary_exchange::answer(F f) {
-  if (const auto calls = core_->calls.in_use();
-      calls >= core_->settings.overload.calls)
-    core_->overload.observe(received_, std::chrono::steady_clock::now(), calls);
-  core_->calls.give();
-  auto me = std::move(self_);
+  if (std::exchange(has_permit_, false))
+    core_->calls.give();
+  const auto me = std::move(self_);
   if (thread_.running_in_this_thread()) {
+    leave_scheduler();
     if (auto* to = std::exchange(to_, nullptr))
       f(*to);
     return;
   }
-  if (over_)
-    return; // the thread may have ended, too
-  boost::asio::post(thread_, [me = std::move(me), f = std::move(f)]() mutable {
+  post_home([me, f = std::move(f)]() mutable {
+    me->leave_scheduler();
     if (auto* to = std::exchange(me->to_, nullptr))
       f(*to);
   });

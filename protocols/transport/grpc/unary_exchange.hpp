@@ -7,6 +7,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include "protocols/transport/grpc/call_scheduler.hpp"
 #include "protocols/transport/grpc/core.hpp"
 #include "protocols/transport/grpc/framing.hpp"
 #include "protocols/transport/http2/stream.hpp"
@@ -14,16 +15,21 @@
 namespace muster::rpc {
 
 /// One unary call. It reads the message, passes it to the product once the
-/// client has ended the request, and sends the response. The HTTP/2 stream owns
-/// it, and it keeps itself alive while the product handles it. The product
-/// receives a large message on a worker loop.
+/// client has ended the request and the scheduler lets it start, and sends the
+/// response. The HTTP/2 stream owns it, and it keeps itself alive while the
+/// product handles it. The product receives a large message on a worker loop.
 class unary_exchange final
     : public unary_call,
       public http2::exchange,
       public std::enable_shared_from_this<unary_exchange> {
 public:
-  unary_exchange(std::shared_ptr<server_core> core, const unary_handler& handle,
-                 http2::stream& to, coding of, bool has_deadline);
+  unary_exchange(std::shared_ptr<server_core> core,
+                 std::shared_ptr<call_scheduler> scheduler,
+                 const unary_handler& handle, http2::stream& to, coding of,
+                 bool has_deadline);
+
+  /// Continues a call that was queued.
+  void resume(bool is_refused);
 
   std::string_view peer() const noexcept override { return *peer_; }
   std::string_view header(std::string_view name) const override {
@@ -39,6 +45,7 @@ public:
   }
   std::string_view request() const noexcept override { return request_; }
   bool is_excess() const noexcept override { return is_excess_; }
+  void mark_delayed() override;
   void add_header(std::string_view name, std::string_view value) override {
     metadata().head.add(name, value);
   }
@@ -63,14 +70,22 @@ private:
     return *metadata_;
   }
   bool is_small();
+  bool is_probe() const;
+  void start();
+  void leave_scheduler();
   void handle(const result<void>& is_ready);
   boost::asio::awaitable<void> handle_large();
   void stop_with(const error& status);
+  /// Runs `f()` on the connection's thread, unless the server has stopped.
+  template <class F>
+  void post_home(F f);
   /// Runs `f(*to_)` on the connection's thread, if the stream still exists.
   template <class F>
   void answer(F f);
 
   const std::shared_ptr<server_core> core_;
+  const std::shared_ptr<call_scheduler> scheduler_;
+  const call_scheduler::flow_ptr flow_;
   const unary_handler& handle_;
   const net::executor thread_;
   http2::stream* to_; ///< only for that thread; null once nothing can be sent
@@ -81,8 +96,10 @@ private:
   bool has_request_ = false;
   const bool has_deadline_;
   bool is_excess_ = false;
-  net::io_time received_;                     ///< when the request was complete
-  std::atomic<bool> over_{false};             ///< nobody waits for a response
+  bool is_small_ = false;
+  bool is_running_ = false;       ///< the scheduler counts it as in progress
+  bool has_permit_ = false;       ///< of `server_core::calls`
+  std::atomic<bool> over_{false}; ///< nobody waits for a response
   std::unique_ptr<answer_metadata> metadata_; ///< most responses have none
   std::shared_ptr<unary_exchange> self_;
 };

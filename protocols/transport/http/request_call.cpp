@@ -206,6 +206,9 @@ asio::awaitable<response> request_call::answer(request& asked, requester& by) {
   response r;
   if (has_large_body_)
     co_await check_in_worker(asked);
+  was_held_ = false;
+  if (refusal_ && can_hold(asked))
+    co_await hold(asked, by);
   if (!refusal_)
     r = co_await call(asked, by);
   if (refusal_)
@@ -221,6 +224,43 @@ asio::awaitable<response> request_call::answer(request& asked, requester& by) {
     describe_span(traced, route_, asked, status_of(r),
                   home_.core().settings.port);
   co_return r;
+}
+
+/// Whether the client would take the rejection for an empty result, and its
+/// cause can end soon enough to wait for that.
+bool request_call::can_hold(const request& asked) const {
+  const auto& core = home_.core();
+  if (!refusal_ || !is_checked_ || has_large_body_ || !core.settings.traffic
+      || route_->owner->hides_errors == nullptr)
+    return false;
+  const auto& limits = core.settings.traffic->limits();
+  // The clients of a cluster are better served by trying the next member.
+  const bool ends_soon =
+      refusal_->is_closed
+          ? core.node.facts().standalone
+          : refusal_->kind == refusal_kind::over_limit
+                && refusal_->retry_after
+                       <= std::chrono::ceil<std::chrono::seconds>(
+                           limits.read_hold);
+  return ends_soon
+         && steady_clock::now() - started_ + limits.hold_interval
+                <= limits.read_hold
+         && route_->owner->hides_errors(*route_->row, asked);
+}
+
+/// Repeats the admission until it succeeds or the time is over.
+asio::awaitable<void> request_call::hold(request& asked, requester& by) {
+  auto& traffic = *home_.core().settings.traffic;
+  const common::traffic_control::delay_slot slot(traffic, asked.peer_ip);
+  net::timer timer(home_.io().get_executor());
+  while (slot && can_hold(asked) && !by.gone() && !home_.draining()) {
+    was_held_ = true;
+    timer.expires_after(traffic.limits().hold_interval);
+    boost::system::error_code ignored;
+    co_await timer.async_wait(
+        asio::redirect_error(asio::use_awaitable, ignored));
+    take(home_.core().dispatcher.check(*route_, asked));
+  }
 }
 
 /// Sets `refusal_` if there is no response.
@@ -308,7 +348,7 @@ asio::awaitable<void> request_call::delay(requester& by) {
   auto& traffic = *home_.core().settings.traffic;
   if (body_permits_ > traffic.limits().delayed_bytes_max || by.gone())
     co_return;
-  const common::held_permit one(traffic.delayed());
+  const common::traffic_control::delay_slot one(traffic, peer_ip_);
   if (!one)
     co_return;
   net::timer until(home_.io().get_executor(), traffic.limits().refusal_delay);
@@ -333,7 +373,7 @@ response request_call::say_no(const request& asked) {
       || why.kind == refusal_kind::not_found)
     if (auto allowed = home_.core().settings.cors.preflight(asked))
       return std::move(*allowed);
-  is_delayed_ = why.kind == refusal_kind::over_limit;
+  is_delayed_ = why.kind == refusal_kind::over_limit && !was_held_;
   home_.core().count_refusal(why.kind);
   return home_.core().dispatcher.refuse(why, owner_, asked);
 }

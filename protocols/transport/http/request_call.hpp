@@ -96,6 +96,8 @@ private:
   asio::awaitable<void> check_in_worker(request& asked);
   asio::awaitable<void> audit_in_worker(const request& asked,
                                         const response& r);
+  bool can_hold(const request& asked) const;
+  asio::awaitable<void> hold(request& asked, requester& by);
   void take(admission found);
   bool take_place();
   response say_no(const request& asked);
@@ -116,6 +118,7 @@ private:
   bool needs_log_in_ = false;
   common::admitted who_;
   bool is_delayed_ = false;
+  bool was_held_ = false; ///< by `hold`, so it needs no further delay
   bool is_traced_ = false;
   std::string id_; ///< empty if the client sent none and no log needs one
   /// A held request's slot among the long-lived clients.

@@ -105,6 +105,7 @@ private:
   net::timer timer_;
   std::list<std::shared_ptr<session>>::iterator listed_;
   std::string_view instead_;
+  std::shared_ptr<void> handler_state_;
   nghttp2_session* h2_ = nullptr;
   std::vector<std::unique_ptr<stream>> streams_;
   std::vector<std::unique_ptr<stream>> ended_; ///< owners not yet notified

@@ -17,8 +17,8 @@ net::executor stream::thread() const {
   return session_.to_.socket().get_executor();
 }
 
-std::size_t stream::open_streams() const noexcept {
-  return session_.streams_.size();
+std::shared_ptr<void>& stream::connection_state() noexcept {
+  return session_.handler_state_;
 }
 
 net::io_time stream::turn_began() const noexcept {

@@ -65,8 +65,8 @@ public:
   const std::shared_ptr<const std::string>& client() const noexcept;
   /// Returns the executor that runs all work of this stream.
   net::executor thread() const;
-  /// Counts the streams of the connection, including this one.
-  std::size_t open_streams() const noexcept;
+  /// A place for what the handlers of one connection share. It starts as null.
+  std::shared_ptr<void>& connection_state() noexcept;
   /// When the connection began to handle its current input or output.
   net::io_time turn_began() const noexcept;
   bool is_complete() const noexcept { return complete_; }

@@ -1,9 +1,10 @@
-// Limits of the SDK listener: typed refusals that come late, and streams that
+// Limits of the SDK listener: refusals that come late, and streams that
 // end.
 #include <doctest/doctest.h>
 
 #include <chrono>
 #include <future>
+#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -107,7 +108,7 @@ constexpr auto none = 300; ///< there is no such config
 
 } // namespace
 
-TEST_CASE("SDK limits: refusals are typed, and name the limit") {
+TEST_CASE("SDK limits: refusals make SDKs retry, and name the limit") {
   common::traffic_limits limits{.refusal_delay = 0ms};
   limits.address_requests = 2;
   limited_node node(limits);
@@ -116,10 +117,12 @@ TEST_CASE("SDK limits: refusals are typed, and name the limit") {
   CHECK(client.query().code == none);
   CHECK(client.query().code == none);
   const auto over = client.query();
-  CHECK(over.type == "ConfigQueryResponse");
+  CHECK(over.type == "ErrorResponse");
   CHECK(over.code == 503);
   CHECK(over.message
         == "Tps Flow restricted:tps of this address over limit :2");
+  CHECK(client.ask("ConfigBatchListenRequest").type
+        == "ConfigChangeBatchListenResponse");
   // Whether it lives a client may always ask.
   CHECK(client.ask("HealthCheckRequest").code == 0);
   node.time.pass(1s);
@@ -176,14 +179,86 @@ TEST_CASE("SDK limits: a client too many sees its stream end") {
 }
 
 TEST_CASE("SDK limits: overload refuses requests, but no health check") {
-  // The port is always overloaded, and the SDK's stream uses up its share.
-  limited_node node(
-      {}, {.delay = 0ms, .calls = 0, .hold = 1h, .connection_calls = 1});
+  // Every call is queued, and has then waited too long.
+  limited_node node({}, {.calls = 0, .after = 0ms, .max_wait = 0ms});
   sdk_client client(node);
   REQUIRE(client.stream->receive(20s));
+  CHECK(client.ask("HealthCheckRequest").code == 0);
+  CHECK(client.ask("ServerCheckRequest").code == 0);
+  CHECK_FALSE(node.traffic->was_overloaded(1min));
   const auto refused = client.query();
-  CHECK(refused.type == "ConfigQueryResponse");
+  CHECK(refused.type == "ErrorResponse");
   CHECK(refused.code == 503);
   CHECK(refused.message == "the server is overloaded; retry later");
-  CHECK(client.ask("HealthCheckRequest").code == 0);
+  CHECK(node.traffic->was_overloaded(1min));
+  node.time.pass(1min);
+  CHECK_FALSE(node.traffic->was_overloaded(1min));
+}
+
+TEST_CASE("SDK limits: a config read is held until the limit allows it") {
+  limited_node node({.address_requests = 1,
+                     .refusal_delay = 0ms,
+                     .read_hold = 1h,
+                     .hold_interval = 5ms},
+                    {.calls = 1, .connection_calls = 1});
+  sdk_client client(node);
+  REQUIRE(client.stream->receive(20s));
+  CHECK(client.query().code == none);
+  auto held = std::async(std::launch::async, [&] { return client.query(); });
+  CHECK(node.delaying(1));
+  // The held call is no load, or this one would be queued behind it.
+  CHECK(client.ask("ConfigPublishRequest").code == 503);
+  node.time.pass(1s);
+  CHECK(held.get().code == none);
+}
+
+TEST_CASE("SDK limits: a held read ends when its client has left") {
+  limited_node node({.read_hold = 1h, .hold_interval = 5ms});
+  common::traffic_rules rules;
+  rules.points["ConfigQuery"] = {{0, 1s}};
+  node.traffic->apply(rules);
+  sdk_client client(node);
+  REQUIRE(client.stream->receive(20s));
+  auto held = std::async(std::launch::async, [&] { return client.query(); });
+  CHECK(node.delaying(1));
+  client.stream.reset();
+  CHECK(held.get().code == 301);
+}
+
+TEST_CASE("SDK limits: a read is refused when its hold is over") {
+  limited_node node(
+      {.refusal_delay = 0ms, .read_hold = 30ms, .hold_interval = 5ms});
+  common::traffic_rules rules;
+  rules.points["ConfigQuery"] = {{0, 1ms}};
+  node.traffic->apply(rules);
+  sdk_client client(node);
+  REQUIRE(client.stream->receive(20s));
+  CHECK(client.query().code == 503);
+}
+
+TEST_CASE("SDK limits: a standalone node holds server checks until it opens") {
+  limited_node node({.read_hold = 1h, .hold_interval = 5ms});
+  sdk_client client(node);
+  REQUIRE(client.stream->receive(20s));
+  node.node->keep_closed(true);
+  auto held = std::async(std::launch::async,
+                         [&] { return client.ask("ServerCheckRequest"); });
+  CHECK(node.delaying(1));
+  CHECK(client.query().type == "ErrorResponse");
+  node.node->keep_closed(false);
+  CHECK(held.get().type == "ServerCheckResponse");
+}
+
+TEST_CASE("SDK limits: one address cannot take all delay slots") {
+  using slot = common::traffic_control::delay_slot;
+  const test::stepped_clock time;
+  common::traffic_control traffic({.delayed_max = 4}, names, time);
+  std::list<slot> taken;
+  for (int i = 0; i < 3; ++i)
+    CHECK(static_cast<bool>(taken.emplace_back(traffic, "127.0.0.2")));
+  CHECK_FALSE(static_cast<bool>(slot(traffic, "127.0.0.2")));
+  CHECK(static_cast<bool>(taken.emplace_back(traffic, "127.0.0.3")));
+  CHECK_FALSE(static_cast<bool>(slot(traffic, "127.0.0.4")));
+  taken.pop_front();
+  CHECK(static_cast<bool>(slot(traffic, "127.0.0.2")));
 }
