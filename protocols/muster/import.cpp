@@ -1,5 +1,8 @@
 #include "protocols/muster/import.hpp"
 
+#include <algorithm>
+
+#include "actors/core/model/import/domain.hpp"
 #include "actors/core/model/import/records.hpp"
 #include "protocols/common/calls/ask_each.hpp"
 #include "protocols/common/calls/node_calls.hpp"
@@ -65,6 +68,17 @@ awaitable<result<void>> compare_all(common::asker by, const parcels& all) {
   co_return result<void>{};
 }
 
+/// Unlike `frontend::is_upgrade_complete`, this does not count a member that
+/// has not reported its version yet. The leader then refuses the import for
+/// now, which is better than revoking tokens while a new cluster is starting.
+bool has_member_before_nacos_access(const api::node& node) {
+  const auto members = node.members();
+  return std::ranges::any_of(members->all, [&](const cluster::member& one) {
+    return one.id != members->self && one.command_set != 0
+           && one.command_set < model::import_domain::nacos_access_command_set;
+  });
+}
+
 response failure(const error& why) {
   return error_answer(common::http_status_of(why.code), to_string(why.code),
                       why.message);
@@ -117,7 +131,10 @@ awaitable<result<pb::ImportAnswer>> import_batch(api::node& node,
                                                  const pb::ImportBatch& batch) {
   pb::ImportAnswer answer;
   parcels all;
-  for (const auto& each : batch.records()) {
+  const bool is_upgraded = !has_member_before_nacos_access(node);
+  for (auto each : batch.records()) {
+    each.set_keeps_nacos_access(is_upgraded
+                                && (each.has_user() || each.has_permission()));
     auto* verdict = answer.add_verdicts();
     if (const auto fine = imports::check(each))
       all.push_back({imports::partition_of(each, node.facts().partitions),

@@ -105,6 +105,15 @@ verdict judge_row(const state_reader& state, const imported& one,
   return make_verdict(stored ? verdict::UPDATED : verdict::ADDED);
 }
 
+/// A second spelling would keep granting access after the first is revoked.
+bool has_either_spelling(const state_reader& state, const imported& one) {
+  const auto has = [&](std::string_view spelling) {
+    const auto key = imports::key_of(imports::with_public_as(one, spelling));
+    return state.get(table_id::permission, key).has_value();
+  };
+  return has("") || has(public_namespace);
+}
+
 verdict compare(const state_reader& state, const imported& one) {
   const auto by_presence = [](bool is_there) {
     return make_verdict(is_there ? verdict::SAME : verdict::ADDED);
@@ -126,8 +135,11 @@ verdict compare(const state_reader& state, const imported& one) {
   case imported::kSpaceCapacity:
     return judge_row<imports::space_capacity_table>(state, one,
                                                     one.space_capacity());
-  case imported::kRole:
   case imported::kPermission:
+    if (one.keeps_nacos_access())
+      return by_presence(has_either_spelling(state, one));
+    [[fallthrough]];
+  case imported::kRole:
     return by_presence(
         state.get(imports::table_of(one.what_case()), imports::key_of(one))
             .has_value());
@@ -221,7 +233,11 @@ pb::UserRecord new_user(const apply_step& step, const imported& one) {
   pb::UserRecord row;
   row.set_password_hash(one.user().password_hash());
   row.set_create_time_ms(step.time_ms);
-  row.set_modify_time_ms(step.time_ms);
+  // Nacos' tokens are valid if they are newer than this time. Replacing a hash
+  // is a password change, and "!" marks a user that is disabled.
+  if (!one.keeps_nacos_access() || row.password_hash().starts_with('!')
+      || step.state.get(table_id::user, imports::key_of(one)))
+    row.set_modify_time_ms(step.time_ms);
   row.set_credentials(step.index.value);
   return row;
 }
@@ -268,6 +284,11 @@ imported parse(const std::string& bytes) {
 }
 
 } // namespace
+
+std::uint32_t import_domain::command_set_of(const std::string& bytes) {
+  return parse(bytes).keeps_nacos_access() ? nacos_access_command_set
+                                           : command_set;
+}
 
 result<void> import_domain::check(const std::string& bytes) {
   return imports::check(parse(bytes));

@@ -23,6 +23,10 @@ struct import_domain {
   using queries = kinds<query_kind<pb::Query::kImported, &pb::Query::imported,
                                    &pb::Answer::mutable_imported>>;
 
+  /// The set of records with `keeps_nacos_access`.
+  static constexpr std::uint32_t nacos_access_command_set = 9;
+  static std::uint32_t command_set_of(const std::string& bytes);
+
   static result<void> check(const std::string& bytes);
   static applied apply(const apply_step& step, const std::string& bytes);
   static void query(const state_reader& state, const std::string& bytes,

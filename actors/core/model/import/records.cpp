@@ -80,6 +80,16 @@ partition_id partition_of(const record& one, std::uint64_t count) {
                                  count);
 }
 
+record with_public_as(record one, std::string_view spelling) {
+  const auto& resource = one.permission().resource();
+  const auto colon = resource.find(':');
+  if (colon == 0
+      || (colon == public_namespace.size()
+          && resource.starts_with(public_namespace)))
+    one.mutable_permission()->mutable_resource()->replace(0, colon, spelling);
+  return one;
+}
+
 std::string name_of(const record& one) {
   if (one.has_role())
     return one.role().role() + " of " + one.role().user();

@@ -32,6 +32,10 @@ std::string key_of(const record& one);
 /// `count` is the number of partitions that hold configs.
 partition_id partition_of(const record& one, std::uint64_t count);
 
+/// Nacos 2 spells the public namespace in a permission as `:GROUP:NAME`, and
+/// Nacos 3 as `public:GROUP:NAME`. Returns the record with `spelling` there.
+record with_public_as(record one, std::string_view spelling);
+
 /// Display names, such as "config" and "public/DEFAULT_GROUP/app.yml".
 std::string_view name_of(record_kind kind);
 std::string name_of(const record& one);
