@@ -1,5 +1,6 @@
 #include "actors/core/mirror/backlog.hpp"
 
+#include "actors/core/mirror/comparison.hpp"
 #include "actors/core/model/accounts/tables.hpp"
 #include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/apollo/nacos/domain.hpp"
@@ -75,13 +76,6 @@ std::uint64_t read_row(record_kind kind, std::string_view key,
   return 0;
 }
 
-record record_of(record_kind kind, std::string_view key,
-                 std::string_view value) {
-  record out;
-  read_row(kind, key, value, out);
-  return out;
-}
-
 /// Parses a key of the history index.
 std::pair<std::uint64_t, std::uint64_t> time_and_nid(std::string_view key) {
   std::pair<std::uint64_t, std::uint64_t> out;
@@ -91,6 +85,26 @@ std::pair<std::uint64_t, std::uint64_t> time_and_nid(std::string_view key) {
 }
 
 } // namespace
+
+record record_of(record_kind kind, std::string_view key,
+                 std::string_view value) {
+  record out;
+  read_row(kind, key, value, out);
+  // A row of history has its ID in the value, but its key needs it too.
+  if (std::uint64_t inverted = 0;
+      kind == record::kHistory && value.empty()
+      && key_codec::decode(key.substr(model::key_of(out.key()).size()),
+                           inverted))
+    out.mutable_history()->set_nid(~inverted);
+  return out;
+}
+
+std::vector<record_kind> mirrored_kinds(partition_id partition) {
+  if (partition.value != 0)
+    return {record::kConfig, record::kGray};
+  return {record::kSpace,      record::kUser,          record::kRole,
+          record::kPermission, record::kGroupCapacity, record::kSpaceCapacity};
+}
 
 bool backlog::note(const pb::Command& command, log_index index) {
   using pb::Command;
@@ -211,12 +225,7 @@ void backlog::widen() {
 }
 
 std::vector<record_kind> backlog::kinds_to_sweep() const {
-  if (!is_whole_)
-    return {};
-  if (partition_.value != 0)
-    return {record::kConfig, record::kGray};
-  return {record::kSpace,      record::kUser,          record::kRole,
-          record::kPermission, record::kGroupCapacity, record::kSpaceCapacity};
+  return is_whole_ ? mirrored_kinds(partition_) : std::vector<record_kind>{};
 }
 
 /// No table is ordered by nid, so each batch needs a full scan of the index.
@@ -244,12 +253,8 @@ void backlog::visit_written(const state_reader& state,
   };
   const auto visit_history = [&](const history_keys& keys) {
     for (const auto& [_, key] : keys)
-      if (const auto value = state.get(table_id::history, key)) {
-        auto one = record_of(record::kHistory, key, *value);
-        one.set_name(model::content_author(state, model::key_of(one.key()),
-                                           one.history()));
-        visit(one);
-      }
+      if (const auto one = find_record(state, record::kHistory, key))
+        visit(*one);
   };
   if (!is_whole_) {
     for (const auto& [kind, key] : touched_)
@@ -281,8 +286,7 @@ bool backlog::is_gone(const state_reader& state, const record& mirrored,
                       std::uint64_t partitions) const {
   return imports::partition_of(mirrored, partitions) == partition_
          && imports::check_key(mirrored)
-         && !state.get(table_of(mirrored.what_case()),
-                       imports::key_of(mirrored));
+         && !find_record(state, mirrored.what_case(), mirrored_key(mirrored));
 }
 
 std::uint64_t history_begin_ms(const state_reader& state,

@@ -78,6 +78,13 @@ private:
   std::map<std::string, std::uint32_t> pruned_;
 };
 
+/// Converts a table row. Without a value, the record has only its key.
+imports::record record_of(imports::record_kind kind, std::string_view key,
+                          std::string_view value);
+
+/// The kinds of records in a partition, except history.
+std::vector<imports::record_kind> mirrored_kinds(partition_id partition);
+
 /// Returns a time before which the tables have no history. It is at most
 /// `at_most_ms`.
 std::uint64_t history_begin_ms(const state_reader& state,

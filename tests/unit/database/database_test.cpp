@@ -5,9 +5,12 @@
 #include "actors/core/base/database_url.hpp"
 #include "actors/core/base/md5.hpp"
 #include "actors/core/mirror/backlog.hpp"
+#include "actors/core/mirror/comparison.hpp"
+#include "actors/core/model/accounts/tables.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/import/domain.hpp"
 #include "tests/support/map_state.hpp"
 
 using namespace muster;
@@ -17,6 +20,7 @@ using imports::verdict;
 namespace {
 
 constexpr partition_id only{1};
+constexpr std::uint64_t import_time_ms = 7;
 
 record config(const std::string& name, const std::string& content,
               std::uint64_t time_ms) {
@@ -39,6 +43,7 @@ struct partition {
 
   verdict::Kind take(const record& one) {
     pb::Command command;
+    command.set_time_ms(import_time_ms);
     command.set_imported(to_bytes(one));
     verdict said;
     REQUIRE(said.ParseFromString(apply(command).result.data));
@@ -166,6 +171,101 @@ TEST_CASE("an import takes what is newer, and keeps what it replaces") {
   CHECK(tables.take(config("a", "newer", 30)) == verdict::UPDATED);
   const auto history = model::history_table::read(tables.state, {}, {}, 1);
   CHECK(history.rows.at(0).second.content() == "own");
+}
+
+TEST_CASE("only a mirror's own rows are replaced without an operator") {
+  using action = mirror::row_action;
+  using mirror::action_for;
+  using mirror::repair;
+  for (const bool exists : {false, true})
+    for (const bool has_changed : {false, true}) {
+      mirror::row_facts row{.is_in_cluster = exists,
+                            .is_in_database = true,
+                            .has_changed = has_changed};
+      CHECK(action_for(row, repair::none) == action::conflict);
+      CHECK(action_for(row, repair::safe) == action::conflict);
+      CHECK(action_for(row, repair::all) == action::save_and_write);
+      row.is_from_cluster = true;
+      CHECK(action_for(row, repair::none) == action::report);
+      CHECK(action_for(row, repair::safe) == action::write);
+      CHECK(action_for(row, repair::all) == action::write);
+    }
+  CHECK(action_for({}, repair::all) == action::none);
+  CHECK(action_for({.is_in_cluster = true}, repair::safe) == action::write);
+  mirror::row_facts equal{
+      .is_in_cluster = true, .is_in_database = true, .is_equal = true};
+  CHECK(action_for(equal, repair::all) == action::none);
+  equal.has_changed = true;
+  CHECK(action_for(equal, repair::safe) == action::write);
+}
+
+TEST_CASE("a row of a dump is told from another writer's rollback") {
+  partition tables;
+  pb::Command command;
+  *command.mutable_config_publish()->mutable_key() = config("a", "", 0).key();
+  for (const auto& [content, time_ms] :
+       {std::pair{"old", 10'000U}, {"new", 20'000U}}) {
+    command.set_time_ms(time_ms);
+    command.mutable_config_publish()->set_content(content);
+    command.mutable_config_publish()->set_md5(plain_md5_hex(content));
+    tables.apply(command);
+  }
+  const auto was_replaced = [&tables](const record& found) {
+    return mirror::was_replaced(tables.state, found, [&](const record& other) {
+      return other.config().description() == found.config().description();
+    });
+  };
+  CHECK(was_replaced(config("a", "old", 10'000)));
+  CHECK_FALSE(was_replaced(config("a", "old", 30'000)));
+  CHECK_FALSE(was_replaced(config("a", "other", 10'000)));
+  CHECK_FALSE(was_replaced(config("a", "new", 20'000)));
+  auto edited = config("a", "old", 15'000);
+  edited.mutable_config()->set_description("by Nacos");
+  CHECK_FALSE(was_replaced(edited));
+}
+
+TEST_CASE("both spellings of the public namespace are one permission") {
+  record nacos_2;
+  nacos_2.mutable_permission()->set_role("apps");
+  nacos_2.mutable_permission()->set_resource(":*:*");
+  nacos_2.mutable_permission()->set_action("r");
+  auto nacos_3 = imports::with_public_as(nacos_2, "public");
+  CHECK(nacos_3.permission().resource() == "public:*:*");
+  CHECK(mirror::mirrored_key(nacos_2) == mirror::mirrored_key(nacos_3));
+  auto other = nacos_2;
+  other.mutable_permission()->set_resource("public2:*:*");
+  CHECK(imports::with_public_as(other, "").permission().resource()
+        == "public2:*:*");
+  partition tables;
+  CHECK(tables.take(nacos_2) == verdict::ADDED);
+  CHECK(mirror::find_record(tables.state, record::kPermission,
+                            mirror::mirrored_key(nacos_3)));
+  nacos_3.set_keeps_nacos_access(true);
+  CHECK(tables.take(nacos_3) == verdict::SAME);
+  nacos_3.set_keeps_nacos_access(false); // as in the log of an older version
+  CHECK(tables.take(nacos_3) == verdict::ADDED);
+}
+
+TEST_CASE("importing a user is no password change, but replacing a hash is") {
+  partition tables;
+  record one;
+  const auto changed_at = [&](const char* name, const char* hash) {
+    one.set_name(name);
+    one.set_policy(record::OVERWRITE);
+    one.mutable_user()->set_password_hash(hash);
+    tables.take(one);
+    return model::user_table::get(tables.state, imports::key_of(one))
+        .value()
+        .modify_time_ms();
+  };
+  CHECK(changed_at("of-an-old-log", "hash") == import_time_ms);
+  CHECK(model::import_domain::command_set_of(to_bytes(one)) == 4);
+  one.set_keeps_nacos_access(true);
+  CHECK(model::import_domain::command_set_of(to_bytes(one)) == 9);
+  CHECK(changed_at("shop", "hash") == 0);
+  CHECK(changed_at("shop", "hash") == 0);
+  CHECK(changed_at("shop", "other") == import_time_ms);
+  CHECK(changed_at("disabled", "!hash") == import_time_ms);
 }
 
 TEST_CASE("what is no good record stays out of the log") {
