@@ -47,6 +47,7 @@
 #include "protocols/common/access/oidc_log_in.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/metrics.hpp"
+#include "protocols/muster/database.hpp"
 #include "protocols/muster/suspension.hpp"
 #include "storage/journal/generations.hpp"
 
@@ -271,7 +272,16 @@ struct application::parts {
     if (!mirror)
       return;
     metrics->add(mirror);
+    metrics->add_warnings([source = mirror](std::vector<common::warning>& to) {
+      source->add_warnings(to);
+    });
     mirror->start({*node, node->job_host(), *pool});
+  }
+
+  admin::database_control mirror_control() const {
+    if (!mirror)
+      return {};
+    return std::bind_front(&database_mirror::control, mirror);
   }
 
   /// Logs the exposure report, and returns its source for the console.
@@ -323,7 +333,8 @@ struct application::parts {
                                   audit,
                                   oidc,
                                   engine->tables(),
-                                  publish_exposure()});
+                                  publish_exposure(),
+                                  mirror_control()});
   }
 
   /// The event loops start last, so that no readiness route responds before all

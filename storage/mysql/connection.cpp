@@ -38,20 +38,23 @@ class connection final : public sql::writer {
 public:
   connection(const database_url& url, const host_port& at, purpose to,
              const std::stop_token& stop)
-      : link_(url, at, to, stop) {
+      : host_(at.host), link_(url, at, to, stop) {
     run(reader_rules);
     if (to == purpose::read)
       return;
     run(writer_rules);
     run(name_lock);
-    const auto server =
-        run("SELECT @@read_only AS is_replica, @@max_allowed_packet AS most")
-            .at(0);
-    if (server.at("is_replica") != "0" && server.at("is_replica") != "OFF")
-      throw state_error{
-          {errc::unavailable, "MySQL: " + at.host + " is read-only"}};
+    require_primary();
+    const auto server = run("SELECT @@max_allowed_packet AS most").at(0);
     packet_bytes_max_ = parse_number<std::size_t>(server.at("most"))
                             .value_or(packet_bytes_max_);
+  }
+
+  void require_primary() override {
+    const auto flag = run("SELECT @@read_only AS flag").at(0).at("flag");
+    if (flag != "0" && flag != "OFF")
+      throw state_error{
+          {errc::unavailable, "MySQL: " + host_ + " is read-only"}};
   }
 
   std::vector<sql::row> run(const std::string& statements) override {
@@ -185,6 +188,7 @@ public:
   }
 
 private:
+  std::string host_;
   link link_;
   std::size_t packet_bytes_max_ = std::size_t{1} << 20U;
   std::set<std::string> tables_; ///< empty until it is needed

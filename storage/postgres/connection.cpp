@@ -190,6 +190,11 @@ public:
             : "BEGIN ISOLATION LEVEL REPEATABLE READ");
   }
 
+  void require_primary() override {
+    if (run("SHOW transaction_read_only").at(0).begin()->second != "off")
+      failed(errc::unavailable, "the server is read-only");
+  }
+
   bool lock_schema(bool waits) override {
     return !run(with_claim_key(waits ? "SELECT pg_advisory_lock"
                                      : "SELECT 1 WHERE pg_try_advisory_lock"))

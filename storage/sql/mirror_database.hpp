@@ -8,9 +8,25 @@
 
 #include "actors/breakers/breaker.hpp"
 #include "actors/core/mirror/backlog.hpp"
-#include "storage/sql/row_writer.hpp"
+#include "storage/sql/reconciler.hpp"
 
 namespace muster::storage::sql {
+
+/// The progress of comparing a whole partition with the database. Each step
+/// has its own transaction, and its memory use is limited.
+struct comparison {
+  mirror::repair allowed = mirror::repair::safe;
+  std::size_t stage = 0;
+  std::string after = {}; ///< the last key of this stage that was compared
+  bool is_done = false;
+  std::uint64_t compared = 0;
+  findings::list remaining = {}, repaired = {};
+};
+
+/// The records of a partition that are not written.
+struct pending_counts {
+  std::uint64_t skipped = 0, conflicts = 0;
+};
 
 /// A database that mirrors one cluster. The table `muster_mirror` names the
 /// cluster and has a cursor for each partition: the log index that the rows
@@ -48,26 +64,48 @@ public:
   /// Returns the cursors of the mirror of `cluster`. Claims an empty database.
   result<cursors> attach(const std::string& cluster);
 
+  /// Makes any Nacos database the mirror of `cluster`, without changing Nacos'
+  /// rows. `positions` returns the cluster's current log positions.
+  result<void> adopt(const std::string& cluster,
+                     const std::function<result<cursors>()>& positions);
+
+  /// Indexed by partition. Call it after `attach`.
+  result<std::vector<pending_counts>> count_pending();
+
   /// Begins a transaction with exclusive write access to the partition, and
   /// returns its cursor. Call it after `attach`. `commit` or `disconnect` ends
   /// the transaction.
   result<log_index> lock(const std::string& cluster, partition_id partition);
   /// Writes the backlog from tables that are at `position`. History since
-  /// `kept_since_ms` is never removed.
-  result<left_out> commit(const mirror::backlog& work,
+  /// `kept_since_ms` is never removed. Then performs one step of `progress`,
+  /// if there is one. After an error, discard `progress`.
+  result<findings> commit(const mirror::backlog& work,
                           const state_reader& state, log_index position,
-                          std::uint64_t kept_since_ms);
+                          std::uint64_t kept_since_ms,
+                          comparison* progress = nullptr);
   void disconnect() { link_.reset(); }
 
 private:
   template <class Work>
   auto connected(const Work& work) -> result<decltype(work())>;
   result<void> connect();
+  void read_tables();
   cursors read_cursors(const std::string& cluster);
   bool has_rows();
   void claim(const std::string& cluster, const cursors& at);
-  void sweep(const mirror::backlog& work, const state_reader& state,
-             row_writer& rows);
+  void add_ledger_tables();
+  void track_imported_rows(row_writer& rows);
+  std::vector<std::string>
+  keys_in_database(imports::record_kind kind, const std::string& after,
+                   std::size_t most,
+                   const std::function<bool(const imports::record&)>& wanted);
+  bool compare_extra_rows(const mirror::backlog& of, const state_reader& state,
+                          imports::record_kind kind, std::string& after,
+                          reconciler& with, reconciler::cause why);
+  void compare(const mirror::backlog& of, const state_reader& state,
+               comparison& progress, reconciler& with);
+  void write_backlog(const mirror::backlog& work, const state_reader& state,
+                     row_writer& rows, reconciler& with);
   void trim_history(partition_id partition, std::uint64_t before_ms);
 
   const char* product_;
@@ -77,6 +115,10 @@ private:
   breakers::breaker breaker_{"sql"};
   schema tables_;
   std::string public_tenant_;
+  /// Of the locked partition. Its ledger is incomplete if an older version has
+  /// moved the cursor.
+  log_index cursor_;
+  bool is_tracked_ = false;
 };
 
 } // namespace muster::storage::sql

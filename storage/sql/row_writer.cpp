@@ -1,10 +1,17 @@
 #include "storage/sql/row_writer.hpp"
 
+#include <algorithm>
 #include <set>
 
+#include <boost/json.hpp>
+
 #include "actors/core/base/clock.hpp"
+#include "actors/core/base/md5.hpp"
 #include "actors/core/base/split.hpp"
+#include "actors/core/base/utf8.hpp"
 #include "actors/core/model/keys.hpp"
+#include "storage/sql/row_ledger.hpp"
+#include "storage/sql/source.hpp"
 
 namespace muster::storage::sql {
 
@@ -20,9 +27,30 @@ void append(std::string& list, std::string_view between,
   list.append(list.empty() ? "" : between).append(item);
 }
 
-std::string full_name(const record& one) {
-  return std::string(imports::name_of(one.what_case())) + " "
-         + imports::name_of(one);
+std::string resource_as(const std::string& resource,
+                        std::string_view public_spelling) {
+  record one;
+  one.mutable_permission()->set_resource(resource);
+  return imports::with_public_as(std::move(one), public_spelling)
+      .permission()
+      .resource();
+}
+
+/// In their order, without empty and repeated ones.
+std::vector<std::string> tags_of(const record& one) {
+  std::vector<std::string> out;
+  std::set<std::string_view> seen;
+  for (std::string_view rest = one.config().tags(); !rest.empty();)
+    if (const auto tag = take_until(rest, ',');
+        !tag.empty() && seen.insert(tag).second)
+      out.emplace_back(tag);
+  return out;
+}
+
+/// Nacos counts the usage itself, and derives the MD5 from the content.
+bool is_compared(const cell& one) {
+  return !one.is_key() && one.is != role::time && one.column != "md5"
+         && one.column != "usage" && !one.column.starts_with("src_");
 }
 
 /// Replaces the characters that take four bytes in UTF-8.
@@ -35,6 +63,19 @@ std::string without_emoji(std::string_view given) {
       out += "\xEF\xBF\xBD";
       at += 3;
     }
+  return out;
+}
+
+/// Returns what a column keeps of a text that may be shortened.
+std::string fitted(const std::string& value, column_type column) {
+  auto out = value.substr(0, value.find('\0'));
+  if (column.lacks_emoji)
+    out = without_emoji(out);
+  int characters = 0;
+  for (std::size_t at = 0; column.width != 0 && at < out.size(); ++at)
+    if ((static_cast<unsigned char>(out[at]) & 0xC0U) != 0x80U
+        && ++characters > column.width)
+      out.resize(at);
   return out;
 }
 
@@ -58,7 +99,10 @@ row_writer::row_writer(writer& to, const schema& tables,
 const column_types& row_writer::columns_of(const std::string& table) const {
   const auto found = tables_.find(table);
   if (found == tables_.end())
-    throw state_error{{errc::unavailable, "table " + table + " is missing"}};
+    throw state_error{
+        {errc::unavailable,
+         "table " + table
+             + " is missing; create it with `musterctl database claim`"}};
   return found->second;
 }
 
@@ -67,26 +111,30 @@ std::string row_writer::value_of(const cell& one, column_type column) {
     return to_.timestamp_of(one.value);
   if (one.is == role::tenant && one.value == public_namespace)
     return to_.quote(public_tenant_);
+  if (one.is == role::resource)
+    return to_.quote(resource_as(one.value, public_tenant_));
   if (one.is == role::json && column.lacks_emoji)
     return to_.quote(without_emoji(one.value));
-  if (one.is != role::remark)
-    return to_.quote(one.value);
-  const auto kept = one.value.substr(0, one.value.find('\0'));
-  auto literal = to_.quote(column.lacks_emoji ? without_emoji(kept) : kept);
-  return column.width == 0
-             ? literal
-             : "left(" + literal + ", " + std::to_string(column.width) + ")";
+  return to_.quote(one.is == role::remark ? fitted(one.value, column)
+                                          : one.value);
 }
 
-std::string row_writer::where(const cells& all) {
+std::string row_writer::condition(const cells& all) {
+  const auto equals = [this](const cell& one, const std::string& value) {
+    return to_.equals(std::string(one.column), to_.quote(value));
+  };
   std::string tests;
   for (const auto& each : all)
     if (each.is == role::tenant && each.value == public_namespace)
       append(tests, " AND ", "coalesce(tenant_id, '') IN ('', 'public')");
-    else if (each.is_key())
+    else if (each.is == role::resource)
       append(tests, " AND ",
-             to_.equals(std::string(each.column), to_.quote(each.value)));
-  return " WHERE " + tests;
+             "(" + equals(each, resource_as(each.value, "")) + " OR "
+                 + equals(each, resource_as(each.value, public_namespace))
+                 + ")");
+    else if (each.is_key())
+      append(tests, " AND ", equals(each, each.value));
+  return tests;
 }
 
 /// Avoids ON CONFLICT, because the unique indexes differ between schemas and
@@ -113,11 +161,15 @@ std::string row_writer::writing(const record& one, const cells& all) {
     return "INSERT INTO " + table + " (" + names + ", id) VALUES (" + values
            + ", coalesce((SELECT id FROM config_info" + found
            + " LIMIT 1), 0));";
+  // Its row may have the wrong spelling.
+  if (one.has_permission())
+    return "DELETE FROM permissions" + found + ";INSERT INTO permissions ("
+           + names + ") VALUES (" + values + ");";
   return (changes.empty() ? ""
                           : "UPDATE " + table + " SET " + changes + found + ";")
          + "INSERT INTO " + table + " (" + names + ") SELECT " + values
          + " FROM (SELECT 1) one WHERE NOT EXISTS (SELECT 1 FROM " + table
-         + found + ");" + (one.has_config() ? tagging(one, found) : "");
+         + found + ");" + (one.has_config() ? untagging(found) : "");
 }
 
 std::string row_writer::untagging(const std::string& found) const {
@@ -125,17 +177,17 @@ std::string row_writer::untagging(const std::string& found) const {
          + " WHERE id IN (SELECT id FROM config_info" + found + ");";
 }
 
-std::string row_writer::tagging(const record& one, const std::string& found) {
-  auto out = untagging(found);
-  std::set<std::string_view> seen;
-  for (std::string_view rest = one.config().tags(); !rest.empty();)
-    if (const auto tag = take_until(rest, ','); seen.insert(tag).second)
-      out += "INSERT INTO config_tags_relation (id, tag_name, tag_type, "
-             "data_id, group_id, tenant_id) SELECT id, "
-             + value_of({"", std::string(tag), role::remark}, {})
-             + ", '', data_id, group_id, tenant_id FROM config_info" + found
-             + ";";
-  return out;
+void row_writer::add_tags(const record& one, const std::string& found,
+                          change& to) {
+  for (const auto& tag : tags_of(one))
+    if (const auto name = if_it_fits([&] { return to_.quote(tag); }))
+      to.tags.push_back(
+          "INSERT INTO config_tags_relation (id, tag_name, tag_type, data_id, "
+          "group_id, tenant_id) SELECT id, "
+          + *name + ", '', data_id, group_id, tenant_id FROM config_info"
+          + found + ";");
+    else
+      refusals_.emplace(to.id, "a tag: " + name.error().message);
 }
 
 /// Otherwise the next import would restore the gray from the old tables.
@@ -171,33 +223,37 @@ void row_writer::put(const record& one) {
       && !columns_of("his_config_info").contains("publish_type"))
     return;
   const auto all = to_cells(one, now_ms_);
-  if (auto statements = if_it_fits([&] { return writing(one, all); })) {
-    add({full_name(one), std::move(*statements), removal(one, all)});
-  } else {
-    skip(full_name(one), statements.error());
-    remove(one);
+  auto statements = if_it_fits([&] { return writing(one, all); });
+  if (!statements) {
+    refusals_.emplace(ledger_id(one), statements.error().message);
+    return;
   }
+  change whole{ledger_id(one), std::move(*statements)};
+  if (one.has_config())
+    add_tags(one, where(all), whole);
+  add(std::move(whole));
 }
 
 void row_writer::remove(const record& one) {
-  add({full_name(one), removal(one, to_cells(one, now_ms_)), {}});
+  add({ledger_id(one), removal(one, to_cells(one, now_ms_))});
 }
 
 void row_writer::prune(const record& of, std::uint32_t kept) {
   if (const auto found =
           if_it_fits([&] { return where(to_cells(of, now_ms_)); }))
-    add({full_name(of),
+    add({ledger_id(of),
          "DELETE FROM his_config_info" + *found
              + " AND nid <= (SELECT nid FROM (SELECT nid FROM his_config_info"
              + *found + " ORDER BY nid DESC LIMIT 1 OFFSET "
-             + std::to_string(kept) + ") newest_removed);",
-         {}});
+             + std::to_string(kept) + ") newest_removed);"});
 }
 
 void row_writer::add(change one) {
   if (one.statements.empty())
     return;
   waiting_bytes_ += one.statements.size();
+  for (const auto& tag : one.tags)
+    waiting_bytes_ += tag.size();
   waiting_.push_back(std::move(one));
   if (waiting_bytes_ >= round_trip_bytes)
     flush();
@@ -218,21 +274,132 @@ void row_writer::flush() {
   const auto changes = std::exchange(waiting_, {});
   waiting_bytes_ = 0;
   std::string all;
-  for (const auto& each : changes)
+  for (const auto& each : changes) {
     all += each.statements;
+    for (const auto& tag : each.tags)
+      all += tag;
+  }
   if (all.empty() || attempt(all))
     return;
-  for (const auto& each : changes)
+  for (const auto& each : changes) {
     if (const auto done = attempt(each.statements); !done) {
-      skip(each.name, done.error());
-      // It fails only for a key that no row can have.
-      std::ignore = attempt(each.otherwise);
+      refusals_[each.id] = done.error().message;
+      continue;
     }
+    for (const auto& tag : each.tags)
+      if (const auto done = attempt(tag); !done)
+        refusals_.emplace(each.id, "a tag: " + done.error().message);
+  }
 }
 
-void row_writer::skip(const std::string& name, const error& why) {
-  if (skipped_.count++ == 0)
-    skipped_.first = name + ": " + why.message;
+/// Returns false if the database refuses a value in the conditions.
+bool row_writer::read_where(imports::record_kind kind,
+                            std::span<const std::string> conditions, bool locks,
+                            const row_visitor& visit) {
+  std::string any;
+  // One statement for each key: for a list, MySQL may scan the table and wait
+  // for the locks of other partitions.
+  std::string locking;
+  for (const auto& each : conditions) {
+    append(any, " OR ", each);
+    locking.append("SELECT 1 FROM " + table_name(kind) + " WHERE ")
+        .append(each + " FOR UPDATE;");
+  }
+  to_.run("SAVEPOINT reading");
+  const auto done = if_it_fits([&] {
+    if (locks)
+      to_.run(locking);
+    to_.select(select_records(to_, kind) + " WHERE " + any, visit);
+  });
+  const bool is_read = done.has_value();
+  to_.run(is_read ? "RELEASE SAVEPOINT reading"
+                  : "ROLLBACK TO SAVEPOINT reading; RELEASE SAVEPOINT reading");
+  return is_read;
+}
+
+void row_writer::read(keys wanted, bool locks, const found_visitor& visit) {
+  std::map<imports::record_kind, std::vector<std::string>> conditions;
+  std::map<std::string, std::size_t> places;
+  for (std::size_t at = 0; at < wanted.size(); ++at) {
+    const auto& one = *wanted[at];
+    if (one.has_history())
+      continue;
+    // No row can have a key that the database refuses.
+    if (const auto test =
+            if_it_fits([&] { return condition(to_cells(one, now_ms_)); })) {
+      conditions[one.what_case()].push_back("(" + *test + ")");
+      places[ledger_id(one)] = at;
+    }
+  }
+  for (const auto& of_kind : conditions) {
+    const auto kind = of_kind.first;
+    std::ignore = columns_of(table_name(kind)); // names a missing table
+    const row_visitor take = [&](const row& columns) {
+      const auto found = to_record(kind, columns);
+      if (const auto place = places.find(ledger_id(found));
+          place != places.end())
+        visit(place->second, found, columns);
+    };
+    if (!read_where(kind, of_kind.second, locks, take))
+      for (const auto& each : of_kind.second)
+        read_where(kind, {&each, 1}, locks, take);
+  }
+}
+
+bool row_writer::save_copy(const record& one) {
+  std::vector<std::string> copies;
+  const auto* const key = &one;
+  read({&key, 1}, false,
+       [&copies](std::size_t, const record&, const row& columns) {
+         boost::json::object all;
+         for (const auto& [name, value] : columns)
+           all[name] = to_utf8(value);
+         copies.push_back(boost::json::serialize(all));
+       });
+  std::string statements;
+  for (const auto& each : copies)
+    statements += "INSERT INTO muster_replaced (table_name, row_json) VALUES ("
+                  + to_.quote(table_name(one.what_case())) + ", "
+                  + to_.quote(each) + ");";
+  return attempt(statements).has_value();
+}
+
+std::string row_writer::digest(const record& found) const {
+  const auto& columns = columns_of(table_name(found.what_case()));
+  std::string all;
+  const auto take = [&all](std::string_view name, const std::string& value) {
+    // Adding an empty column to the table must not change the digest.
+    if (!value.empty())
+      all.append(name).append(plain_md5_hex(value));
+  };
+  for (const auto& each : to_cells(found, now_ms_))
+    if (is_compared(each) && columns.contains(each.column))
+      take(each.column, each.value);
+  auto tags = tags_of(found);
+  std::ranges::sort(tags);
+  for (const auto& tag : tags)
+    take("tag", tag);
+  return plain_md5_hex(all);
+}
+
+/// Returns the record as it would be read after it was written.
+record row_writer::as_stored(const record& one) const {
+  const auto& columns = columns_of(table_name(one.what_case()));
+  row out{{"config_tags", one.config().tags()}};
+  for (auto& each : to_cells(one, now_ms_))
+    if (const auto column = columns.find(each.column); column != columns.end())
+      out[column->first] = each.is == role::remark
+                               ? fitted(each.value, column->second)
+                               : std::move(each.value);
+  return to_record(one.what_case(), out);
+}
+
+bool row_writer::stores(const record& found, const record& current) const {
+  // Nacos 2 ignores the spelling of Nacos 3, which reads both.
+  if (const auto& resource = found.permission().resource();
+      found.has_permission())
+    return !public_tenant_.empty() || resource == resource_as(resource, "");
+  return digest(as_stored(found)) == digest(as_stored(current));
 }
 
 } // namespace muster::storage::sql

@@ -288,7 +288,7 @@ cells to_cells(const record& from, std::uint64_t now_ms) {
             {"role", from.role().role(), role::key}};
   case record::kPermission:
     return {{"role", from.permission().role(), role::key},
-            {"resource", from.permission().resource(), role::key},
+            {"resource", from.permission().resource(), role::resource},
             {"action", from.permission().action(), role::key}};
   case record::kGroupCapacity:
     return capacity_cells("group_id", from.name(), from.group_capacity());

@@ -20,7 +20,8 @@ imports::record to_record(imports::record_kind kind, const row& from);
 struct cell {
   enum class role : std::uint8_t {
     key,
-    tenant, ///< a key in which the public namespace has several spellings
+    tenant,   ///< a key in which the public namespace has several spellings
+    resource, ///< a key that may start with such a spelling
     exact,
     remark, ///< may be truncated to fit
     json,   ///< may lose characters that the column lacks, but not its end
@@ -30,7 +31,9 @@ struct cell {
   std::string value;
   role is = role::exact;
 
-  bool is_key() const { return is == role::key || is == role::tenant; }
+  bool is_key() const {
+    return is == role::key || is == role::tenant || is == role::resource;
+  }
 };
 
 /// Returns all columns except the IDs. `now_ms` replaces a time that Muster

@@ -1,5 +1,6 @@
 #include "storage/sql/schema.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace muster::storage::sql {
@@ -61,6 +62,23 @@ std::vector<table_plan> config_plans(const type_names& types) {
            {"data_id", "gmt_modified"}}};
 }
 
+std::vector<table_plan> ledger_plans(const type_names& types) {
+  const auto required = types.text + " NOT NULL";
+  const auto id = key_column(types, "id", 64) + " PRIMARY KEY";
+  return {
+      {"muster_rows", "", id + listed(required, {"digest"})},
+      {"muster_pending",
+       "",
+       id + listed("integer NOT NULL", {"partition_id", "kind", "is_conflict"})
+           + listed(required, {"record_key", "problem"}),
+       {"partition_id"}},
+      {"muster_tracked", "",
+       "partition_id integer PRIMARY KEY, applied_index bigint NOT NULL"},
+      {"muster_replaced", "id",
+       "table_name " + required + listed(required, {"row_json"})
+           + listed(types.instant, {"replaced_at"})}};
+}
+
 std::vector<table_plan> plans(const type_names& types) {
   const auto limits =
       " UNIQUE"
@@ -94,6 +112,8 @@ std::vector<table_plan> plans(const type_names& types) {
             + ", applied_index bigint NOT NULL"
             + listed(required, {"public_tenant"})
             + listed(types.instant, {"written_at"})}});
+  for (auto& plan : ledger_plans(types))
+    out.push_back(std::move(plan));
   return out;
 }
 
@@ -119,17 +139,33 @@ schema read_schema(writer& from) {
   return from.describe(names);
 }
 
-void complete_schema(writer& in) {
+bool is_ledger_table(const std::string& name) {
+  return name.starts_with("muster_") && name != "muster_mirror";
+}
+
+bool has_ledger_tables(const schema& present) {
+  return std::ranges::all_of(
+      planning::ledger_plans({}),
+      [&present](const auto& plan) { return present.contains(plan.name); });
+}
+
+void create_missing_tables(writer& in) {
   const auto types = in.types();
   const auto present = read_schema(in);
   std::string missing;
   for (const auto& plan : planning::plans(types))
     if (!present.contains(plan.name))
       missing += planning::creation(types, plan);
-    else if (!plan.serial.empty())
-      in.advance_sequence(plan.name, plan.serial);
   if (!missing.empty())
     in.define(missing);
+}
+
+void complete_schema(writer& in) {
+  const auto present = read_schema(in);
+  for (const auto& plan : planning::plans(in.types()))
+    if (present.contains(plan.name) && !plan.serial.empty())
+      in.advance_sequence(plan.name, plan.serial);
+  create_missing_tables(in);
 }
 
 } // namespace muster::storage::sql

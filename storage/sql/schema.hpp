@@ -6,8 +6,16 @@
 /// an existing table is never altered. The functions throw like `writer`.
 namespace muster::storage::sql {
 
-/// Reads the Nacos tables that exist, and `muster_mirror`.
+/// Reads the Nacos tables that exist, and Muster's own.
 schema read_schema(writer& from);
+
+/// Whether the table holds the mirror's notes about rows. Older versions did
+/// not create these.
+bool is_ledger_table(const std::string& name);
+bool has_ledger_tables(const schema& present);
+
+/// Creates the missing tables without reading the others.
+void create_missing_tables(writer& in);
 
 /// Creates the missing tables, and advances sequences past the IDs in use.
 void complete_schema(writer& in);

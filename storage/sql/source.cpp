@@ -25,6 +25,11 @@ std::string without_twin(const std::string& table, const std::string& also) {
          + also + ")";
 }
 
+std::string tags_column(const session& from) {
+  return ", (SELECT " + from.joined("r.tag_name", "r.nid")
+         + " FROM config_tags_relation r WHERE r.id = t.id) AS config_tags";
+}
+
 std::string not_deleted(session& from, const std::string& table) {
   return "WHERE NOT (" + is_leftover(from, table) + ")";
 }
@@ -46,6 +51,15 @@ void read_table(session& from, const std::string& table,
 }
 
 } // namespace
+
+std::string select_records(session& from, imports::record_kind kind) {
+  std::string out = "SELECT t.*";
+  if (kind == record::kConfig || kind == record::kGray)
+    out += times(from);
+  if (kind == record::kConfig)
+    out += tags_column(from);
+  return out + " FROM " + table_name(kind) + " t";
+}
 
 result<void> read_old_grays(session& from, const imports::record_sink& take) {
   return guarded([&] {
@@ -79,9 +93,7 @@ result<void> read_all(session& from, const imports::record_sink& take) {
       read(kind, times(from), "");
     auto columns = times(from);
     if (from.has_table("config_tags_relation"))
-      columns += ", (SELECT " + from.joined("r.tag_name", "r.nid")
-                 + " FROM config_tags_relation r WHERE r.id = t.id)"
-                   " AS config_tags";
+      columns += tags_column(from);
     // Nacos 3 may store a public config under both spellings. The newer one
     // wins.
     const std::string newer = "(o.gmt_modified, o.id) > (t.gmt_modified, t.id)";

@@ -10,6 +10,10 @@ namespace muster::storage::sql {
 /// `failed_precondition` if it is not a Nacos database.
 result<void> read_all(session& from, const imports::record_sink& take);
 
+/// Returns the start of a query for whole records of a kind other than history.
+/// The table's alias is `t`.
+std::string select_records(session& from, imports::record_kind kind);
+
 /// Reads only the grays that exist solely in the tables of Nacos before 2.5.
 result<void> read_old_grays(session& from, const imports::record_sink& take);
 

@@ -41,6 +41,8 @@ public:
   virtual void select_keys(const std::string& query,
                            const row_visitor& visit) = 0;
   virtual void begin(isolation level) = 0;
+  /// Throws if the server has become read-only, even if the account is exempt.
+  virtual void require_primary() = 0;
 
   /// Takes the lock under which a schema is claimed, until `unlock_schema` or
   /// the end of the connection. Returns false if another connection has it.

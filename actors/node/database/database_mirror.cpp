@@ -1,6 +1,7 @@
 #include "actors/node/database/database_mirror.hpp"
 
 #include <algorithm>
+#include <mutex>
 #include <optional>
 #include <stop_token>
 
@@ -13,7 +14,10 @@
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "protocols/common/metric_list.hpp"
+#include "protocols/common/metrics.hpp"
+#include "protocols/common/text/json_out.hpp"
 #include "protocols/frontend/jobs/job.hpp"
+#include "protocols/muster/database.hpp"
 #include "storage/mysql/connection.hpp"
 #include "storage/postgres/connection.hpp"
 
@@ -30,12 +34,23 @@ constexpr milliseconds follower_pause{1'000};
 constexpr milliseconds retry_pause_max{2'000};
 constexpr milliseconds repeat_warning_after{60'000};
 
-enum class standing : std::uint8_t { starting, mirroring, failing, foreign };
+enum class standing : std::uint8_t {
+  starting,
+  mirroring,
+  failing,
+  foreign,
+  suspended
+};
 constexpr std::pair<standing, const char*> standing_names[] = {
     {standing::starting, "starting"},
     {standing::mirroring, "mirroring"},
     {standing::failing, "failing"},
-    {standing::foreign, "foreign"}};
+    {standing::foreign, "foreign"},
+    {standing::suspended, "suspended"}};
+
+constexpr const char* database_ahead_text =
+    "the SQL mirror has newer changes than the cluster, whose data directories "
+    "were probably rolled back. Run `musterctl database claim`";
 
 std::optional<database_url> url_of(const settings& s) {
   auto url = mirror_url(s.database.url.text, s.database.allows_mysql);
@@ -71,11 +86,13 @@ public:
   mirror_job(const database_url& url, std::chrono::days history_kept,
              runtime::node& node, raft::log_store& logs,
              raft::state_store& tables)
-      : node_(node), is_first_start_(is_first_start(logs, tables)),
+      : node_(node), tables_(tables),
+        is_first_start_(is_first_start(logs, tables)),
         database_(product_name(url), opener_of(url, stop_.get_token()),
                   node.facts().partitions),
+        requests_(node.time(), node.facts().partitions + 1),
         rounds_({node.figures(), node.time(), logs, tables, database_,
-                 history_kept, stop_.get_token()}) {}
+                 requests_, history_kept, stop_.get_token()}) {}
   ~mirror_job() override { stop_.request_stop(); }
 
   void start(const frontend::job_context& context) override {
@@ -85,27 +102,87 @@ public:
                                .timing = {.interval = follower_pause,
                                           .retry_min = 2 * round_pause,
                                           .retry_max = retry_pause_max},
-                               .state = api::runs_while::running});
+                               .state = api::runs_while::running,
+                               .integration = jobs::integration::sql_mirror});
     job_->start_blocking(
         [this, &pool = context.pool](frontend::job_round& round) {
           return run(pool, round);
+        });
+    startup_.emplace(context,
+                     api::job_spec{.name = "sql-mirror-startup",
+                                   .timing = {.retry_min = 2 * round_pause,
+                                              .retry_max = retry_pause_max},
+                                   .state = api::runs_while::running});
+    startup_->start_blocking(
+        [this, &pool = context.pool](frontend::job_round& round) {
+          const auto done = open_if_suspended(take_over_with(pool), tables_);
+          if (done && !*done)
+            round.wake_after(round_pause);
+          return done.has_value();
         });
   }
 
   void stop() override {
     stop_.request_stop();
+    startup_.reset();
     job_.reset();
     database_.disconnect();
   }
 
+  void add_warnings(std::vector<common::warning>& to) const override {
+    if (const auto now = state(); now == standing::foreign)
+      to.push_back({"sql_mirror_foreign", "SQL mirror: " + last_error()});
+    else if (now == standing::failing)
+      to.push_back({"sql_mirror_failing",
+                    "cannot write to the SQL mirror: " + last_error()
+                        + ". Fix the database or db.url, and check the result "
+                          "with `musterctl database verify`"});
+    const auto open = rounds_.open_problems();
+    if (open.skipped > 0)
+      to.push_back({"sql_mirror_rows_skipped",
+                    "the SQL mirror cannot store some records ("
+                        + std::to_string(open.skipped)
+                        + "). List them with `musterctl database verify`, "
+                          "change the values or the tables, and run "
+                          "`musterctl database verify --repair`"});
+    if (open.conflicts > 0)
+      to.push_back({"sql_mirror_conflicts",
+                    "the SQL mirror has rows of another writer ("
+                        + std::to_string(open.conflicts)
+                        + "). List them with `musterctl database verify`. "
+                          "Import them with `musterctl migrate`, or replace "
+                          "them with `musterctl database verify --repair`"});
+    if (open.is_database_ahead)
+      to.push_back({"sql_mirror_ahead", database_ahead_text});
+  }
+
+  std::string control(std::string_view operation,
+                      std::string_view id) override {
+    const auto now = state();
+    if (now != standing::suspended)
+      add_request(operation, id);
+    std::string json;
+    common::json_out out(json);
+    out.object()
+        .member("address", node_.members()->own().address())
+        .member("suspended", now == standing::suspended);
+    if (now == standing::failing || now == standing::foreign)
+      out.member("error", last_error());
+    else if (rounds_.open_problems().is_database_ahead)
+      out.member("error", database_ahead_text);
+    requests_.poll(
+        id, [this](std::size_t p) { return rounds_.leads(p); }, out);
+    out.end();
+    return json;
+  }
+
   std::vector<MetricFamily> Collect() const override {
     common::metric_list out;
-    for (const auto now = standing_.load();
-         const auto& [state, name] : standing_names)
+    for (const auto now = state(); const auto& [each, name] : standing_names)
       out.gauge("muster_db_state",
                 "1 for the current state of the SQL mirror; foreign means that "
                 "the database is not this cluster's mirror",
-                state == now ? 1 : 0, {{"state", name}});
+                each == now ? 1 : 0, {{"state", name}});
     out.gauge("muster_db_lag_seconds",
               "Seconds that the SQL mirror lags behind the partitions that "
               "this node leads",
@@ -126,10 +203,52 @@ public:
     count("muster_db_rows_skipped_total",
           "Rows skipped because the database could not store them",
           counts.skipped);
+    count("muster_db_rows_repaired_total",
+          "Rows that were written again because the database lacked them or "
+          "had other values",
+          counts.repaired);
     return out.take();
   }
 
 private:
+  standing state() const {
+    return node_.job_host().is_suspended(jobs::integration::sql_mirror)
+                   && !node_.is_kept_closed(runtime::import_source::database)
+               ? standing::suspended
+               : standing_.load();
+  }
+
+  std::string last_error() const {
+    const std::scoped_lock lock(error_mutex_);
+    return last_error_;
+  }
+
+  void add_request(std::string_view operation, std::string_view id) {
+    namespace named = admin::database_operation;
+    if (operation == named::claim)
+      requests_.add(id, std::nullopt);
+    else if (operation == named::repair_none)
+      requests_.add(id, mirror::repair::none);
+    else if (operation == named::repair_safe)
+      requests_.add(id, mirror::repair::safe);
+    else if (operation == named::repair_all)
+      requests_.add(id, mirror::repair::all);
+  }
+
+  take_over_parts take_over_with(common::io_pool& pool) {
+    return {node_, pool, database_, is_first_start_, stop_.get_token()};
+  }
+
+  result<void> claim(common::io_pool& pool) {
+    const initial_import cluster({node_, pool, stop_.get_token(), "database"});
+    auto done =
+        database_.adopt(cluster_, [&cluster] { return cluster.catch_up(); });
+    if (done)
+      spdlog::info("database: claimed by an operator");
+    rounds_.reattach();
+    return done;
+  }
+
   bool run(common::io_pool& pool, frontend::job_round& round) {
     const auto done = step(pool);
     if (!done) {
@@ -151,13 +270,14 @@ private:
 
   result<void> step(common::io_pool& pool) {
     if (cluster_.empty()) {
-      auto id = settle_take_over(
-          {node_, pool, database_, is_first_start_, stop_.get_token()});
+      auto id = settle_take_over(take_over_with(pool));
       if (!id)
         return std::unexpected(id.error());
       cluster_ = std::move(*id);
       return {};
     }
+    if (const auto id = requests_.next_claim())
+      requests_.finish_claim(*id, claim(pool));
     auto done = rounds_.run(cluster_);
     if (done
         && standing_.exchange(standing::mirroring) != standing::mirroring) {
@@ -178,21 +298,30 @@ private:
       last_warning_ = why.message;
       warned_at_ = now;
     }
+    {
+      const std::scoped_lock lock(error_mutex_);
+      last_error_ = why.message;
+    }
     standing_ = why.code == errc::permission_denied ? standing::foreign
                                                     : standing::failing;
   }
 
   runtime::node& node_;
+  raft::state_store& tables_;
   const bool is_first_start_;
   std::stop_source stop_;
   storage::sql::mirror_database database_;
+  mirror_requests requests_;
   mirror_rounds rounds_;
   std::string cluster_; ///< empty until the take-over is settled
   std::atomic<standing> standing_{standing::starting};
   runtime::figure errors_;
   std::string last_warning_;
   steady_time warned_at_;
-  std::optional<frontend::job> job_; ///< last: it ends before what it uses
+  mutable std::mutex error_mutex_;
+  std::string last_error_;
+  /// Last, so that they end before what they use.
+  std::optional<frontend::job> job_, startup_;
 };
 
 } // namespace

@@ -1,6 +1,9 @@
 #pragma once
 
 #include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include <prometheus/collectable.h>
 
@@ -9,6 +12,9 @@
 namespace muster {
 
 struct settings;
+namespace common {
+struct warning;
+} // namespace common
 namespace frontend {
 struct job_context;
 } // namespace frontend
@@ -23,6 +29,12 @@ public:
   virtual void start(const frontend::job_context& context) = 0;
   /// Before the pool and the node stop. Does not wait for the database.
   virtual void stop() = 0;
+
+  /// Any thread can call these two, and they do not block.
+  virtual void add_warnings(std::vector<common::warning>& to) const = 0;
+  /// See `admin::database_control`.
+  virtual std::string control(std::string_view operation,
+                              std::string_view id) = 0;
 };
 
 /// Call it before the node starts. The node then stays closed until nothing is

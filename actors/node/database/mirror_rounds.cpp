@@ -1,5 +1,7 @@
 #include "actors/node/database/mirror_rounds.hpp"
 
+#include <algorithm>
+
 #include <spdlog/spdlog.h>
 
 #include "actors/trace/commands.hpp"
@@ -13,6 +15,14 @@ namespace {
 constexpr milliseconds attach_every{5'000};
 constexpr std::size_t log_bytes_at_once = 4U << 20U;
 constexpr std::size_t spans_max = 2'000;
+/// Periodic comparisons pause at least this long, and long enough to take no
+/// more than a twentieth of the time.
+constexpr milliseconds comparison_pause_min{10'000};
+constexpr int comparison_pause_factor = 20;
+/// How long a round goes on with an operator's comparison.
+constexpr milliseconds requested_work_per_round{500};
+/// A new leader can be behind its predecessor's cursor for a moment.
+constexpr milliseconds database_ahead_after{10'000};
 
 /// Reads the tables through an export, because only an export reports its log
 /// position.
@@ -73,6 +83,21 @@ mirror_rounds::mirror_rounds(parts with)
     each.current_at = with_.time.steady();
 }
 
+bool mirror_rounds::leads(std::size_t p) const {
+  return with_.figures.partitions[p].leads.get() != 0;
+}
+
+mirror_rounds::problems mirror_rounds::open_problems() const {
+  problems out;
+  for (std::size_t p = 0; p < partitions_.size(); ++p)
+    if (leads(p)) {
+      out.skipped += partitions_[p].skipped.get();
+      out.conflicts += partitions_[p].conflicts.get();
+      out.is_database_ahead |= partitions_[p].is_database_ahead.load();
+    }
+  return out;
+}
+
 bool mirror_rounds::is_behind(std::size_t p) const {
   const auto& here = with_.figures.partitions[p];
   return here.leads.get() != 0
@@ -89,8 +114,14 @@ milliseconds mirror_rounds::lag() const {
 }
 
 void mirror_rounds::see_cursor(std::size_t p, log_index cursor) {
-  if (std::exchange(partitions_[p].cursor, cursor) != cursor)
-    partitions_[p].covered.set(cursor.value);
+  auto& here = partitions_[p];
+  if (std::exchange(here.cursor, cursor) == cursor)
+    return;
+  // Another node has written, or the database was restored.
+  here.covered.set(cursor.value);
+  here.comparing = {};
+  here.compare_at = {};
+  here.compared_for = {};
 }
 
 mirror_rounds::news mirror_rounds::read_log(std::size_t p, log_index to) const {
@@ -134,7 +165,36 @@ void mirror_rounds::pass_over_unmirrored() {
   first.current_at = now;
 }
 
-result<void> mirror_rounds::write(const std::string& cluster, std::size_t p) {
+void mirror_rounds::report(const storage::sql::findings& found) {
+  const auto log = [](const storage::sql::findings::list& all,
+                      const char* what) {
+    if (all.count == 0)
+      return;
+    const auto& first = all.examples.front();
+    spdlog::warn("database: {}: {}; the first is {} {}: {}", what, all.count,
+                 first.kind, first.name, first.problem);
+  };
+  log(found.skipped, "skipped rows that it cannot store");
+  log(found.conflicts, "kept rows of another writer (run `musterctl database "
+                       "verify`)");
+  log(found.repaired, "repaired rows that differed from the cluster");
+  counts_.skipped.add(found.skipped.count);
+  counts_.repaired.add(found.repaired.count);
+}
+
+result<void> mirror_rounds::count_pending() {
+  const auto counts = with_.database.count_pending();
+  if (!counts)
+    return std::unexpected(counts.error());
+  for (std::size_t p = 0; p < partitions_.size(); ++p) {
+    partitions_[p].skipped.set((*counts)[p].skipped);
+    partitions_[p].conflicts.set((*counts)[p].conflicts);
+  }
+  return {};
+}
+
+result<void> mirror_rounds::write(const std::string& cluster, std::size_t p,
+                                  storage::sql::comparison* step) {
   const auto cursor = with_.database.lock(cluster, partition_id{p});
   if (!cursor)
     return std::unexpected(cursor.error());
@@ -147,26 +207,121 @@ result<void> mirror_rounds::write(const std::string& cluster, std::size_t p) {
     return std::unexpected(view.error());
   // Another leader may be further ahead. Then there is nothing to write.
   const auto position = std::max((*view)->position().index, *cursor);
+  // A comparison needs tables that are at least as new as the database.
+  if (position != (*view)->position().index)
+    step = nullptr;
   const auto found = read_log(p, position);
   auto spans = begin_spans(found.traces, p, with_.database.product());
-  const auto skipped = with_.database.commit(
+  const auto written = with_.database.commit(
       found.work, exported_tables(**view, with_.stop), position,
       to_unix_ms(std::max<wall_time>(with_.time.wall() - with_.history_kept,
-                                     wall_time{})));
-  if (!skipped) {
+                                     wall_time{})),
+      step);
+  if (!written) {
     for (auto& each : spans)
-      each.fail(to_string(skipped.error().code));
-    return std::unexpected(skipped.error());
+      each.fail(to_string(written.error().code));
+    return std::unexpected(written.error());
   }
-  if (skipped->count > 0)
-    spdlog::warn(
-        "database: skipped {} rows that it cannot store; the first is {}",
-        skipped->count, skipped->first);
-  counts_.skipped.add(skipped->count);
+  report(*written);
   counts_.reconciliations.add(found.is_log_cut ? 1 : 0);
-  counts_.transactions.add();
-  see_cursor(p, position);
+  counts_.transactions.add(step == nullptr || !found.work.is_empty() ? 1 : 0);
+  partitions_[p].cursor = written->cursor;
+  partitions_[p].covered.set(position.value);
   partitions_[p].current_at = began;
+  // A new leader compares first, and its counts may be those of the last one.
+  if (written->pending_changed || (step != nullptr && step->is_done))
+    return count_pending();
+  return {};
+}
+
+bool mirror_rounds::can_compare(std::size_t p) const {
+  return leads(p)
+         && with_.figures.partitions[p].applied.get()
+                >= partitions_[p].cursor.value;
+}
+
+void mirror_rounds::watch_cursor(std::size_t p, steady_time now) {
+  auto& here = partitions_[p];
+  if (!leads(p) || can_compare(p))
+    here.ahead_since.reset();
+  else if (!here.ahead_since)
+    here.ahead_since = now;
+  here.is_database_ahead =
+      here.ahead_since && now - *here.ahead_since > database_ahead_after;
+}
+
+result<void> mirror_rounds::compare_requested(const std::string& cluster) {
+  const auto until = with_.time.steady() + requested_work_per_round;
+  while (with_.time.steady() < until) {
+    auto step = with_.requests.next_step(
+        [this](std::size_t p) { return can_compare(p); });
+    if (!step)
+      break;
+    if (auto done = write(cluster, step->partition, &step->progress); !done)
+      return done;
+    with_.requests.finish_step(std::move(*step));
+  }
+  return {};
+}
+
+/// Notices restored dumps and other writers, and retries skipped records.
+result<void> mirror_rounds::compare_periodically(const std::string& cluster) {
+  const auto began = with_.time.steady();
+  for (std::size_t p = 0; p < partitions_.size(); ++p) {
+    auto& here = partitions_[p];
+    if (!can_compare(p) || began < here.compare_at)
+      continue;
+    if (auto done = write(cluster, p, &here.comparing); !done) {
+      here.comparing = {};
+      return done;
+    }
+    const auto now = with_.time.steady();
+    here.compared_for += std::chrono::ceil<milliseconds>(now - began);
+    if (here.comparing.is_done) {
+      here.compare_at =
+          now
+          + std::max(comparison_pause_min,
+                     milliseconds(here.compared_for * comparison_pause_factor
+                                  * std::ssize(partitions_)));
+      here.comparing = {};
+      here.compared_for = {};
+    }
+    break; // one step for each round, so that changes do not wait
+  }
+  return {};
+}
+
+void mirror_rounds::reattach() {
+  attached_at_.reset();
+  for (auto& each : partitions_)
+    each.compare_at = {};
+}
+
+result<void> mirror_rounds::attach(const std::string& cluster) {
+  const auto now = with_.time.steady();
+  if (attached_at_ && now - *attached_at_ < attach_every)
+    return {};
+  const auto cursors = with_.database.attach(cluster);
+  if (!cursors)
+    return std::unexpected(cursors.error());
+  attached_at_ = now;
+  for (std::size_t p = 0; p < partitions_.size(); ++p)
+    see_cursor(p, (*cursors)[p]);
+  return count_pending();
+}
+
+result<void> mirror_rounds::write_changes(const std::string& cluster,
+                                          steady_time began) {
+  // Go round-robin, so that a partition that always fails cannot block the
+  // others.
+  for (std::size_t left = partitions_.size(); left > 0; --left) {
+    const auto p = turn_++ % partitions_.size();
+    watch_cursor(p, began);
+    if (!is_behind(p) || (p == 0 && partitions_[0].current_at.load() >= began))
+      continue;
+    if (auto done = write(cluster, p); !done)
+      return done;
+  }
   return {};
 }
 
@@ -176,27 +331,18 @@ result<void> mirror_rounds::run(const std::string& cluster) {
   for (std::size_t p = 0; p < partitions_.size(); ++p)
     if (!is_behind(p))
       partitions_[p].current_at = now;
-  if (!attached_at_ || now - *attached_at_ >= attach_every) {
-    const auto cursors = with_.database.attach(cluster);
-    if (!cursors)
-      return std::unexpected(cursors.error());
-    attached_at_ = now;
-    for (std::size_t p = 0; p < partitions_.size(); ++p)
-      see_cursor(p, (*cursors)[p]);
+  auto done = attach(cluster);
+  if (done)
+    done = write_changes(cluster, now);
+  if (done)
+    done = compare_requested(cluster);
+  if (done)
+    done = compare_periodically(cluster);
+  if (!done) {
+    with_.database.disconnect();
+    reattach();
   }
-  // Go round-robin, so that a partition that always fails cannot block the
-  // others.
-  for (std::size_t left = partitions_.size(); left > 0; --left) {
-    const auto p = turn_++ % partitions_.size();
-    if (!is_behind(p) || (p == 0 && partitions_[0].current_at.load() >= now))
-      continue;
-    if (auto done = write(cluster, p); !done) {
-      with_.database.disconnect();
-      attached_at_.reset();
-      return done;
-    }
-  }
-  return {};
+  return done;
 }
 
 } // namespace muster

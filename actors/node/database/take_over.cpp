@@ -5,6 +5,8 @@
 
 #include "actors/accounts/random.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/core/jobs/integration.hpp"
+#include "actors/core/model/suspension/domain.hpp"
 #include "actors/node/database/initial_import.hpp"
 #include "actors/runtime/node/node.hpp"
 
@@ -21,6 +23,13 @@ constexpr std::string_view has_own_data = "own-";
 
 constexpr milliseconds serving_poll_interval{100};
 
+std::string new_mirror_name(std::string_view prefix) {
+  std::array<unsigned char, 12> chance{};
+  accounts::fill_with_chance(chance);
+  return std::string(prefix)
+         + encode(base64::url, std::string(chance.begin(), chance.end()));
+}
+
 result<void> decide(const take_over_parts& with, const initial_import& rows) {
   const auto empty = rows.is_empty();
   if (!empty)
@@ -30,12 +39,8 @@ result<void> decide(const take_over_parts& with, const initial_import& rows) {
   const bool takes = *empty
                      && (with.is_first_start
                          || with.database.can_be_taken_over().value_or(false));
-  std::array<unsigned char, 12> chance{};
-  accounts::fill_with_chance(chance);
   auto done = rows.set_marker(
-      name_marker,
-      std::string(takes ? takes_over : has_own_data)
-          + encode(base64::url, std::string(chance.begin(), chance.end())));
+      name_marker, new_mirror_name(takes ? takes_over : has_own_data));
   // Some member is too old for this command, and its upgrade waits for this
   // node to become ready.
   if (!done && done.error().code == errc::failed_precondition)
@@ -54,6 +59,34 @@ result<void> take_over(const take_over_parts& with, initial_import& rows,
 }
 
 } // namespace
+
+result<bool> open_if_suspended(const take_over_parts& with,
+                               raft::state_store& tables) {
+  if (!with.node.wait_serving(serving_poll_interval))
+    return false;
+  // The job host also reports a suspension while a new cluster is starting, and
+  // that cluster must stay closed for its takeover.
+  pb::SuspensionRecord record;
+  if (const auto done = storage::sql::guarded([&] {
+        model::suspension_domain::query(*tables.reader(partition_id{0}), {},
+                                        record);
+      });
+      !done)
+    return std::unexpected(done.error());
+  if (!jobs::integration_set{record.integrations()}.test(
+          jobs::bit_of(jobs::integration::sql_mirror)))
+    return true;
+  with.node.keep_closed(false);
+  // Clients can write from now on, so a resumed mirror must not import.
+  const initial_import rows(
+      {with.node, with.pool, with.stop, "database", done_marker});
+  if (rows.marker(name_marker).empty())
+    if (const auto done =
+            rows.set_marker(name_marker, new_mirror_name(has_own_data));
+        !done)
+      return std::unexpected(done.error());
+  return true;
+}
 
 result<std::string> settle_take_over(const take_over_parts& with) {
   if (!with.node.wait_serving(serving_poll_interval))

@@ -8,6 +8,10 @@
 
 namespace muster {
 
+namespace common {
+class io_pool;
+} // namespace common
+
 struct take_over_parts {
   runtime::node& node;
   common::io_pool& pool;
@@ -25,5 +29,11 @@ struct take_over_parts {
 /// Returns the cluster's name in the database, or "" if it must be called
 /// again.
 result<std::string> settle_take_over(const take_over_parts& with);
+
+/// Opens the node of a restored or recovered cluster, whose suspended mirror
+/// cannot call `settle_take_over`. It never contacts the database. Returns
+/// false if it must be called again.
+result<bool> open_if_suspended(const take_over_parts& with,
+                               raft::state_store& tables);
 
 } // namespace muster

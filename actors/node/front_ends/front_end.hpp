@@ -15,6 +15,7 @@
 #include "protocols/common/limits/traffic_control.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/frontend/jobs/job.hpp"
+#include "protocols/muster/database.hpp"
 #include "protocols/transport/net/greeting.hpp"
 
 namespace muster::common {
@@ -42,6 +43,8 @@ struct front_end_parts {
   raft::state_store& tables;                 ///< for backups
   /// The current exposure report as JSON. Any thread.
   std::function<std::string()> exposure;
+  /// Empty without a SQL mirror.
+  admin::database_control database;
   /// The memory for unsent responses, which all ports share.
   std::shared_ptr<common::send_budget> send_budget = {};
   std::shared_ptr<const module_set> modules = {};

@@ -18,6 +18,7 @@
 #include "protocols/common/calls/questions.hpp"
 #include "protocols/common/limits/send_budget.hpp"
 #include "protocols/console/routes.hpp"
+#include "protocols/muster/database.hpp"
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/import.hpp"
 #include "protocols/muster/lock_jobs.hpp"
@@ -45,6 +46,9 @@ void add_own_products(std::vector<common::product>& all,
       admin::status_product([from] { return from->node.balancer(); }));
   all.push_back(admin::exposure_product(
       from != nullptr ? from->exposure : std::function<std::string()>()));
+  all.push_back(admin::database_product(
+      from != nullptr ? from->database : admin::database_control(),
+      [from] { return from->node.balancer(); }));
   all.push_back(console::signpost_product(std::move(signpost)));
 }
 
@@ -59,6 +63,8 @@ public:
     questions.emplace(
         admin::status_topic,
         admin::status_teller(parts_.node, parts_.pool, parts_.metrics));
+    questions.emplace(admin::database_topic,
+                      admin::database_question_handler(parts_.database));
     for (const auto& each : parts_.modules->enabled) {
       auto tables = each.api->tables();
       std::ranges::move(tables.main, std::back_inserter(products_));
