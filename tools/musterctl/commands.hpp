@@ -26,6 +26,7 @@ void add_federation(CLI::App& app, action& chosen);
 void add_operator(CLI::App& app, action& chosen);
 void add_tls(CLI::App& app, action& chosen);
 void add_member(CLI::App& app, action& chosen);
+void add_database(CLI::App& app, action& chosen);
 void add_migrate(CLI::App& app, action& chosen);
 void add_backup(CLI::App& app, action& chosen);
 void add_resume(CLI::App& app, action& chosen);

@@ -51,6 +51,7 @@ int run(int argc, const char* const* argv) {
   add_health(app, chosen);
   add_tls(app, chosen);
   add_member(app, chosen);
+  add_database(app, chosen);
   add_migrate(app, chosen);
   add_backup(app, chosen);
   add_resume(app, chosen);

@@ -38,7 +38,7 @@ std::vector<command_group> command_groups() {
       {"Data", {"config", "service", "instance", "namespace", "kv", "apply"}},
       {"Access control", {"login", "logout", "user", "role", "permission"}},
       {"Backup and migration",
-       {"backup", "verify", "restore", "resume", "migrate"}},
+       {"backup", "verify", "restore", "resume", "migrate", "database"}},
       {"Conflux", {"release", "admin", "auth"}}};
 }
 
@@ -89,6 +89,9 @@ constexpr auto examples = std::to_array<std::string_view>({
     "resume sql-mirror kafka",
     "migrate --from mysql://db1/nacos --from-user nacos --dry-run",
     "migrate --from mysql://db1/ApolloConfigDB --from-user apollo --env DEV",
+    "database verify",
+    "database verify --repair",
+    "database claim",
     "release apply db.toml --tenant acme --app shop --env prod --version 2",
     "apply -f configs --dry-run",
     "apply --nacos -f configs --prune",

@@ -1,0 +1,273 @@
+// musterctl database
+#include <array>
+#include <chrono>
+#include <cstdio>
+#include <map>
+#include <memory>
+#include <string>
+#include <thread>
+
+#include <CLI/CLI.hpp>
+#include <boost/json/value.hpp>
+
+#include "actors/accounts/random.hpp"
+#include "actors/core/base/hex.hpp"
+#include "protocols/k8s/client/object.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/commands.hpp"
+
+namespace muster::ctl {
+
+namespace {
+namespace database_commands {
+
+using boost::json::value;
+using k8s::flag_at;
+using k8s::items_at;
+using k8s::number_at;
+using std::chrono::steady_clock;
+
+constexpr milliseconds poll_interval{200};
+/// Enough for an election, or for a mirror to reconnect.
+constexpr milliseconds obstacle_timeout{15'000};
+/// Members learn of `musterctl resume` a moment after it has returned.
+constexpr milliseconds resume_timeout{3'000};
+
+struct database_request {
+  node_options at;
+  std::string format = "table";
+  bool repairs = false;
+};
+
+/// The results of the partitions that are done.
+using partition_results = std::map<std::int64_t, value>;
+
+std::string text_of(const value& in, std::string_view name) {
+  return std::string(k8s::text_at(in, {name}));
+}
+
+std::string suspended_member(const value& progress) {
+  for (const auto& member : items_at(progress, {"members"}))
+    if (flag_at(member, {"suspended"}))
+      return text_of(member, "address");
+  return {};
+}
+
+/// An operation on the server, which continues for as long as it is polled.
+class operation {
+public:
+  explicit operation(const node_client& node) : node_(node) {
+    std::array<unsigned char, 12> bytes{};
+    accounts::fill_with_chance(bytes);
+    id_ = to_hex(std::string(bytes.begin(), bytes.end()));
+  }
+
+  result<value> start(const std::string& name, parameters query) const {
+    query.emplace_back("id", id_);
+    const node_request request{.method = "POST",
+                               .path = "/muster/v1/database/" + name,
+                               .query = std::move(query)};
+    for (const auto until = steady_clock::now() + resume_timeout;;
+         std::this_thread::sleep_for(poll_interval)) {
+      auto progress = call(request);
+      const auto member = progress ? suspended_member(*progress) : "";
+      if (member.empty())
+        return progress;
+      if (steady_clock::now() > until)
+        return fail(errc::failed_precondition,
+                    "the SQL mirror is suspended on " + printable(member)
+                        + "; run `musterctl resume sql-mirror` first");
+    }
+  }
+
+  result<value> poll() const {
+    std::this_thread::sleep_for(poll_interval);
+    return call(
+        {.path = "/muster/v1/database/progress", .query = {{"id", id_}}});
+  }
+
+private:
+  result<value> call(const node_request& request) const {
+    const auto body = node_.ask(request);
+    if (!body)
+      return std::unexpected(body.error());
+    auto parsed = object_in(*body);
+    if (!parsed)
+      return std::unexpected(parsed.error());
+    return value(std::move(*parsed));
+  }
+
+  const node_client& node_;
+  std::string id_;
+};
+
+/// Adds the finished partitions. Returns why another one does not advance, or
+/// "" if all do.
+std::string collect(const value& progress, partition_results& done) {
+  std::map<std::int64_t, std::string> errors; // of the leaders
+  for (const auto& member : items_at(progress, {"members"}))
+    for (const auto& each : items_at(member, {"partitions"})) {
+      const auto number = number_at(each, {"partition"});
+      const auto problem = text_of(member, "error");
+      if (flag_at(each, {"done"}))
+        done.try_emplace(number, each);
+      else
+        errors[number] =
+            problem.empty() ? "" : text_of(member, "address") + ": " + problem;
+    }
+  for (std::int64_t p = 0; p < number_at(progress, {"partitions"}); ++p) {
+    if (done.contains(p))
+      continue;
+    if (!errors.contains(p))
+      return "no member compares partition " + std::to_string(p)
+             + ". Check with `musterctl status` that it has a leader of this "
+               "version with db.url, and try again";
+    if (!errors[p].empty())
+      return errors[p];
+  }
+  return {};
+}
+
+result<partition_results> compare(const node_client& node, const char* repair) {
+  const operation work(node);
+  partition_results done;
+  auto advanced_at = steady_clock::now();
+  for (auto progress = work.start("verify", {{"repair", repair}});;
+       progress = work.poll()) {
+    if (!progress)
+      return std::unexpected(progress.error());
+    const auto obstacle = collect(*progress, done);
+    if (std::ssize(done) >= number_at(*progress, {"partitions"}))
+      return done;
+    if (obstacle.empty())
+      advanced_at = steady_clock::now();
+    else if (steady_clock::now() - advanced_at > obstacle_timeout)
+      return fail(errc::unavailable,
+                  "cannot compare the database: " + printable(obstacle));
+  }
+}
+
+struct summary {
+  std::string text;
+  std::int64_t differences = 0;
+};
+
+summary summarize(const partition_results& all, const std::string& format) {
+  text_table rows{{"kind", "name", "state", "problem"}, {}};
+  std::int64_t compared = 0;
+  std::map<std::string, std::int64_t> counts;
+  for (const auto& [_, partition] : all) {
+    compared += number_at(partition, {"compared"});
+    for (const auto& [list, state] :
+         {std::pair{"differences", "differs"}, {"repaired", "repaired"}}) {
+      counts[state] += number_at(partition, {list, "count"});
+      for (const auto& one : items_at(partition, {list, "examples"}))
+        rows.rows.push_back({text_of(one, "kind"), text_of(one, "name"), state,
+                             text_of(one, "problem")});
+    }
+  }
+  const auto differences = counts["differs"];
+  const auto unlisted =
+      differences + counts["repaired"] - std::ssize(rows.rows);
+  const bool is_table = format == "table";
+  std::string text;
+  if (!is_table || !rows.rows.empty())
+    text = shown(sorted(std::move(rows)), format);
+  if (is_table && unlisted > 0)
+    text += "... and " + std::to_string(unlisted) + " more\n";
+  if (is_table)
+    text += "Records compared: " + std::to_string(compared)
+            + ", repaired: " + std::to_string(counts["repaired"])
+            + ", different: " + std::to_string(differences) + ".\n";
+  return {std::move(text), differences};
+}
+
+constexpr const char* conflict_advice =
+    "Import the rows of other writers with `musterctl migrate`, or replace "
+    "them "
+    "with `musterctl database verify --repair`";
+
+result<std::string> verify(const database_request& wanted) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto results = compare(*node, wanted.repairs ? "all" : "none");
+  if (!results)
+    return std::unexpected(results.error());
+  const auto found = summarize(*results, wanted.format);
+  if (found.differences == 0)
+    return found.text;
+  std::fputs(found.text.c_str(), stdout);
+  std::fflush(stdout);
+  return fail(errc::failed_precondition,
+              std::string("the database differs from the cluster. ")
+                  + (wanted.repairs ? "Change the values that it refuses, or "
+                                      "alter its tables to fit them"
+                                    : conflict_advice));
+}
+
+result<void> claim_database(const node_client& node) {
+  const operation work(node);
+  for (auto progress = work.start("claim", {});; progress = work.poll()) {
+    if (!progress)
+      return std::unexpected(progress.error());
+    const value* state = nullptr;
+    for (const auto& member : items_at(*progress, {"members"}))
+      if (member.is_object() && member.get_object().contains("claim"))
+        state = &member.at("claim");
+    if (state == nullptr)
+      return fail(errc::aborted,
+                  "the node has restarted or dropped the claim; try again");
+    if (const auto problem = text_of(*state, "error"); !problem.empty())
+      return fail(errc::unavailable,
+                  "cannot claim the database: " + printable(problem));
+    if (flag_at(*state, {"done"}))
+      return {};
+  }
+}
+
+result<std::string> claim(const database_request& wanted) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  if (const auto done = claim_database(*node); !done)
+    return std::unexpected(done.error());
+  const auto results = compare(*node, "safe");
+  if (!results)
+    return fail(results.error().code,
+                "claimed the database, but " + results.error().message);
+  const auto found = summarize(*results, "table");
+  return "The database is now the mirror of this cluster.\n" + found.text
+         + (found.differences == 0 ? "" : conflict_advice + std::string(".\n"));
+}
+
+} // namespace database_commands
+} // namespace
+
+void add_database(CLI::App& app, action& chosen) {
+  const auto wanted = std::make_shared<database_commands::database_request>();
+  auto* group =
+      app.add_subcommand("database", "Verify, repair or claim the SQL mirror");
+  group->require_subcommand(1);
+  add_node_options(*group, wanted->at);
+
+  auto* verify = group->add_subcommand(
+      "verify", "Compare the database with the cluster; fails if they differ");
+  verify->add_flag("--repair", wanted->repairs,
+                   "Make the database match the cluster. Rows of other writers "
+                   "are copied to the table muster_replaced first");
+  add_output_option(*verify, wanted->format);
+  verify->callback([wanted, &chosen] {
+    chosen = [wanted] { return database_commands::verify(*wanted); };
+  });
+
+  auto* claim = group->add_subcommand(
+      "claim", "Make this cluster the writer of the database, and keep the "
+               "rows that differ");
+  claim->callback([wanted, &chosen] {
+    chosen = [wanted] { return database_commands::claim(*wanted); };
+  });
+}
+
+} // namespace muster::ctl
