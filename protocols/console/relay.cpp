@@ -114,6 +114,8 @@ relay::tables relay::reachable(std::span<const common::product> products,
     for (const auto& row : owner.routes)
       if (const auto needs = reach_of(owner, row)) {
         rows.emplace_back(row).needs = *needs;
+        if (needs->subject == common::audit_subject::by_resource)
+          rows.back().needs.subject = row.needs.subject;
         rows.back().long_poll = false; // the relay makes no blocking calls
         out.originals.push_back({&row, &owner});
       }

@@ -159,6 +159,7 @@ awaitable<response> set(context& c) {
   const auto value = value_of(sent);
   if (!value)
     co_return refuse(value.error());
+  c.request.change_details.add("key", sent->key);
   const auto done =
       co_await write_value(asker_of(c), sent->user, sent->key, *value);
   co_return done ? succeed(value_was_set) : refuse(done.error());
@@ -183,6 +184,7 @@ awaitable<response> erase(context& c) {
   const auto sent = operands_of(c.request);
   if (!sent)
     co_return refuse(sent.error());
+  c.request.change_details.add("key", sent->key);
   const auto existed =
       co_await write_value(asker_of(c), sent->user, sent->key, std::nullopt);
   if (!existed)
@@ -374,6 +376,7 @@ result<void> set_log_level(const context& c) {
 }
 
 awaitable<response> change_logger(context& c) {
+  c.request.change_details.add("logger", c.request.path_value("name"));
   const auto done = set_log_level(c);
   co_return done ? http::reply(204, {}, {}) : refuse(done.error());
 }
@@ -437,7 +440,10 @@ common::product http_product(std::shared_ptr<const api_context> shared) {
           .refuse = &rest_api::turn_away,
           .parts = std::move(shared),
           .paths = {.slashes_in_values = true},
-          .name_resources = &rest_api::name_resources};
+          .name_resources = &rest_api::name_resources,
+          .audit = {.is_deletion = [](std::string_view pattern) {
+            return pattern.ends_with("/delete");
+          }}};
 }
 
 } // namespace muster::memquorum

@@ -227,8 +227,14 @@ result<pipeline::decoded_request> decode(std::string_view bytes) {
   auto asked = std::make_shared<Request>();
   if (!asked->ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return fail(errc::invalid_argument, "cannot parse the request");
-  auto resource = resource_of(*asked);
-  return pipeline::decoded_request{std::move(asked), std::move(resource)};
+  pipeline::decoded_request out{asked, resource_of(*asked)};
+  // The key of a topic's message is content.
+  if constexpr (requires {
+                  asked->userid();
+                  asked->key();
+                })
+    out.key = asked->key();
+  return out;
 }
 
 template <auto Handler>

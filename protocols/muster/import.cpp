@@ -84,6 +84,22 @@ response failure(const error& why) {
                       why.message);
 }
 
+/// Names the records that the import has changed.
+void describe_import(const pb::ImportBatch& batch,
+                     const pb::ImportAnswer& answer, common::audit_list& to) {
+  if (batch.dry_run()) {
+    to.add("dry run");
+    return;
+  }
+  for (int at = 0; at < batch.records_size(); ++at) {
+    const auto kind = answer.verdicts(at).kind();
+    if (kind != imports::verdict::ADDED && kind != imports::verdict::UPDATED)
+      continue;
+    const auto& one = batch.records(at);
+    to.add(imports::name_of(one.what_case()), imports::name_of(one));
+  }
+}
+
 awaitable<response> import_posted(context& c) {
   pb::ImportBatch batch;
   const auto body = c.request.body;
@@ -97,6 +113,7 @@ awaitable<response> import_posted(context& c) {
   auto answer = co_await import_batch(c.node, c.request.meta, batch);
   if (!answer)
     co_return failure(answer.error());
+  describe_import(batch, *answer, c.request.change_details);
   if (!batch.list_namespace().empty()) {
     const common::asker by{c.node, c.request.meta};
     pb::Query question;

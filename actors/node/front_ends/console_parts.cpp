@@ -32,7 +32,6 @@ reach_into_main_port(const common::route& row) {
   // lock away from its holder.
   if (row.pattern == "/v3/client/lock" && row.verb == http::method::del) {
     needs.recorded = common::audited::by_action;
-    needs.subject = common::audit_subject::other;
     return needs;
   }
   for (const auto* front : {"/v3/console/", "/v3/auth/", "/v1/cluster/"})

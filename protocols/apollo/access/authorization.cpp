@@ -327,6 +327,8 @@ void tell_audit(const common::context& request, const api_caller& who,
         detail.append(" ").append(name).append("=").append(*value);
   if (!who.more->subject.empty())
     detail.append(" ").append(who.more->subject);
+  if (!asked.change_details.empty())
+    detail.append(" ").append(asked.change_details.text());
   auto needs = request.row->needs;
   needs.recorded = common::audited::change;
   const common::audited_request what{

@@ -234,6 +234,13 @@ awaitable<http::response> run(caller_check* check, operation& what,
   const auto& fault = in.fault();
   auto answer =
       fault ? respond(*fault) : std::get<http::response>(std::move(now.next));
+  // A new item, cluster or namespace is named by the body.
+  if (const auto& asked = request.request;
+      asked.verb == http::method::post && !asked.path_values.empty())
+    for (const auto* member : {"key", "name"})
+      if (const auto& name = in.body()[member];
+          name.is(common::json_kind::text))
+        request.request.change_details.add(member, name.text());
   if (!in.only_reads)
     tell_audit(request, in.who, in.last_author(), answer.status);
   co_return answer;

@@ -17,14 +17,32 @@ bool is_change(const audited_request& what) {
              && what.needs.what == action::write);
 }
 
+/// `scope::accounts` also guards backups, imports and integrations.
+bool concerns_accounts(const permission& needs) {
+  if (needs.recorded == audited::log_in || needs.recorded == audited::change)
+    return true;
+  const auto name = needs.fixed_name;
+  return needs.where == scope::accounts
+         && (needs.of != resource::fixed || name == "console/users"
+             || name == "console/roles" || name == "console/permissions");
+}
+
 record::Subject subject_of(const audited_request& what) {
   if (what.subject)
     return *what.subject;
-  if (what.needs.subject == audit_subject::other)
+  switch (what.needs.subject) {
+  case audit_subject::other:
     return record::OTHER;
-  if (what.needs.where == scope::accounts
-      || what.needs.recorded == audited::log_in
-      || what.needs.recorded == audited::change)
+  case audit_subject::config:
+    return record::CONFIG;
+  case audit_subject::naming:
+    return record::NAMING;
+  case audit_subject::accounts:
+    return record::ACCOUNTS;
+  case audit_subject::by_resource:
+    break;
+  }
+  if (concerns_accounts(what.needs))
     return record::ACCOUNTS;
   switch (what.needs.of) {
   case resource::config:

@@ -116,6 +116,8 @@ void request::reset() noexcept {
   has_encoded_slash = false;
   meta = {};
   caller = {};
+  changed_resources.clear();
+  change_details.clear();
   params_.clear();
   params_parsed_ = false;
 }

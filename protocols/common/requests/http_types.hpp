@@ -16,6 +16,7 @@
 #include "actors/api/request_meta.hpp"
 #include "actors/core/access/caller.hpp"
 #include "actors/core/base/result.hpp"
+#include "protocols/common/requests/audit_list.hpp"
 #include "protocols/common/requests/params.hpp"
 
 /// HTTP as handlers see it, independent of sockets, parsers and products.
@@ -62,6 +63,9 @@ public:
   api::request_meta meta;
   /// The caller, which is set before the handler runs.
   access::caller caller;
+  /// For the audit log, if only the handler knows what it changes. The first
+  /// replaces the resource that admitted the request; the second is its detail.
+  common::audit_list changed_resources, change_details;
 
   /// Returns the first header with this name, ignoring case, or "".
   std::string_view header(std::string_view name) const noexcept;

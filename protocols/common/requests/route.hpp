@@ -116,7 +116,13 @@ enum class strict_rule : std::uint8_t {
 };
 
 /// How the audit log classifies a request.
-enum class audit_subject : std::uint8_t { by_resource, other };
+enum class audit_subject : std::uint8_t {
+  by_resource,
+  other,
+  config,
+  naming,
+  accounts,
+};
 
 /// What a route or gRPC method requires of its caller. There is no default.
 struct permission {
@@ -290,6 +296,12 @@ struct audit_words {
   /// Detects a response whose body reports a failure despite a success status.
   /// Null if the product has no such responses.
   bool (*says_not_done)(std::string_view body) = nullptr;
+  /// Like `params`, for a request that names a resource: the parameters that
+  /// select a part of it, such as one instance of a service.
+  std::span<const std::string_view> part_params = {};
+  /// Recognizes routes that delete although their method is not DELETE. May be
+  /// null.
+  bool (*is_deletion)(std::string_view pattern) = nullptr;
 };
 
 /// The result of a product's own authentication.

@@ -26,7 +26,7 @@ constexpr route get(std::string_view path) {
 
 template <operation& What>
 constexpr route sends(method verb, std::string_view path) {
-  return row(verb, path, writes, &serve<What>);
+  return row(verb, path, writes_accounts, &serve<What>);
 }
 
 constexpr route rows[] = {

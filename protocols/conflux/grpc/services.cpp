@@ -307,12 +307,16 @@ open_watch(const std::shared_ptr<pipeline::grpc_call>& admitted) {
   return one;
 }
 
+constexpr auto changes_config =
+    in_tenant(common::action::write, common::audited::by_action,
+              common::audit_subject::config);
+
 constexpr pipeline::grpc_method grpc_methods[] = {
     {"conflux.v1.ConfigService", "FetchConfig", reads,
      &serve_unary<fetch_config>},
-    {"conflux.v1.ManagementService", "PublishConfig", writes,
+    {"conflux.v1.ManagementService", "PublishConfig", changes_config,
      &serve_unary<release<v1::PublishConfigRequest, publish>>},
-    {"conflux.v1.ManagementService", "RollbackConfig", writes,
+    {"conflux.v1.ManagementService", "RollbackConfig", changes_config,
      &serve_unary<release<v1::RollbackConfigRequest, rollback>>},
     {.service = "conflux.v1.WatcherService",
      .name = "Watch",

@@ -133,6 +133,22 @@ std::vector<std::string> name_path(const common::route& /*row*/,
   return {std::string(request.path)};
 }
 
+/// Names the subject of an administrative change, which the body may contain.
+void describe_change(common::context& request, const json::object& given) {
+  const auto& needs = request.row->needs;
+  if (needs.what != common::action::write
+      || needs.recorded != common::audited::by_action)
+    return;
+  for (const auto* member : {"name", "username", "role", "resource", "action",
+                             "address", "raft_address", "target_node_id"}) {
+    const auto* value = given.if_contains(member);
+    if (value != nullptr && value->is_string())
+      request.request.change_details.add(member, value->get_string());
+    else if (value != nullptr && value->is_number())
+      request.request.change_details.add(member, json::serialize(*value));
+  }
+}
+
 awaitable<http::response> run_with_large_body(operation& what,
                                               common::context& request) {
   result<json::object> given;
@@ -222,6 +238,7 @@ awaitable<http::response> run(operation& what, common::context& request,
                               result<json::object> given) {
   if (!given)
     co_return respond(given.error());
+  describe_change(request, *given);
   const auto by = call_of(request);
   const auto done = co_await what(by, std::move(*given));
   co_return done ? respond(done->status, done->body) : respond(done.error());

@@ -16,20 +16,28 @@ inline constexpr common::permission any_account{
 /// The chain requires an authenticated caller, and rejects a success that
 /// `admit` has not allowed. The audit log records requests with `writes`.
 constexpr common::permission in_tenant(common::action what,
-                                       common::audited recorded) {
+                                       common::audited recorded,
+                                       common::audit_subject subject) {
   return {.where = common::scope::accounts,
           .what = what,
           .of = common::resource::identity,
           .recorded = recorded,
+          .subject = subject,
           .checked_in_handler = true};
 }
 inline constexpr auto reads =
-    in_tenant(common::action::read, common::audited::by_action);
+    in_tenant(common::action::read, common::audited::by_action,
+              common::audit_subject::config);
 inline constexpr auto writes =
-    in_tenant(common::action::write, common::audited::by_action);
+    in_tenant(common::action::write, common::audited::by_action,
+              common::audit_subject::other);
+inline constexpr auto writes_accounts =
+    in_tenant(common::action::write, common::audited::by_action,
+              common::audit_subject::accounts);
 /// For changes that `change` or `tell_audit` records in the audit log.
 inline constexpr auto gated =
-    in_tenant(common::action::write, common::audited::nothing);
+    in_tenant(common::action::write, common::audited::nothing,
+              common::audit_subject::config);
 
 call call_of(const common::context& request);
 /// Merges the body's members, the query parameters and the path values. If

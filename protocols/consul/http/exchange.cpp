@@ -11,6 +11,7 @@
 #include "protocols/common/calls/large_service.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/calls/worker_loop.hpp"
+#include "protocols/consul/http/audit_details.hpp"
 #include "protocols/consul/http/config_keys.hpp"
 #include "protocols/consul/http/effects.hpp"
 #include "protocols/consul/http/forwarding.hpp"
@@ -195,6 +196,12 @@ private:
   reply dispatch();
   awaitable<reply> decide_in_worker();
   awaitable<reply> serve_in_worker(decltype(&serve_config) serve);
+  /// An aborted change is made again, and described then.
+  void describe(const pb::CatalogChange& change,
+                const result<model::outcome>& done) const {
+    if (call_.changed != nullptr && (!done || done->code != errc::aborted))
+      describe_change(change, *call_.changed);
+  }
   reply go_on(const reply& after, const v1::outcome& done);
   reply after_change(const reply& said, result<model::outcome> done,
                      steady_time deadline);
@@ -230,6 +237,11 @@ std::optional<reply> exchange::read() {
            to_.pattern.starts_with(kv))
     call_.name = to_.pattern.substr(kv.size());
   call_.body = request.body;
+  if (request.verb == http::method::del && call_.has("recurse"))
+    from_.request.change_details.add("recurse");
+  if (request.path_values.empty() && request.verb != http::method::get
+      && !to_.is(v1::heartbeat))
+    call_.changed = &from_.request.change_details;
   is_expensive_ = is_expensive(to_, call_, request.query);
   call_.accept = request.header("Accept");
   call_.is_forwarded =
@@ -388,13 +400,16 @@ awaitable<void> exchange::settle(reply& said) {
   while (said.effect.index() != 0) {
     if (const auto* change = std::get_if<pb::CatalogChange>(&said.effect)) {
       auto done = co_await by_.change(*change);
+      describe(*change, done);
       said = after_change(said, std::move(done), deadline);
     } else if (const auto* write =
                    std::get_if<v1::record_write>(&said.effect)) {
       auto done = co_await by_.write(*write);
+      describe(write->guarded, done);
       said = after_change(said, std::move(done), deadline);
     } else if (const auto* order =
                    std::get_if<v1::member_order>(&said.effect)) {
+      from_.request.change_details.add("member", order->who.address());
       const auto done = co_await by_.order(*order);
       said = go_on(said, done);
     } else if (auto* work = std::get_if<v1::slow_work>(&said.effect)) {

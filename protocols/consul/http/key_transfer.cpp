@@ -18,6 +18,7 @@
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/consul/http/audit_details.hpp"
 #include "protocols/consul/http/config_keys.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/base/values.hpp"
@@ -248,9 +249,11 @@ awaitable<v1::reply> import_configs(const effects& by, const v1::call& c) {
   const auto space = namespace_of(c);
   const auto known = co_await config_namespaces(by);
   std::vector<config_write> writes;
+  std::vector<std::string> keys;
   read_entries(c, [&](const entry& one) {
     auto key = full_config_key(space, one.key);
     writes.push_back(checked_config_write(c, key, one.value, one.flags, known));
+    keys.push_back(key);
     return key;
   });
   std::size_t written = 0;
@@ -260,6 +263,9 @@ awaitable<v1::reply> import_configs(const effects& by, const v1::call& c) {
       return propose_config_write(by, rest[at]);
     };
     const auto outcomes = co_await common::run_all(wave_size(rest), step);
+    for (std::size_t at = 0; at < outcomes.size(); ++at)
+      if (outcomes[at] && c.changed != nullptr)
+        c.changed->add("config", keys[written + at]);
     for (const auto& outcome : outcomes) {
       if (!outcome)
         co_return interrupted(written, writes.size(), outcome.error());
@@ -306,6 +312,8 @@ awaitable<v1::reply> import_keys(const effects& by, const v1::call& c) {
     if (!txn.failures().empty())
       co_return interrupted(written, count,
                             {errc::internal, txn.failures(0).why()});
+    if (c.changed != nullptr)
+      describe_change(change, *c.changed);
     written += static_cast<std::size_t>(change.txn().ops_size());
   }
   co_return imported(written);

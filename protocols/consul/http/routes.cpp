@@ -16,12 +16,26 @@ namespace {
 template <port_kind Port>
 boost::asio::awaitable<http::response> serve(common::context& from);
 
+common::audit_subject audit_subject_of(const v1::endpoint& one) {
+  if (one.is(v1::of_acls))
+    return common::audit_subject::accounts;
+  const bool is_catalog =
+      one.needs.of == v1::kind::service || one.needs.of == v1::kind::node;
+  return is_catalog && !one.is(v1::of_cluster) ? common::audit_subject::naming
+                                               : common::audit_subject::other;
+}
+
+bool deletes_with_put(std::string_view pattern) {
+  return pattern.contains("/deregister") || pattern.contains("/destroy/");
+}
+
 template <port_kind Port>
 common::route route_of(const v1::endpoint& one) {
   common::route out{.verb = http::method::get,
                     .pattern = one.pattern,
                     .needs = {.where = common::scope::product,
                               .what = one.needs.what,
+                              .subject = audit_subject_of(one),
                               .checked_in_handler = true}};
   for (const auto verb :
        {http::method::put, http::method::post, http::method::del})
@@ -99,9 +113,9 @@ common::product http_product(std::shared_ptr<const http_parts> parts,
           .parts = std::move(parts),
           .paths = {.slashes_in_values = true, .head_like_get = false},
           .name_resources = &name_resources,
-          .audit = {.says_not_done = [](std::string_view body) {
-            return body == "false";
-          }}};
+          .audit = {.says_not_done =
+                        [](std::string_view body) { return body == "false"; },
+                    .is_deletion = &deletes_with_put}};
 }
 
 common::product listed_product() {

@@ -421,6 +421,8 @@ void grpc_call::write_audit_record(errc code) const {
     what.outcome = is_denied ? record::DENIED : record::FAILED;
   if (!common::is_audited(what))
     return;
+  const auto detail =
+      decoded_.key.empty() ? std::string() : "key=" + std::string(decoded_.key);
   api_->with.audit->add(common::audit_record(
       what, resources(),
       {.transport = "grpc",
@@ -428,7 +430,8 @@ void grpc_call::write_audit_record(errc code) const {
                                      : std::string(method_.name),
        .address = address,
        .code = static_cast<std::uint32_t>(code),
-       .trace = meta_.trace}));
+       .trace = meta_.trace,
+       .detail = detail}));
 }
 
 void grpc_call::end_span(errc code) {

@@ -31,6 +31,8 @@ struct decoded_request {
   std::string resource; ///< empty: the permission is for no resource
   /// Counts as the metadata `authorization` if that has no credentials.
   std::string authorization = {};
+  /// The key within the resource, for the audit log. It points into `message`.
+  std::string_view key = {};
 };
 
 /// Returns the serialized response. `from` has the bytes and the metadata.

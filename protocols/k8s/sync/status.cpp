@@ -160,10 +160,12 @@ private:
 } // namespace
 
 common::product status_product(std::shared_ptr<const api_context> shared) {
+  static constexpr std::string_view audited_params[] = {"cluster"};
   return {.name = "k8s",
           .context_path = "/muster",
           .routes = status_api::rows,
-          .parts = std::move(shared)};
+          .parts = std::move(shared),
+          .audit = {.params = audited_params}};
 }
 
 common::topic_handlers leader_questions(const std::shared_ptr<clusters>& sync) {

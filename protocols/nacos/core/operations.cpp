@@ -123,6 +123,11 @@ awaitable<response> raft_operate(context& c) {
   const auto order = read_order(c);
   if (!order)
     co_return error_reply(family::envelope, c.request, order.error());
+  auto& details = c.request.change_details;
+  details.add(order->kind == member_change::lead     ? "leader"
+              : order->kind == member_change::remove ? "removed"
+                                                     : "member",
+              order->who.address());
   const auto done = co_await carry_out(c, *order);
   if (!done)
     co_return error_reply(family::envelope, c.request,

@@ -39,11 +39,15 @@ constexpr auto server_write = as_admin(action::write, "nacos/admin");
 /// The permission that Muster's own API requires for the same changes.
 constexpr auto members_write = as_admin(action::write, "muster/cluster");
 /// Locks are named like services, by `lock_resource`.
-constexpr permission lock_read{scope::open, action::read, resource::naming};
+constexpr permission lock_read{.where = scope::open,
+                               .what = action::read,
+                               .of = resource::naming,
+                               .subject = common::audit_subject::other};
 constexpr permission lock_write{.where = scope::open,
                                 .what = action::write,
                                 .of = resource::naming,
-                                .recorded = common::audited::nothing};
+                                .recorded = common::audited::nothing,
+                                .subject = common::audit_subject::other};
 
 constexpr std::size_t lock_bytes_max = 16'384;
 
@@ -197,13 +201,21 @@ constexpr common::route front_rows[] = {
     {method::get, "/nacos/", nobody_asked, compat_switch::none, &front_page},
 };
 
+/// Only the lock routes name a resource. The others have a fixed one.
+std::vector<std::string> core_resources(const common::route& row,
+                                        const http::request& request) {
+  if (row.needs.of != resource::naming)
+    return {};
+  return lock_resource(row, request);
+}
+
 } // namespace
 
 void add_core(std::vector<common::product>& to,
               std::shared_ptr<const http_parts> parts,
               const std::string& context_path) {
   to.push_back(product_beside(table, std::move(parts), context_path));
-  to.back().name_resources = &lock_resource;
+  to.back().name_resources = &core_resources;
   if (context_path == "/nacos")
     to.push_back(product_beside(front_rows, nullptr, {}));
 }

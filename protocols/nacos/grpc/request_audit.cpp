@@ -43,6 +43,26 @@ record::Operation operation_of(const message_type& type, json_fields& in) {
              : record::CREATE;
 }
 
+/// Names the instances of a registration, as the HTTP API's records do.
+std::string instances_of(json_fields& in) {
+  std::string out;
+  const auto add = [&out](const common::json_value& one) {
+    if (!one.is(common::json_kind::object)
+        || out.size() > audit::text_bytes_max)
+      return;
+    out.append(out.empty() ? "ip=" : ", ip=");
+    out.append(one["ip"].text().substr(0, audit::text_bytes_max));
+    out.append(" port=").append(
+        one["port"].text().substr(0, audit::text_bytes_max));
+  };
+  if (const auto* one = in.object("instance"))
+    add(*one);
+  if (const auto* all = in.array("instances"))
+    for (const auto& one : all->items())
+      add(one);
+  return out;
+}
+
 } // namespace
 
 std::optional<record>
@@ -59,13 +79,15 @@ audit_record_of(const message_type& type, const common::json_value& body,
                                      .changes = operation_of(type, in)};
   if (!common::is_audited(what))
     return std::nullopt;
+  const auto detail = instances_of(in);
   auto out = common::audit_record(what, resources_of(type, body),
                                   {.transport = "grpc",
                                    .request = std::string(type.name),
                                    .address = from.remote_address,
                                    .claimed_address = from.client_ip,
                                    .code = sent,
-                                   .trace = trace});
+                                   .trace = trace,
+                                   .detail = detail});
   out.set_request_id(audit::clip(in.text_or("requestId")));
   return out;
 }

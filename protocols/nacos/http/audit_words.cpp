@@ -7,10 +7,24 @@ namespace muster::nacos {
 namespace {
 
 /// Parameters of requests for accounts, namespaces, streams and log levels.
-constexpr std::string_view audited_params[] = {
-    "username",          "role",         "resource",        "action",
-    "namespaceId",       "connectionId", "redirectAddress", "count",
-    "customNamespaceId", "logName",      "logLevel"};
+constexpr std::string_view audited_params[] = {"username",
+                                               "role",
+                                               "resource",
+                                               "action",
+                                               "namespaceId",
+                                               "connectionId",
+                                               "redirectAddress",
+                                               "count",
+                                               "customNamespaceId",
+                                               "logName",
+                                               "logLevel",
+                                               "namespace",
+                                               "type"};
+
+/// Parameters that select an instance, a gray release or a version.
+constexpr std::string_view part_params[] = {
+    "ip",      "port", "clusterName", "beta",    "tag",  "grayName",
+    "datumId", "nid",  "mcpId",       "version", "label"};
 
 /// Whether the body is `false` or has an error code.
 bool says_not_done(std::string_view body) {
@@ -27,7 +41,9 @@ bool says_not_done(std::string_view body) {
 } // namespace
 
 common::audit_words audit_words() noexcept {
-  return {.params = audited_params, .says_not_done = &says_not_done};
+  return {.params = audited_params,
+          .says_not_done = &says_not_done,
+          .part_params = part_params};
 }
 
 } // namespace muster::nacos

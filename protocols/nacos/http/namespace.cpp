@@ -158,6 +158,8 @@ put_space(context& c, const space_names& names, pb::NamespacePut::Mode mode) {
   auto command = stamped(c);
   auto& put = *command.mutable_namespace_put();
   put.set_id(id.empty() ? new_id() : std::string{id});
+  if (id.empty())
+    c.request.change_details.add("generatedId", put.id());
   put.set_name(std::string{params.get(names.name)});
   put.set_description(std::string{params.get("namespaceDesc")});
   put.set_mode(mode);

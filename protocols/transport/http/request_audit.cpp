@@ -1,11 +1,13 @@
 #include "protocols/transport/http/request_audit.hpp"
 
 #include <algorithm>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
+#include "actors/core/base/utf8.hpp"
 #include "protocols/common/access/audit_record.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/transport/http/request_dispatcher.hpp"
@@ -29,9 +31,10 @@ record::Outcome outcome_of(unsigned status, const response& answer,
 }
 
 /// Formats the audited parameters as `role=dev username=ann`.
-std::string detail_of(const audit_words& words, const request& asked) {
+std::string detail_of(std::span<const std::string_view> names,
+                      const request& asked) {
   std::string out;
-  for (const auto name : words.params)
+  for (const auto name : names)
     if (const auto value = asked.params().find(name)) {
       out.append(out.empty() ? "" : " ").append(name).append("=");
       out.append(value->substr(0, audit::text_bytes_max));
@@ -55,14 +58,23 @@ std::optional<record> audit_record_of(const common::bound_route& to,
   };
   if (!common::is_audited(what) || std::ranges::any_of(answer.headers, is_mark))
     return std::nullopt;
+  if (words.is_deletion != nullptr && words.is_deletion(to.row->pattern))
+    what.changes = record::DELETE;
   if (what.outcome != record::DONE)
     what.claimed = to.owner->read_credentials(asked).user;
   const auto resources = request_dispatcher::name_resources(to, asked);
-  const auto detail = resources.empty() ? detail_of(words, asked) : "";
+  const auto detail =
+      detail_of(resources.empty() ? words.params : words.part_params, asked);
   auto how = common::audit_exchange(
       asked, to.owner->context_path + std::string(to.row->pattern), status);
   how.detail = detail;
-  return common::audit_record(what, resources, std::move(how));
+  auto out = common::audit_record(what, resources, std::move(how));
+  if (!asked.changed_resources.empty())
+    out.set_resource(to_utf8(asked.changed_resources.text()));
+  if (!asked.change_details.empty())
+    out.set_detail(out.detail() + (out.detail().empty() ? "" : " ")
+                   + to_utf8(asked.change_details.text()));
+  return out;
 }
 
 } // namespace muster::http

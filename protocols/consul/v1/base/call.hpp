@@ -18,6 +18,10 @@
 #include "protocols/common/requests/params.hpp"
 #include "protocols/consul/v1/base/context.hpp"
 
+namespace muster::common {
+class audit_list;
+} // namespace muster::common
+
 /// Consul's HTTP API without sockets, actors or waiting. A handler takes a
 /// request and the node's state, and returns either a response or an effect to
 /// execute first.
@@ -85,6 +89,8 @@ struct call {
   /// The strongest action passed to `may`. `dispatch` rejects a result if the
   /// handler has not checked the route's permission.
   mutable action checked = action::none;
+  /// Gets the names of what is changed, if the path has none. May be null.
+  common::audit_list* changed = nullptr;
 
   bool has(std::string_view parameter) const;
   std::string_view get(std::string_view parameter) const;

@@ -357,6 +357,8 @@ response upload_asset(const call& in) {
   auto got = co_await common::run_on_worker(std::move(unpack));
   const auto content = answered(std::move(got));
   const auto name = text_in(content, "name");
+  in.c.request.changed_resources.add(
+      resource_of(request.params().get("namespaceId"), name));
   std::string version(in.get("targetVersion"));
   if (version.empty())
     version = text_in(content, "version");

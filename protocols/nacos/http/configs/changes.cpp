@@ -73,6 +73,8 @@ handled remove_by_ids(context& c) {
       co_return refuse({403, wire_code::access_denied,
                         "no permission to delete the config "
                             + std::to_string(one.record.id())});
+  for (const auto& one : *found)
+    c.request.changed_resources.add(resource_name(config_type, one.key.view()));
   const auto done = co_await remove_all(asker_of(c), *found, author_of(c),
                                         c.request.source_ip());
   if (!done)

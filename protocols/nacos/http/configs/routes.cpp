@@ -25,7 +25,11 @@ struct permissions {
   permission write{where, action::write, resource::config};
   permission read_all{where, action::read, resource::config_list};
   /// The handler checks the permission for each config.
-  permission by_ids{where, action::write, resource::identity, "configs"};
+  permission by_ids{.where = where,
+                    .what = action::write,
+                    .of = resource::identity,
+                    .fixed_name = "configs",
+                    .subject = common::audit_subject::config};
   /// The handler leaves out what the caller may not read.
   permission somebody{where, action::read, resource::identity, "configs"};
 };

@@ -170,8 +170,12 @@ awaitable<receipt> deliver(context& c, std::span<const parcel> all,
       got = co_await up_to_conflict(c, wave, to);
     else
       got = co_await all_at_once(c, wave, to, &publish_one);
-    for (std::size_t i = 0; i < got.size(); ++i)
+    for (std::size_t i = 0; i < got.size(); ++i) {
       enter(out, wave[i], got[i], to.on_conflict);
+      const key_view key{to.space, wave[i].group, wave[i].data_id};
+      if (got[i])
+        c.request.changed_resources.add(resource_name(config_type, key));
+    }
     all = all.subspan(got.size());
   }
   for (const auto& one : all)

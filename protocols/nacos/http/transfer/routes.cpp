@@ -176,6 +176,7 @@ awaitable<response> ship(context& c, const shipment& sent,
   if (!fine)
     co_return refused(c, fine.error());
   const auto done = co_await deliver(c, sent.configs, to);
+  c.request.change_details.add("written", std::to_string(done.written));
   co_return report(c, success, done, sent);
 }
 
@@ -310,6 +311,9 @@ awaitable<response> clone_configs(context& c) {
     co_return refused(c, originals.error());
   if (originals->empty())
     co_return say(c, no_data);
+  for (const auto& one : *originals)
+    c.request.change_details.add("from",
+                                 resource_name(config_type, one.key.view()));
   std::function<result<shipment>()> job = [&] {
     return copies_of(*originals, *orders);
   };
