@@ -5,6 +5,7 @@
 #include <csignal>
 #include <filesystem>
 #include <functional>
+#include <iterator>
 #include <optional>
 #include <string>
 #include <system_error>
@@ -37,6 +38,7 @@
 #include "actors/node/oidc.hpp"
 #include "actors/node/own_data.hpp"
 #include "actors/node/security/account_monitor.hpp"
+#include "actors/node/security/certificate_monitor.hpp"
 #include "actors/node/security/exposure.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "actors/node/settings/logging.hpp"
@@ -218,6 +220,32 @@ struct application::parts {
     return {};
   }
 
+  /// `s` has the paths from which the current certificates were read. A reload
+  /// that turns TLS off leaves the previous ones in use.
+  void track_certificates(const settings& s) {
+    if (tls && s.cluster.has_tls())
+      certificates->track("cluster", *tls->context(), s.cluster.tls_certificate,
+                          s.cluster.tls_ca);
+    if (http_tls && s.tls.is_on())
+      certificates->track("http", *http_tls->current(), s.tls.certificate,
+                          s.tls.ca);
+    if (const auto sdk = s.tls_of_sdk(); sdk_tls && sdk.is_on())
+      certificates->track("sdk", *sdk_tls->current(), sdk.certificate, sdk.ca);
+    certificates->log_warnings();
+  }
+
+  void monitor_certificates() {
+    const auto& facts = node->facts();
+    certificates = std::make_shared<certificate_monitor>(
+        cluster::address_text(facts.advertised_ip, facts.http_port),
+        system_clock());
+    track_certificates(chosen);
+    metrics->add(certificates);
+    metrics->add_warnings([source = certificates](auto& to) {
+      std::ranges::move(source->warnings(), std::back_inserter(to));
+    });
+  }
+
   result<void> open_stores(storage::engine_options options) {
     auto sealing = sealing_of(chosen);
     if (!sealing)
@@ -315,6 +343,7 @@ struct application::parts {
     metrics->add(access_log);
     metrics->add(tracing);
     metrics->add(key_figures);
+    monitor_certificates();
     limit_clients();
     keep_audit_log();
     suspension = admin::follow_suspension({*node, node->job_host(), *pool},
@@ -377,6 +406,7 @@ struct application::parts {
   /// Null: without TLS.
   std::shared_ptr<runtime::tls_credentials> tls;
   std::shared_ptr<net::tls_context> http_tls, sdk_tls;
+  std::shared_ptr<certificate_monitor> certificates;
   std::unique_ptr<runtime::node> node;
   std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<account_monitor> monitor; ///< null: accounts are not used
@@ -486,13 +516,18 @@ application::prepare_renewal(const settings& s) {
     if (old && *renewed)
       tls_renewals.emplace_back(old, std::move(*renewed));
   }
-  return [&p, fresh, tls_renewals, drain = s.server.drain_timeout] {
+  return [&p, fresh, tls_renewals, s] {
     if (fresh)
       p.tls->renew(*fresh);
     for (const auto& [old, renewed] : tls_renewals)
       old->renew(*renewed);
-    p.chosen.server.drain_timeout = drain;
+    p.track_certificates(s);
+    p.chosen.server.drain_timeout = s.server.drain_timeout;
   };
+}
+
+void application::log_certificate_expiry() {
+  parts_->certificates->log_warnings();
 }
 
 void application::take_placement(const settings& s) {

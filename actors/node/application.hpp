@@ -43,6 +43,9 @@ public:
   /// that does not do is `failed_precondition`, and nothing has changed.
   result<std::function<void()>> prepare_renewal(const settings& s);
 
+  /// Logs the certificates that expire soon. Call it periodically.
+  void log_certificate_expiry();
+
   /// Announces the placement settings of `s` to the other members.
   void take_placement(const settings& s);
 

@@ -134,6 +134,7 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
   const auto look = [&] {
     if (certificates.changed())
       renew_certificates(**app, loaded.values);
+    (*app)->log_certificate_expiry();
     (*app)->limit_rules().look();
   };
   auto signal = next_signal(signals, look);
