@@ -16,6 +16,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/core/base/redaction.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/application.hpp"
 #include "actors/node/certificates.hpp"
@@ -103,8 +104,13 @@ int exit_code(const error& why) {
   return why.code == errc::invalid_argument ? settings_exit_code : EXIT_FAILURE;
 }
 
+int print_error(const error& why) {
+  std::fprintf(stderr, "%s\n", redact_credentials(why.message).c_str());
+  return exit_code(why);
+}
+
 int cannot_start(const error& why) {
-  std::istringstream lines(why.message);
+  std::istringstream lines(redact_credentials(why.message));
   for (std::string line; std::getline(lines, line);)
     spdlog::critical("cannot start: {}", line);
   logging::flush();
@@ -173,32 +179,22 @@ int check(const loaded_settings& loaded) {
   const auto on_host = check_on_host(loaded.values, &notes);
   for (const auto& note : notes)
     std::printf("%s\n", note.c_str());
-  if (!on_host) {
-    std::fprintf(stderr, "%s\n", on_host.error().message.c_str());
-    return exit_code(on_host.error());
-  }
-  if (const auto fine = accounts_of(loaded.values); !fine) {
-    std::fprintf(stderr, "%s\n", fine.error().message.c_str());
-    return exit_code(fine.error());
-  }
-  if (const auto fine = oidc_of(loaded.values); !fine) {
-    std::fprintf(stderr, "%s\n", fine.error().message.c_str());
-    return exit_code(fine.error());
-  }
-  if (const auto fine = read_seed_directory(loaded.values); !fine) {
-    std::fprintf(stderr, "%s\n", fine.error().message.c_str());
-    return exit_code(fine.error());
-  }
+  if (!on_host)
+    return print_error(on_host.error());
+  if (const auto fine = accounts_of(loaded.values); !fine)
+    return print_error(fine.error());
+  if (const auto fine = oidc_of(loaded.values); !fine)
+    return print_error(fine.error());
+  if (const auto fine = read_seed_directory(loaded.values); !fine)
+    return print_error(fine.error());
   std::printf("%s", loaded.text.c_str());
   print_exposure(loaded.values);
   return EXIT_SUCCESS;
 }
 
 int print_outcome(const result<std::string>& outcome) {
-  if (!outcome) {
-    std::fprintf(stderr, "%s\n", outcome.error().message.c_str());
-    return exit_code(outcome.error());
-  }
+  if (!outcome)
+    return print_error(outcome.error());
   std::printf("%s", outcome->c_str());
   return std::fflush(stdout) == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

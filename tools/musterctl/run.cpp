@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "actors/core/base/redaction.hpp"
 #include "actors/node/settings/command_list.hpp"
 #include "actors/node/version/version.hpp"
 #include "tools/musterctl/cli/arguments.hpp"
@@ -20,6 +21,18 @@ namespace {
 constexpr int not_done = 1;
 constexpr int wrong_command_line = 2;
 
+/// CLI11 quotes arguments, and a misplaced one may be a password or a token.
+std::string without_secrets(const CLI::ParseError& problem) {
+  if (dynamic_cast<const CLI::ExtrasError*>(&problem) != nullptr)
+    return "too many arguments (they are not shown, because they may be secrets)";
+  const std::string text = problem.what();
+  // As in `Could not convert: --password-stdin = VALUE`.
+  const auto front = text.substr(0, text.find(" = "));
+  const bool is_secret = problem.get_name() == "ConversionError"
+                         && (front.contains("password") || front.contains("token"));
+  return is_secret ? front : redact_credentials(text);
+}
+
 void report_usage_error(const scanned_arguments& given,
                         const CLI::ParseError& problem) {
   const auto& command = *given.command;
@@ -29,7 +42,7 @@ void report_usage_error(const scanned_arguments& given,
     return;
   }
   const auto text =
-      printable(given.mistake.empty() ? problem.what() : given.mistake);
+      printable(given.mistake.empty() ? without_secrets(problem) : given.mistake);
   std::fprintf(stderr, "musterctl: %s\nRun '%s --help' for usage.\n",
                text.c_str(), full_name(command).c_str());
 }
@@ -90,7 +103,7 @@ int run(int argc, const char* const* argv) {
   use_client_certificate(given.client_certificate, given.client_key);
   const auto done = chosen();
   if (!done) {
-    std::fprintf(stderr, "musterctl: %s\n", done.error().message.c_str());
+    std::fprintf(stderr, "musterctl: %s\n", redact_credentials(done.error().message).c_str());
     return not_done;
   }
   if (std::fwrite(done->data(), 1, done->size(), stdout) != done->size()

@@ -4,10 +4,12 @@
 #include <array>
 #include <exception>
 #include <filesystem>
+#include <span>
 #include <utility>
 
 #include <CLI/CLI.hpp>
 
+#include "actors/core/base/redaction.hpp"
 #include "actors/node/settings/command_list.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/modules.hpp"
@@ -39,6 +41,34 @@ bool take_dotted(std::string_view argument, command_line& out) {
     = equal == argument.npos ? "true" : argument.substr(equal + 1);
   out.entries.push_back({std::string(name), std::string(value), origin_name});
   return true;
+}
+
+/// Whether `next` is the value of a secret, as in `--db.password SECRET`.
+/// Without this, the secret would be an unexpected argument.
+bool is_secret_after(std::string_view argument, const source::entry& taken,
+                     std::string_view next) {
+  const auto* key = keys::find(taken.key);
+  return key != nullptr && key->hidden && !keys::is_in_family(taken.key)
+         && !argument.contains('=') && !next.starts_with("--")
+         && !next.starts_with("-D") && !(next.size() == 2 && next[0] == '-');
+}
+
+/// Names the first argument that is not understood. Values are never quoted,
+/// because they may be secrets.
+std::string unexpected_argument(const CLI::App& app,
+                                std::span<const char* const> arguments) {
+  const auto left = app.remaining();
+  if (left.empty())
+    return "unexpected argument";
+  const std::string_view first = left.front();
+  if (first.starts_with("--") && first.size() > 2)
+    return "unknown option " + std::string(leading_name(first));
+  if (first.starts_with('-'))
+    return "unknown option " + std::string(first.substr(0, 2));
+  const auto at = std::ranges::find(arguments, first);
+  return "argument " + std::to_string(at - arguments.begin())
+         + " was not expected (it is not shown, because it may be a secret); "
+           "write settings as --name=value";
 }
 
 /// Batata's -c is a file, Nacos' -c is a list of members.
@@ -223,7 +253,7 @@ std::string flag_hint(const CLI::App& app) {
   for (const auto& argument : app.remaining()) {
     if (!argument.starts_with("--"))
       continue;
-    const auto name = argument.substr(2, argument.find('=') - 2);
+    const auto name = std::string(leading_name(argument).substr(2));
     for (const auto* option : app.get_options())
       for (const auto& known : option->get_lnames())
         if (keys::edit_distance(name, known, 1) <= 1)
@@ -263,6 +293,9 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   for (int i = 1; i < argc; ++i)
     if (!take_dotted(argv[i], out))
       rest.emplace_back(argv[i]);
+    else if (i + 1 < argc
+             && is_secret_after(argv[i], out.entries.back(), argv[i + 1]))
+      out.entries.back().value = argv[++i];
   // CLI11 takes a vector from its back.
   std::ranges::reverse(rest);
   CLI::App app("Run a Muster node: a service registry and configuration center.",
@@ -276,6 +309,11 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
     out.text = app.help();
   } catch (const CLI::CallForVersion&) {
     out.text = std::string(version_text()) + "\n";
+  } catch (const CLI::ExtrasError&) {
+    const std::span arguments(argv, static_cast<std::size_t>(argc));
+    return fail(errc::invalid_argument,
+                "command line: " + unexpected_argument(app, arguments)
+                    + flag_hint(app));
   } catch (const std::exception& problem) {
     return fail(errc::invalid_argument,
                 std::string("command line: ") + problem.what()

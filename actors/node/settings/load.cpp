@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/core/base/database_url.hpp"
+#include "actors/core/base/redaction.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/command_line.hpp"
 #include "actors/node/settings/foreign_settings.hpp"
@@ -62,6 +63,14 @@ std::string similar_setting(const entry& each) {
   return match ? "; a similar setting is "
                      + std::string(keys::first_name(*match->key))
                : "";
+}
+
+/// Starts a message about an entry. A key that was written without its
+/// separator also contains the value.
+std::string location_of(const entry& each) {
+  const auto name = leading_name(each.key);
+  return each.place + ": " + std::string(name)
+         + (name.size() == each.key.size() ? ": " : " (the rest is hidden): ");
 }
 
 bool mirrors(const settings& values) {
@@ -130,14 +139,13 @@ public:
       if (each.is_error)
         complain(each.about, each.text);
       else
-        out_.warnings.push_back(to_utf8(each.about.place + ": " + each.about.key
-                                        + ": " + each.text));
+        out_.warnings.push_back(to_utf8(location_of(each.about) + each.text));
   }
 
   void complain(const entry& each, const std::string& what) {
     if (!errors_.empty())
       errors_ += '\n';
-    errors_ += to_utf8(each.place + ": " + each.key + ": " + what);
+    errors_ += to_utf8(location_of(each) + what);
   }
 
   const std::string& errors() const { return errors_; }
@@ -166,8 +174,7 @@ private:
   void warn_once(const entry& each, std::string_view what,
                  std::string_view subject) {
     if (warned_.emplace(subject).second)
-      out_.warnings.push_back(each.place + ": " + each.key + ": "
-                              + std::string(what));
+      out_.warnings.push_back(location_of(each) + std::string(what));
   }
 
   loaded_settings& out_;
@@ -450,7 +457,13 @@ result<loaded_settings> try_load(int argc, const char* const* argv,
                                  const process_environment& variables,
                                  bool skips_invalid) {
   try {
-    return load(argc, argv, variables, skips_invalid);
+    auto loaded = load(argc, argv, variables, skips_invalid);
+    if (!loaded)
+      return fail(loaded.error().code,
+                  redact_credentials(loaded.error().message));
+    for (auto& each : loaded->warnings)
+      each = redact_credentials(each);
+    return loaded;
   } catch (const std::exception& problem) {
     return fail(errc::invalid_argument,
                 std::string("settings: ") + problem.what());

@@ -35,6 +35,8 @@ public:
 
   result<std::string> expand(const entry& each) {
     auto name = keys::flatten(each.key);
+    const auto* key = keys::find(each.key);
+    is_secret_ = key != nullptr && key->hidden;
     open_.clear();
     if (keys_.at(name).value == each.value)
       open_.push_back(std::move(name));
@@ -63,13 +65,21 @@ private:
     }
   }
 
+  /// A password can contain `${…}` by chance, so in a secret only a name in the
+  /// style of an environment variable is quoted.
+  std::string placeholder(const std::string& name) const {
+    const bool is_variable =
+        name.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == name.npos;
+    return "placeholder ${" + (is_secret_ && !is_variable ? "(hidden)" : name) + "}";
+  }
+
   /// `body` is what stands between the braces.
   result<std::string> replace(std::string_view body, int depth) {
     const auto colon = body.find(':');
     const std::string name(body.substr(0, colon));
     if (depth == nesting_max)
       return fail(errc::invalid_argument,
-                  "placeholder ${" + name + "} refers to itself");
+                  placeholder(name) + " refers to itself");
     // A variable that is set but empty counts as not set, as the scripts of
     // Nacos' Docker image have it.
     if (const auto at = variables_.find(name);
@@ -80,7 +90,7 @@ private:
     if (const auto at = keys_.find(flat); at != keys_.end() && !is_open) {
       if (!at->second.problem.empty())
         return fail(errc::invalid_argument,
-                    "placeholder ${" + name + "}: " + at->second.problem);
+                    placeholder(name) + ": " + at->second.problem);
       if (at->second.is_literal)
         return at->second.value;
       open_.push_back(flat);
@@ -91,7 +101,7 @@ private:
     if (colon != body.npos)
       return expand(body.substr(colon + 1), depth + 1);
     return fail(errc::invalid_argument,
-                "placeholder ${" + name + "} "
+                placeholder(name) + " "
                     + (is_open ? "refers to itself"
                                : "is not defined; set it, or give a default as "
                                  "${NAME:default}"));
@@ -101,6 +111,7 @@ private:
   std::unordered_map<std::string, entry> keys_;
   /// Flattened names of the keys whose values are being expanded.
   std::vector<std::string> open_;
+  bool is_secret_ = false;
 };
 
 } // namespace

@@ -159,7 +159,8 @@ std::string cause(std::string_view text, const YAML::Exception& problem) {
     return problem.msg + "; a name must be followed by a colon and a space";
   const auto indent = text.substr(0, text.find_first_not_of(" \t"));
   return indent.find('\t') == indent.npos
-             ? problem.msg
+             // What follows the colon is a piece of the value.
+             ? problem.msg.substr(0, problem.msg.find(": "))
              : "the line is indented with a tab; YAML requires spaces";
 }
 

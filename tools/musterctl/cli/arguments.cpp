@@ -7,6 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "actors/core/base/redaction.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/environment.hpp"
@@ -33,6 +34,17 @@ std::vector<std::string> long_flags_of(const CLI::App& command) {
   for (auto& name : out)
     name.insert(0, "--");
   return out;
+}
+
+/// Quotes a word that resembles a command. Others may be misplaced secrets.
+std::string quoted_command(const std::string& word) {
+  constexpr std::size_t name_bytes_max = 20;
+  constexpr const char* letters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_8";
+  return word.size() <= name_bytes_max
+                 && word.find_first_not_of(letters) == word.npos
+             ? "'" + word + "'"
+             : "(not shown, because it may be a secret)";
 }
 
 class argument_scanner {
@@ -81,7 +93,8 @@ private:
     }
     if (names.empty() || !out_.mistake.empty())
       return;
-    out_.mistake = "unknown command '" + word + "'" + suggestion(word, names);
+    out_.mistake =
+        "unknown command " + quoted_command(word) + suggestion(word, names);
     out_.has_unknown_command = true;
   }
 
@@ -91,7 +104,7 @@ private:
     const auto* option = declaration_of(*out_.command, flag);
     if (option == nullptr && out_.mistake.empty())
       out_.mistake =
-          "unknown option '" + flag + "'"
+          "unknown option '" + std::string(leading_name(flag)) + "'"
           + (is_long ? suggestion(flag, long_flags_of(*out_.command)) : "");
     const bool value_follows = option != nullptr && flag == word
                                && option->get_items_expected_min() > 0
