@@ -28,6 +28,7 @@
 #include "actors/node/descriptors.hpp"
 #include "actors/node/encryption.hpp"
 #include "actors/node/front_ends/front_end.hpp"
+#include "actors/node/interfaces.hpp"
 #include "actors/node/join/join_setup.hpp"
 #include "actors/node/join/leaving.hpp"
 #include "actors/node/join/security_settings.hpp"
@@ -38,6 +39,7 @@
 #include "actors/node/oidc.hpp"
 #include "actors/node/own_data.hpp"
 #include "actors/node/security/account_monitor.hpp"
+#include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/security/certificate_monitor.hpp"
 #include "actors/node/security/exposure.hpp"
 #include "actors/node/settings/host_resources.hpp"
@@ -314,7 +316,7 @@ struct application::parts {
 
   /// Logs the exposure report, and returns its source for the console.
   std::function<std::string()> publish_exposure() {
-    auto report = report_exposure(chosen, !node->facts().standalone);
+    auto report = report_exposure(chosen, node_tables_of(chosen), !node->facts().standalone);
     for (const auto& each : report.apis)
       spdlog::info("exposure ({}): {}", report.mode, describe_exposure(each));
     for (const auto& each : report.warnings)

@@ -6,6 +6,10 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/node/accounts.hpp"
+#include "actors/node/front_ends/console_parts.hpp"
+#include "actors/node/front_ends/side_port.hpp"
+#include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "protocols/console/routes.hpp"
 #include "protocols/frontend/module/api_module.hpp"
@@ -116,6 +120,19 @@ std::string list_permissions() {
                 + "\tgRPC\t" + one.path_of(method),
             method.needs, method.stream != nullptr ? " held" : "");
   }
+  return out;
+}
+
+node_tables node_tables_of(const settings& s) {
+  node_tables out{.auth = switches_of(s),
+                  .modules = module_entries(),
+                  .own = own_main_port_tables(),
+                  .sdk = {},
+                  .on_console_port = side_port::for_console(s).serves,
+                  .on_mcp_port = side_port::for_mcp_registry(s).serves,
+                  .console_permissions = &reach_into_main_port};
+  for (const auto& type : nacos::remote::message_types())
+    out.sdk.emplace_back(type.name, type.needs);
   return out;
 }
 

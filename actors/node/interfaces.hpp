@@ -8,6 +8,9 @@
 /// What clients can call at this server.
 namespace muster {
 
+struct node_tables; // security/anonymous_access.hpp
+struct settings;
+
 /// `http METHOD PATH` for each route and `grpc TYPE` for each message, one a
 /// line, from the tables that dispatch them; and the two messages that open a
 /// connection. The console page's routes are `console METHOD PATH`, and those
@@ -24,5 +27,10 @@ void declare_secret_paths();
 
 /// The main port's routes without their dependencies, for listing only.
 std::vector<common::product> main_port_tables();
+/// Those of them that belong to no module.
+std::vector<common::product> own_main_port_tables();
+
+/// What the exposure report is derived from.
+node_tables node_tables_of(const settings& s);
 
 } // namespace muster

@@ -29,6 +29,7 @@
 #include "actors/node/recovery/commands.hpp"
 #include "actors/node/reload.hpp"
 #include "actors/node/resources.hpp"
+#include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/security/exposure.hpp"
 #include "actors/node/settings/joining.hpp"
 #include "actors/node/settings/logging.hpp"
@@ -162,7 +163,7 @@ void print_exposure(const settings& s) {
   const auto members = configured_members(s);
   const bool is_member = (members && members->has_value())
                          || asks_address_server(s) || joins_by_itself(s);
-  const auto report = report_exposure(s, is_member);
+  const auto report = report_exposure(s, node_tables_of(s), is_member);
   std::printf("exposure  security.mode=%s\n", report.mode.c_str());
   for (const auto& each : report.apis)
     std::printf("  %s\n", describe_exposure(each).c_str());

@@ -78,13 +78,20 @@ std::optional<common::permission> console_permission(const common::route& row) {
 
 /// Without accounts the console acts as Apollo's super administrator, which
 /// must not bypass the admin token or a port that is bound to loopback.
+bool may_offer_in_console(const frontend::settings_context& node) {
+  const auto port = frontend::shared_http_port.read(node.settings);
+  const bool is_local_only = probing::is_loopback(node.address_of(port))
+                             && !probing::is_loopback(node.server_address);
+  return node.has_accounts
+         || (node.settings.of<api_settings>().admin_token.text.empty()
+             && !is_local_only);
+}
+
 bool is_offered_in_console(const frontend::module_context& context) {
+  if (may_offer_in_console(frontend::settings_context_of(context)))
+    return true;
   const bool has_token =
       !context.settings.of<api_settings>().admin_token.text.empty();
-  const bool is_local_only = probing::is_loopback(context.address)
-                             && !probing::is_loopback(context.server_address);
-  if (context.auth.any() || (!has_token && !is_local_only))
-    return true;
   spdlog::info("the console's Apollo pages are disabled, because they would "
                "bypass {}. Set core.auth.console.enabled to use them with a "
                "login",
@@ -141,13 +148,38 @@ public:
     return all_routes(false);
   }
 
+  frontend::console_filter
+  console_permissions(const frontend::settings_context& node) const override {
+    return may_offer_in_console(node) ? &console_permission : nullptr;
+  }
+
+  void describe_access(const frontend::settings_context& node,
+                       const frontend::reachable_endpoint& endpoint,
+                       frontend::anonymous_access& access) const override {
+    if (endpoint.needs.where != common::scope::product)
+      return;
+    if (endpoint.is_through_console)
+      access.subjects = {"items and releases"};
+    else if (endpoint.needs.strict == common::strict_rule::product_credential)
+      access = {{"releases of apps without an access key"}, false, true};
+    else
+      access.subjects = {"Open API tokens", "all apps (with such a token)"};
+    const bool is_guarded =
+        endpoint.needs.strict == common::strict_rule::product_credential
+            ? node.is_strict
+            : node.has_accounts
+                  || !node.settings.of<api_settings>().admin_token.text.empty();
+    if (is_guarded)
+      access.subjects.clear();
+  }
+
   std::optional<frontend::console_api>
   console_routes(const frontend::module_context& context) const override {
     if (!is_offered_in_console(context))
       return std::nullopt;
     auto own = std::make_shared<api_context>(*shared_);
     own->is_consoles = true;
-    frontend::console_api out{{}, &console_permission, context.http_port};
+    frontend::console_api out{{}, context.http_port};
     add_open_api(out.routes, own);
     return out;
   }

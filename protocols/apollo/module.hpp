@@ -56,22 +56,12 @@ inline void describe_exposure(const frontend::settings_context& node,
                          : has_token       ? "tokens"
                                            : "none";
   http.authentication += " for the Open API";
-  if (!node.has_accounts && !has_token) {
-    frontend::open_up(http,
-                      {"Open API tokens", "all apps (with such a token)"});
-  } else if (!node.is_strict) {
-    http.anonymous_read.emplace_back("releases of apps without an access key");
-    http.is_open = true;
-  }
 }
 
 inline frontend::indirect_exposure
 describe_indirect(const frontend::settings_context& node) {
   const auto& own = node.settings.of<api_settings>();
-  const bool has_token = !own.admin_token.text.empty();
-  return {.guards_backups = has_token,
-          .open_in_console =
-              own.enabled && !has_token ? "Apollo items and releases" : ""};
+  return {.guards_backups = !own.admin_token.text.empty()};
 }
 
 } // namespace declared

@@ -60,14 +60,30 @@ std::optional<common::permission> console_permission(const common::route& row) {
 
 /// Without accounts, only its address keeps callers away from the shared port,
 /// and the console must not bypass that.
+bool may_offer_in_console(const frontend::settings_context& node) {
+  const auto port = frontend::shared_http_port.read(node.settings);
+  const auto address = node.address_of(port);
+  return node.has_accounts || address == node.server_address
+         || address == "0.0.0.0" || address == "::";
+}
+
 bool is_offered_in_console(const frontend::module_context& context) {
-  if (context.auth.any() || context.address == context.server_address
-      || context.address == "0.0.0.0" || context.address == "::")
+  if (may_offer_in_console(frontend::settings_context_of(context)))
     return true;
   spdlog::info("the console's Conflux pages are disabled, because they would "
                "bypass shared.address. Set core.auth.console.enabled to use "
                "them with a login");
   return false;
+}
+
+std::string data_of(std::string_view pattern) {
+  if (pattern.contains("/_cluster/") && !pattern.contains("/gc"))
+    return "cluster members";
+  if (pattern.contains("/webhooks"))
+    return "webhooks";
+  const bool is_of_tenant =
+      pattern.contains("/tenants") && !pattern.contains("/configs");
+  return is_of_tenant || pattern.starts_with("/_auth/") ? "tenants" : "configs";
 }
 
 class conflux_module final : public frontend::api_module {
@@ -112,12 +128,30 @@ public:
     return out;
   }
 
+  frontend::console_filter
+  console_permissions(const frontend::settings_context& node) const override {
+    return may_offer_in_console(node) ? &console_permission : nullptr;
+  }
+
+  void describe_access(const frontend::settings_context& node,
+                       const frontend::reachable_endpoint& endpoint,
+                       frontend::anonymous_access& access) const override {
+    const auto& needs = endpoint.needs;
+    if (needs.where == common::scope::metrics)
+      return;
+    if (needs.where != common::scope::accounts)
+      access.subjects = {"cluster status"};
+    else if (node.has_accounts) // A webhook's signature is a credential.
+      access.subjects.clear();
+    else
+      access = {{data_of(endpoint.pattern)}, access.is_write, true};
+  }
+
   std::optional<frontend::console_api>
   console_routes(const frontend::module_context& context) const override {
     if (!is_offered_in_console(context))
       return std::nullopt;
-    frontend::console_api out{config_products(shared_), &console_permission,
-                              context.http_port};
+    frontend::console_api out{config_products(shared_), context.http_port};
     for (auto& one : access_products(shared_))
       out.routes.push_back(std::move(one));
     return out;

@@ -113,20 +113,6 @@ inline constexpr foreign_key unused_prefixes[] = {
     {"storagemax", foreign_kind::unused, "Muster has no equivalent setting"},
 };
 
-inline void describe_exposure(const frontend::settings_context& node,
-                              frontend::exposed_api& http,
-                              frontend::exposed_api& grpc) {
-  if (!node.has_accounts) {
-    frontend::open_up(http,
-                      {"configs", "tenants", "webhooks", "cluster members"});
-    frontend::open_up(grpc, {"configs"});
-  } else if (!node.is_strict) {
-    http.anonymous_read.emplace_back("cluster status");
-  }
-  if (!node.metrics_need_login)
-    http.anonymous_read.emplace_back("metrics");
-}
-
 } // namespace declared
 
 inline constexpr frontend::module_spec module_spec{
@@ -135,7 +121,6 @@ inline constexpr frontend::module_spec module_spec{
     .grpc_port = &frontend::shared_grpc_port,
     .settings = declared::settings,
     .is_enabled = &keys::value_of<&api_settings::enabled>,
-    .describe_exposure = &declared::describe_exposure,
     .variable_prefixes = declared::variable_prefixes,
     .aliases = declared::aliases,
     .foreign = {.keys = declared::foreign_keys,

@@ -22,6 +22,7 @@
 #include "protocols/consul/http/forwarding.hpp"
 #include "protocols/consul/http/routes.hpp"
 #include "protocols/consul/v1/acl/resolution.hpp"
+#include "protocols/consul/v1/endpoints.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
 #include "protocols/consul/v1/services/dns_catalog.hpp"
 #include "protocols/frontend/module/api_module.hpp"
@@ -171,6 +172,71 @@ std::optional<common::permission> console_permission(const common::route& row) {
   return std::nullopt;
 }
 
+/// Not offered if only its address keeps callers away from Consul's port.
+bool may_offer_in_console(const frontend::settings_context& node) {
+  const auto& own = node.settings.of<api_settings>();
+  return own.listens_on(node.server_address) || node.has_accounts
+         || own.denies();
+}
+
+std::string data_of(const v1::endpoint& endpoint) {
+  if (endpoint.is(v1::of_cluster))
+    return "cluster members";
+  if (endpoint.pattern.contains("/health/")
+      || endpoint.pattern.contains("/check"))
+    return "health checks";
+  switch (endpoint.needs.of) {
+  case v1::kind::key:
+    return "keys";
+  case v1::kind::session:
+    return "sessions";
+  case v1::kind::service:
+  case v1::kind::node:
+    return "services";
+  case v1::kind::event:
+    return "events";
+  case v1::kind::query:
+    return "prepared queries";
+  case v1::kind::intention:
+    return "intentions";
+  case v1::kind::acl:
+    return "snapshots";
+  default:
+    return "server operations";
+  }
+}
+
+/// Applies the checks of `v1::dispatch` to a caller without a token.
+frontend::anonymous_access
+access_without_token(const frontend::settings_context& node,
+                     const v1::endpoint& endpoint) {
+  const auto& own = node.settings.of<api_settings>();
+  if (node.is_strict || (endpoint.is(v1::of_acls) && !own.acl_enabled))
+    return {};
+  if (endpoint.pattern == "/v1/acl/bootstrap"
+      && own.management_token.text.empty())
+    return {{"the first management token (until it exists)"}, true};
+  if (endpoint.needs.what == v1::action::none)
+    return {{"server status"}};
+  // Saving a snapshot is a read that needs the permission to write.
+  frontend::anonymous_access out{
+      {}, endpoint.needs.what == v1::action::write && endpoint.method != "GET"};
+  const bool has_accounts = node.has_accounts || node.metrics_need_login;
+  // A default policy of allow does not include the permissions for ACLs.
+  out.is_open = !own.denies() && !(endpoint.is(v1::of_cluster) && has_accounts)
+                && !(own.acl_enabled && endpoint.needs.of == v1::kind::acl);
+  if (out.is_open)
+    out.subjects.push_back(data_of(endpoint));
+  if (out.is_open && endpoint.pattern.starts_with("/v1/kv/")
+      && !own.config_prefix.empty() && (own.acl_enabled || !has_accounts))
+    out.subjects.emplace_back("configs");
+  if (own.acl_enabled)
+    out.subjects.emplace_back(own.default_token.text.empty()
+                                  ? "what the anonymous token allows"
+                                  : "what the default token allows");
+  return out;
+}
+
 class consul_module final : public frontend::api_module {
 public:
   result<void> start(const module_context& context) override {
@@ -231,15 +297,27 @@ public:
     return {http_product(parts_, port_kind::main)};
   }
 
-  /// Not offered if only its address keeps callers away from Consul's port.
+  frontend::console_filter
+  console_permissions(const frontend::settings_context& node) const override {
+    return may_offer_in_console(node) ? &console_permission : nullptr;
+  }
+
+  void describe_access(const frontend::settings_context& node,
+                       const frontend::reachable_endpoint& endpoint,
+                       frontend::anonymous_access& access) const override {
+    for (const auto& each : v1::endpoints())
+      if (each.pattern == endpoint.pattern
+          && each.method == to_string(endpoint.verb))
+        access = access_without_token(node, each);
+  }
+
   std::optional<frontend::console_api>
   console_routes(const module_context& context) const override {
     const auto& own = context.settings.of<api_settings>();
-    if (!own.listens_on(context.server_address) && !context.auth.any()
-        && !own.denies())
+    if (!may_offer_in_console(frontend::settings_context_of(context)))
       return std::nullopt;
     return frontend::console_api{{http_product(parts_)},
-                                 &console_permission,
+
                                  own.http.port,
                                  own.acl_enabled,
                                  v1::serves_configs(*context_)

@@ -214,39 +214,13 @@ inline void describe_exposure(const frontend::settings_context& node,
   api.authentication = own.acl_enabled
                            ? "ACL tokens (default " + own.default_policy + ")"
                            : "none";
-  if (node.is_strict)
-    return;
-  if (!own.denies())
-    frontend::open_up(api, {"keys", "sessions", "services", "health checks"});
-  if (own.acl_enabled) {
-    const std::string_view granted = own.default_token.text.empty()
-                                         ? "what the anonymous token allows"
-                                         : "what the default token allows";
-    api.anonymous_read.emplace_back(granted);
-    api.anonymous_write.emplace_back(granted);
-  } else {
-    frontend::open_up(api, {"snapshots"});
-  }
-  if (node.has_accounts || node.metrics_need_login)
-    return;
-  if (!own.acl_enabled && !own.config_prefix.empty())
-    frontend::open_up(api, {"configs"});
-  if (!own.denies())
-    frontend::open_up(api, {"cluster members"});
-  if (own.acl_enabled && own.management_token.text.empty())
-    api.anonymous_write.emplace_back(
-        "the first management token (until it exists)");
 }
 
 inline frontend::indirect_exposure
 describe_indirect(const frontend::settings_context& node) {
   const auto& own = node.settings.of<api_settings>();
   const bool is_open = own.enabled && !own.denies();
-  return {.guards_backups = own.acl_enabled,
-          .shows_dns_metadata = is_open,
-          .open_in_console = is_open && own.listens_on(node.server_address)
-                                 ? "Consul keys and sessions"
-                                 : ""};
+  return {.guards_backups = own.acl_enabled, .shows_dns_metadata = is_open};
 }
 
 } // namespace declared

@@ -55,10 +55,14 @@ public:
     return {};
   }
 
+  frontend::console_filter console_permissions(
+      const frontend::settings_context& /*node*/) const override {
+    return &frontend::same_permission;
+  }
+
   std::optional<frontend::console_api>
   console_routes(const frontend::module_context& /*context*/) const override {
-    return frontend::console_api{
-        {}, [](const common::route& row) { return std::optional(row.needs); }};
+    return frontend::console_api{};
   }
 
   void stop() override {

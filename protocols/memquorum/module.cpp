@@ -69,9 +69,15 @@ std::optional<common::permission> console_permission(const common::route& row) {
 
 /// Without accounts, only its address keeps callers away from the shared port,
 /// and the console must not bypass that.
+bool may_offer_in_console(const frontend::settings_context& node) {
+  const auto port = frontend::shared_http_port.read(node.settings);
+  const auto address = node.address_of(port);
+  return node.has_accounts || address == node.server_address
+         || address == "0.0.0.0" || address == "::";
+}
+
 bool is_offered_in_console(const frontend::module_context& context) {
-  if (context.auth.any() || context.address == context.server_address
-      || context.address == "0.0.0.0" || context.address == "::")
+  if (may_offer_in_console(frontend::settings_context_of(context)))
     return true;
   spdlog::info("the console's MemQuorum pages are disabled, because they would "
                "bypass shared.address. Set core.auth.console.enabled to use "
@@ -108,12 +114,31 @@ public:
     return {{http_product(shared_)}, {grpc_services(shared_)}};
   }
 
+  frontend::console_filter
+  console_permissions(const frontend::settings_context& node) const override {
+    return may_offer_in_console(node) ? &console_permission : nullptr;
+  }
+
+  void describe_access(const frontend::settings_context& /*node*/,
+                       const frontend::reachable_endpoint& endpoint,
+                       frontend::anonymous_access& access) const override {
+    const auto& needs = endpoint.needs;
+    const auto pattern = endpoint.pattern;
+    if (needs.of == common::resource::config)
+      access.subjects = {pattern == "PartitionService" ? "topics" : "keys"};
+    else if (needs.of == common::resource::identity)
+      access.subjects = {"cluster status"};
+    else if (needs.where != common::scope::metrics)
+      access.subjects = {pattern.contains("/loggers/")
+                             ? "the log level"
+                             : "shutdown and leadership"};
+  }
+
   std::optional<frontend::console_api>
   console_routes(const frontend::module_context& context) const override {
     if (!is_offered_in_console(context))
       return std::nullopt;
-    return frontend::console_api{
-        {http_product(shared_)}, &console_permission, context.http_port};
+    return frontend::console_api{{http_product(shared_)}, context.http_port};
   }
 
   result<void> on_listening(const frontend::module_context& context) override {

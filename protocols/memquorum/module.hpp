@@ -68,17 +68,6 @@ inline constexpr frontend::foreign_key foreign_keys[] = {
      "every Muster node is both gateway and engine"},
 };
 
-inline void describe_exposure(const frontend::settings_context& node,
-                              frontend::exposed_api& http,
-                              frontend::exposed_api& grpc) {
-  if (!node.has_accounts) {
-    frontend::open_up(http, {"keys", "the log level"});
-    frontend::open_up(grpc, {"keys"});
-  }
-  if (!node.metrics_need_login)
-    http.anonymous_read.emplace_back("metrics");
-}
-
 } // namespace declared
 
 inline constexpr frontend::module_spec module_spec{
@@ -87,7 +76,6 @@ inline constexpr frontend::module_spec module_spec{
     .grpc_port = &frontend::shared_grpc_port,
     .settings = declared::settings,
     .is_enabled = &keys::value_of<&api_settings::enabled>,
-    .describe_exposure = &declared::describe_exposure,
     .console_port_paths = declared::console_port_paths,
     .variable_prefixes = declared::variable_prefixes,
     .aliases = declared::aliases,

@@ -37,6 +37,28 @@ namespace {
 
 using frontend::module_context;
 
+/// Names the data where the permission does not. Empty for other endpoints.
+std::string_view data_of(const frontend::reachable_endpoint& endpoint) {
+  const auto pattern = endpoint.pattern;
+  const auto& needs = endpoint.needs;
+  const bool is_public = needs.what == common::action::none;
+  if (pattern.contains("/namespace") && needs.of != common::resource::fixed)
+    return is_public ? "the list of namespaces" : "namespaces";
+  if (is_public)
+    return needs.recorded == common::audited::change
+               ? "the first admin account (until it exists)"
+               : "";
+  if (pattern.starts_with("/v0"))
+    return "MCP servers";
+  if (pattern.contains("/ai/") || needs.fixed_name == "ai")
+    return "the AI registry";
+  if (pattern.contains("/lock") || needs.fixed_name == "grpc/lock")
+    return "locks";
+  if (pattern.contains("/listener") && needs.of == common::resource::identity)
+    return "config listeners";
+  return {};
+}
+
 class nacos_module final : public frontend::api_module {
 public:
   result<void> start(const module_context& context) override {
@@ -82,6 +104,13 @@ public:
     add_core(all, api_, path_);
     all.push_back(probes_product(api_, checks_, path_));
     return {.main = std::move(all), .questions = questions_};
+  }
+
+  void describe_access(const frontend::settings_context& /*node*/,
+                       const frontend::reachable_endpoint& endpoint,
+                       frontend::anonymous_access& access) const override {
+    if (const auto data = data_of(endpoint); !data.empty())
+      access.subjects = {std::string(data)};
   }
 
   void on_closed(milliseconds /*grace*/) override {

@@ -51,12 +51,22 @@ public:
             .questions = questions_};
   }
 
+  frontend::console_filter console_permissions(
+      const frontend::settings_context& /*node*/) const override {
+    return &frontend::same_permission;
+  }
+
+  void describe_access(const frontend::settings_context& /*node*/,
+                       const frontend::reachable_endpoint& endpoint,
+                       frontend::anonymous_access& access) const override {
+    if (endpoint.needs.where == common::scope::open)
+      access.subjects = {"services", "routing rules"};
+  }
+
   std::optional<frontend::console_api>
   console_routes(const frontend::module_context& context) const override {
-    return frontend::console_api{
-        {},
-        [](const common::route& row) { return std::optional(row.needs); },
-        declared::read_port(context.settings).port};
+    return frontend::console_api{{},
+                                 declared::read_port(context.settings).port};
   }
 
   void stop() override {

@@ -81,11 +81,8 @@ inline constexpr frontend::port_spec port{
 inline void describe_exposure(const frontend::settings_context& node,
                               frontend::exposed_api& /*http*/,
                               frontend::exposed_api& grpc) {
-  if (node.clients_need_login)
-    return;
-  grpc.authentication = "none";
-  grpc.anonymous_read = {"services", "routing rules"};
-  grpc.is_open = true;
+  if (!node.clients_need_login)
+    grpc.authentication = "none";
 }
 
 } // namespace declared

@@ -22,20 +22,12 @@ inline constexpr frontend::port_spec own_port{
     "sample-grpc", frontend::port_kind::grpc,
     &keys::value_of<&api_settings::grpc>, "sample.grpc-port"};
 
-inline void describe_exposure(const frontend::settings_context& node,
-                              frontend::exposed_api& http,
-                              frontend::exposed_api& grpc) {
-  if (!node.has_accounts)
-    http.anonymous_read = grpc.anonymous_read = {"ticks"};
-}
-
 inline constexpr frontend::module_spec module_spec{
     .name = "sample",
     .title = "Sample",
     .grpc_port = &own_port,
     .settings = setting_rows,
-    .is_enabled = &keys::value_of<&api_settings::enabled>,
-    .describe_exposure = &describe_exposure};
+    .is_enabled = &keys::value_of<&api_settings::enabled>};
 
 std::unique_ptr<frontend::api_module> make_module();
 

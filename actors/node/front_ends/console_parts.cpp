@@ -17,8 +17,6 @@
 
 namespace muster {
 
-namespace {
-
 std::optional<common::permission>
 reach_into_main_port(const common::route& row) {
   auto needs = row.needs;
@@ -40,22 +38,21 @@ reach_into_main_port(const common::route& row) {
   return std::nullopt;
 }
 
-} // namespace
-
 common::product console_page(const front_end_parts& from,
                              std::span<const common::product> of_main_port) {
   const auto& s = from.chosen;
   auto parts = std::make_shared<console::parts>();
   std::vector products(of_main_port.begin(), of_main_port.end());
-  std::map<std::string_view, decltype(&reach_into_main_port)> by_product;
+  std::map<std::string_view, frontend::console_filter> by_product;
   for (const auto& [spec, api] : from.modules->enabled) {
     auto offered = api->console_routes(from.modules->context);
-    if (!offered)
+    const auto permission_of = api->console_permissions(settings_context_of(s));
+    if (!offered || permission_of == nullptr)
       continue;
     // For the module's part of the main port's API, which is already listed.
-    by_product[spec->name] = offered->permission_of;
+    by_product[spec->name] = permission_of;
     for (auto& one : offered->routes) {
-      by_product[one.name] = offered->permission_of;
+      by_product[one.name] = permission_of;
       products.push_back(std::move(one));
     }
     parts->modules[spec->name] = {offered->port, offered->has_acl,

@@ -1,11 +1,17 @@
 #pragma once
 
+#include <optional>
 #include <span>
 
 #include "actors/node/front_ends/front_end.hpp"
 #include "protocols/common/requests/route.hpp"
 
 namespace muster {
+
+/// The permission that the console's user needs for a route of the node or of
+/// Nacos; nullopt if pages cannot use it.
+std::optional<common::permission>
+reach_into_main_port(const common::route& row);
 
 /// The web page, with its ways into the main port's products and the modules'.
 common::product console_page(const front_end_parts& from,

@@ -149,6 +149,12 @@ std::vector<common::product> main_port_tables() {
   std::vector<common::product> all;
   for (const auto& each : module_entries())
     std::ranges::move(each.make()->tables().main, std::back_inserter(all));
+  std::ranges::move(own_main_port_tables(), std::back_inserter(all));
+  return all;
+}
+
+std::vector<common::product> own_main_port_tables() {
+  std::vector<common::product> all;
   add_own_products(all, settings{}.server.context_path, nullptr, {}, {});
   return all;
 }

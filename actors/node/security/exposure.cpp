@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/probing/networks.hpp"
@@ -14,9 +15,7 @@ namespace muster {
 namespace {
 namespace exposure {
 
-using frontend::add_subjects;
-using frontend::open_up;
-using frontend::subjects;
+using finder = anonymous_access_finder;
 
 std::string joined(const std::vector<std::string>& all) {
   std::string out;
@@ -56,31 +55,7 @@ std::vector<frontend::indirect_exposure> indirect_of(const settings& s) {
   return all;
 }
 
-/// Adds the access that `core.auth.enabled` controls.
-void add_client_access(exposed_api& api, const settings& s, subjects data) {
-  if (!s.auth.enabled)
-    open_up(api, data);
-  else if (!s.auth.anonymous_read.empty())
-    add_subjects(api.anonymous_read,
-                 {s.auth.anonymous_read + " (auth.anonymous.read)"});
-}
-
-void add_metrics(exposed_api& api, const settings& s) {
-  if (!s.auth.metrics_enabled)
-    add_subjects(api.anonymous_read, {"metrics"});
-}
-
-/// The routes that the main port and the console port have in common.
-void add_console_access(exposed_api& api, const settings& s) {
-  if (!s.auth.guards_console())
-    open_up(api, {"configs", "services", "namespaces"});
-  if (!has_accounts(s))
-    open_up(api, {"accounts"});
-  if (s.auth.guards_console() && !s.security.is_strict())
-    add_subjects(api.anonymous_read, {"the list of namespaces"});
-}
-
-exposed_api nacos_http(const settings& s) {
+exposed_api nacos_http(const settings& s, const finder& access) {
   exposed_api api{"Nacos HTTP", s.server.address, s.server.port, tls_of(s.tls),
                   accounts_if(has_accounts(s))};
   std::vector<std::string> open_parts;
@@ -92,44 +67,28 @@ exposed_api nacos_http(const settings& s) {
       open_parts.emplace_back(part);
   if (has_accounts(s) && !open_parts.empty())
     api.authentication += " (not on: " + joined(open_parts) + ")";
-  add_client_access(api, s, {"configs", "services"});
-  if (!s.auth.guards_admin())
-    open_up(api, {"configs", "services", "namespaces", "cluster members"});
-  add_console_access(api, s);
-  if (!has_accounts(s) && !s.auth.metrics_enabled
-      && std::ranges::none_of(indirect_of(s),
-                              &frontend::indirect_exposure::guards_backups))
-    add_subjects(api.anonymous_read, {"backups"});
-  add_metrics(api, s);
+  access.add_main_port(api);
   return api;
 }
 
-exposed_api nacos_grpc(const settings& s) {
+exposed_api nacos_grpc(const settings& s, const finder& access) {
   exposed_api api{"Nacos gRPC", s.grpc_address(), s.sdk_port(),
                   tls_of(s.tls_of_sdk()), accounts_if(s.auth.enabled)};
-  add_client_access(api, s, {"configs", "services", "locks"});
+  access.add_sdk_port(api);
   return api;
 }
 
-exposed_api console_port(const settings& s) {
+exposed_api console_port(const settings& s, const finder& access) {
   exposed_api api{"Console", s.server.address, s.console_port(), tls_of(s.tls),
                   accounts_if(s.auth.guards_console())};
-  add_console_access(api, s);
-  if (!s.console.has_page || has_accounts(s))
-    return api;
-  // The page also forwards requests to other APIs.
-  open_up(api, {"cluster members"});
-  for (const auto& each : indirect_of(s))
-    if (!each.open_in_console.empty())
-      open_up(api, {each.open_in_console});
+  access.add_console_port(api);
   return api;
 }
 
-exposed_api mcp_registry(const settings& s) {
+exposed_api mcp_registry(const settings& s, const finder& access) {
   exposed_api api{"MCP registry", s.server.address, s.mcp_registry.port,
                   tls_of(s.tls), accounts_if(s.auth.enabled)};
-  add_client_access(api, s, {"MCP servers"});
-  api.anonymous_write.clear(); // This API is read-only.
+  access.add_mcp_port(api);
   return api;
 }
 
@@ -141,7 +100,7 @@ exposed_api cluster_port(const settings& s) {
                   : has_tls           ? "node certificates and join tokens"
                                       : "none"};
   if (!has_tls)
-    open_up(api, {"all data"});
+    frontend::open_up(api, {"all data"});
   return api;
 }
 
@@ -186,7 +145,7 @@ exposed_api on_socket(exposed_api api, const module_port& port) {
 }
 
 void add_module(exposure_report& report, const settings& s,
-                const frontend::module_spec& spec) {
+                const frontend::module_spec& spec, const finder& access) {
   if (spec.port == nullptr && spec.grpc_port == nullptr)
     return;
   const std::string title(spec.title);
@@ -196,7 +155,9 @@ void add_module(exposure_report& report, const settings& s,
   auto context = settings_context_of(s);
   context.has_open_dns_metadata = std::ranges::any_of(
       indirect_of(s), &frontend::indirect_exposure::shows_dns_metadata);
-  spec.describe_exposure(context, first, grpc);
+  if (spec.describe_exposure != nullptr)
+    spec.describe_exposure(context, first, grpc);
+  access.add_module_ports(spec, first, grpc);
   if (first.port != 0)
     report.apis.push_back(first);
   if (spec.port != nullptr)
@@ -271,16 +232,20 @@ void write_texts(common::json_out& out, std::span<const std::string> texts) {
 } // namespace exposure
 } // namespace
 
-exposure_report report_exposure(const settings& s, bool is_member) {
+exposure_report report_exposure(const settings& s, const node_tables& tables,
+                                bool is_member) {
+  const anonymous_access_finder access(s, tables);
   exposure_report out{
-      s.security.mode, {exposure::nacos_http(s), exposure::nacos_grpc(s)}, {}};
+      s.security.mode,
+      {exposure::nacos_http(s, access), exposure::nacos_grpc(s, access)},
+      {}};
   auto& apis = out.apis;
   if (s.console_port() != 0)
-    apis.push_back(exposure::console_port(s));
+    apis.push_back(exposure::console_port(s, access));
   if (s.mcp_registry.enabled)
-    apis.push_back(exposure::mcp_registry(s));
+    apis.push_back(exposure::mcp_registry(s, access));
   for (const auto* spec : enabled_modules(s))
-    exposure::add_module(out, s, *spec);
+    exposure::add_module(out, s, *spec, access);
   if (is_member)
     apis.push_back(exposure::cluster_port(s));
   exposure::warn_of_open_addresses(out);

@@ -8,10 +8,12 @@
 #include "protocols/frontend/module/exposed_api.hpp"
 
 /// The exposure report: what a caller without credentials can do on each port.
-/// It follows from the settings alone, and contains no secrets.
+/// It follows from the settings and the permission tables, and contains no
+/// secrets.
 namespace muster {
 
 using frontend::exposed_api;
+struct node_tables; // anonymous_access.hpp
 
 struct exposure_report {
   std::string mode; ///< `security.mode`
@@ -20,7 +22,8 @@ struct exposure_report {
 };
 
 /// `is_member` means that the node also listens on the cluster port.
-exposure_report report_exposure(const settings& s, bool is_member);
+exposure_report report_exposure(const settings& s, const node_tables& tables,
+                                bool is_member);
 
 /// One line for the log and for `--check-config`.
 std::string describe_exposure(const exposed_api& api);

@@ -2,8 +2,6 @@
 
 namespace muster {
 
-namespace {
-
 common::permission strict_permission(common::permission needs) {
   using common::action;
   using common::resource;
@@ -24,8 +22,6 @@ common::permission strict_permission(common::permission needs) {
   }
   return {scope::open, action::read, resource::identity};
 }
-
-} // namespace
 
 void strict_routes::apply(std::span<common::product> products) {
   for (auto& product : products) {

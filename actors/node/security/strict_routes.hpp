@@ -8,6 +8,9 @@
 
 namespace muster {
 
+/// The permission of an HTTP route in strict mode.
+common::permission strict_permission(common::permission needs);
+
 /// Makes HTTP routes deny by default, for `security.mode=strict`. The original
 /// products leave some routes open even with authentication on.
 class strict_routes {

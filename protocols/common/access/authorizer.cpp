@@ -4,18 +4,18 @@
 
 namespace muster::common {
 
-bool authorizer::guards(scope where) const noexcept {
+bool auth_switches::guards(scope where) const noexcept {
   switch (where) {
   case scope::open:
-    return switches_.open;
+    return open;
   case scope::admin:
-    return switches_.admin;
+    return admin;
   case scope::console:
-    return switches_.console;
+    return console;
   case scope::accounts:
-    return switches_.any();
+    return any();
   case scope::metrics:
-    return switches_.metrics;
+    return metrics;
   case scope::always:
   case scope::product:
   case scope::anonymous:

@@ -27,6 +27,8 @@ struct auth_switches {
 
   /// Whether anything other than metrics requires authentication.
   bool any() const noexcept { return open || admin || console; }
+  /// Whether the scope requires authentication.
+  bool guards(scope where) const noexcept;
 };
 
 /// A caller and the identity that it proved.
@@ -51,7 +53,7 @@ public:
   }
 
   /// Whether the scope requires authentication.
-  bool guards(scope where) const noexcept;
+  bool guards(scope where) const noexcept { return switches_.guards(where); }
 
   /// Returns the name of the header that identifies other servers, for
   /// `shown.server`. It is empty if none is configured.

@@ -23,6 +23,7 @@
 #include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/common/requests/route.hpp"
 #include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/module/module_spec.hpp"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
 
 namespace muster::common {
@@ -118,11 +119,40 @@ struct api_tables {
   std::string (*list_routes)() = nullptr;
 };
 
+/// The permission that the console's user needs for a route; nullopt if pages
+/// cannot use it.
+using console_filter =
+    std::optional<common::permission> (*)(const common::route&);
+
+/// Offers every route to the console with its own permission.
+inline std::optional<common::permission>
+same_permission(const common::route& row) {
+  return row.needs;
+}
+
+/// A route or gRPC method that the node's accounts leave open to anonymous
+/// callers.
+struct reachable_endpoint {
+  const common::permission& needs;
+  /// The route's pattern, or the name of a gRPC service or message.
+  std::string_view pattern;
+  http::method verb = http::method::post;
+  bool is_through_console = false;
+};
+
+inline settings_context settings_context_of(const module_context& context) {
+  return {.settings = context.settings,
+          .server_address = context.server_address,
+          .advertised_ip = {},
+          .has_accounts = context.auth.any(),
+          .clients_need_login = context.auth.open,
+          .metrics_need_login = context.auth.metrics,
+          .is_strict = context.is_strict};
+}
+
 /// What the console's pages call on behalf of the user who is logged in.
 struct console_api {
   std::vector<common::product> routes;
-  /// The permission that the user needs; nullopt if pages cannot use the route.
-  std::optional<common::permission> (*permission_of)(const common::route&);
 
   // The pages use these to build command lines and to detect features.
   std::uint16_t port = 0;
@@ -163,6 +193,20 @@ public:
   console_routes(const module_context& /*context*/) const {
     return std::nullopt;
   }
+
+  // The exposure report calls these two without `start`.
+
+  /// Null if the console does not offer the module with these settings.
+  virtual console_filter
+  console_permissions(const settings_context& /*node*/) const {
+    return nullptr;
+  }
+  /// Refines what the node has derived from an endpoint's permission: it names
+  /// the data, and applies the product's own authentication. Without it, the
+  /// report has the permission's name, and takes `scope::product` for open.
+  virtual void describe_access(const settings_context& /*node*/,
+                               const reachable_endpoint& /*endpoint*/,
+                               anonymous_access& /*access*/) const {}
 
   // These two are called for a disabled module too, whose data the cluster may
   // still have.

@@ -24,6 +24,15 @@ struct exposed_api {
   bool is_open = false;
 };
 
+/// What one route or gRPC method offers to a caller without credentials.
+struct anonymous_access {
+  /// The kinds of data. Empty if such a caller gets nothing.
+  std::vector<std::string> subjects = {};
+  bool is_write = false;
+  /// As in `exposed_api`.
+  bool is_open = false;
+};
+
 using subjects = std::initializer_list<std::string_view>;
 
 /// Skips those that `to` already has.

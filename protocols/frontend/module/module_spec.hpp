@@ -59,8 +59,6 @@ struct settings_context {
 struct indirect_exposure {
   bool guards_backups = false;
   bool shows_dns_metadata = false;
-  /// What they can change through a console without accounts; may be empty.
-  std::string_view open_in_console = {};
 };
 
 /// How the node combines the catalog with the services of the other APIs.
@@ -83,9 +81,9 @@ struct module_spec {
   const port_spec* grpc_port = nullptr;
   std::span<const keys::row> settings;
   bool (*is_enabled)(const keys::setting_groups&);
-  /// Adds what anonymous callers can do on `port` and `grpc_port`. Both lines
-  /// already have their address, TLS and the node's accounts. Required if the
-  /// module has a port.
+  /// Completes the lines of `port` and `grpc_port`, which already have their
+  /// address, TLS and the node's accounts. The node adds the access to routes
+  /// and gRPC methods, so only a custom protocol lists its own. May be null.
   void (*describe_exposure)(const settings_context&, exposed_api& port,
                             exposed_api& grpc) = nullptr;
 
