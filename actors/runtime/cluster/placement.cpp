@@ -45,7 +45,9 @@ using placement_impl = placement_actor::extend<caf::reacts_to<look_around>, caf:
 constexpr milliseconds replica_timeout{2'000};
 constexpr milliseconds propose_timeout{10'000};
 constexpr unsigned hurried_max = 100;
+/// A start is not delayed, and a long transfer does not keep the members busy.
 constexpr milliseconds vote_check_interval{100};
+constexpr unsigned quick_vote_checks = 30;
 
 using record_ptr = std::shared_ptr<const pb::MembershipRecord>;
 
@@ -153,6 +155,7 @@ private:
   std::optional<placement_parts> parts_;
   /// Looks in a row that ordered something.
   unsigned hurried_ = 0;
+  unsigned vote_checks_ = 0; ///< in a row that found votes missing
   std::set<std::string> critical_zones_; ///< as last logged
 };
 
@@ -410,10 +413,11 @@ void placement_state::look() {
 void placement_state::check_votes() {
   auto& context = parts_->context;
   const auto again = [this, &context] {
-    self_->delayed_send(self_,
-                        context.has_its_votes ? parts_->settings.look_every
-                                              : vote_check_interval,
-                        check_own_votes{});
+    const bool is_quick =
+        !context.has_its_votes && vote_checks_ < quick_vote_checks;
+    self_->delayed_send(
+        self_, is_quick ? vote_check_interval : parts_->settings.look_every,
+        check_own_votes{});
   };
   if (context.has_its_votes || context.outsider || !context.cluster.load())
     return again();
@@ -428,6 +432,7 @@ void placement_state::check_votes() {
           if (own != nullptr && own->state() != pb::MemberRecord::LEAVING
               && !awaited.contains(parts_->self) && !context.outsider)
             context.has_its_votes = true;
+          vote_checks_ = context.has_its_votes ? 0 : vote_checks_ + 1;
           again();
         });
       },

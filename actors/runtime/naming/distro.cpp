@@ -164,7 +164,7 @@ void distro_state::unsent(const distro_unsent& m) {
 void distro_state::tick() {
   parts_.share.revisions.observe(to_unix_ms(parts_.context.time.wall()));
   follow_members();
-  if (ready_ && parts_.context.outsider) {
+  if (load_checked_ && parts_.context.outsider) {
     ready_ = load_checked_ = false;
     parts_.share.is_outdated = true;
     core_.invalidate_load();
