@@ -11,6 +11,7 @@ from pathlib import Path
 from cluster.lives import EXPIRY_BOUND_S, check_living
 from cluster.population import Population
 from cluster.stage import p99
+from cluster.states import expect_warning
 from support.server import wait_until
 
 HOUR_S, DAY_S = 3600, 86400
@@ -57,6 +58,7 @@ def clock_steps(stage):
             since = time.monotonic_ns()
             set_clock(stage, node, STEPS_S[number % len(STEPS_S)])
             stage.wait_for_progress(since, f"the clock of {node.name} jumped")
+            expect_warning(stage.nodes[0], f"the clock of member {node.address} is")
             stage.play_until(since, 4, 30)
             if number == 1:
                 delays_ms += population.wait_until_gone(dead, EXPIRY_BOUND_S)

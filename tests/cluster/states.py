@@ -2,8 +2,11 @@
 
 import json
 import re
+import subprocess
 import uuid
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any
 from urllib.parse import urlencode
 from urllib.request import urlopen
 
@@ -28,6 +31,22 @@ def call(node: Server, method: str, path: str, **parameters: str) -> tuple[int, 
             connection.close()
     except OSError:
         return 0, ""
+
+
+def run_musterctl(node: Server, *words: str) -> subprocess.CompletedProcess[str]:
+    program = Path(node.binary).with_name("musterctl")
+    return subprocess.run([program, *words, "--node", node.address],
+                          capture_output=True, text=True, timeout=WAIT_S, check=False)
+
+
+def status_of(node: Server) -> dict[str, Any]:
+    """Empty if the node does not respond."""
+    return dict(json.loads(run_musterctl(node, "status", "--output", "json").stdout or "{}"))
+
+
+def expect_warning(node: Server, words: str) -> None:
+    wait_until(lambda: any(words in each for each in status_of(node).get("warnings", [])), WAIT_S,
+               lambda: f"{node.name} warns '{words}': {status_of(node)}", pause_s=0.2)
 
 
 def expect_not_ready(node: Server, reason: str) -> None:

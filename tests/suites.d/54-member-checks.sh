@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: clones, weaker security settings, replaced disks and what the status says of members
+# lane: full
+# needs: release
+# cpu: 0.3
+# seconds: 80
+# minutes: 15
+# asan: long
+# tsan: yes
+# covers: tests/cluster/ tools/musterctl/ protocols/muster/ protocols/nacos/
+exec python3 "$ROOT/tests/cluster/member_checks.py"
