@@ -1,11 +1,15 @@
 #include "actors/api/errors.hpp"
 
+#include <cstdint>
 #include <string>
+#include <utility>
 
 #include <caf/error.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/message.hpp>
 #include <caf/sec.hpp>
+
+#include "actors/core/base/error_reason.hpp"
 
 namespace muster::api {
 
@@ -16,14 +20,22 @@ constexpr auto category = caf::atom("muster");
 } // namespace
 
 caf::error to_caf(const error& e) {
+  // Some errors travel to other nodes in this form, and released versions show
+  // the text only if it is the sole element.
+  auto context = e.reason == error_reason::none
+                     ? caf::make_message(e.message)
+                     : caf::make_message(e.message, std::to_underlying(e.reason));
   return caf::error{static_cast<std::uint8_t>(e.code), category,
-                    caf::make_message(e.message)};
+                    std::move(context)};
 }
 
 bool is_ours(const caf::error& e) { return e.category() == category; }
 
 error from_caf(const caf::error& e) {
   if (is_ours(e)) {
+    if (e.context().match_elements<std::string, std::uint16_t>())
+      return {static_cast<errc>(e.code()), e.context().get_as<std::string>(0),
+              error_reason{e.context().get_as<std::uint16_t>(1)}};
     auto text = e.context().match_elements<std::string>()
                   ? e.context().get_as<std::string>(0)
                   : std::string{};

@@ -83,7 +83,7 @@ awaitable<response> change(context& c, change_kind kind) {
     co_return answer_of(
         {done->code, address + " is not a member of this cluster"});
   if (done->code != errc::ok)
-    co_return answer_of({done->code, done->message});
+    co_return answer_of(done->to_error());
   std::string body;
   json_out(body).object().member("changed", !done->existed).end();
   co_return json(std::move(body));

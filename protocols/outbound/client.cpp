@@ -1,5 +1,6 @@
 #include "protocols/outbound/client.hpp"
 
+#include <cerrno>
 #include <exception>
 #include <optional>
 #include <utility>
@@ -9,6 +10,7 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "actors/breakers/breaker.hpp"
+#include "actors/core/base/error_reason.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/request_writer.hpp"
 #include "protocols/outbound/urls.hpp"
@@ -48,11 +50,22 @@ bool is_unreachable(failure::kind what) {
          || what == certificate || what == timeout;
 }
 
+error_reason reason_of(const failure& why) {
+  if (why.system_error == ECONNREFUSED)
+    return error_reason::connection_refused;
+  // A server rejects the client's certificate with one of several TLS alerts,
+  // which can arrive after the handshake. OpenSSL's text names them all so.
+  return why.what == failure::kind::certificate
+                 || why.detail.contains("certificate")
+             ? error_reason::certificate_rejected
+             : error_reason::none;
+}
+
 std::unexpected<error> error_of(const failure& why, const http_url& url) {
   auto text = authority(url.host, url.port).append(": ");
   if (why.what == failure::kind::certificate)
     text += "certificate verification failed: ";
-  return fail(code_of(why.what), text.append(why.detail));
+  return fail(code_of(why.what), text.append(why.detail), reason_of(why));
 }
 
 } // namespace

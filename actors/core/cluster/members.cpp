@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/invariant.hpp"
 
@@ -34,13 +35,15 @@ result<void> check_all_apply(const member_list& members,
     if (m.boot != 0)
       return fail(errc::failed_precondition,
                   "member " + m.address() + " runs version " + m.version
-                      + ", which does not support this write: update it first");
+                      + ", which does not support this write: update it first",
+                  error_reason::member_too_old);
     unknown = &m;
   }
   if (unknown != nullptr)
     return fail(errc::unavailable,
                 "member " + unknown->address()
-                    + " has not reported its version yet; try again");
+                    + " has not reported its version yet; try again",
+                error_reason::member_version_unknown);
   return {};
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/invariant.hpp"
+#include "actors/core/base/released_errors.hpp"
 #include "actors/core/model/domains.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/record.pb.h"
@@ -29,6 +30,7 @@ std::string dedupe_slot_key(log_index index) {
 outcome to_outcome(pb::DedupeRecord record) {
   outcome out;
   out.code = static_cast<errc>(record.code());
+  out.reason = reason_in(record);
   out.message = std::move(*record.mutable_message());
   out.index = log_index{record.index()};
   out.id = record.id();
@@ -46,8 +48,7 @@ void remember(const std::string& key, const outcome& result,
     dedupe_table::erase(state, *old);
   state.put(table_id::dedupe, slot, key);
   pb::DedupeRecord record;
-  record.set_code(static_cast<std::uint32_t>(result.code));
-  record.set_message(result.message);
+  store_status(result, record);
   record.set_index(result.index.value);
   record.set_id(result.id);
   record.set_existed(result.existed);

@@ -33,6 +33,10 @@ struct outcome {
   bool existed = false;
   /// What else the command's domain has to say.
   std::string data = {};
+  error_reason reason = {};
+
+  /// The refusal as an error. Call it only if `code` is not `ok`.
+  error to_error() const { return {code, message, reason}; }
 };
 
 /// A config, or one of its grays, changed.

@@ -25,10 +25,16 @@ struct apply_step {
     return out;
   }
 
-  applied refuse(errc code, std::string message) const {
+  applied refuse(error why) const {
+    return refuse(why.code, std::move(why.message), why.reason);
+  }
+
+  applied refuse(errc code, std::string message,
+                 error_reason reason = {}) const {
     applied out;
     out.result.code = code;
     out.result.message = std::move(message);
+    out.result.reason = reason;
     out.result.index = index;
     return out;
   }

@@ -29,7 +29,7 @@ result<void> request_own_removal(caf::scoped_actor& self,
       .receive(
           [&](const model::outcome& o) {
             if (o.code != errc::ok)
-              out = fail(o.code, o.message);
+              out = std::unexpected(o.to_error());
           },
           [&](const caf::error& e) {
             out = std::unexpected(api::from_caf(e));

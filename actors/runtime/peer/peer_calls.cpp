@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "actors/core/base/released_errors.hpp"
+
 namespace muster::runtime {
 
 pb::PeerCall& peer_calls::begin(node_id to, kind what, reply owed,
@@ -21,7 +23,7 @@ void peer_calls::answered(node_id by, const pb::PeerAnswer& answer) {
   calls_.erase(found);
   auto outcome = from_wire(answer.outcome());
   if (answer.failed())
-    c.owed.fail({outcome.code, std::move(outcome.message)});
+    c.owed.fail(outcome.to_error());
   else if (c.what == kind::write)
     c.owed.deliver(std::move(outcome));
   else if (c.what == kind::barrier)
@@ -67,8 +69,7 @@ void peer_calls::give_up(call& c, const char* why) {
 }
 
 void to_wire(const model::outcome& in, pb::Outcome& out) {
-  out.set_code(static_cast<std::uint32_t>(in.code));
-  out.set_message(in.message);
+  store_status(in, out);
   out.set_index(in.index.value);
   out.set_id(in.id);
   out.set_existed(in.existed);
@@ -76,12 +77,14 @@ void to_wire(const model::outcome& in, pb::Outcome& out) {
 }
 
 model::outcome from_wire(pb::Outcome in) {
+  const auto reason = reason_in(in);
   return {static_cast<errc>(in.code()),
           std::move(*in.mutable_message()),
           log_index{in.index()},
           in.id(),
           in.existed(),
-          std::move(*in.mutable_data())};
+          std::move(*in.mutable_data()),
+          reason};
 }
 
 } // namespace muster::runtime

@@ -9,6 +9,7 @@
 #include <caf/stateful_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/base/released_errors.hpp"
 #include "actors/core/cluster/peer_checks.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/raft/wire.hpp"
@@ -305,8 +306,7 @@ void peer_receiver_state::fail_call(node_id from, std::uint64_t id,
   auto answer = std::make_shared<pb::PeerAnswer>();
   answer->set_id(id);
   answer->set_failed(true);
-  answer->mutable_outcome()->set_code(static_cast<std::uint32_t>(why.code));
-  answer->mutable_outcome()->set_message(why.message);
+  store_status(why, *answer->mutable_outcome());
   send_answer(from, std::move(answer));
 }
 

@@ -264,7 +264,7 @@ awaitable<step> put_user(call& in, access_domain::change what,
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)
-    co_return fail(done->code, done->message);
+    co_return std::unexpected(done->to_error());
   co_return ok();
 }
 

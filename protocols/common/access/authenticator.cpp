@@ -348,7 +348,7 @@ awaitable<result<void>> authenticator::change(pb::Command command) {
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)
-    co_return fail(done->code, done->message);
+    co_return std::unexpected(done->to_error());
   co_return result<void>{};
 }
 

@@ -17,7 +17,7 @@ partition_id partition_of(const asker& by, key_view key) {
 /// A refusal by `apply` is an error to who asked.
 result<model::outcome> checked(result<model::outcome> answer) {
   if (answer && answer->code != errc::ok)
-    return std::unexpected(error{answer->code, std::move(answer->message)});
+    return std::unexpected(answer->to_error());
   return answer;
 }
 

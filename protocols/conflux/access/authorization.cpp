@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "protocols/common/access/audit_record.hpp"
 
@@ -59,11 +60,12 @@ result<void> authorize(const call& by, act wants, const pb::Name& what,
   const auto here = quota == 0 ? 0 : share_of(quota, *by.node.members());
   if (rates.take(tenant->name(), minute_of(by.node), here))
     return {};
-  std::string why(too_often);
+  std::string why("too many requests");
   why.append(": tenant ").append(tenant->name()).append(" is limited to ");
   why.append(std::to_string(quota)).append(" requests per minute, ");
   why.append(std::to_string(here)).append(" of them on this node");
-  return fail(errc::resource_exhausted, std::move(why));
+  return fail(errc::resource_exhausted, std::move(why),
+              error_reason::tenant_rate_limit);
 }
 
 } // namespace
@@ -105,8 +107,9 @@ void tell_audit(const call& by, act does, const pb::Name& of,
                                                              : record::CONFIG};
   std::string text(detail);
   if (failure != nullptr) {
-    const bool is_refused = failure->code == errc::permission_denied
-                            || failure->message.starts_with(too_often);
+    const bool is_refused =
+        failure->code == errc::permission_denied
+        || failure->reason == error_reason::tenant_rate_limit;
     what.outcome = is_refused ? record::DENIED : record::FAILED;
     text.append(text.empty() ? "" : ": ").append(failure->message);
   }

@@ -14,11 +14,10 @@ namespace muster::conflux {
 
 /// Call it once per request; `tenant` may be null. Fails with
 /// `permission_denied` for a missing permission or a suspended tenant, and with
-/// `resource_exhausted` (the message starts with `too_often`) if this minute's
+/// `resource_exhausted` (reason `tenant_rate_limit`) if this minute's
 /// quota is used up. Rejections are recorded in the audit log.
 result<void> admit(const call& by, act wants, const pb::Name& what,
                    const pb::Tenant* tenant);
-inline constexpr std::string_view too_often = "too many requests";
 
 /// Runs `change` for an admitted caller and records the outcome in the audit
 /// log. Use it for every change that a request makes. It changes nothing unless

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/model/releases/numbers.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "muster/command.pb.h"
@@ -45,7 +46,7 @@ awaitable<result<bool>> propose(const call& by, Command command) {
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)
-    co_return fail(done->code, done->message);
+    co_return std::unexpected(done->to_error());
   co_return done->existed;
 }
 
@@ -93,7 +94,8 @@ result<void> check_assignments(const call& by, const std::string& tenant) {
   if (count >= assignments_max)
     return fail(errc::resource_exhausted,
                 "the quota of " + std::to_string(assignments_max)
-                    + " role assignments per tenant is used up");
+                    + " role assignments per tenant is used up",
+                error_reason::tenant_quota);
   return {};
 }
 
@@ -213,7 +215,8 @@ result<void> check_room(const call& by, const std::string& tenant) {
   if (count >= permissions_max)
     return fail(errc::resource_exhausted,
                 "the quota of " + std::to_string(permissions_max)
-                    + " permissions per tenant is used up");
+                    + " permissions per tenant is used up",
+                error_reason::tenant_quota);
   return check_assignments(by, tenant);
 }
 

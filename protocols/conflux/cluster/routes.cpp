@@ -175,7 +175,7 @@ awaitable<result<answer>> change_member(const call& by, kind what,
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)
-    co_return fail(done->code, done->message);
+    co_return std::unexpected(done->to_error());
   json::object body;
   body["success"] = true;
   body["changed"] = !done->existed;

@@ -9,6 +9,7 @@
 #include <boost/json/parser.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/formats/syntax.hpp"
@@ -51,12 +52,6 @@ struct error_kind {
   std::string_view word;
 };
 
-bool is_quota(std::string_view message) {
-  return message.contains("quota") || message.contains("tenant has at most")
-         || message.contains("tenant declares at most")
-         || message.contains("open proposals");
-}
-
 error_kind kind_of(const error& why) {
   const auto status = common::http_status_of(why.code);
   switch (why.code) {
@@ -65,11 +60,12 @@ error_kind kind_of(const error& why) {
   case errc::out_of_range:
     return {413, "QuotaExceeded"};
   case errc::resource_exhausted:
-    if (why.message.starts_with(too_often))
+    if (why.reason == error_reason::tenant_rate_limit)
       return {429, "QuotaExceeded"};
     // A full queue has the same code, but is only temporary.
-    return is_quota(why.message) ? error_kind{403, "QuotaExceeded"}
-                                 : error_kind{status, "Unavailable"};
+    return why.reason == error_reason::tenant_quota
+               ? error_kind{403, "QuotaExceeded"}
+               : error_kind{status, "Unavailable"};
   case errc::unauthenticated:
     return {status, "Unauthenticated"};
   case errc::permission_denied:

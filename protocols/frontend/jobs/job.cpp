@@ -99,7 +99,7 @@ asio::awaitable<result<model::outcome>> job_round::propose(proposal one) const {
   auto outcomes = co_await propose_each(std::move(all));
   auto& only = outcomes.front();
   if (only && only->code != errc::ok)
-    co_return fail(only->code, std::move(only->message));
+    co_return std::unexpected(only->to_error());
   co_return std::move(only);
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/api/node.hpp"
+#include "actors/core/base/error_reason.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
@@ -25,7 +26,7 @@ store::async<model::outcome> propose_in_round(const job_round& round,
 store::async<model::outcome> require_ok(store::async<model::outcome> pending) {
   auto done = co_await std::move(pending);
   if (done && done->code != errc::ok)
-    co_return fail(done->code, std::move(done->message));
+    co_return std::unexpected(done->to_error());
   co_return done;
 }
 
@@ -118,13 +119,9 @@ bool is_upgrade_complete(const api::node& node, std::uint32_t command_set) {
   });
 }
 
-// The refusal can come from a leader of a released version, which sends only a
-// code and the text of `cluster::check_all_apply`.
 bool is_refused_for_version(const error& failure) {
-  if (failure.code == errc::failed_precondition)
-    return failure.message.ends_with(": update it first");
-  return failure.code == errc::unavailable
-         && failure.message.ends_with("its version yet; try again");
+  return failure.reason == error_reason::member_too_old
+         || failure.reason == error_reason::member_version_unknown;
 }
 
 } // namespace muster::frontend

@@ -120,7 +120,7 @@ awaitable<bool> swap_config(const session& s, std::string_view group,
   const auto partition = store_of(s, group);
   auto done = co_await partition.propose(command);
   if (done && done->code != errc::ok)
-    done = fail(done->code, std::move(done->message));
+    done = std::unexpected(done->to_error());
   co_return done_unless(errc::aborted, done);
 }
 

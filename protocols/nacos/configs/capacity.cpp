@@ -170,7 +170,8 @@ awaitable<result<pb::QuotaUsage>> current_usage(common::asker by,
 
 std::unexpected<error> over(const capacity_fault& what, std::uint64_t limit) {
   return fail(errc::failed_precondition,
-              std::string(what.text) + ": at most " + std::to_string(limit));
+              std::string(what.text) + ": at most " + std::to_string(limit),
+              what.reason);
 }
 
 std::unexpected<error> over(model::quota::scope full,

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "actors/core/base/error_reason.hpp"
 #include "protocols/nacos/configs/questions.hpp"
 
 /// Limits on the number and size of configs. The group with an empty name means
@@ -16,14 +17,16 @@ namespace muster::nacos::configs {
 struct capacity_fault {
   int code;
   std::string_view text;
+  error_reason reason;
 };
-inline constexpr capacity_fault over_cluster{5031,
-                                             "cluster capacity reach quota"};
-inline constexpr capacity_fault over_group{5032, "group capacity reach quota"};
-inline constexpr capacity_fault over_namespace{5033,
-                                               "tenant capacity reach quota"};
-inline constexpr capacity_fault over_size{5034,
-                                          "config content size is over limit"};
+inline constexpr capacity_fault over_cluster{
+    5031, "cluster capacity reach quota", error_reason::cluster_capacity};
+inline constexpr capacity_fault over_group{5032, "group capacity reach quota",
+                                           error_reason::group_capacity};
+inline constexpr capacity_fault over_namespace{
+    5033, "tenant capacity reach quota", error_reason::namespace_capacity};
+inline constexpr capacity_fault over_size{
+    5034, "config content size is over limit", error_reason::config_size_limit};
 inline constexpr std::array capacity_faults{over_cluster, over_group,
                                             over_namespace, over_size};
 
@@ -37,7 +40,7 @@ awaitable<result<pb::CapacityRecord>> capacity_of(common::asker by,
                                                   const capacity_rules& rules);
 
 /// Proposes a formal or gray publish. If it exceeds a capacity, the error is
-/// `failed_precondition` with the text of a `capacity_fault`.
+/// `failed_precondition` with the text and reason of a `capacity_fault`.
 awaitable<result<model::outcome>>
 publish_within_capacity(common::asker by, key_view key,
                         std::shared_ptr<const pb::Command> command,

@@ -304,7 +304,7 @@ awaitable<result<void>> remove_all(common::asker by,
       if (!each)
         co_return std::unexpected(each.error());
       if (each->code != errc::ok)
-        co_return fail(each->code, each->message);
+        co_return std::unexpected(each->to_error());
     }
   }
   co_return result<void>{};

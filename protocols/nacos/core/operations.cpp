@@ -96,7 +96,7 @@ awaitable<result<void>> carry_out(context& c, api::change_member order) {
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)
-    co_return fail(done->code, done->message);
+    co_return std::unexpected(done->to_error());
   co_return result<void>{};
 }
 

@@ -50,7 +50,7 @@ awaitable<or_error<void>> change_accounts(context& c, pb::Command command) {
   if (!done)
     co_return refuse(refusal_of(done.error()));
   if (done->code != errc::ok)
-    co_return refuse(refusal_of({done->code, done->message}));
+    co_return refuse(refusal_of(done->to_error()));
   co_return or_error<void>{};
 }
 

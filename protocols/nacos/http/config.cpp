@@ -1,4 +1,4 @@
-#include "actors/core/model/config/managed.hpp"
+#include "actors/core/base/error_reason.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/calls/render_slots.hpp"
 #include "protocols/common/requests/response_writer.hpp"
@@ -161,7 +161,7 @@ awaitable<or_error<void>> publish(context& c, family of) {
   auto error = configs::write_error(done.error());
   // Nacos has no such refusal, and "false" would not say where to go instead.
   if (of == family::config_v1
-      && !model::says_where_to_write(done.error().message)) {
+      && done.error().reason != error_reason::config_managed_elsewhere) {
     error.text = "false";
     error.as = api_error::form::fixed;
   }

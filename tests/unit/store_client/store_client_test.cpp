@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/core/base/released_errors.hpp"
 #include "actors/core/model/lock/domain.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/frontend/jobs/job.hpp"
@@ -118,9 +119,11 @@ TEST_CASE("refusals because of a member's version are recognized") {
     CHECK(frontend::is_refused_for_version(checked.error()));
   }
   // The text of the previous release.
+  const std::string text =
+      "a:1 runs version 1, which cannot keep this: update it first";
   CHECK(frontend::is_refused_for_version(
-      {errc::failed_precondition,
-       "a:1 runs version 1, which cannot keep this: update it first"}));
+      {errc::failed_precondition, text,
+       reason_of_released_error(errc::failed_precondition, text)}));
   CHECK_FALSE(frontend::is_refused_for_version(
       {errc::failed_precondition, "member a is the last voter"}));
 }

@@ -213,8 +213,7 @@ private:
       } catch (const stop& refusal) {
         if (refusal.why.code == errc::unauthenticated
             || refusal.why.code == errc::unavailable)
-          refuse(refusal.why.message.substr(
-                     0, refusal.why.message.find(outcome_unknown))
+          refuse(without_unknown_outcome(refusal.why).message
                      + "; nothing was changed",
                  refusal.why.code);
         faults.push_back(name.path() + ": " + refusal.why.message);

@@ -11,6 +11,7 @@
 #include <boost/asio/ssl/context.hpp>
 #include <boost/json.hpp>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/tls/pem.hpp"
@@ -152,6 +153,21 @@ std::string in_plain_english(std::string text) {
   return text;
 }
 
+/// Nacos' responses have no code for these cases. `text` is in plain English.
+error_reason reason_of_nacos_text(std::string_view text) {
+  if (text == wrong_credentials)
+    return error_reason::wrong_credentials;
+  if (text.ends_with("the config does not exist"))
+    return error_reason::config_not_found;
+  // This is Nacos' message for an unknown history ID.
+  return text.ends_with("Source must not be null")
+             ? error_reason::config_version_not_found
+             : error_reason::none;
+}
+
+constexpr std::string_view unknown_outcome_note =
+    "; the change may or may not have been applied";
+
 std::string advice(const shown_login& login, const std::string& node,
                    const std::string& reason, const std::string& flags) {
   const auto again = "musterctl login --node " + flags;
@@ -193,7 +209,25 @@ error refusal_in(unsigned status, const std::string& body) {
                     : status == 403 ? errc::permission_denied
                     : status == 503 ? errc::unavailable
                                     : errc::failed_precondition;
-  return {code, printable(in_plain_english(std::move(text)))};
+  const auto plain = in_plain_english(std::move(text));
+  return {code, printable(plain), reason_of_nacos_text(plain)};
+}
+
+error with_unknown_outcome(error why) {
+  if (why.reason != error_reason::connection_refused
+      && why.reason != error_reason::certificate_rejected) {
+    why.message += unknown_outcome_note;
+    why.reason = error_reason::outcome_unknown;
+  }
+  return why;
+}
+
+error without_unknown_outcome(error why) {
+  if (why.reason == error_reason::outcome_unknown) {
+    why.message.resize(why.message.size() - unknown_outcome_note.size());
+    why.reason = error_reason::none;
+  }
+  return why;
 }
 
 result<host_port> address_in(const std::string& node) {
@@ -360,11 +394,10 @@ result<node_response> node_client::send(const node_request& what) const {
   if (answer)
     return node_response{answer->status, std::move(answer->body)};
   auto why = answer.error();
-  if (why.message.contains("Connection refused"))
+  if (why.reason == error_reason::connection_refused)
     why.message += "; is Muster running there?";
-  else if (what.method != "GET" && !what.path.ends_with("/login")
-           && !why.message.contains("certificate"))
-    why.message += "; the change may or may not have been applied";
+  else if (what.method != "GET" && !what.path.ends_with("/login"))
+    why = with_unknown_outcome(std::move(why));
   return std::unexpected(why);
 }
 
@@ -375,8 +408,10 @@ error node_client::failure(const node_response& response) const {
                        + (ca_.value_or("").empty() ? "" : " --ca " + *ca_);
     return {why.code, advice(login_, name_, why.message, flags)};
   }
-  return {why.code, name_ + " returned HTTP " + std::to_string(response.status)
-                        + (why.message.empty() ? "" : ": ") + why.message};
+  return {why.code,
+          name_ + " returned HTTP " + std::to_string(response.status)
+              + (why.message.empty() ? "" : ": ") + why.message,
+          why.reason};
 }
 
 result<std::string> node_client::ask(const node_request& what) const {
@@ -388,7 +423,8 @@ result<std::string> node_client::ask(const node_request& what) const {
   // Nacos reports missing credentials as a wrong password.
   if (response->status == 403 && login_.token.empty()
       && !what.path.contains("/login")
-      && refusal_in(403, response->body).message == wrong_credentials)
+      && refusal_in(403, response->body).reason
+             == error_reason::wrong_credentials)
     response->status = 401;
   return std::unexpected(failure(*response));
 }

@@ -132,6 +132,11 @@ private:
 /// is JSON with a message or plain text.
 error refusal_in(unsigned status, const std::string& body);
 
+/// Says that a change may have been applied, unless the request was not sent.
+error with_unknown_outcome(error why);
+/// Removes that note again, for a request that changes nothing.
+error without_unknown_outcome(error why);
+
 /// `a=1&b=%2F`
 std::string encoded(const parameters& all);
 

@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/conflux/client.hpp"
@@ -75,10 +76,10 @@ std::string log_in(const wishes& wanted) {
         "POST", "/api/v1/auth/login",
         json::object{{"username", user}, {"password", password}});
   } catch (stop& refusal) {
-    auto& [code, why] = refusal.why;
-    if (code == errc::unauthenticated)
-      why = "Authentication failed: wrong user name or password";
-    why = why.substr(0, why.find(outcome_unknown));
+    auto& why = refusal.why;
+    why = without_unknown_outcome(why);
+    if (why.code == errc::unauthenticated)
+      why.message = "Authentication failed: wrong user name or password";
     throw;
   }
   if (text_at(answer, "token") == "AUTH_DISABLED") {
@@ -150,7 +151,7 @@ std::string create_user(const wishes& wanted) {
   // If a script supplies no password, the node generates one.
   if (const auto password = read_new_password(wanted.name);
       password || isatty(STDIN_FILENO) != 0
-      || !password.error().message.starts_with("no password"))
+      || password.error().reason != error_reason::no_password)
     given["password"] = must(password);
   const auto answer = api_client.send("POST", path, given);
   if (member(answer, "created") == false)

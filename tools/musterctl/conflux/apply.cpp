@@ -38,12 +38,11 @@ std::vector<plan> plans_for(const client& api_client,
       if (plans.back().changes())
         check(api_client, plans.back(), is_dry);
     } catch (const stop& refusal) {
-      const auto& [code, why] = refusal.why;
-      if (code == errc::unauthenticated || code == errc::unavailable)
-        refuse(why.substr(0, why.find(outcome_unknown))
-                   + "; nothing was changed",
-               code);
-      faults.push_back(config.path() + ": " + why);
+      const auto& why = refusal.why;
+      if (why.code == errc::unauthenticated || why.code == errc::unavailable)
+        refuse(without_unknown_outcome(why).message + "; nothing was changed",
+               why.code);
+      faults.push_back(config.path() + ": " + why.message);
     }
   stop_for(faults);
   return plans;

@@ -219,15 +219,15 @@ void client::refused(unsigned status, const std::string& body) const {
   }
   if (status == 404 && kind == "NotFound")
     refuse(reason, errc::not_found);
-  refuse(node_.name() + " returned HTTP " + std::to_string(status)
-             + (reason.empty() ? "" : ": ") + reason
-             + (status == 404
-                    ? "; is this the Conflux port, and is conflux.enabled set?"
-                : status == 504 ? outcome_unknown
-                                : ""),
-         status >= 500 || status == 429 || status == 404 ? errc::unavailable
-         : kind == "PermissionDenied" ? errc::permission_denied
-                                      : errc::failed_precondition);
+  const auto code = status >= 500 || status == 429 || status == 404
+                        ? errc::unavailable
+                    : kind == "PermissionDenied" ? errc::permission_denied
+                                                 : errc::failed_precondition;
+  error why{code, node_.name() + " returned HTTP " + std::to_string(status)
+                      + (reason.empty() ? "" : ": ") + reason};
+  if (status == 404)
+    why.message += "; is this the Conflux port, and is conflux.enabled set?";
+  throw stop{status == 504 ? with_unknown_outcome(why) : why};
 }
 
 json::value client::send(const std::string& method, const std::string& target,
@@ -250,10 +250,9 @@ json::value client::send(const std::string& method, const std::string& target,
                                         .tls = {.trusted = trusted_},
                                         .proxies = nullptr});
     if (!answer) {
-      const auto& why = answer.error().message;
-      const bool is_harmless = method == "GET" || why.contains("refused")
-                               || why.contains("certificate");
-      refuse(why + (is_harmless ? "" : outcome_unknown), errc::unavailable);
+      auto why = answer.error();
+      why.code = errc::unavailable;
+      throw stop{method == "GET" ? why : with_unknown_outcome(why)};
     }
     if (answer->status / 100 == 2) {
       auto out = parsed(answer->body);

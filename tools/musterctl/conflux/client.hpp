@@ -14,10 +14,6 @@ namespace muster::ctl::conflux {
 
 constexpr const char* usual_server = "127.0.0.1:8080";
 
-/// Appended to the error message when a change got no response.
-constexpr const char* outcome_unknown =
-    "; the change may or may not have been applied";
-
 /// Returns `~/.conflux/config.yaml`, or an empty path if HOME is not set.
 std::filesystem::path defaults_file();
 /// Null if there is no such file.

@@ -13,6 +13,7 @@
 #include <optional>
 #include <system_error>
 
+#include "actors/core/base/error_reason.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
 namespace muster::ctl {
@@ -46,7 +47,8 @@ result<std::string> read_line(int input) {
   if (line.ends_with('\r'))
     line.pop_back();
   if (line.empty())
-    return fail(errc::invalid_argument, "no password was given");
+    return fail(errc::invalid_argument, "no password was given",
+                error_reason::no_password);
   return line;
 }
 

@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -66,12 +67,11 @@ result<json::object> fetch(const node_client& node,
   auto found = ask_object(
       node, {.path = wanted.version.empty() ? config_path : history_path,
              .query = key_of(wanted)});
-  // This is Nacos' message for an unknown history ID.
-  if (!found && found.error().message.ends_with("Source must not be null"))
+  if (!found && found.error().reason == error_reason::config_version_not_found)
     return fail(errc::not_found,
                 "version " + name_of(wanted)
                     + " does not exist; see 'musterctl config history'");
-  if (!found && found.error().message.ends_with("the config does not exist"))
+  if (!found && found.error().reason == error_reason::config_not_found)
     return fail(errc::not_found,
                 "config " + name_of(wanted) + " does not exist");
   return found;

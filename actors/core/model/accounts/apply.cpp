@@ -186,7 +186,7 @@ applied account_domain::apply(const apply_step& step,
   const auto known = user_table::get(step.state, key);
   if (auto fine = check_adoption(command, known ? &known->source() : nullptr);
       !fine)
-    return step.refuse(fine.error().code, std::move(fine.error().message));
+    return step.refuse(std::move(fine.error()));
   if (!known) {
     pb::UserRecord record;
     record.set_source(command.source());

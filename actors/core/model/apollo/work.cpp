@@ -47,7 +47,7 @@ applied apply_whole(const apply_step& step, const ap::Author& by,
   draft_state draft(step.state);
   work on{draft, step.time_ms, by};
   if (auto done = change(on); !done)
-    return step.refuse(done.error().code, std::move(done.error().message));
+    return step.refuse(std::move(done.error()));
   draft.write_to(step.state);
   auto outcome = step.done(0, false);
   outcome.result.data = to_bytes(out);

@@ -79,11 +79,12 @@ struct check_rows {
     return on_host(r.host(), r.id());
   }
   static refusal put(const apply_step& step, const pb::CheckRecord& r) {
-    const auto why = put_check(step, r);
+    auto why = put_check(step, r);
+    // A check is refused only for a missing host or service. For the service,
     // Consul uses a different message here than for a registration.
-    return why && why->starts_with("Unknown service")
-               ? refusal("Missing service registration")
-               : why;
+    if (why && host_table::get(step.state, key_codec::encode(lower(r.host()))))
+      why = "Missing service registration";
+    return why;
   }
   static void erase(const apply_step& step, const pb::CheckRecord& r) {
     erase_check(step, r.host(), r.id());

@@ -87,7 +87,7 @@ applied change_part(const apply_step& step, const pb::ConfigChange& change) {
   const auto& part = change.part();
   const auto config = key_of(change.key());
   if (auto refusal = refusal_of_manager(step.state, config))
-    return step.refuse(errc::failed_precondition, std::move(*refusal));
+    return step.refuse(managed_elsewhere(std::move(*refusal)));
   const auto key = config + key_codec::encode(part.name());
   const bool existed = step.state.get(config_part_table, key).has_value();
   draft_state draft(step.state);

@@ -58,7 +58,7 @@ applied config_domain::apply(const apply_step& step,
       || manager_with(&config_manager::description, stored->description());
   if (auto refusal = may_be_managed ? refusal_of_manager(step.state, key)
                                     : refusal_of_namespace(step.state, key))
-    return step.refuse(errc::failed_precondition, std::move(*refusal));
+    return step.refuse(managed_elsewhere(std::move(*refusal)));
   if (stored && !command.cas_md5().empty()
       && command.cas_md5() != stored->md5())
     return step.refuse(errc::aborted,
@@ -96,7 +96,7 @@ applied config_domain::apply(const apply_step& step,
                              const pb::ConfigRemove& command) {
   const auto key = key_of(command.key());
   if (auto refusal = refusal_of_manager(step.state, key))
-    return step.refuse(errc::failed_precondition, std::move(*refusal));
+    return step.refuse(managed_elsewhere(std::move(*refusal)));
   auto stored = config_table::get(step.state, key);
   if (!stored)
     return step.done(0, false);

@@ -94,7 +94,7 @@ applied config_domain::apply(const apply_step& step,
                              const pb::GrayPublish& command) {
   const auto config = key_of(command.key());
   if (auto refusal = refusal_of_manager(step.state, config))
-    return step.refuse(errc::failed_precondition, std::move(*refusal));
+    return step.refuse(managed_elsewhere(std::move(*refusal)));
   const auto key = gray_key(config, command.name());
   auto stored = gray_table::get(step.state, key);
   const auto versions_max = command.max_versions() > 0 ? command.max_versions()
@@ -122,7 +122,7 @@ applied config_domain::apply(const apply_step& step,
                              const pb::GrayRemove& command) {
   const auto config = key_of(command.key());
   if (auto refusal = refusal_of_manager(step.state, config))
-    return step.refuse(errc::failed_precondition, std::move(*refusal));
+    return step.refuse(managed_elsewhere(std::move(*refusal)));
   const auto key = gray_key(config, command.name());
   auto stored = gray_table::get(step.state, key);
   if (!stored)

@@ -3,7 +3,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/model/state_view.hpp"
 
 /// Managed configs mirror a release of another API (managed_write.hpp). No
@@ -57,10 +59,10 @@ inline const config_manager* manager_with(const char* config_manager::*member,
   return nullptr;
 }
 
-/// Whether `text` is a result of `refusal_of_manager`.
-inline bool says_where_to_write(std::string_view text) {
-  return text.starts_with(namespace_refusal_start)
-         || manager_with(&config_manager::refusal, text) != nullptr;
+/// Turns a result of `refusal_of_manager` into the error of a write.
+inline error managed_elsewhere(std::string refusal) {
+  return {errc::failed_precondition, std::move(refusal),
+          error_reason::config_managed_elsewhere};
 }
 
 /// Returns null for an ordinary config.

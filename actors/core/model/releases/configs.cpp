@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/model/releases/changes.hpp"
 #include "actors/core/model/releases/domain.hpp"
 #include "actors/core/model/releases/rules.hpp"
@@ -51,8 +52,10 @@ void save(work& on, edit& it) {
 
 std::unexpected<error> over_quota(errc code, const cx::Tenant& tenant,
                                   std::uint64_t quota, const char* of) {
-  return fail(code, "the quota of tenant " + tenant.name() + " is "
-                        + to_string(quota) + of);
+  return fail(code,
+              "the quota of tenant " + tenant.name() + " is " + to_string(quota)
+                  + of,
+              error_reason::tenant_quota);
 }
 
 result<void> store_version(work& on, edit& it, cx::Version row) {

@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <utility>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/draft_state.hpp"
@@ -157,7 +158,8 @@ result<void> put_tenant(work& on, const Change::PutTenant& what) {
     if (known.size() >= limits::applications_max)
       return fail(errc::resource_exhausted,
                   "a tenant declares at most "
-                      + to_string(limits::applications_max) + " applications");
+                      + to_string(limits::applications_max) + " applications",
+                  error_reason::tenant_quota);
     row.add_applications(what.application());
   }
   tenants::put(on.state, encode(what.name()), row);
@@ -305,7 +307,7 @@ applied releases_domain::apply(const apply_step& step,
   draft_state draft(step.state);
   releases::work on{draft, step.time_ms, step.index.value, change.actor()};
   if (auto done = releases::dispatch_once(on, change); !done)
-    return step.refuse(done.error().code, std::move(done.error().message));
+    return step.refuse(std::move(done.error()));
   draft.write_to(step.state);
   auto out = step.done(on.out.config().id(), false);
   out.result.data = to_bytes(on.out);

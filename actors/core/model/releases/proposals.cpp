@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/model/releases/changes.hpp"
 #include "actors/core/model/releases/domain.hpp"
 #include "actors/core/model/rows.hpp"
@@ -121,7 +122,8 @@ result<void> propose(work& on, const cx::Config& config, cx::Plan plan) {
     return fail(errc::resource_exhausted,
                 "config " + to_string(config.id()) + " has "
                     + to_string(limits::open_proposals_max)
-                    + " open proposals, which is the limit");
+                    + " open proposals, which is the limit",
+                error_reason::tenant_quota);
   forget_ended(on);
   auto& row = *on.out.mutable_proposal();
   row.set_id(on.draw("proposal"));
@@ -174,9 +176,10 @@ result<void> add_webhook(work& on, cx::Webhook hook) {
     return std::unexpected(tenant.error());
   if (keys_below(on.state, webhooks_by_tenant::id, encode(hook.tenant())).size()
       >= limits::webhooks_max)
-    return fail(errc::resource_exhausted, "a tenant has at most "
-                                              + to_string(limits::webhooks_max)
-                                              + " webhooks");
+    return fail(errc::resource_exhausted,
+                "a tenant has at most " + to_string(limits::webhooks_max)
+                    + " webhooks",
+                error_reason::tenant_quota);
   hook.set_id(on.draw("webhook"));
   webhooks::put(on.state, encode(hook.id()), hook, std::nullopt);
   *on.out.mutable_webhook() = std::move(hook);

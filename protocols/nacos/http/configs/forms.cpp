@@ -148,7 +148,7 @@ api_error coded_error(unsigned status, int code, std::string_view message,
 
 api_error write_error(const error& why) {
   for (const auto& fault : capacity_faults)
-    if (why.message.starts_with(fault.text))
+    if (why.reason == fault.reason)
       return coded_error(500, fault.code, fault.text, json_text(why.message));
   auto out = to_api_error(why);
   if (why.code == errc::aborted)
