@@ -399,9 +399,22 @@ struct application::parts {
     };
   }
 
+  /// While `start` runs, it returns the error instead, because a stop signal
+  /// during the startup counts as success.
+  std::function<void(const error&)> end_for_upgrade() {
+    return [this](const error& why) {
+      too_old = std::make_shared<const error>(why);
+      if (!is_started)
+        return;
+      spdlog::critical("exiting: {}", why.message);
+      ::kill(::getpid(), SIGTERM);
+    };
+  }
+
   settings chosen;
   std::shared_ptr<prometheus::Collectable> tracing; ///< null: off
-  std::atomic<bool> stores_lost{false};
+  std::atomic<bool> stores_lost{false}, is_started{false};
+  std::atomic<std::shared_ptr<const error>> too_old;
   std::unique_ptr<storage::engine> engine;
   std::shared_ptr<prometheus::Collectable> key_figures; ///< null: no keys
   std::unique_ptr<storage::generations> journal;
@@ -460,6 +473,7 @@ application::start(const settings& wanted,
   auto options = node_of(s, p->engine->owner().node, *plan);
   options.stores = p->engine.get();
   options.stores_lost = p->end_without_stores();
+  options.needs_upgrade = p->end_for_upgrade();
   if (options.cluster)
     if (auto done = p->equip(*options.cluster); !done)
       return std::unexpected(done.error());
@@ -472,8 +486,11 @@ application::start(const settings& wanted,
   // A client that read too early would take "not there" for an answer. A node
   // alone opens its doors once everything stored is applied; one in a cluster
   // may wait long for others, and tells who asks that it is starting.
-  if (!plan->self && !p->node->wait_serving(start_timeout))
-    return fail(errc::unavailable, "timed out loading the stored data");
+  if (!plan->self && !p->node->wait_serving(start_timeout)) {
+    const auto why = p->too_old.load();
+    return why ? std::unexpected(*why)
+               : fail(errc::unavailable, "timed out loading the stored data");
+  }
   p->recognise_clients(*accounts, std::move(*oidc));
   p->pool = std::make_unique<common::io_pool>(
       common::io_pool::settings{.threads = s.http.workers != 0 ? s.http.workers
@@ -483,6 +500,9 @@ application::start(const settings& wanted,
   std::unique_ptr<application> app(new application(std::move(p)));
   if (auto done = app->parts_->open_front_ends(); !done)
     return std::unexpected(done.error());
+  app->parts_->is_started = true;
+  if (const auto why = app->parts_->too_old.load())
+    return std::unexpected(*why);
   return app;
 }
 
@@ -491,7 +511,9 @@ bool application::serving() const {
          && !parts_->node->awaits_votes();
 }
 
-bool application::failed() const { return parts_->stores_lost; }
+bool application::failed() const {
+  return parts_->stores_lost || parts_->too_old.load() != nullptr;
+}
 
 bool application::uses_tls() const {
   return parts_->tls != nullptr;

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "actors/core/base/crc32c.hpp"
+#include "actors/core/model/command_set.hpp"
 #include "storage/descriptors/descriptor_reserve.hpp"
 
 namespace muster::storage {
@@ -100,9 +101,12 @@ result<void> make_directory(const fs::path& directory) {
   return sync_directory(parent);
 }
 
-result<descriptor> take_lock(const fs::path& path) {
-  descriptor fd{::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC,
-                       S_IRUSR | S_IWUSR)};
+result<descriptor> take_lock(const fs::path& path, bool read_only = false) {
+  const int mode = read_only ? O_RDONLY : O_RDWR | O_CREAT;
+  descriptor fd{::open(path.c_str(), mode | O_CLOEXEC, S_IRUSR | S_IWUSR)};
+  // A process that uses the directory would have created the file.
+  if (fd.get() < 0 && read_only && errno == ENOENT)
+    return fd;
   if (fd.get() < 0)
     return system_failure(path, "cannot open", errno);
   if (::flock(fd.get(), LOCK_EX | LOCK_NB) == 0)
@@ -150,13 +154,20 @@ std::string identity_head(std::uint32_t format) {
   return std::string(first_line) + "\nformat " + std::to_string(format) + "\n";
 }
 
+/// Uses the oldest format that can say it, so that older versions can open the
+/// directory for as long as that is safe.
 result<void> write_identity(const fs::path& directory, const identity& id,
-                            std::uint32_t format = data_dir::format_version) {
-  return write_small(directory, "IDENTITY",
-                     identity_head(format) + "node "
-                       + std::to_string(id.node.value) + "\ncluster "
-                       + id.cluster + "\npartitions "
-                       + std::to_string(id.partitions) + "\n");
+                            bool sealed = false) {
+  const auto format = id.command_set != 0 ? data_dir::command_set_format
+                      : sealed            ? data_dir::sealed_format
+                                          : data_dir::format_version;
+  auto text = identity_head(format) + "node " + std::to_string(id.node.value)
+              + "\ncluster " + id.cluster + "\npartitions "
+              + std::to_string(id.partitions) + "\n";
+  if (id.command_set != 0)
+    text += "command-set " + std::to_string(id.command_set) + "\nencrypted "
+            + (sealed ? "yes" : "no") + "\n";
+  return write_small(directory, "IDENTITY", text);
 }
 
 /// First line of a note: its checksum.
@@ -224,11 +235,11 @@ result<identity> read_identity(const fs::path& path) {
   std::uint64_t format = 0;
   if (!take_line(rest, "format", value) || !read_number(value, format))
     return broken("has no readable format line");
-  if (format > data_dir::sealed_format)
+  if (format > data_dir::command_set_format)
     return refuse(errc::failed_precondition, path,
                   "format " + std::to_string(format)
                     + " is newer than this program, which reads up to "
-                    + std::to_string(data_dir::sealed_format)
+                    + std::to_string(data_dir::command_set_format)
                     + "; run a newer version");
   if (format == 0)
     return broken("has the invalid format 0");
@@ -243,8 +254,21 @@ result<identity> read_identity(const fs::path& path) {
   if (!take_line(rest, "partitions", number) || !read_number(number, partitions)
       || partitions == 0 || partitions > partitions_max)
     return broken("has no readable partitions line");
+  std::uint64_t set = 0;
+  if (format == data_dir::command_set_format) {
+    if (!take_line(rest, "command-set", number) || !read_number(number, set)
+        || set == 0)
+      return broken("has no readable command-set line");
+    if (const auto fine = model::check_set(set, path.string() + ": the data");
+        !fine)
+      return std::unexpected(fine.error());
+    if (!take_line(rest, "encrypted", number)
+        || (number != "yes" && number != "no"))
+      return broken("has no readable encrypted line");
+  }
   if (!rest.empty())
-    return broken("has more lines than format 1 has");
+    return broken("has more lines than its format has");
+  id.command_set = static_cast<std::uint32_t>(set);
   id.cluster = value;
   id.partitions = static_cast<std::uint32_t>(partitions);
   return id;
@@ -317,7 +341,22 @@ result<void> check_owner(const data_dir_options& options, const fs::path& path,
 
 } // namespace
 
+result<data_dir> data_dir::open_read_only(const data_dir_options& options) {
+  auto lock = take_lock(options.directory / "LOCK", true);
+  if (!lock)
+    return std::unexpected(lock.error());
+  const auto path = options.directory / "IDENTITY";
+  auto id = read_identity(path);
+  if (!id)
+    return std::unexpected(id.error());
+  if (auto checked = check_owner(options, path, *id); !checked)
+    return std::unexpected(checked.error());
+  return data_dir{options.directory, std::move(*id), lock->release(), true};
+}
+
 result<data_dir> data_dir::open(const data_dir_options& options) {
+  if (options.read_only)
+    return open_read_only(options);
   const auto& directory = options.directory;
   if (auto made = make_directory(directory); !made)
     return std::unexpected(made.error());
@@ -391,24 +430,38 @@ result<bool> data_dir::is_sealed() const {
   const auto text = read_small(directory_ / "IDENTITY", identity_bytes_max);
   if (!text)
     return std::unexpected(text.error());
-  return text->starts_with(identity_head(sealed_format));
+  return text->starts_with(identity_head(sealed_format))
+         || text->ends_with("\nencrypted yes\n");
 }
 
 result<void> data_dir::mark_sealed() const {
-  return write_identity(directory_, owner_, sealed_format);
+  return write_identity(directory_, owner_, true);
 }
 
-data_dir::data_dir(std::filesystem::path directory, identity owner, int lock)
-  : directory_(std::move(directory)), owner_(std::move(owner)), lock_(lock) {}
+result<void> data_dir::mark_command_set(std::uint32_t set) const {
+  const descriptor_reserve at_hand;
+  const auto sealed = is_sealed();
+  if (!sealed)
+    return std::unexpected(sealed.error());
+  auto marked = owner_;
+  marked.command_set = set;
+  return write_identity(directory_, marked, *sealed);
+}
+
+data_dir::data_dir(std::filesystem::path directory, identity owner, int lock,
+                   bool read_only)
+  : directory_(std::move(directory)), owner_(std::move(owner)), lock_(lock),
+    read_only_(read_only) {}
 
 data_dir::data_dir(data_dir&& other) noexcept
   : directory_(std::move(other.directory_)), owner_(std::move(other.owner_)),
-    lock_(std::exchange(other.lock_, -1)) {}
+    lock_(std::exchange(other.lock_, -1)), read_only_(other.read_only_) {}
 
 data_dir& data_dir::operator=(data_dir&& other) noexcept {
   std::swap(directory_, other.directory_);
   std::swap(owner_, other.owner_);
   std::swap(lock_, other.lock_);
+  std::swap(read_only_, other.read_only_);
   return *this;
 }
 

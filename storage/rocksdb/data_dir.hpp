@@ -21,6 +21,9 @@ struct identity {
   std::string cluster;
   /// Into so many partitions configs are divided; a key's place follows from it.
   std::uint32_t partitions = 16;
+  /// The newest command set that its data had used when the file was read
+  /// (model/command_set.hpp), or 0.
+  std::uint32_t command_set = 0;
   bool operator==(const identity&) const = default;
 };
 
@@ -34,6 +37,8 @@ struct data_dir_options {
   std::optional<std::string> expected_cluster;
   /// If set, a directory with another number of partitions is refused.
   std::optional<std::uint32_t> expected_partitions;
+  /// Opens an existing directory without creating or changing any file.
+  bool read_only = false;
 };
 
 /// Layout: `IDENTITY` (text), `LOCK` (held while a process uses the directory)
@@ -51,6 +56,9 @@ public:
   /// The same with sealed values: programs that would take them for plain ones
   /// refuse it.
   static constexpr std::uint32_t sealed_format = 2;
+  /// Either of those, with data that needs a recorded command set. Only
+  /// IDENTITY differs. Versions that would skip such commands refuse it.
+  static constexpr std::uint32_t command_set_format = 3;
 
   /// Makes the directory (mode 0700) if it is not there, locks it, checks or
   /// writes its identity. Errors name the file and the reason:
@@ -80,10 +88,15 @@ public:
   /// Durable when it returns; a crash leaves the note before or this one.
   result<void> store_note(const std::string& name, std::string_view text) const;
 
-  /// Whether IDENTITY has `sealed_format`.
+  bool is_read_only() const noexcept { return read_only_; }
+
+  /// Whether IDENTITY says that values are sealed.
   result<bool> is_sealed() const;
   /// Durable when it returns, and for good.
   result<void> mark_sealed() const;
+  /// From now on, versions that lack this command set refuse the directory.
+  /// Durable when it returns. One thread at a time.
+  result<void> mark_command_set(std::uint32_t set) const;
 
   /// Where the log's database goes.
   std::filesystem::path database() const { return directory_ / "db"; }
@@ -91,11 +104,14 @@ public:
   std::filesystem::path tables() const { return directory_ / "tables"; }
 
 private:
-  data_dir(std::filesystem::path directory, identity owner, int lock);
+  data_dir(std::filesystem::path directory, identity owner, int lock,
+           bool read_only = false);
+  static result<data_dir> open_read_only(const data_dir_options& options);
 
   std::filesystem::path directory_;
   identity owner_;
   int lock_ = -1;
+  bool read_only_ = false;
 };
 
 } // namespace muster::storage

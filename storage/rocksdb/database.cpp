@@ -80,6 +80,12 @@ rocksdb::DBOptions database_options(rocksdb::Env* environment,
   // not parse is damage.
   options.wal_recovery_mode
     = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
+  if (chosen.data.read_only) {
+    options.create_if_missing = false;
+    options.create_missing_column_families = false;
+    // The torn end is still there, and wal_check found no record after it.
+    options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
+  }
   // Bounds what open table files keep in memory.
   options.max_open_files = chosen.open_files_max;
   options.max_file_opening_threads = 1;
@@ -169,7 +175,8 @@ database::open(const engine_options& options, const database_place& place) {
   auto* base = made->base_environment_ ? made->base_environment_.get()
                                        : rocksdb::Env::Default();
   const auto files = std::make_shared<wal_file_system>(base->GetFileSystem());
-  if (auto checked = check_wal_files(*files, directory); !checked)
+  const bool read_only = options.data.read_only;
+  if (auto checked = check_wal_files(*files, directory, !read_only); !checked)
     return std::unexpected(checked.error());
   made->environment_ = rocksdb::NewCompositeEnv(files);
 
@@ -191,12 +198,17 @@ database::open(const engine_options& options, const database_place& place) {
     {"raft_meta", log_options(cache, write_buffer)},
     {"state", of_state}};
   rocksdb::DB* db = nullptr;
-  const auto status
-    = rocksdb::DB::Open(database_options(made->environment_.get(), options, place),
-                        directory.string(), families, &made->handles_, &db);
+  const auto chosen = database_options(made->environment_.get(), options, place);
+  const auto status =
+      read_only ? rocksdb::DB::OpenForReadOnly(chosen, directory.string(),
+                                               families, &made->handles_, &db)
+                : rocksdb::DB::Open(chosen, directory.string(), families,
+                                    &made->handles_, &db);
   if (!status.ok())
     return failed(status, "open " + directory.string());
   made->db_.reset(db);
+  if (read_only)
+    return made;
 
   made->import_directory_ = directory / "import";
   const descriptor_reserve at_hand;

@@ -27,8 +27,8 @@ struct engine::parts {
                                              .must_exist = true,
                                              .keys = keys.get()});
            }),
-      tables(*state_base, options.row_cache_bytes) {
-    if (keys)
+      tables(*state_base, directory, options.row_cache_bytes) {
+    if (keys && !directory.is_read_only())
       sealing = std::make_unique<resealer>(resealer::parts{
         *options.sealing, directory, *keys, *notes, logs, *state_base});
   }

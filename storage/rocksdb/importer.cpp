@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/core/model/command_set.hpp"
 #include "storage/rocksdb/codec.hpp"
 #include "storage/rocksdb/state_store.hpp"
 
@@ -16,9 +17,9 @@ constexpr std::string_view import_action = "import tables";
 
 class file_importer : public raft::state_store::importer {
 public:
-  file_importer(const database& db, partition_id group,
+  file_importer(const database& db, command_set_marker& marker, partition_id group,
                 std::function<void()> taken_in)
-    : db_(db), group_(group), taken_in_(std::move(taken_in)),
+    : db_(db), marker_(marker), group_(group), taken_in_(std::move(taken_in)),
       values_(db.state_sealer()),
       // The defaults write through a mapping, where a full disk is a signal.
       writer_(rocksdb::EnvOptions{db.db().GetDBOptions()},
@@ -42,6 +43,12 @@ public:
     codec::state_key(key_, group_, table, key);
     if (key_ <= previous_)
       return fail(errc::invalid_argument, "imported rows are not in key order");
+    if (table == model::active_set_table) {
+      const auto set = model::read_active_set(value);
+      if (!set)
+        return std::unexpected(set.error());
+      command_set_ = *set;
+    }
     return checked(put(value));
   }
 
@@ -57,6 +64,8 @@ public:
       status = writer_.Finish();
     if (!status.ok())
       return failed(status, import_action);
+    if (auto marked = marker_.raise(command_set_); !marked)
+      return marked;
     rocksdb::IngestExternalFileOptions options;
     options.move_files = true;
     options.failed_move_fall_back_to_copy = true;
@@ -93,12 +102,14 @@ private:
   }
 
   const database& db_;
+  command_set_marker& marker_;
   partition_id group_;
   std::function<void()> taken_in_;
   sealer values_;
   rocksdb::SstFileWriter writer_;
   std::string path_;
   bool opened_ = false;
+  std::uint32_t command_set_ = 0;
   std::string key_;
   std::string previous_;
 };
@@ -106,9 +117,9 @@ private:
 } // namespace
 
 std::unique_ptr<raft::state_store::importer>
-make_importer(const database& db, partition_id group,
+make_importer(const database& db, command_set_marker& marker, partition_id group,
               std::function<void()> taken_in) {
-  return std::make_unique<file_importer>(db, group, std::move(taken_in));
+  return std::make_unique<file_importer>(db, marker, group, std::move(taken_in));
 }
 
 } // namespace muster::storage

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/core/model/command_set.hpp"
 #include "actors/core/model/memory/value_row.hpp"
 #include "storage/overlay.hpp"
 #include "storage/rocksdb/codec.hpp"
@@ -150,7 +151,8 @@ private:
 
 class rocksdb_batch : public overlay_batch {
 public:
-  rocksdb_batch(const database& db, row_cache& last) : db_(db), last_(last) {}
+  rocksdb_batch(const database& db, command_set_marker& marker, row_cache& last)
+      : db_(db), marker_(marker), last_(last) {}
 
 private:
   std::unique_ptr<state_reader> committed(partition_id group) override {
@@ -159,6 +161,8 @@ private:
 
   /// In the order of keys, which the memory table likes.
   result<void> write(const all_changes& changed) override {
+    if (auto done = mark_directory(changed); !done)
+      return done;
     rocksdb::WriteBatch writes;
     auto values = db_.state_sealer();
     auto status = rocksdb::Status::OK();
@@ -173,6 +177,20 @@ private:
       return failed(status, "commit to the tables");
     for (const auto& [group, changes] : changed)
       remember(group, changes);
+    return {};
+  }
+
+  result<void> mark_directory(const all_changes& changed) {
+    for (const auto& [_, changes] : changed)
+      for (const auto& [row, value] : changes.rows.rows()) {
+        if (row.first != model::active_set_table || !value)
+          continue;
+        const auto set = model::read_active_set(*value);
+        if (!set)
+          return std::unexpected(set.error());
+        if (auto done = marker_.raise(*set); !done)
+          return done;
+      }
     return {};
   }
 
@@ -210,6 +228,7 @@ private:
   }
 
   const database& db_;
+  command_set_marker& marker_;
   row_cache& last_;
   /// Kept for its memory.
   std::string key_;
@@ -288,6 +307,16 @@ private:
 
 } // namespace
 
+result<void> command_set_marker::raise(std::uint32_t set) {
+  const std::lock_guard lock{mutex_};
+  if (set <= set_)
+    return {};
+  auto done = directory_.mark_command_set(set);
+  if (done)
+    set_ = set;
+  return done;
+}
+
 result<raft::log_position> state_store::applied(partition_id group) {
   return applied_at(db_, {}, group);
 }
@@ -329,7 +358,7 @@ state_store::finding state_store::peek(partition_id group, table_id table,
 
 std::unique_ptr<raft::state_store::batch>
 state_store::begin() {
-  return std::make_unique<rocksdb_batch>(db_, last_);
+  return std::make_unique<rocksdb_batch>(db_, marker_, last_);
 }
 
 result<void> state_store::flush() {
@@ -364,7 +393,7 @@ state_store::export_group(partition_id group) {
 
 std::unique_ptr<raft::state_store::importer>
 state_store::import_group(partition_id group) {
-  return make_importer(db_, group, [this, group] { last_.clear(group); });
+  return make_importer(db_, marker_, group, [this, group] { last_.clear(group); });
 }
 
 result<void> state_store::drop_group(partition_id group) {

@@ -1,7 +1,10 @@
 #pragma once
 
+#include <atomic>
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 
 #include "actors/core/raft/ports.hpp"
 #include "actors/core/raft/quick_reader.hpp"
@@ -9,6 +12,23 @@
 #include "storage/rocksdb/row_cache.hpp"
 
 namespace muster::storage {
+
+/// Copies the newest active command set of all partitions to IDENTITY, where
+/// every version looks before it opens the databases. Any thread.
+class command_set_marker {
+public:
+  explicit command_set_marker(const data_dir& directory)
+      : directory_(directory), set_(directory.owner().command_set) {}
+
+  std::uint32_t get() const { return set_; }
+  /// Call this before tables that need the set are written.
+  result<void> raise(std::uint32_t set);
+
+private:
+  const data_dir& directory_;
+  std::mutex mutex_;
+  std::atomic<std::uint32_t> set_;
+};
 
 /// The tables of all groups in the column family `state`. Contract and threads:
 /// ports.hpp. Borrows the database.
@@ -18,9 +38,11 @@ namespace muster::storage {
 /// the effects of a batch with its applied position, or neither.
 class state_store : public raft::state_store, public raft::quick_reader {
 public:
-  state_store(const database& db, std::size_t cached_bytes_max)
-    : db_(db), last_(cached_bytes_max) {}
+  state_store(const database& db, const data_dir& directory,
+              std::size_t cached_bytes_max)
+    : db_(db), marker_(directory), last_(cached_bytes_max) {}
 
+  std::uint32_t active_command_set() const override { return marker_.get(); }
   result<raft::log_position> applied(partition_id group) override;
   std::unique_ptr<state_reader> reader(partition_id group) override;
   finding peek(partition_id group, table_id table, std::string_view key,
@@ -38,6 +60,7 @@ public:
 
 private:
   const database& db_;
+  command_set_marker marker_;
   mutable row_cache last_;
 };
 
@@ -47,7 +70,7 @@ private:
 /// so an interrupted import leaves nothing. `taken_in` is called when the rows
 /// have changed.
 std::unique_ptr<raft::state_store::importer>
-make_importer(const database& db, partition_id group,
+make_importer(const database& db, command_set_marker& marker, partition_id group,
               std::function<void()> taken_in);
 
 } // namespace muster::storage

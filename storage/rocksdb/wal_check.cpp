@@ -153,7 +153,8 @@ struct torn_file {
 } // namespace
 
 result<void> check_wal_files(rocksdb::FileSystem& files,
-                             const std::filesystem::path& directory) {
+                             const std::filesystem::path& directory,
+                             bool cuts_torn_end) {
   if (!files.FileExists(directory.string(), {}, nullptr).ok())
     return {};
   const auto logs = find_logs(files, directory);
@@ -173,7 +174,7 @@ result<void> check_wal_files(rocksdb::FileSystem& files,
     if (data->find_first_not_of('\0', end.whole) != std::string::npos)
       torn = {path, end.whole};
   }
-  return torn ? cut(files, torn->path, torn->whole) : result<void>{};
+  return torn && cuts_torn_end ? cut(files, torn->path, torn->whole) : result<void>{};
 }
 
 } // namespace muster::storage

@@ -24,6 +24,7 @@ namespace muster::storage {
 ///
 /// Record format: https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format
 result<void> check_wal_files(rocksdb::FileSystem& files,
-                             const std::filesystem::path& directory);
+                             const std::filesystem::path& directory,
+                             bool cuts_torn_end = true);
 
 } // namespace muster::storage

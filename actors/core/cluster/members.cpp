@@ -6,6 +6,7 @@
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/invariant.hpp"
+#include "actors/core/model/command_set.hpp"
 
 namespace muster::cluster {
 
@@ -29,9 +30,20 @@ result<void> check_all_apply(const member_list& members,
   const member* unknown = nullptr;
   for (const auto& m : members.all) {
     // The first release reports no set, and applies the first one.
-    if (m.id == members.self || m.state == member_state::down
-        || std::max(m.command_set, 1U) >= command_set)
+    if (m.id == members.self || std::max(m.command_set, 1U) >= command_set)
       continue;
+    if (m.state == member_state::down) {
+      // Using a recorded set ends the upgrade for good: the member could not
+      // return with its version, and no other member could go back to it.
+      if (command_set >= model::first_recorded_set
+          && (m.boot != 0 || m.command_set != 0))
+        return fail(errc::failed_precondition,
+                    "member " + m.address()
+                        + " is down, and its version does not support this "
+                          "write: remove the member, or update it first",
+                    error_reason::member_too_old);
+      continue;
+    }
     if (m.boot != 0)
       return fail(errc::failed_precondition,
                   "member " + m.address() + " runs version " + m.version

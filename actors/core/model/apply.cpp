@@ -57,10 +57,16 @@ void remember(const std::string& key, const outcome& result,
 }
 
 applied dispatch(const apply_step& step, const pb::Command& command) {
-  if (auto done = domains::apply(step, command))
-    return std::move(*done);
-  return step.refuse(errc::unimplemented,
-                     "unknown command type; this node may need an upgrade");
+  auto done = domains::apply(step, command);
+  if (!done)
+    done = step.refuse(errc::unimplemented, "the command has no body");
+  // Only this rare path pays for parsing the body a second time.
+  if (done->result.code == errc::unimplemented)
+    if (const auto known = check_known(command); !known)
+      return step.refuse(known.error());
+  if (command.command_set() >= first_recorded_set)
+    activate_set(step.state, command.command_set());
+  return std::move(*done);
 }
 
 } // namespace
@@ -68,13 +74,16 @@ applied dispatch(const apply_step& step, const pb::Command& command) {
 applied apply(const pb::Command& command, partition_id partition,
               log_index index, state_writer& state) {
   const apply_step step{command.time_ms(), partition, index, state};
+  if (const auto fine = check_set(command.command_set(), "the command"); !fine)
+    return step.refuse(fine.error());
   if (command.sequence() == 0)
     return dispatch(step, command);
   const auto key = dedupe_key(command.client(), command.sequence());
   if (auto known = dedupe_table::get(state, key))
     return {to_outcome(std::move(*known)), {}};
   auto out = dispatch(step, command);
-  remember(key, out.result, state);
+  if (out.result.reason != error_reason::newer_command_set)
+    remember(key, out.result, state);
   return out;
 }
 

@@ -107,6 +107,9 @@ struct applied {
 /// is `ok` with `existed` false. A formal version's end leaves the grays in
 /// force.
 ///
+/// If the outcome has the reason `newer_command_set`, nothing was written, and
+/// the caller must not go on to the next entry (command_set.hpp).
+///
 /// Deterministic: equal tables, command, partition and index give equal tables,
 /// outcome and events on every replica; no time, no randomness, no address and
 /// no map order enters. A command that cannot be applied changes nothing and

@@ -15,6 +15,8 @@ result<void> missing(const char* what) {
 }
 
 result<void> check_command(const pb::Command& command) {
+  if (auto known = check_set(command.command_set(), "the write"); !known)
+    return known;
   const auto fine = domains::check(command);
   if (!fine)
     return missing("body of the command");
@@ -28,10 +30,6 @@ result<void> check_command(const pb::Command& command) {
   return body->message_type() != nullptr
              ? check_texts(access.GetMessage(command, body))
              : result<void>{};
-}
-
-std::uint32_t command_set(const pb::Command& command) {
-  return domains::command_set(command);
 }
 
 } // namespace muster::model

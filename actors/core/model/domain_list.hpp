@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/model/apply_step.hpp"
+#include "actors/core/model/command_set.hpp"
 #include "actors/core/model/packed.hpp"
 #include "actors/core/model/row_differences.hpp"
 #include "actors/core/model/row_recorder.hpp"
@@ -181,9 +182,10 @@ private:
   static bool on_command(packed_command<Number, Body> /*kind*/,
                          const Command& command, const F& f) {
     const auto body = unpack<Body>(Number, command);
-    if (body)
-      f(*body);
-    return body.has_value();
+    if (!body || has_unknown_variant(*body))
+      return false;
+    f(*body);
+    return true;
   }
 
   template <class One, std::uint32_t Number, class Body, class Into,

@@ -117,6 +117,10 @@ public:
 
   virtual std::unique_ptr<state_reader> reader(partition_id group) = 0;
 
+  /// The newest command set that was ever active in these tables
+  /// (model/command_set.hpp); 0 if none, or if the store does not track it.
+  virtual std::uint32_t active_command_set() const { return 0; }
+
   /// Changes on top of the current tables, of one group or several: committing
   /// them together costs little more than committing one.
   class batch {

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <vector>
@@ -74,6 +75,9 @@ struct node_handles {
   std::atomic<bool> stores_work{true};
   /// Meanwhile, this actor rejects writes with the reason (store_recovery.hpp).
   api::handle_cell<api::replica_actor> refuser;
+  /// Ends the process, because its version is too old for the data. It is set
+  /// before the first actor starts, and may be null.
+  std::function<void(const error&)> stop_for_upgrade;
   /// The metrics of these actors.
   node_figures figures;
 

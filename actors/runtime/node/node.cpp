@@ -71,6 +71,7 @@ struct node::impl {
                 [this] { return handles.namespaces.load(); }},
         system(configured(config, options)) {
     context.watches = &watches;
+    handles.stop_for_upgrade = [this](const error& why) { too_old(why); };
     context.naming_ready = [this] { ready(naming_up); };
     context.accounts_ready = [this] { ready(accounts_up); };
     context.catalog_ready = [this] { ready(catalog_up); };
@@ -143,7 +144,7 @@ struct node::impl {
     const auto now = state.load();
     if (now != api::node_state::serving)
       return now;
-    if (context.outsider.load() || share.is_outdated.load()
+    if (is_too_old.load() || context.outsider.load() || share.is_outdated.load()
         || !handles.views[0].is_here())
       return api::node_state::starting;
     return handles.stores_work && (parts_up.load() & partitions_up) != 0
@@ -189,6 +190,16 @@ struct node::impl {
     api::tallies().store_stops.add();
     handles.stores_work = false;
     caf::anon_send(recovery_actor, store_stopped{});
+  }
+
+  void too_old(const error& why) {
+    if (is_too_old.exchange(true))
+      return;
+    if (options.needs_upgrade)
+      options.needs_upgrade(why);
+    const std::lock_guard lock(serving_mutex);
+    has_reported_too_old = true;
+    serving.notify_all();
   }
 
   /// Records that one readiness condition is met.
@@ -241,7 +252,9 @@ struct node::impl {
   std::atomic<unsigned> closed_by{0}; ///< bits of `import_source`
   std::atomic<api::node_state> state{api::node_state::starting};
   std::atomic<unsigned> parts_up{0};
+  std::atomic<bool> is_too_old{false};
   mutable std::mutex serving_mutex;
+  bool has_reported_too_old = false; ///< guarded by `serving_mutex`
   mutable std::condition_variable serving;
   node_context context;
   job_registry jobs{handles, context.time};
@@ -324,9 +337,11 @@ result<void> node::start() {
 
 bool node::wait_serving(milliseconds at_most) const {
   std::unique_lock lock(impl_->serving_mutex);
-  return impl_->serving.wait_for(lock, at_most, [this] {
-    return impl_->current_state() == api::node_state::serving;
+  const bool has_ended = impl_->serving.wait_for(lock, at_most, [this] {
+    return impl_->has_reported_too_old
+           || impl_->current_state() == api::node_state::serving;
   });
+  return has_ended && !impl_->has_reported_too_old;
 }
 
 void node::keep_closed(bool closed, import_source by) {

@@ -51,6 +51,9 @@ struct node_options {
   /// Called, by any thread, when the stores stopped and only a new start of the
   /// process can bring them back.
   std::function<void(const error&)> stores_lost;
+  /// Called once, by any thread, when the node meets a command or a snapshot
+  /// that needs a newer version. The owner must then stop the node.
+  std::function<void(const error&)> needs_upgrade;
 };
 
 /// What a new cluster imports before it opens.
@@ -74,7 +77,8 @@ public:
   /// `unavailable` if the cluster port cannot be had.
   result<void> start();
 
-  /// Blocks until the node serves; false if it did not within `at_most`.
+  /// Blocks until the node serves; false if it did not within `at_most`, or
+  /// if it needs an upgrade.
   bool wait_serving(milliseconds at_most) const;
 
   /// While true, clients are told that the node is starting; `wait_serving` and

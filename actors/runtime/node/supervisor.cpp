@@ -344,7 +344,8 @@ state_worker_parts worker_parts(node_context& context, node_handles& handles,
               [&h](compare_tables what) {
                 if (const auto to = h.comparer.load())
                   caf::anon_send(to, std::move(what));
-              }};
+              },
+          .stop_for_upgrade = h.stop_for_upgrade};
 }
 
 caf::actor spawn_supervisor(caf::actor_system& system, supervisor_parts parts) {

@@ -435,6 +435,12 @@ result<void> check_hello(const pb::PeerHello& theirs, const pb::PeerHello& own,
       && theirs.cluster() != own.cluster())
     return refuse(self + " and " + other + " are in different clusters ("
                   + own.cluster() + " and " + theirs.cluster() + ")");
+  // A released version would skip the commands that it does not know.
+  if (theirs.command_set() < own.active_command_set())
+    return refuse(other + " runs version " + theirs.version()
+                  + ", which does not support the data on " + self
+                  + " (command set " + std::to_string(own.active_command_set())
+                  + "); upgrade it to version " + own.version());
   const auto* member = known != nullptr ? cluster::find(*known, from) : nullptr;
   if (member != nullptr && !member->incarnation().empty()
       && member->incarnation() != theirs.incarnation())
@@ -475,7 +481,7 @@ peer_parts peers_of(const supervisor_parts& parts) {
   const auto hello = [self = parts.self, partitions = parts.partitions,
                       incarnation = parts.cluster->incarnation, known,
                       address = cluster::address_of(parts.cluster->self),
-                      security = parts.cluster->security,
+                      security = parts.cluster->security, &tables = parts.tables,
                       &context = parts.context, facts = parts.own_facts] {
     const auto now = facts();
     pb::PeerHello out;
@@ -504,6 +510,7 @@ peer_parts peers_of(const supervisor_parts& parts) {
     *out.mutable_address() = address;
     out.set_compares(now.compares);
     out.set_command_set(now.command_set);
+    out.set_active_command_set(tables.active_command_set());
     out.set_applied(now.applied.value);
     *out.mutable_security() = security;
     out.set_time_ms(to_unix_ms(context.time.wall()));

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/model/command_set.hpp"
 #include "actors/runtime/raft/member.hpp"
 #include "actors/trace/commands.hpp"
 #include "actors/trace/propagation.hpp"
@@ -183,7 +184,7 @@ private:
   /// Asked twice, it is done once.
   std::shared_ptr<passed_write>
   named(const std::shared_ptr<const pb::Command>& command, reply to) {
-    auto copy = std::make_shared<pb::Command>(*command);
+    auto copy = std::make_shared<pb::Command>(*model::with_command_set(command));
     copy->set_client(parts_.client);
     copy->set_sequence(++number_);
     trace::span traced(trace::context_of(*copy), "forward to leader",

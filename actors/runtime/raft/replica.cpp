@@ -222,6 +222,7 @@ replica_state::take(std::shared_ptr<const pb::Command> command, bool by_other,
                      by_other ? trace::kind::server : trace::kind::internal);
   if (traced)
     command = trace::with_context(std::move(command), traced.context());
+  command = model::with_command_set(std::move(command));
   auto payload =
       std::make_shared<const std::string>(command->SerializeAsString());
   if (collected_.size() + waiting_.size() >= parts_->proposals_max

@@ -6,6 +6,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/raft/members.hpp"
 #include "actors/core/raft/snapshot_stream.hpp"
 #include "actors/runtime/base/accept.hpp"
@@ -73,6 +74,7 @@ private:
   offer_answer begin(const offered& o);
   void took(const pull_again& which, const std::string& part);
   void failed(const pull_again& which, const error& why);
+  void discard(partition_id partition, error why);
   void hand_over(transfer& t);
   void end(partition_id partition, const std::string& how);
   /// Null if that is not the transfer of its group any more.
@@ -200,7 +202,7 @@ void snapshot_receiver_state::took(const pull_again& which,
   if (!t->parts.complete())
     pull(which);
   if (const auto written = t->parts.fill(*t->rows); !written)
-    end(which.partition, "cannot be written: " + written.error().message);
+    discard(which.partition, written.error());
   else if (t->parts.complete())
     hand_over(*t);
 }
@@ -215,6 +217,17 @@ void snapshot_receiver_state::failed(const pull_again& which,
     end(which.partition, "was aborted: " + why.message);
   else
     self_->delayed_send(self_, parts_->settings.retry_every, which);
+}
+
+/// Pulling a snapshot of a newer version again would never succeed.
+void snapshot_receiver_state::discard(partition_id partition, error why) {
+  end(partition, "cannot be written: " + why.message);
+  const auto& stop = parts_->handles.stop_for_upgrade;
+  if (why.reason != error_reason::newer_command_set || !stop)
+    return;
+  why.message.insert(0, "partition " + std::to_string(partition.value)
+                            + ": cannot install the leader's snapshot: ");
+  stop(why);
 }
 
 void snapshot_receiver_state::hand_over(transfer& t) {

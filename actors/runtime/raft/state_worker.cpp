@@ -16,6 +16,7 @@
 
 #include "actors/api/actor_runner.hpp"
 #include "actors/api/burst.hpp"
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/config/finder.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/config/queries.hpp"
@@ -126,6 +127,7 @@ private:
   result<void> apply_entries(pending& to, partition_id partition,
                              const std::vector<raft::entry>& entries,
                              std::vector<waiting_proposal>& waiting);
+  void halt(partition_id partition, const model::outcome& why);
   result<void> finish(pending& all);
   result<void> compare(pending& to, partition_id partition,
                        raft::log_position at, const pb::CompareTables& asked);
@@ -146,6 +148,8 @@ private:
   std::unordered_map<partition_id, config::finder> finders_;
   /// Nothing is written to these partitions until their next replica starts.
   std::unordered_set<partition_id> dropped_;
+  /// The next entry of these partitions needs a newer version.
+  std::unordered_set<partition_id> halted_;
 };
 
 /// The command had no effect, because another leader's entry replaced it.
@@ -236,7 +240,7 @@ result<void> state_worker_state::apply(pending& to, apply_work& work) {
 result<void> state_worker_state::catch_up(pending& to, partition_id partition,
                                           log_index upto) {
   std::vector<waiting_proposal> nobody;
-  while (applied_[partition].index < upto) {
+  while (applied_[partition].index < upto && !halted_.contains(partition)) {
     auto entries =
         parts_->logs.read(partition, applied_[partition].index.next(),
                           upto.next(), catch_up_bytes);
@@ -258,12 +262,15 @@ result<void>
 state_worker_state::apply_entries(pending& to, partition_id partition,
                                   const std::vector<raft::entry>& entries,
                                   std::vector<waiting_proposal>& waiting) {
-  if (entries.empty())
+  if (entries.empty() || halted_.contains(partition))
     return {};
   auto& rows = to.batch->of(partition);
   auto& finder = finders_[partition];
   auto next = waiting.begin();
+  auto last = applied_[partition];
   for (const auto& e : entries) {
+    const auto previous =
+        std::exchange(last, raft::log_position{e.term, e.index});
     for (; next != waiting.end() && next->at.index <= e.index
            && next->at != raft::log_position{e.term, e.index};
          ++next)
@@ -277,6 +284,11 @@ state_worker_state::apply_entries(pending& to, partition_id partition,
     const auto& command = awaited ? *next->command : parsed;
     trace::span traced(trace::context_of(command), "apply");
     auto done = finder.apply(command, partition, e.index, rows);
+    if (done.result.reason == error_reason::newer_command_set) {
+      halt(partition, done.result);
+      last = previous;
+      break;
+    }
     if (traced) {
       for (auto& each : done.events)
         each.trace = traced.context();
@@ -293,10 +305,20 @@ state_worker_state::apply_entries(pending& to, partition_id partition,
           !fine)
         return fine;
   }
-  const raft::log_position last{entries.back().term, entries.back().index};
   to.batch->set_applied(partition, last);
   applied_[partition] = last;
   return {};
+}
+
+void state_worker_state::halt(partition_id partition,
+                              const model::outcome& why) {
+  halted_.insert(partition);
+  auto cause = why.to_error();
+  cause.message.insert(0, "partition " + std::to_string(partition.value)
+                              + ": cannot apply log entry "
+                              + std::to_string(why.index.value) + ": ");
+  if (parts_->stop_for_upgrade)
+    parts_->stop_for_upgrade(cause);
 }
 
 /// All members compare their tables as of this entry, however they batch. So

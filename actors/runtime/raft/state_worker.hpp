@@ -125,6 +125,9 @@ struct state_worker_parts {
   std::function<void(partition_id, log_index)> advanced{};
   /// Receives a group's tables as of a comparison entry.
   std::function<void(compare_tables)> compare{};
+  /// Reports a committed command that needs a newer version. Nothing more is
+  /// applied to its partition.
+  std::function<void(const error&)> stop_for_upgrade{};
   /// Whether the actor has its own thread, because its stores block. False in
   /// simulations.
   bool detached = true;

@@ -88,13 +88,15 @@ result<std::unique_ptr<seals>> seals::open(const data_dir& directory,
     return fail(errc::failed_precondition,
                 "the data directory is encrypted, and "
                 "config.encryption.key-file is not set");
-  if (!ring)
+  if (!ring || (directory.is_read_only() && !*text))
     return std::unique_ptr<seals>{};
   auto found = *text ? parse_note(**text, *ring)
                      : result<note>(note{sealing::draw_salt(), {{}, true}});
   if (!found)
     return std::unexpected(found.error());
   std::unique_ptr<seals> made{new seals(found->salt, found->in_use)};
+  if (directory.is_read_only())
+    return made;
   auto done = made->add(directory, *ring);
   if (done && !*marked)
     done = directory.mark_sealed();

@@ -98,7 +98,7 @@ TEST_CASE("an IDENTITY that is newer or does not parse is refused") {
     errc code;
   };
   const row rows[] = {
-    {"newer", head + "format 3\nanything else\n", errc::failed_precondition},
+    {"newer", head + "format 4\nanything else\n", errc::failed_precondition},
     {"empty", "", errc::data_loss},
     {"other file", "hello\n", errc::data_loss},
     {"no format", head, errc::data_loss},

@@ -1,5 +1,7 @@
 #include "actors/core/model/catalog/domain.hpp"
 
+#include <algorithm>
+
 #include "actors/core/model/catalog/changes.hpp"
 #include "actors/core/model/catalog/documents.hpp"
 #include "actors/core/model/catalog/hosts.hpp"
@@ -34,6 +36,12 @@ applied apply_batch(const apply_step& step, const pb::CatalogBatch& batch) {
   }
   draft.write_to(step.state);
   return out;
+}
+
+bool has_unknown_catalog_change(const pb::CatalogChange& change) {
+  return has_unknown_variant(change)
+         || std::ranges::any_of(change.batch().changes(),
+                                has_unknown_catalog_change);
 }
 
 applied end_session_on_host(const apply_step& step,
@@ -80,8 +88,10 @@ applied catalog::apply_change(const apply_step& step,
 
 result<void> catalog_domain::check(const std::string& change) {
   pb::CatalogChange parsed;
-  if (!parsed.ParseFromString(change)
-      || parsed.what_case() == pb::CatalogChange::WHAT_NOT_SET)
+  const bool is_parsed = parsed.ParseFromString(change);
+  if (is_parsed && has_unknown_catalog_change(parsed))
+    return fail(errc::unimplemented, "unknown change type");
+  if (!is_parsed || parsed.what_case() == pb::CatalogChange::WHAT_NOT_SET)
     return missing("change of the catalog");
   return {};
 }
@@ -91,6 +101,9 @@ applied catalog_domain::apply(const apply_step& step,
   pb::CatalogChange parsed;
   if (!parsed.ParseFromString(change))
     return step.refuse(errc::invalid_argument, "malformed catalog change");
+  // The replica stops at such an entry, so it must not write anything.
+  if (has_unknown_catalog_change(parsed))
+    return step.refuse(errc::unimplemented, "unknown change type");
   if (step.index.value % forget_every == 0)
     catalog::forget_old_keys(step);
   return catalog::apply_change(step, parsed);

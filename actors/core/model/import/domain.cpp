@@ -296,6 +296,8 @@ result<void> import_domain::check(const std::string& bytes) {
 
 applied import_domain::apply(const apply_step& step, const std::string& bytes) {
   auto one = parse(bytes);
+  if (has_unknown_variant(one))
+    return step.refuse(errc::unimplemented, "unknown record type");
   auto said = judge(step.state, one);
   // This check is not in `judge`, because a dry run has not added the user.
   if (writes(said) && one.has_role()
