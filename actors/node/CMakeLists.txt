@@ -33,7 +33,7 @@ muster_library(muster_application PCH node BATCH 10 SOURCES accounts.cpp address
   monitoring/access_files.cpp monitoring/process_metrics.cpp
   node_metrics.cpp oidc.cpp resources.cpp startup_signals.cpp
   own_data.cpp reload.cpp run.cpp tracing.cpp
-  recovery/commands.cpp recovery/partitions.cpp)
+  recovery/commands.cpp recovery/partitions.cpp recovery/sources.cpp)
 target_link_libraries(muster_application
   PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
   PRIVATE muster_frontend_jobs muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound

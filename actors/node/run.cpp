@@ -225,10 +225,10 @@ int run(int argc, char** argv, storage::environment_factory environment) {
     case start_mode::check_config:
       return check(*loaded);
     case start_mode::recovery_report:
-      return print_outcome(recovery::report(loaded->values));
+      return print_outcome(recovery::report(loaded->values, loaded->recovery_sources));
     case start_mode::force_new_cluster:
       return print_outcome(
-          recovery::force_new_cluster(loaded->values, loaded->text));
+          recovery::force_new_cluster(loaded->values, loaded->text, loaded->recovery_sources));
     case start_mode::reset_password:
       return print_outcome(
           recovery::reset_password(loaded->values, loaded->text));

@@ -17,9 +17,11 @@
 
 #include "actors/accounts/passwords.hpp"
 #include "actors/core/cluster/record.hpp"
+#include "actors/core/raft/most_complete.hpp"
 #include "actors/node/encryption.hpp"
 #include "actors/node/own_data.hpp"
 #include "actors/node/recovery/partitions.hpp"
+#include "actors/node/recovery/sources.hpp"
 #include "actors/node/security/password_reset.hpp"
 #include "storage/rocksdb/engine.hpp"
 
@@ -33,7 +35,12 @@ constexpr std::size_t generated_password_length = 16;
 struct survivor {
   std::unique_ptr<storage::engine> stores;
   pb::MembershipRecord record;
+  /// `highest` covers the sources too.
   std::vector<replica_survey> replicas;
+  std::vector<source_directory> sources;
+  /// For each partition, the index of the source with the most complete
+  /// replica, or nullopt if that is this directory's.
+  std::vector<std::optional<std::size_t>> chosen;
   /// These describe the directory before any attempt to recover it.
   std::string cluster_id, report;
   bool is_interrupted = false;
@@ -81,22 +88,31 @@ std::string table_row(const std::vector<std::string>& cells) {
   return out + "\n";
 }
 
-std::string describe_losses(const std::vector<replica_survey>& replicas) {
+std::string describe_losses(const std::vector<replica_survey>& replicas,
+                            bool has_sources) {
   using enum replica_survey::state;
   std::string out;
-  const auto explain = [&](replica_survey::state found, const char* meaning) {
+  const auto explain = [&](replica_survey::state found,
+                           const std::string& meaning) {
     const auto count =
         std::ranges::count(replicas, found, &replica_survey::found);
     if (count > 0)
       out += std::to_string(count) + " of " + std::to_string(replicas.size())
              + " partitions " + meaning + "\n";
   };
+  const std::string owner = has_sources ? "the chosen member" : "this member";
   explain(voter, "may be behind: the other members may have acknowledged "
-                 "writes that this one never received.");
-  explain(outdated, "are outdated: this member was receiving or giving up its "
-                    "replica, which may lack many writes.");
-  explain(missing, "are missing: this member has no replica of them, and they "
-                   "are EMPTY in the new cluster.");
+                 "writes that "
+                     + owner + " never received.");
+  explain(outdated, "are outdated: " + owner
+                        + " was receiving or giving up its replica, which may "
+                          "lack many writes.");
+  explain(missing, std::string("are missing: ")
+                       + (has_sources ? "none of these directories has a"
+                                      : "this member has no")
+                       + " replica of them, and they are EMPTY in the new "
+                         "cluster. If other members survived, pass their data "
+                         "directories with --recover-from.");
   if (replicas.front().found == missing)
     out += "Partition 0 is missing: the new cluster has no accounts, "
            "namespaces, or Consul and Apollo data.\n";
@@ -105,23 +121,40 @@ std::string describe_losses(const std::vector<replica_survey>& replicas) {
 
 std::string describe_survivor(const survivor& found) {
   const auto self = found.stores->owner().node;
+  const bool has_sources = !found.sources.empty();
   std::string out = "Cluster: " + found.record.id() + "\n";
   for (const auto& each : found.record.members())
     out += "Member:  "
            + cluster::address_text(each.address().host(),
                                    each.address().http_port())
            + (each.node() == self.value ? " (this data directory)\n" : "\n");
-  out += "\n" + table_row({"PARTITION", "STATE", "TERM", "INDEX", "UNAPPLIED"});
-  for (const auto& each : found.replicas)
-    out += table_row(
-        {std::to_string(each.partition.value), describe_state(each.found),
-         std::to_string(each.last.term.value),
-         std::to_string(each.last.index.value),
-         std::to_string(each.last.index.value - each.applied.value)});
-  return out + "\n" + describe_losses(found.replicas);
+  for (const auto& each : found.sources)
+    out += "Source:  " + each.path + " (" + each.member + ")\n";
+  const auto add_row = [&](std::vector<std::string> cells, std::string from) {
+    if (has_sources)
+      cells.push_back(std::move(from));
+    out += table_row(cells);
+  };
+  out += "\n";
+  add_row({"PARTITION", "STATE", "TERM", "INDEX", "UNAPPLIED"}, "FROM");
+  auto best = found.replicas;
+  for (std::size_t p = 0; p < best.size(); ++p) {
+    auto& each = best[p];
+    std::string from = "this directory";
+    if (const auto source = found.chosen[p]) {
+      each = found.sources[*source].replicas[p];
+      from = found.sources[*source].path;
+    }
+    add_row({std::to_string(p), describe_state(each.found),
+             std::to_string(each.last.term.value),
+             std::to_string(each.last.index.value),
+             std::to_string(each.last.index.value - each.applied.value)},
+            each.found == replica_survey::state::missing ? "-" : from);
+  }
+  return out + "\n" + describe_losses(best, has_sources);
 }
 
-result<std::unique_ptr<storage::engine>> open_stopped(const settings& s) {
+result<storage::engine_options> options_of_stopped(const settings& s) {
   if (const auto fine = check_directory(s.storage.data_dir); !fine)
     return std::unexpected(fine.error());
   storage::engine_options options;
@@ -130,14 +163,47 @@ result<std::unique_ptr<storage::engine>> open_stopped(const settings& s) {
   if (!sealing)
     return std::unexpected(sealing.error());
   options.sealing = std::move(*sealing);
-  auto opened = storage::engine::open(options);
-  if (!opened && opened.error().code == errc::unavailable)
-    opened.error().message += ". Stop the node first";
-  return opened;
+  return options;
 }
 
-result<survivor> open_survivor(const settings& s) {
-  auto stores = open_stopped(s);
+/// Also reads the logs that will be replayed, so that a recovery which cannot
+/// finish never begins.
+result<void> choose_replicas(survivor& found) {
+  for (auto& own : found.replicas) {
+    const auto p = own.partition.value;
+    std::vector<raft::replica_extent> all{{own.last, own.applied}};
+    for (const auto& source : found.sources) {
+      const auto& other = source.replicas[p];
+      all.push_back({other.last, other.applied});
+      own.highest = {std::max(own.highest.term, other.highest.term),
+                     std::max(own.highest.index, other.highest.index)};
+    }
+    const auto best = raft::most_complete(all);
+    auto& chosen = found.chosen.emplace_back();
+    if (best > 0)
+      chosen = best - 1;
+    if (!chosen) {
+      if (auto fine = check_replay(found.stores->logs(), own); !fine)
+        return fine;
+      continue;
+    }
+    const auto& from = found.sources[*chosen];
+    if (const auto fine = check_replay(from.stores->logs(), from.replicas[p]);
+        !fine)
+      return fail(fine.error().code,
+                  "--recover-from " + from.path + ": " + fine.error().message);
+  }
+  return {};
+}
+
+result<survivor> open_survivor(const settings& s,
+                               const std::vector<std::string>& source_paths) {
+  auto options = options_of_stopped(s);
+  if (!options)
+    return std::unexpected(options.error());
+  auto stores = storage::engine::open(*options);
+  if (!stores && stores.error().code == errc::unavailable)
+    stores.error().message += ". Stop the node first";
   if (!stores)
     return std::unexpected(stores.error());
   survivor out;
@@ -166,10 +232,17 @@ result<survivor> open_survivor(const settings& s) {
   if (!begun)
     return std::unexpected(begun.error());
   out.is_interrupted = begun->has_value();
-  const auto text =
-      *begun ? **begun : out.record.id() + "\n" + describe_survivor(out);
-  out.cluster_id = text.substr(0, text.find('\n'));
-  out.report = text.substr(text.find('\n') + 1);
+  const auto note = begun->value_or(out.record.id() + "\n");
+  out.cluster_id = note.substr(0, note.find('\n'));
+  options->data.expected_partitions = owner.partitions;
+  auto sources = open_sources(source_paths, *options, out.cluster_id);
+  if (!sources)
+    return std::unexpected(sources.error());
+  out.sources = std::move(*sources);
+  if (const auto done = choose_replicas(out); !done)
+    return std::unexpected(done.error());
+  out.report = out.is_interrupted ? note.substr(note.find('\n') + 1)
+                                  : describe_survivor(out);
   return out;
 }
 
@@ -191,6 +264,23 @@ pb::MembershipRecord new_cluster_of(const survivor& found) {
   return out;
 }
 
+/// Returns the replicas of this directory as they are afterward.
+result<std::vector<replica_survey>> adopt_chosen(const survivor& found) {
+  auto out = found.replicas;
+  for (std::size_t p = 0; p < out.size(); ++p) {
+    const auto chosen = found.chosen[p];
+    if (!chosen)
+      continue;
+    const auto& from = found.sources[*chosen];
+    if (const auto done = adopt_replica(
+            found.stores->tables(), out[p],
+            {from.stores->logs(), from.stores->tables(), from.replicas[p]});
+        !done)
+      return std::unexpected(done.error());
+  }
+  return out;
+}
+
 /// The recovery note keeps a node from starting halfway. The new ID comes
 /// before any change to a replica, so that even a version that does not know
 /// that note cannot carry the changes into the former cluster.
@@ -198,14 +288,19 @@ result<void> convert_survivor(const survivor& found,
                               const pb::MembershipRecord& record,
                               const std::filesystem::path& path) {
   auto& stores = *found.stores;
-  auto done = stores.directory().store_note(
-      recovery_note, found.cluster_id + "\n" + found.report);
+  auto done = remember_sources(stores.directory(), found.sources);
+  if (done)
+    done = stores.directory().store_note(recovery_note, found.cluster_id + "\n"
+                                                            + found.report);
   if (done)
     done =
         stores.directory().store_note(record_note, record.SerializeAsString());
-  if (done)
-    done =
-        detach_replicas(stores.logs(), stores.tables(), found.replicas, record);
+  if (!done)
+    return done;
+  const auto replicas = adopt_chosen(found);
+  if (!replicas)
+    return std::unexpected(replicas.error());
+  done = detach_replicas(stores.logs(), stores.tables(), *replicas, record);
   if (!done)
     return done;
   // The node's next start syncs the directory before it serves.
@@ -215,13 +310,16 @@ result<void> convert_survivor(const survivor& found,
     return fail(errc::internal, "cannot remove "
                                     + (path / recovery_note).string() + ": "
                                     + problem.message());
+  // Without the recovery note, a leftover is harmless.
+  std::filesystem::remove(path / sources_note, problem);
   return {};
 }
 
 } // namespace
 
-result<std::string> report(const settings& s) {
-  const auto found = open_survivor(s);
+result<std::string> report(const settings& s,
+                           const std::vector<std::string>& sources) {
+  const auto found = open_survivor(s, sources);
   if (!found)
     return std::unexpected(found.error());
   return found->report + "\n"
@@ -235,8 +333,9 @@ result<std::string> report(const settings& s) {
 }
 
 result<std::string> force_new_cluster(const settings& s,
-                                      const std::string& cluster_id) {
-  const auto found = open_survivor(s);
+                                      const std::string& cluster_id,
+                                      const std::vector<std::string>& sources) {
+  const auto found = open_survivor(s, sources);
   if (!found)
     return std::unexpected(found.error());
   if (cluster_id != found->cluster_id)
@@ -246,6 +345,11 @@ result<std::string> force_new_cluster(const settings& s,
                     + "\", so nothing was changed. If the recovery is already "
                       "done, start the node without this option. Otherwise, "
                       "run --recovery-report to see the cluster ID");
+  if (found->is_interrupted)
+    if (const auto same =
+            check_same_sources(found->stores->directory(), found->sources);
+        !same)
+      return std::unexpected(same.error());
   const auto record = new_cluster_of(*found);
   if (const auto done = convert_survivor(*found, record, s.storage.data_dir);
       !done)

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/cluster/former_cluster.hpp"
 #include "actors/core/model/cluster/tables.hpp"
+#include "actors/core/model/command_set.hpp"
 #include "actors/core/model/suspension/domain.hpp"
 #include "actors/core/raft/members.hpp"
 
@@ -22,8 +25,10 @@ constexpr std::uint64_t index_gap = 1'000'000'000;
 constexpr std::size_t replay_bytes = std::size_t{4} << 20U;
 
 std::unexpected<error> in_partition(partition_id partition, const error& why) {
-  return fail(why.code, "partition " + std::to_string(partition.value) + ": "
-                            + why.message);
+  return fail(why.code,
+              "partition " + std::to_string(partition.value) + ": "
+                  + why.message,
+              why.reason);
 }
 
 result<raft::configuration>
@@ -91,36 +96,84 @@ result<replica_survey> survey_replica(raft::log_store& logs,
   return out;
 }
 
+using command_visitor =
+    std::function<result<void>(const pb::Command&, log_index)>;
+
+/// Visits the commands in one portion of the log after `after`. Returns the
+/// position of that portion's last entry.
+result<raft::log_position> visit_commands(raft::log_store& logs,
+                                          const replica_survey& replica,
+                                          log_index after,
+                                          const command_visitor& visit) {
+  const auto entries = logs.read(replica.partition, after.next(),
+                                 replica.last.index.next(), replay_bytes);
+  if (!entries)
+    return std::unexpected(entries.error());
+  const auto entry_name = [](log_index index) {
+    return "log entry " + std::to_string(index.value);
+  };
+  if (entries->empty())
+    return fail(errc::data_loss, entry_name(after.next()) + " is missing");
+  for (const auto& each : *entries) {
+    if (each.kind != raft::entry_kind::command)
+      continue;
+    pb::Command command;
+    if (!command.ParseFromString(*each.payload))
+      return fail(errc::data_loss, entry_name(each.index) + " is corrupt");
+    if (const auto done = visit(command, each.index); !done)
+      return fail(done.error().code,
+                  entry_name(each.index) + ": " + done.error().message,
+                  done.error().reason);
+  }
+  return raft::log_position{entries->back().term, entries->back().index};
+}
+
 /// The commit index is not stored, and any entry may have been acknowledged by
 /// the leader. So all of them are applied.
 result<void> replay_log(raft::log_store& logs, raft::state_store& tables,
                         const replica_survey& replica) {
   const auto partition = replica.partition;
   for (auto at = replica.applied; at < replica.last.index;) {
-    const auto entries = logs.read(partition, at.next(),
-                                   replica.last.index.next(), replay_bytes);
-    if (!entries)
-      return std::unexpected(entries.error());
-    if (entries->empty())
-      return fail(errc::data_loss,
-                  "log entry " + std::to_string(at.value + 1) + " is missing");
     const auto batch = tables.begin();
-    for (const auto& each : *entries) {
-      if (each.kind != raft::entry_kind::command)
-        continue;
-      pb::Command command;
-      if (!command.ParseFromString(*each.payload))
-        return fail(errc::data_loss, "log entry "
-                                         + std::to_string(each.index.value)
-                                         + " is corrupt");
-      model::apply(command, partition, each.index, batch->of(partition));
-    }
-    at = entries->back().index;
-    batch->set_applied(partition, {entries->back().term, at});
+    const auto last = visit_commands(
+        logs, replica, at,
+        [&](const pb::Command& command, log_index index) -> result<void> {
+          const auto done =
+              model::apply(command, partition, index, batch->of(partition));
+          if (done.result.reason == error_reason::newer_command_set)
+            return std::unexpected(done.result.to_error());
+          return {};
+        });
+    if (!last)
+      return std::unexpected(last.error());
+    at = last->index;
+    batch->set_applied(partition, *last);
     if (auto done = batch->commit(); !done)
       return done;
   }
   return {};
+}
+
+/// Replaces the partition's tables atomically, and returns their position.
+result<log_index> copy_tables(raft::state_store& from, raft::state_store& to,
+                              partition_id partition) {
+  const auto rows = from.export_group(partition);
+  if (!rows)
+    return std::unexpected(rows.error());
+  const auto copy = to.import_group(partition);
+  result<void> done;
+  const auto read = (*rows)->read(
+      {}, [&](table_id table, std::string_view key, std::string_view value) {
+        done = copy->add(table, key, value);
+        return done.has_value();
+      });
+  raft::snapshot_meta meta;
+  meta.last = (*rows)->position();
+  if (done)
+    done = read ? copy->finish(meta) : read;
+  if (!done)
+    return std::unexpected(done.error());
+  return meta.last.index;
 }
 
 void replace_cluster_rows(state_writer& rows,
@@ -183,6 +236,43 @@ survey_replicas(raft::log_store& logs, raft::state_store& tables,
     out.push_back(*found);
   }
   return out;
+}
+
+result<void> check_replay(raft::log_store& logs,
+                          const replica_survey& replica) {
+  for (auto at = replica.applied; at < replica.last.index;) {
+    const auto last = visit_commands(logs, replica, at,
+                                     [](const pb::Command& command, log_index) {
+                                       return model::check_known(command);
+                                     });
+    if (!last)
+      return in_partition(replica.partition, last.error());
+    at = last->index;
+  }
+  return {};
+}
+
+/// Applied entries are committed, so the own tables are an earlier state of the
+/// other replica. If they are not behind its tables, its log continues them.
+result<void> adopt_replica(raft::state_store& tables, replica_survey& own,
+                           const other_replica& from) {
+  auto rest = from.survey;
+  rest.applied = own.applied;
+  try {
+    if (own.applied < from.survey.applied) {
+      const auto copied = copy_tables(from.tables, tables, own.partition);
+      if (!copied)
+        return in_partition(own.partition, copied.error());
+      rest.applied = *copied;
+    }
+    if (const auto done = replay_log(from.logs, tables, rest); !done)
+      return in_partition(own.partition, done.error());
+  } catch (const state_error& problem) {
+    return in_partition(own.partition, problem.reason);
+  }
+  own.last = rest.last;
+  own.applied = rest.last.index;
+  return {};
 }
 
 raft::log_position first_position(const std::vector<replica_survey>& replicas) {

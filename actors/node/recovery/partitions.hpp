@@ -37,6 +37,22 @@ survey_replicas(raft::log_store& logs, raft::state_store& tables,
                 std::uint32_t partitions, const pb::MembershipRecord& cluster,
                 node_id self);
 
+/// Fails if the log has an unapplied entry that cannot be read or that needs a
+/// newer version. Changes nothing.
+result<void> check_replay(raft::log_store& logs, const replica_survey& replica);
+
+/// Another member's replica, which is only read.
+struct other_replica {
+  raft::log_store& logs;
+  raft::state_store& tables;
+  const replica_survey& survey;
+};
+
+/// Advances the tables of `own` to the end of the other member's log, and
+/// updates `own`. The tables never go back, so this can be repeated.
+result<void> adopt_replica(raft::state_store& tables, replica_survey& own,
+                           const other_replica& from);
+
 /// Where the new cluster's logs begin. It is far beyond what the member has,
 /// because clients may hold indexes and IDs of writes that it never received.
 raft::log_position first_position(const std::vector<replica_survey>& replicas);

@@ -222,6 +222,12 @@ public:
     reset_->type_name("USER")->excludes(report_)->excludes(force_);
     for (auto* each : {report_, force_, reset_})
       each->group("Recovery");
+    app.add_option("--recover-from", sources_,
+                   "With --recovery-report or --force-new-cluster, also read "
+                   "this data directory of another survivor; can be repeated")
+        ->type_name("DIR")
+        ->allow_extra_args(false)
+        ->group("Recovery");
   }
 
   /// `--check-config` wins, because it promises to change nothing.
@@ -229,6 +235,7 @@ public:
     if (out.mode != start_mode::serve)
       return;
     out.text = value_;
+    out.recovery_sources = sources_;
     if (wants_report_)
       out.mode = start_mode::recovery_report;
     else if (force_->count() > 0)
@@ -242,6 +249,7 @@ public:
 private:
   bool wants_report_ = false;
   std::string value_;
+  std::vector<std::string> sources_;
   CLI::Option* report_;
   CLI::Option* force_;
   CLI::Option* reset_;
@@ -334,6 +342,11 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   }
   collect(given, out);
   recovery.collect(out);
+  if (!out.recovery_sources.empty() && out.mode != start_mode::recovery_report
+      && out.mode != start_mode::force_new_cluster)
+    return fail(errc::invalid_argument,
+                "command line: --recover-from needs --recovery-report or "
+                "--force-new-cluster");
   return out;
 }
 

@@ -16,6 +16,7 @@ struct command_line {
   /// Weakest first: flags, then `--a.b=c` and `-Da.b=c`.
   source::entries entries;
   std::vector<std::string> warnings;
+  std::vector<std::string> recovery_sources; ///< of --recover-from
 };
 
 /// `invalid_argument` for what is not an argument of musterd.

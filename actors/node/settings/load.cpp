@@ -409,6 +409,7 @@ result<loaded_settings> load(int argc, const char* const* argv,
   loaded_settings out;
   out.mode = line->mode;
   out.text = std::move(line->text);
+  out.recovery_sources = std::move(line->recovery_sources);
   out.warnings = std::move(line->warnings);
   if (out.mode == start_mode::print || out.mode == start_mode::list_interfaces
       || out.mode == start_mode::list_permissions)

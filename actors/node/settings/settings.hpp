@@ -404,6 +404,8 @@ struct loaded_settings {
   std::string file;
   /// What `print` and `check_config` print, with its newline.
   std::string text;
+  /// The directories of `--recover-from`.
+  std::vector<std::string> recovery_sources;
 };
 
 /// Exit code of the process when settings are wrong.
