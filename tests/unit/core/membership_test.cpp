@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/cluster/membership_core.hpp"
 
 using namespace muster;
@@ -123,6 +124,21 @@ TEST_CASE("membership: what a member would skip has to wait for it") {
   CHECK(may(2) == errc::ok);
   CHECK(may(3) == errc::failed_precondition);
   CHECK(check_all_apply(*alone(at(3)), 9));
+}
+
+TEST_CASE("membership: a recorded set also waits for a member that is down") {
+  member_list members;
+  auto& other = members.all.emplace_back();
+  other.id = node_id{2};
+  other.state = member_state::down;
+  CHECK(check_all_apply(members, 9)); // its version is not known
+  other.command_set = 7;
+  CHECK(check_all_apply(members, 8));
+  const auto refused = check_all_apply(members, 9);
+  REQUIRE(!refused);
+  CHECK(refused.error().reason == error_reason::member_too_old);
+  other.command_set = 9;
+  CHECK(check_all_apply(members, 9));
 }
 
 TEST_CASE("membership: a presumed command set applies until one is reported") {

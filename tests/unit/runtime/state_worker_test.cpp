@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
@@ -12,7 +13,10 @@
 #include <caf/send.hpp>
 
 #include "actors/api/config_index.hpp"
+#include "actors/api/errors.hpp"
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/cluster/partition_view.hpp"
+#include "actors/core/model/command_set.hpp"
 #include "actors/runtime/raft/state_worker.hpp"
 #include "muster/command.pb.h"
 #include "storage/memory/memory_store.hpp"
@@ -32,16 +36,19 @@ struct stepped_worker {
   storage::memory_state_store tables;
   api::config_index index{1U << 20};
   cluster::partition_view view;
+  std::vector<error> stops;
   stepped_config config;
   caf::actor_system system{config};
   runtime::state_worker_actor worker = runtime::spawn_state_worker(
-      system, {.logs = logs,
-               .tables = tables,
-               .index = index,
-               .partitions = 1,
-               .route = [](const model::event&) {},
-               .view = [this](partition_id) { return &view; },
-               .detached = false});
+      system,
+      {.logs = logs,
+       .tables = tables,
+       .index = index,
+       .partitions = 1,
+       .route = [](const model::event&) {},
+       .view = [this](partition_id) { return &view; },
+       .stop_for_upgrade = [this](const error& why) { stops.push_back(why); },
+       .detached = false});
 
   ~stepped_worker() {
     caf::anon_send_exit(worker, caf::exit_reason::user_shutdown);
@@ -53,9 +60,10 @@ struct stepped_worker {
     dynamic_cast<caf::scheduler::test_coordinator&>(system.scheduler()).run();
   }
 
-  /// One committed entry that writes a config.
-  void apply(std::uint64_t at) {
+  /// An entry that writes a config.
+  static raft::entry entry_at(std::uint64_t at, std::uint32_t command_set = 0) {
     pb::Command command;
+    command.set_command_set(command_set);
     command.set_time_ms(1);
     auto& body = *command.mutable_config_publish();
     body.mutable_key()->set_namespace_id("public");
@@ -64,12 +72,16 @@ struct stepped_worker {
     body.set_content("c");
     body.set_md5("m");
     body.set_type("text");
+    return {term_id{1}, log_index{at}, raft::entry_kind::command,
+            std::make_shared<const std::string>(command.SerializeAsString())};
+  }
+  void apply(std::uint64_t at) { commit(at, {entry_at(at)}); }
+  /// Entries before the given ones are read from the log.
+  void commit(std::uint64_t upto, std::vector<raft::entry> entries) {
     auto work = std::make_shared<runtime::apply_work>();
     work->partition = group;
-    work->upto = log_index{at};
-    work->entries.push_back(
-        {term_id{1}, work->upto, raft::entry_kind::command,
-         std::make_shared<const std::string>(command.SerializeAsString())});
+    work->upto = log_index{upto};
+    work->entries = std::move(entries);
     caf::anon_send(worker, runtime::apply_committed{std::move(work)});
   }
   template <class Message>
@@ -112,6 +124,45 @@ TEST_CASE(
   w.apply(1);
   CHECK(w.applied() == 1);
   CHECK(w.has_rows());
+}
+
+TEST_CASE("state worker: it stops before a command of a newer version") {
+  stepped_worker w;
+  const std::vector entries{
+      stepped_worker::entry_at(1),
+      stepped_worker::entry_at(2, model::newest_commands + 1),
+      stepped_worker::entry_at(3)};
+  SUBCASE("in one batch") {
+    w.commit(3, entries);
+  }
+  SUBCASE("one by one") {
+    for (const auto& each : entries)
+      w.commit(each.index.value, {each});
+  }
+  SUBCASE("while it replays the log") {
+    const raft::append_batch stored{
+        group, raft::hard_state{term_id{1}, node_id{}}, entries};
+    REQUIRE(w.logs.append({&stored, 1}));
+    w.commit(3, {});
+  }
+  CHECK(w.applied() == 1);
+  w.apply(4);
+  CHECK(w.applied() == 1);
+  CHECK(w.has_rows());
+  REQUIRE(w.stops.size() == 1);
+  CHECK(
+      w.stops[0].message.starts_with("partition 1: cannot apply log entry 2"));
+}
+
+TEST_CASE("an error keeps its reason between actors") {
+  for (const auto reason : {error_reason::none, error_reason::tenant_quota}) {
+    const error sent{errc::resource_exhausted, "text", reason};
+    CHECK(api::from_caf(api::to_caf(sent)) == sent);
+  }
+  // Released versions read only this form.
+  CHECK(api::to_caf({errc::internal, "text"})
+            .context()
+            .match_elements<std::string>());
 }
 
 TEST_CASE("configs that are larger than a shard do not overfill the index") {

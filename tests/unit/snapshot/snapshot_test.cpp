@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstring>
 #include <fstream>
@@ -17,6 +18,7 @@
 
 #include <caf/send.hpp>
 
+#include "actors/core/model/command_set.hpp"
 #include "storage/rocksdb/engine.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tests/unit/runtime/whole_cluster.hpp"
@@ -66,6 +68,7 @@ std::pair<raft::log_position, std::string> tables_of(whole_node& node,
 }
 
 struct snapshot_cluster : whole_cluster {
+  using whole_cluster::whole_cluster;
   snapshot_cluster() : whole_cluster(hurry) {}
 
   void must_publish(std::size_t at, std::size_t number,
@@ -255,6 +258,37 @@ TEST_CASE(
                   != values.end()));
   for (std::size_t n = 0; n < 200; ++n)
     CHECK(c.content(1, key_of(100 + n)) == std::string(200, 'x'));
+}
+
+TEST_CASE("snapshot: one from a newer version is refused, and the node stops") {
+  std::atomic<int> stops{0};
+  const auto prepare = [&stops](whole_node& node) {
+    hurry(node);
+    node.options.needs_upgrade = [&stops](const error& why) {
+      CHECK(why.message.contains("cannot install the leader's snapshot"));
+      ++stops;
+    };
+  };
+  // Only the stores on disk check the set, so the others can hold a newer one.
+  int made = 0;
+  snapshot_cluster c(prepare, [&]() -> std::unique_ptr<test::whole_stores> {
+    if (++made == 3)
+      return std::make_unique<disk_stores>();
+    return std::make_unique<test::memory_stores>();
+  });
+  c.cut(2);
+  const partition_id newer{1};
+  for (std::size_t at = 0; at < 2; ++at) {
+    const auto batch = c.nodes[at]->tables.begin();
+    model::activate_set(batch->of(newer), model::newest_commands + 1);
+    REQUIRE(batch->commit());
+  }
+  c.leave_behind(2);
+  c.mend(2);
+  whole_node::wait([&] { return stops == 1; });
+  CHECK(c.nodes[2]->node->state() != api::node_state::serving);
+  CHECK(c.nodes[2]->tables.imported(newer)->last.index == log_index{});
+  CHECK(c.nodes[2]->tables.active_command_set() == 0);
 }
 
 TEST_CASE("snapshot: who watches is told of what the jump changed") {
