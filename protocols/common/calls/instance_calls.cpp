@@ -22,6 +22,23 @@ naming::service_view_ptr view_of(const api::node& node, const key_view& key) {
   return slot ? slot->view() : nullptr;
 }
 
+result<void> check_not_remote(const api::node& node, const key_view& key,
+                              std::string_view ip, std::uint16_t port) {
+  const auto view = view_of(node, key);
+  if (!view || view->remote.empty())
+    return {};
+  const auto remote = naming::hosts_at(view->remote, ip, port);
+  if (remote.empty() || !naming::hosts_at(view->hosts, ip, port).empty())
+    return {};
+  const auto& metadata = remote.front()->shown->metadata;
+  const auto home = metadata.find(naming::datacenter_key);
+  return fail(errc::invalid_argument,
+              "the instance is a copy from the datacenter "
+                  + (home != metadata.end() ? home->second : "that exports it")
+                  + "; change it there, or set the service's metadata "
+                    "muster.federation=off here");
+}
+
 awaitable<result<void>> register_instance(asker by, service_key key,
                                           std::string client,
                                           naming::instance instance) {

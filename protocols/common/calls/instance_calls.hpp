@@ -17,6 +17,11 @@ namespace muster::common {
 /// Returns this node's view of the service, or null if it is unknown.
 naming::service_view_ptr view_of(const api::node& node, const key_view& key);
 
+/// Fails with `invalid_argument` if only another datacenter has an instance at
+/// this address, because no change that is made here would affect it.
+result<void> check_not_remote(const api::node& node, const key_view& key,
+                              std::string_view ip, std::uint16_t port);
+
 /// Completes once this node's readers see the instance. Fails with
 /// `failed_precondition` if the service has instances of the other kind.
 awaitable<result<void>> register_instance(asker by, service_key key,

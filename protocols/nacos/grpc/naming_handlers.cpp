@@ -204,8 +204,12 @@ awaitable<reply> change_persistent_instance(request& r) {
     co_return not_registered(r, done.error(), *names, false);
   }
   const common::instance_at where{(*instance)->ip, (*instance)->port, false};
+  const auto is_local =
+      common::check_not_remote(r.node, names->view(), where.ip, where.port);
   const auto done =
       co_await common::remove_instance(asker_of(r), *names, {}, where);
+  if (done && !is_local)
+    co_return bad(r, is_local.error());
   if (done)
     co_return good(r, type_member(type));
   co_return not_registered(r, done.error(), *names, false);

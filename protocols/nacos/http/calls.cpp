@@ -71,10 +71,14 @@ awaitable<or_error<void>> remove_instance(context& c, service_key key,
                                           std::string_view ip,
                                           std::uint16_t port, bool ephemeral) {
   const common::instance_at where{ip, port, ephemeral};
+  // It is removed in any case, because this node may not see a local one yet.
+  const auto is_local = common::check_not_remote(c.node, key.view(), ip, port);
   const auto done = co_await common::remove_instance(
       asker_of(c), std::move(key), http_client_id(ip, port, true), where);
   if (!done)
     co_return refuse(to_api_error(done.error()));
+  if (!is_local)
+    co_return refuse(to_api_error(is_local.error()));
   co_return or_error<void>{};
 }
 

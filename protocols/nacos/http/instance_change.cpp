@@ -1,6 +1,7 @@
 #include <map>
 #include <set>
 
+#include "protocols/common/calls/instance_calls.hpp"
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
@@ -70,6 +71,10 @@ awaitable<or_error<void>> update_instance(context& c, naming_names how) {
              + ", service: Service{namespace='" + key->space + "', group='"
              + key->group + "', name='" + key->service + "', ephemeral="
              + (instance->ephemeral ? "true" : "false") + ", revision=0}"});
+  if (const auto local = common::check_not_remote(c.node, key->view(),
+                                                  instance->ip, instance->port);
+      !local)
+    co_return refuse(to_api_error(local.error()));
   pb::OverrideRecord values;
   values.set_weight(instance->weight);
   values.set_enabled(instance->enabled);
@@ -120,6 +125,10 @@ awaitable<or_error<void>> patch(context& c, naming_names how) {
   auto form = read_patch(c);
   if (!form)
     co_return refuse(form.error());
+  if (const auto local =
+          common::check_not_remote(c.node, key->view(), place->ip, place->port);
+      !local)
+    co_return refuse(to_api_error(local.error()));
   const auto view = view_of(c, key->view());
   const auto host =
       find_host(view.get(), *key, place->ip, place->port, place->cluster);
