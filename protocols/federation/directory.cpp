@@ -20,9 +20,18 @@ directory::directory(site_ptr here)
                    .tables = {tables::site_table_id, tables::link_table_id,
                               tables::home_table_id},
                    .state = api::runs_while::open}),
-      marking_(here_->jobs, {.name = "federation-homes",
-                             .scope = jobs::scope::leader,
-                             .tables = {tables::home_table_id}}) {}
+      marking_(here_->jobs,
+               {.name = "federation-homes",
+                .scope = jobs::scope::leader,
+                .tables = {tables::home_table_id, tables::conflict_table_id},
+                .timing = {.spacing = milliseconds{100}}}),
+      // The followers also run while the links are suspended, to mark copies as
+      // stale and to remove links. `call` keeps them from connecting.
+      identifying_(here_->jobs,
+                   {.name = "federation-identity",
+                    .scope = jobs::scope::leader,
+                    .tables = {tables::site_table_id},
+                    .integration = jobs::integration::federation}) {}
 
 void directory::start() {
   const auto self = shared_from_this();
@@ -30,12 +39,16 @@ void directory::start() {
                     here_->thread);
   marking_.start([self](auto& round) { return self->mark_homes(round); },
                  here_->thread);
+  identifying_.start(
+      [self](auto& round) { return self->create_identity(round); },
+      here_->thread);
 }
 
 void directory::stop() {
   here_->stopping.request_stop();
   refreshing_.stop();
   marking_.stop();
+  identifying_.stop();
   boost::asio::post(here_->jobs.pool.io(here_->thread),
                     [self = shared_from_this()] {
                       self->followers_.clear();
@@ -118,7 +131,7 @@ boost::asio::awaitable<bool> directory::mark_homes(frontend::job_round& round) {
       due.push_back(home);
   if (!co_await stored.mark(due))
     co_return false;
-  if (state->homes().empty())
+  if (!state->has_site())
     co_return true;
   round.wake_after(milliseconds{5'000});
   const std::string everywhere;
@@ -126,6 +139,16 @@ boost::asio::awaitable<bool> directory::mark_homes(frontend::job_round& round) {
   if (found && !round.is_superseded())
     here_->conflicts = found->size();
   co_return found.has_value();
+}
+
+/// An upgrade of the last member changes no table, so this polls until then.
+boost::asio::awaitable<bool>
+directory::create_identity(frontend::job_round& round) {
+  const records stored(round);
+  const auto state = co_await stored.identified_state();
+  if (state && state->has_site() && state->identity() == 0)
+    round.wake_after(milliseconds{1'000});
+  co_return state.has_value();
 }
 
 } // namespace muster::federation

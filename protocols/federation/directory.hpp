@@ -24,11 +24,13 @@ public:
 private:
   boost::asio::awaitable<bool> refresh(frontend::job_round& round);
   boost::asio::awaitable<bool> mark_homes(frontend::job_round& round);
+  boost::asio::awaitable<bool> create_identity(frontend::job_round& round);
   void start_followers(const wire::State& state);
 
   const site_ptr here_;
   frontend::job refreshing_;
   frontend::job marking_;
+  frontend::job identifying_;
   std::map<std::string, std::unique_ptr<frontend::job>> followers_;
   std::shared_ptr<exporter> exporter_;
   std::shared_ptr<remote_catalogs> catalogs_;

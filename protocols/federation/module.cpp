@@ -38,6 +38,7 @@ public:
         };
     metrics_ = make_metrics(here);
     context.metrics->add(metrics_);
+    context.metrics->add_warnings(make_warnings(here));
     directory_ = std::make_shared<directory>(here);
     return {};
   }

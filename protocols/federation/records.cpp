@@ -1,13 +1,31 @@
 #include "protocols/federation/records.hpp"
 
+#include <algorithm>
+#include <array>
+#include <bit>
 #include <utility>
 
+#include "actors/accounts/random.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/run_all.hpp"
 
 namespace muster::federation {
+
+result<void> require_identity(const wire::State& state, std::string_view what) {
+  if (state.identity() != 0)
+    return {};
+  return fail(errc::failed_precondition,
+              std::string(what) + " needs all members of " + state.site().name()
+                  + " to run version 0.4.0 or later; finish the upgrade first");
+}
+
+std::uint64_t random_id() {
+  std::array<unsigned char, sizeof(std::uint64_t)> bytes{};
+  accounts::fill_with_chance(bytes);
+  return std::max(std::bit_cast<std::uint64_t>(bytes), std::uint64_t{1});
+}
 
 frontend::store records::at(std::uint64_t partition) const {
   if (round_ != nullptr)
@@ -38,6 +56,34 @@ async<wire::State> records::state(consistency level) const {
   if (!found)
     co_return std::unexpected(found.error());
   co_return std::move(*found->mutable_state());
+}
+
+async<wire::State> records::identified_state() const {
+  auto found = co_await state();
+  if (!found || !found->has_site() || found->identity() != 0
+      || !frontend::is_upgrade_complete(
+          *node_, model::federation_domain::identity_command_set))
+    co_return found;
+  wire::Change change;
+  change.set_create_identity(random_id());
+  if (const auto done = co_await write(change); !done)
+    co_return std::unexpected(done.error());
+  co_return co_await state();
+}
+
+async<void> records::change_peer(const wire::State& state,
+                                 wire::PeerChange::Kind kind,
+                                 const std::string& datacenter,
+                                 const wire::Peer& peer) const {
+  if (state.identity() == 0)
+    co_return result<void>{};
+  wire::Change change;
+  change.mutable_peer()->set_kind(kind);
+  change.mutable_peer()->set_datacenter(datacenter);
+  *change.mutable_peer()->mutable_peer() = peer;
+  if (const auto done = co_await write(change); !done)
+    co_return std::unexpected(done.error());
+  co_return result<void>{};
 }
 
 async<void> records::change_home(const wire::HomeChange& what) const {
@@ -73,6 +119,46 @@ async<void> records::mark(const std::vector<wire::Home>& homes) const {
       co_return done;
   }
   co_return result<void>{};
+}
+
+async<void> records::write_config(wire::ConfigCopy copy) const {
+  const auto partition =
+      partition_of(copy.key().namespace_id(), copy.key().group());
+  wire::Change change;
+  *change.mutable_config() = std::move(copy);
+  auto done = co_await write(change, partition);
+  if (!done && done.error().code == errc::out_of_range) {
+    change.mutable_config()->set_removes_grays(true);
+    done = co_await write(change, partition);
+  }
+  if (!done)
+    co_return std::unexpected(done.error());
+  co_return result<void>{};
+}
+
+async<void> records::apply_conflict(const wire::State& state,
+                                    const wire::Conflict& kept,
+                                    const std::string& datacenter) const {
+  if (auto can = require_identity(state, "applying a conflict"); !can)
+    co_return can;
+  wire::ConfigCopy copy;
+  copy.set_applies_conflict(true);
+  copy.set_home(datacenter);
+  *copy.mutable_key() = kept.key();
+  *copy.mutable_config() = kept.config();
+  co_return co_await write_config(std::move(copy));
+}
+
+async<bool> records::has_configs(const std::string& space) const {
+  for (scan_position position; !position.is_done;) {
+    const auto page = co_await configs(space, position);
+    if (!page)
+      co_return std::unexpected(page.error());
+    for (const auto& row : page->configs())
+      if (row.digest() != 0)
+        co_return true;
+  }
+  co_return false;
 }
 
 void records::advance(scan_position& position, const wire::Found& page) const {

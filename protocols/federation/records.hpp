@@ -18,6 +18,11 @@ struct scan_position {
   bool is_done = false;
 };
 
+/// Fails while the cluster has no identity, without which `what` is impossible.
+result<void> require_identity(const wire::State& state, std::string_view what);
+/// Never 0.
+std::uint64_t random_id();
+
 /// Reads and writes the module's stored records. A small value, which must
 /// outlive its calls, as must their arguments.
 class records {
@@ -37,10 +42,24 @@ public:
                               std::uint64_t partition = 0) const;
 
   async<wire::State> state(consistency level = consistency::linearizable) const;
+  /// Creates the cluster's identity first, if that is missing and all members
+  /// can store it. Whatever talks to another datacenter uses this.
+  async<wire::State> identified_state() const;
+  /// Does nothing while the cluster has no identity.
+  async<void> change_peer(const wire::State& state, wire::PeerChange::Kind kind,
+                          const std::string& datacenter,
+                          const wire::Peer& peer) const;
   async<void> change_home(const wire::HomeChange& what) const;
   /// Makes all config partitions enforce these homes.
   async<void> mark(const std::vector<wire::Home>& homes) const;
 
+  async<void> write_config(wire::ConfigCopy copy) const;
+  /// Writes a conflict that `datacenter` has kept to this cluster's configs.
+  async<void> apply_conflict(const wire::State& state,
+                             const wire::Conflict& kept,
+                             const std::string& datacenter) const;
+
+  async<bool> has_configs(const std::string& space) const;
   /// The next page of a namespace's configs, without their bodies.
   async<wire::Found> configs(const std::string& space,
                              scan_position& position) const;

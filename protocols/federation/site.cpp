@@ -25,6 +25,10 @@ std::uint64_t site::now_ms() const {
   return to_unix_ms(node().time().wall());
 }
 
+bool site::is_suspended() const {
+  return jobs.host.is_suspended(muster::jobs::integration::federation);
+}
+
 std::vector<std::string> site::addresses() const {
   constexpr std::size_t addresses_max = 64;
   const auto& own = settings.listener;

@@ -30,6 +30,8 @@ struct site {
   api::node& node() const noexcept { return jobs.node; }
   steady_time now() const;
   std::uint64_t now_ms() const;
+  /// After a restore or a recovery, links neither connect nor serve.
+  bool is_suspended() const;
   /// Where other datacenters reach this cluster.
   std::vector<std::string> addresses() const;
   /// Fails if the cluster is linked under another name than this node's.

@@ -79,6 +79,7 @@ struct datacenter {
 
 struct connection {
   wire::Welcome welcome;
+  config_source source;
   std::uint64_t home_revision = 0, own_revision = 0;
   std::vector<wire::Home> homes;
   std::optional<sender> out;
@@ -110,6 +111,7 @@ public:
       wire::Change change;
       change.mutable_create_site()->set_name(one.name);
       apply(one, change);
+      create_identity(one);
       lose_journal(one);
       for (auto& other : all_)
         if (&other != &one) {
@@ -152,6 +154,38 @@ private:
     pb::Command command;
     model::pack(model::federation_domain::number, change, command);
     return apply(at, command, change.has_mark() || change.has_config());
+  }
+
+  void create_identity(datacenter& at) {
+    wire::Change change;
+    change.set_create_identity(++now_);
+    apply(at, change);
+  }
+
+  /// The peers' operators confirm the new identity at once. What only the
+  /// replaced disk had is lost, but nothing else may be.
+  void restore(datacenter& at) {
+    at.disk = at.backup.value();
+    at.disk.meta.erase(model::federated::identity_table_id, "site");
+    create_identity(at);
+    lose_journal(at);
+    mark(at);
+    const auto left = stored_contents();
+    std::erase_if(unaccounted_,
+                  [&left](const auto& one) { return !left.contains(one); });
+  }
+
+  /// In any datacenter, as a config or as a conflict.
+  std::set<std::string> stored_contents() const {
+    std::set<std::string> out;
+    for (const auto& one : all_) {
+      for (const auto& [key, content] : one.contents())
+        out.insert(content);
+      const auto kept = one.conflicts();
+      for (const auto& each : kept.conflicts())
+        out.insert(each.config().formal().content());
+    }
+    return out;
   }
 
   void change_home(datacenter& at, const wire::HomeChange& what) {
@@ -232,9 +266,7 @@ private:
     } else if (drawn < 94) {
       at.backup = at.disk;
     } else if (drawn < 95 && at.backup && trouble_ == trouble::restores) {
-      at.disk = *at.backup;
-      lose_journal(at);
-      mark(at);
+      restore(at);
     }
   }
 
@@ -244,6 +276,7 @@ private:
     auto& with = over.open.emplace();
     const auto theirs = over.home->state();
     with.home_revision = theirs.site().revision();
+    with.source.emplace().set_identity(theirs.identity());
     for (const auto& claim : claims_of(theirs))
       *with.welcome.add_claims() = claim;
     for (const auto& change : adoptions(at.state(), peer, with.welcome))
@@ -266,7 +299,7 @@ private:
       const auto own = at.rows();
       for (const auto& row : own.configs())
         stored[entry_key(entry_kind::config, row.key())] =
-            digest_of_copy(row, home.epoch());
+            digest_of_copy(row, home.epoch(), with.source);
       const auto original = over.home->rows();
       for (const auto& row : original.configs())
         wanted[entry_key(entry_kind::config, row.key())] = row.digest();
@@ -296,7 +329,7 @@ private:
     for (const auto& [key, entry] : work.entries) {
       wire::Change change;
       *change.mutable_config() =
-          config_copy_in(entry, with.homes.at(0)).value();
+          config_copy_in(entry, with.homes.at(0), with.source).value();
       if ((may_fail && random_.chance(30'000))
           || apply(at, change).code != errc::ok)
         return false;
@@ -395,7 +428,7 @@ private:
     if (trouble_ == trouble::planned_moves && all_.size() == 2
         && conflicts != 0)
       return "a planned move has left a conflict";
-    if (trouble_ != trouble::restores && !unaccounted_.empty())
+    if (!unaccounted_.empty())
       return "the write " + *unaccounted_.begin()
              + " is lost without a conflict";
     return {};

@@ -137,15 +137,24 @@ wire::Entry config_entry(wire::Found::ConfigRow row) {
   out.set_key(entry_key(entry_kind::config, row.key()));
   out.set_digest(row.digest());
   out.set_base(row.received().digest());
+  out.set_revision(row.revision());
+  if (row.has_received())
+    *out.mutable_received() = row.received();
   out.set_is_too_large(row.body().size() > entry_bytes_max);
   if (!out.is_too_large())
     out.set_body(std::move(*row.mutable_body()));
   return out;
 }
 
-std::uint64_t digest_of_copy(const wire::Found::ConfigRow& row,
-                             std::uint64_t epoch) {
+bool is_received_from(const wire::Found::ConfigRow& row, std::uint64_t epoch,
+                      const config_source& from) {
   return row.received().epoch() == epoch
+         && (!from || row.received().identity() == from->identity());
+}
+
+std::uint64_t digest_of_copy(const wire::Found::ConfigRow& row,
+                             std::uint64_t epoch, const config_source& from) {
+  return is_received_from(row, epoch, from)
                  && row.received().digest() == row.digest()
              ? row.digest()
              : unknown_digest;
@@ -198,7 +207,8 @@ std::optional<wire::CatalogCopy> catalog_copy_in(const wire::Entry& entry) {
 }
 
 std::optional<wire::ConfigCopy> config_copy_in(const wire::Entry& entry,
-                                               const wire::Home& home) {
+                                               const wire::Home& home,
+                                               const config_source& from) {
   const auto key = config_in(entry.key());
   wire::ConfigCopy out;
   if (!key
@@ -211,6 +221,12 @@ std::optional<wire::ConfigCopy> config_copy_in(const wire::Entry& entry,
   out.set_home(home.datacenter());
   out.set_epoch(home.epoch());
   out.set_base(entry.base());
+  if (from) {
+    auto& source = *out.mutable_source() = *from;
+    source.set_revision(entry.revision());
+    if (entry.has_received())
+      *source.mutable_received() = entry.received();
+  }
   return out;
 }
 

@@ -54,10 +54,18 @@ wire::Entry service_entry(const service_key& key,
 wire::Entry catalog_entry(std::string_view name, const catalog::service* found);
 wire::Entry config_entry(wire::Found::ConfigRow row);
 
+/// The sender of configs. It is nullopt while this cluster has no identity,
+/// because a member may then not know the field.
+using config_source = std::optional<wire::ConfigCopy::Source>;
+
+/// Whether a follower last received the row from this source, in this epoch.
+bool is_received_from(const wire::Found::ConfigRow& row, std::uint64_t epoch,
+                      const config_source& from);
 /// The digest of a follower's row for a comparison. Each config is received
-/// once in each epoch, so that a later home knows what had been replicated.
+/// once in each epoch and from each identity, so that a later home knows what
+/// had been replicated.
 std::uint64_t digest_of_copy(const wire::Found::ConfigRow& row,
-                             std::uint64_t epoch);
+                             std::uint64_t epoch, const config_source& from);
 
 /// The sync domain's source for a datacenter's instances.
 std::string source_of(std::string_view datacenter);
@@ -68,7 +76,8 @@ std::optional<pb::SyncChange::Instances>
 instances_in(const wire::Entry& entry, const std::string& datacenter);
 std::optional<wire::CatalogCopy> catalog_copy_in(const wire::Entry& entry);
 std::optional<wire::ConfigCopy> config_copy_in(const wire::Entry& entry,
-                                               const wire::Home& home);
+                                               const wire::Home& home,
+                                               const config_source& from);
 
 /// Names an entry for an operator.
 std::string describe_entry(std::string_view key);

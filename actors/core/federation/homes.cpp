@@ -1,6 +1,7 @@
 #include "actors/core/federation/homes.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "actors/core/base/hash.hpp"
@@ -13,6 +14,28 @@ template <class Homes>
 const wire::Home* home_among(const Homes& all, std::string_view space) {
   const auto found = std::ranges::find(all, space, &wire::Home::space);
   return found != all.end() ? &*found : nullptr;
+}
+
+/// Returns nothing if the claim and the stored record agree on who writes.
+std::optional<std::string> problem_of_claim(const wire::State& state,
+                                            const std::string& peer,
+                                            const wire::Home& claim) {
+  const auto& space = claim.space();
+  const auto* stored = find_home(state, space);
+  if (stored == nullptr || stored->origin() != claim.origin())
+    return peer + " exports the configs of " + space
+           + ", but this datacenter has others in that namespace. To replace "
+             "them, run `musterctl federation follow "
+           + space + " --home " + peer + '`';
+  if (stored->datacenter() == peer || !claim.heir().empty())
+    return std::nullopt;
+  const auto& home =
+      stored->datacenter().empty() ? state.site().name() : stored->datacenter();
+  return "the namespace " + space + " has two homes: " + peer
+         + " still takes writes, because it has not reached " + home
+         + ". Repair that direction of the link, or run `musterctl federation "
+           "follow "
+         + space + " --home " + home + "` in " + peer;
 }
 
 } // namespace
@@ -40,7 +63,7 @@ wire::HomeChange home_change(wire::HomeChange::Kind kind,
 std::vector<wire::Home> claims_of(const wire::State& state) {
   std::vector<wire::Home> out;
   for (const auto& home : state.homes())
-    if (home.datacenter().empty()) {
+    if (home.datacenter().empty() && !home.is_released()) {
       out.push_back(home);
       if (!home.is_marked())
         out.back().clear_heir();
@@ -48,8 +71,20 @@ std::vector<wire::Home> claims_of(const wire::State& state) {
   return out;
 }
 
+std::vector<wire::Home> copies_of(const wire::State& state) {
+  std::vector<wire::Home> out;
+  for (const auto& home : state.homes())
+    if (!home.datacenter().empty()) {
+      out.emplace_back().set_space(home.space());
+      out.back().set_datacenter(home.datacenter());
+    }
+  return out;
+}
+
 bool supersedes(const wire::Home& claim, std::string_view peer,
                 const wire::Home& stored, std::string_view own) {
+  if (stored.is_released())
+    return false;
   // The home's word counts even with a lower epoch, as after its restore.
   if (stored.datacenter() == peer)
     return claim.epoch() != stored.epoch() || claim.origin() != stored.origin();
@@ -73,6 +108,35 @@ std::vector<wire::HomeChange> adoptions(const wire::State& state,
     out.back().set_epoch(claim.epoch());
   }
   return out;
+}
+
+std::vector<wire::HomeChange> releases(const wire::State& state,
+                                       const std::string& peer,
+                                       const wire::Welcome& from) {
+  std::vector<wire::HomeChange> out;
+  if (state.identity() == 0 || from.identity() == 0)
+    return out;
+  // With the epoch 0, an operator waits for the peer's export.
+  for (const auto& home : state.homes())
+    if (home.datacenter() == peer && home.epoch() != 0 && !home.was_home()
+        && home_among(from.claims(), home.space()) == nullptr
+        && home_among(from.copies(), home.space()) == nullptr) {
+      out.push_back(home_change(wire::HomeChange::RELEASE, home.space(), peer));
+      out.back().set_epoch(home.epoch());
+    }
+  return out;
+}
+
+result<void> check_follow(const wire::State& state, const std::string& space,
+                          const std::string& peer, const wire::Welcome& from) {
+  const auto* theirs = home_among(from.copies(), space);
+  if (theirs == nullptr || theirs->datacenter() != state.site().name())
+    return {};
+  return fail(errc::failed_precondition,
+              peer + " follows " + space
+                  + " from this datacenter, so neither would take writes. To "
+                    "move the home, run `musterctl federation promote "
+                  + space + "` in " + peer);
 }
 
 std::vector<wire::Home> followed(const wire::State& state,
@@ -101,7 +165,7 @@ after_comparison(const std::vector<wire::Home>& homes, std::string_view own,
   for (const auto& home : homes) {
     const auto* claim = home_among(from.claims(), home.space());
     const bool inherits = claim != nullptr && claim->heir() == own;
-    if (!inherits && !home.was_home())
+    if (!inherits && !home.was_home() && !home.accepts_removals())
       continue;
     out.push_back(home_change(inherits ? wire::HomeChange::PROMOTE
                                        : wire::HomeChange::COMPARED,
@@ -116,18 +180,17 @@ std::vector<std::string> home_problems(const wire::State& state,
                                        const wire::Welcome& from) {
   std::vector<std::string> out;
   for (const auto& claim : from.claims())
-    if (const auto* stored = find_home(state, claim.space());
-        stored == nullptr || stored->origin() != claim.origin())
-      out.push_back(peer + " exports the configs of " + claim.space()
-                    + ", but this datacenter has others in that namespace. To "
-                      "replace them, run `musterctl federation follow "
-                    + claim.space() + " --home " + peer + '`');
+    if (auto problem = problem_of_claim(state, peer, claim))
+      out.push_back(std::move(*problem));
   for (const auto& home : state.homes())
     if (home.datacenter() == peer
         && home_among(from.claims(), home.space()) == nullptr)
       out.push_back(peer + " does not export the configs of " + home.space()
-                    + ", so the copy is not updated. To write them here, run "
-                      "`musterctl federation promote "
+                    + ", so the copy is not updated. To keep them as local "
+                      "configs, run `musterctl federation unfollow "
+                    + home.space()
+                    + "`. To become their home, run `musterctl federation "
+                      "promote "
                     + home.space()
                     + " --force`. If they have another home, run `musterctl "
                       "federation follow "

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/base/result.hpp"
 #include "actors/core/federation/entries.hpp"
 
 /// Which namespaces a datacenter exports and follows. A cluster believes only
@@ -19,6 +20,10 @@ const wire::Home* find_home(const wire::State& state, std::string_view space);
 /// all partitions refuse writes.
 std::vector<wire::Home> claims_of(const wire::State& state);
 
+/// The namespaces that this cluster follows, with only the names of their
+/// homes.
+std::vector<wire::Home> copies_of(const wire::State& state);
+
 /// Whether the claim of `peer` replaces what this cluster, `own`, has stored.
 bool supersedes(const wire::Home& claim, std::string_view peer,
                 const wire::Home& stored, std::string_view own);
@@ -28,6 +33,17 @@ bool supersedes(const wire::Home& claim, std::string_view peer,
 std::vector<wire::HomeChange> adoptions(const wire::State& state,
                                         const std::string& peer,
                                         const wire::Welcome& from);
+
+/// The changes that give up the copies of namespaces that the peer neither
+/// exports nor follows. The caller proposes one only if that copy is empty.
+std::vector<wire::HomeChange> releases(const wire::State& state,
+                                       const std::string& peer,
+                                       const wire::Welcome& from);
+
+/// Fails if the peer follows `space` from this cluster, so that following the
+/// peer would leave no datacenter that takes writes.
+result<void> check_follow(const wire::State& state, const std::string& space,
+                          const std::string& peer, const wire::Welcome& from);
 
 /// The stored records of the claims that this cluster has accepted.
 std::vector<wire::Home> followed(const wire::State& state,

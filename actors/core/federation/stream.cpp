@@ -128,12 +128,15 @@ void receiver::add(wire::Batch batch) {
   }
   for (auto& entry : *batch.mutable_entries()) {
     unconfirmed_.erase(entry.key());
+    due_.absent.erase(entry.key());
     auto& slot = due_.entries[entry.key()];
     slot = std::move(entry);
   }
   if (batch.ends_comparison()) {
-    for (const auto& [key, digest] : std::exchange(unconfirmed_, {}))
+    for (const auto& [key, digest] : std::exchange(unconfirmed_, {})) {
       due_.entries[key].set_key(key);
+      due_.absent.insert(key);
+    }
     due_.ends_comparison = true;
   }
   if (batch.has_cursor())

@@ -86,6 +86,8 @@ public:
   /// The owner stores all entries, and only then the cursor.
   struct work {
     std::map<std::string, wire::Entry> entries = {};
+    /// The entries that are removals only because a comparison lacked them.
+    std::set<std::string> absent = {};
     std::optional<wire::Cursor> cursor = {};
     bool ends_comparison = false;
     bool is_current = false;

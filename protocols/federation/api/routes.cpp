@@ -1,6 +1,7 @@
 #include "protocols/federation/api/routes.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "actors/core/base/text.hpp"
@@ -104,6 +105,29 @@ async<std::string> unlink(site& here, const params& given) {
   co_return saying(done, "the link to " + change.remove_link() + " is removed");
 }
 
+async<std::string> confirm(site& here, const params& given) {
+  const auto name = text_in(given, "datacenter");
+  const auto addresses = co_await confirm_peer(here, name);
+  co_return saying(addresses, "the cluster at " + addresses.value_or("")
+                                  + " is confirmed as " + name);
+}
+
+/// A namespace may be exported before it is created, so a misspelled name can
+/// only be pointed out.
+std::string exported_json(const std::string& message,
+                          const std::vector<std::string>& unknown) {
+  std::string json;
+  json_out out(json);
+  out.object().member("message", message).key("warnings").array();
+  for (const auto& space : unknown)
+    out.value("the namespace " + space
+              + " does not exist and has no configs; if the name is wrong, run "
+                "`musterctl federation unexport --configs "
+              + space + '`');
+  out.end().end();
+  return json;
+}
+
 template <bool Adds>
 async<std::string> exports(site& here, const params& given) {
   const auto patterns = texts_in(given, "services");
@@ -123,7 +147,13 @@ async<std::string> exports(site& here, const params& given) {
     co_return fail(errc::invalid_argument,
                    "name services, configs or requests");
   const auto done = co_await change_exports(here, changes);
-  co_return saying(done, "the exports of " + here.name + " are changed");
+  const auto message = "the exports of " + here.name + " are changed";
+  if (!done || !Adds)
+    co_return saying(done, message);
+  // The export has succeeded, whether or not this check does.
+  const auto unknown = co_await unknown_namespaces(here, spaces);
+  co_return unknown ? exported_json(message, *unknown)
+                    : with_text("message", message);
 }
 
 async<std::string> promote(site& here, const params& given) {
@@ -136,12 +166,50 @@ async<std::string> promote(site& here, const params& given) {
 }
 
 async<std::string> follow(site& here, const params& given) {
-  const auto change =
-      home_change(wire::HomeChange::FOLLOW, text_in(given, "namespace"),
-                  text_in(given, "home"));
-  const auto done = co_await change_home_now(here, change);
-  co_return saying(done, "the home of " + change.space() + " is "
-                             + change.datacenter());
+  const auto space = text_in(given, "namespace");
+  const auto home = text_in(given, "home");
+  const auto done = co_await follow_home(here, space, home);
+  co_return saying(done, "the home of " + space + " is " + home);
+}
+
+async<std::string> unfollow(site& here, const params& given) {
+  const auto space = text_in(given, "namespace");
+  const auto done = co_await release_copy(here, space);
+  co_return saying(done,
+                   "the configs of " + space + " are local to " + here.name);
+}
+
+/// The members that formal and gray versions share.
+template <class Record>
+void write_version(json_out& out, const Record& of) {
+  out.member("content", of.content())
+      .member("type", of.type())
+      .member("user", of.user())
+      .member("md5", of.md5())
+      .member("encryptedDataKey", of.encrypted_data_key())
+      .member("appName", of.app_name())
+      .member("sourceIp", of.source_ip())
+      .member("createTime", of.create_time_ms())
+      .member("modifyTime", of.modify_time_ms());
+}
+
+void write_grays(json_out& out, const wire::Config& of) {
+  out.key("grays").object();
+  for (const auto& gray : of.grays())
+    out.member(gray.name(), gray.record().content());
+  out.end().key("grayVersions").array();
+  for (const auto& gray : of.grays()) {
+    const auto& record = gray.record();
+    out.object()
+        .member("name", gray.name())
+        .member("ruleType", record.rule_type())
+        .member("ruleVersion", record.rule_version())
+        .member("expression", record.expression())
+        .member("priority", record.priority());
+    write_version(out, record);
+    out.end();
+  }
+  out.end();
 }
 
 void write_conflict(json_out& out, const wire::Conflict& one) {
@@ -154,16 +222,17 @@ void write_conflict(json_out& out, const wire::Conflict& one) {
       .member("time", one.time_ms())
       .member("removed", !one.has_config());
   const auto& kept = one.config();
-  if (kept.has_formal())
-    out.member("content", kept.formal().content())
-        .member("type", kept.formal().type())
-        .member("user", kept.formal().user());
-  if (!kept.grays().empty()) {
-    out.key("grays").object();
-    for (const auto& gray : kept.grays())
-      out.member(gray.name(), gray.record().content());
-    out.end();
+  if (kept.has_formal()) {
+    const auto& formal = kept.formal();
+    write_version(out, formal);
+    out.member("tags", formal.tags())
+        .member("description", formal.description())
+        .member("usage", formal.usage())
+        .member("effect", formal.effect())
+        .member("schema", formal.schema());
   }
+  if (!kept.grays().empty())
+    write_grays(out, kept);
   out.end();
 }
 
@@ -181,22 +250,35 @@ async<std::vector<wire::Conflict>> select(const records& stored,
   co_return found;
 }
 
+std::uint64_t partition_of(const records& stored, const wire::Conflict& one) {
+  return stored.partition_of(one.key().namespace_id(), one.key().group());
+}
+
+async<wire::Conflict> with_content(const records& stored,
+                                   const wire::Conflict& listed) {
+  const auto& key = listed.key();
+  wire::Read what;
+  what.mutable_conflicts()->set_with_bodies(true);
+  what.mutable_conflicts()->set_prefix(key_codec::encode(
+      key.namespace_id(), key.group(), key.data_id(), listed.id()));
+  auto whole = co_await stored.read(what, partition_of(stored, listed));
+  if (!whole)
+    co_return std::unexpected(whole.error());
+  if (whole->conflicts().empty())
+    co_return fail(errc::not_found, "the conflict has been discarded");
+  co_return std::move(*whole->mutable_conflicts(0));
+}
+
 async<std::string> conflicts(site& here, const params& given) {
   const records stored(here.node());
   auto found = co_await select(stored, given);
   if (!found)
     co_return std::unexpected(found.error());
   if (given.find("id")) {
-    const auto key = found->front().key();
-    wire::Read what;
-    what.mutable_conflicts()->set_with_bodies(true);
-    what.mutable_conflicts()->set_prefix(key_codec::encode(
-        key.namespace_id(), key.group(), key.data_id(), found->front().id()));
-    const auto whole = co_await stored.read(
-        what, stored.partition_of(key.namespace_id(), key.group()));
+    auto whole = co_await with_content(stored, found->front());
     if (!whole)
       co_return std::unexpected(whole.error());
-    found->assign(whole->conflicts().begin(), whole->conflicts().end());
+    found->front() = std::move(*whole);
   }
   std::string json;
   json_out out(json);
@@ -207,24 +289,70 @@ async<std::string> conflicts(site& here, const params& given) {
   co_return json;
 }
 
-async<std::string> discard(site& here, const params& given) {
+/// Unlike a listing, a change must name all conflicts explicitly.
+async<std::vector<wire::Conflict>> select_to_change(const records& stored,
+                                                    const params& given) {
   if (!given.find("id") && !is_set(given, "all"))
     co_return fail(errc::invalid_argument, "name a conflict's id, or all=true");
+  co_return co_await select(stored, given);
+}
+
+async<void> discard_one(const records& stored, const wire::Conflict& listed) {
+  wire::Change change;
+  *change.mutable_discard() = listed;
+  const auto done = co_await stored.write(change, partition_of(stored, listed));
+  if (!done)
+    co_return std::unexpected(done.error());
+  co_return result<void>{};
+}
+
+async<std::string> discard(site& here, const params& given) {
   const records stored(here.node());
-  const auto found = co_await select(stored, given);
+  const auto found = co_await select_to_change(stored, given);
   if (!found)
     co_return std::unexpected(found.error());
-  for (const auto& one : *found) {
-    wire::Change change;
-    *change.mutable_discard() = one;
-    const auto done = co_await stored.write(
-        change,
-        stored.partition_of(one.key().namespace_id(), one.key().group()));
-    if (!done)
+  for (const auto& one : *found)
+    if (const auto done = co_await discard_one(stored, one); !done)
       co_return std::unexpected(done.error());
-  }
   co_return saying(found,
                    "conflicts discarded: " + std::to_string(found->size()));
+}
+
+async<void> apply_one(site& here, const records& stored,
+                      const wire::Conflict& listed) {
+  const auto whole = co_await with_content(stored, listed);
+  if (!whole)
+    co_return std::unexpected(whole.error());
+  if (auto done = co_await apply_at_home(here, *whole); !done)
+    co_return done;
+  co_return co_await discard_one(stored, listed);
+}
+
+/// The conflicts of one config are listed oldest first, so its newest one wins.
+async<std::string> apply_conflicts(site& here, const params& given) {
+  const records stored(here.node());
+  const auto found = co_await select_to_change(stored, given);
+  if (!found)
+    co_return std::unexpected(found.error());
+  std::size_t count = 0;
+  std::optional<error> failure;
+  for (const auto& one : *found) {
+    const auto done = co_await apply_one(here, stored, one);
+    if (done) {
+      ++count;
+      continue;
+    }
+    failure = done.error();
+    failure->message = "cannot apply the conflict " + std::to_string(one.id())
+                       + ": " + failure->message;
+    // A refusal concerns one config or namespace, and an outage all of them.
+    if (failure->code != errc::failed_precondition)
+      break;
+  }
+  const auto total = "conflicts applied: " + std::to_string(count);
+  if (failure)
+    co_return fail(failure->code, failure->message + " (" + total + ')');
+  co_return saying(found, total);
 }
 
 /// For administrators only, because a link concerns all namespaces.
@@ -246,16 +374,19 @@ constexpr common::route rows[] = {
     row(post, "/v1/federation/token", &serve<token>),
     row(post, "/v1/federation/links", &serve<link>),
     row(del, "/v1/federation/links", &serve<unlink>),
+    row(post, "/v1/federation/confirm", &serve<confirm>),
     row(post, "/v1/federation/exports", &serve<exports<true>>),
     row(del, "/v1/federation/exports", &serve<exports<false>>),
     row(post, "/v1/federation/promote", &serve<promote>),
     row(post, "/v1/federation/follow", &serve<follow>),
+    row(del, "/v1/federation/follow", &serve<unfollow>),
     row(get, "/v1/federation/conflicts", &serve<conflicts>),
+    row(post, "/v1/federation/conflicts/apply", &serve<apply_conflicts>),
     row(del, "/v1/federation/conflicts", &serve<discard>)};
 
 constexpr std::string_view audited_params[] = {
-    "datacenter", "namespace", "home",  "services",
-    "configs",    "requests",  "force", "id"};
+    "datacenter", "namespace", "home", "services", "configs",
+    "requests",   "force",     "id",   "all"};
 
 } // namespace routes_api
 } // namespace

@@ -5,11 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "protocols/common/metrics.hpp"
 #include "protocols/federation/site.hpp"
-
-namespace prometheus {
-class Collectable;
-} // namespace prometheus
 
 namespace muster::federation {
 
@@ -18,5 +15,7 @@ std::string status_json(const site& here, const wire::State& state,
                         std::optional<std::size_t> conflicts);
 
 std::shared_ptr<prometheus::Collectable> make_metrics(site_ptr here);
+/// It reports nothing once the module has stopped.
+common::warning_source make_warnings(const site_ptr& here);
 
 } // namespace muster::federation

@@ -1,18 +1,16 @@
 #include "protocols/federation/export/exporter.hpp"
 
 #include <algorithm>
-#include <array>
-#include <bit>
 #include <utility>
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "actors/accounts/random.hpp"
 #include "actors/api/memory_rows.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
+#include "protocols/federation/records.hpp"
 
 namespace muster::federation {
 
@@ -20,12 +18,6 @@ namespace {
 namespace exporting {
 
 enum watched : std::uint8_t { configs, services, catalog };
-
-std::uint64_t draw_journal_id() {
-  std::array<unsigned char, sizeof(std::uint64_t)> bytes{};
-  accounts::fill_with_chance(bytes);
-  return std::bit_cast<std::uint64_t>(bytes);
-}
 
 } // namespace exporting
 } // namespace
@@ -48,7 +40,7 @@ bool exporter::subscription::is_replaced() const {
 
 exporter::exporter(site& here)
     : watcher(here.watchers), here_(here),
-      changes_(exporting::draw_journal_id(), here.settings.journal_keys) {}
+      changes_(random_id(), here.settings.journal_keys) {}
 
 void exporter::configure(const wire::State& state) {
   namespace rows = api::memory_rows;

@@ -38,7 +38,7 @@ public:
       : with_(with), here_(here), source_(source), state_(state),
         stored_(here.node()), signal_(source, peer) {}
 
-  async<void> run() {
+  async<void> run(steady_time until) {
     wire::Follow request;
     if (auto got = co_await with_.receive(request, follow_time); !got)
       co_return got;
@@ -51,7 +51,9 @@ public:
       sender_.emplace(request.cursor());
     else if (auto listed = co_await compare(request); !listed)
       co_return listed;
-    while (may_go_on()) {
+    // A comparison is always finished, or it might never be.
+    for (bool has_compared = false;
+         may_go_on() && (!has_compared || here_.now() < until);) {
       const auto began = here_.now();
       co_await source_.refresh();
       const auto refreshed = here_.now();
@@ -62,6 +64,7 @@ public:
       }
       if (auto sent = co_await send(*step); !sent)
         co_return sent;
+      has_compared = has_compared || step->last.has_cursor();
       // A large service that keeps changing must not take over the loop.
       if (step->keys.size() < step_keys_max)
         co_await pause(
@@ -204,9 +207,10 @@ private:
 
 boost::asio::awaitable<void> stream_to(channel& with, const std::string& peer,
                                        site& here, exporter& source,
-                                       const wire::State& state) {
+                                       const wire::State& state,
+                                       steady_time until) {
   sending::stream_out stream(with, peer, here, source, state);
-  if (const auto done = co_await stream.run(); !done)
+  if (const auto done = co_await stream.run(until); !done)
     spdlog::debug("the stream to the datacenter {} has ended: {}", peer,
                   done.error().message);
 }

@@ -11,17 +11,6 @@ namespace muster::federation {
 namespace {
 namespace adopting {
 
-async<bool> has_configs(const records& stored, const std::string& space) {
-  for (scan_position position; !position.is_done;) {
-    const auto page = co_await stored.configs(space, position);
-    if (!page)
-      co_return std::unexpected(page.error());
-    if (!page->configs().empty())
-      co_return true;
-  }
-  co_return false;
-}
-
 async<void> create_namespace(const records& stored, const wire::Home& claim) {
   if (claim.space() == public_namespace || claim.title().empty())
     co_return result<void>{};
@@ -40,7 +29,7 @@ async<void> create_namespace(const records& stored, const wire::Home& claim) {
 async<void> adopt(const records& stored, const wire::State& state,
                   const wire::HomeChange& change, const wire::Home& claim) {
   if (find_home(state, change.space()) == nullptr) {
-    const auto is_taken = co_await has_configs(stored, change.space());
+    const auto is_taken = co_await stored.has_configs(change.space());
     if (!is_taken)
       co_return std::unexpected(is_taken.error());
     if (*is_taken)
@@ -52,6 +41,16 @@ async<void> adopt(const records& stored, const wire::State& state,
   spdlog::info("the home of the namespace {} is the datacenter {}",
                change.space(), change.datacenter());
   co_return co_await create_namespace(stored, claim);
+}
+
+async<void> release_if_empty(const records& stored,
+                             const wire::HomeChange& change) {
+  const auto is_used = co_await stored.has_configs(change.space());
+  if (!is_used)
+    co_return std::unexpected(is_used.error());
+  if (*is_used)
+    co_return result<void>{};
+  co_return co_await stored.change_home(change);
 }
 
 } // namespace adopting
@@ -70,7 +69,12 @@ async<wire::State> adopt_claims(const records& stored, const std::string& peer,
     if (!done)
       co_return std::unexpected(done.error());
   }
-  if (!changes.empty())
+  const auto unexported = releases(*state, peer, from);
+  for (const auto& change : unexported)
+    if (const auto done = co_await adopting::release_if_empty(stored, change);
+        !done)
+      co_return std::unexpected(done.error());
+  if (!changes.empty() || !unexported.empty())
     state = co_await stored.state();
   if (!state)
     co_return state;

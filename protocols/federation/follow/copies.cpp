@@ -33,7 +33,8 @@ bool keep_if_valid(std::optional<Message> made, std::vector<Message>& to) {
 
 } // namespace
 
-async<listing> copies::list(const std::vector<wire::Home>& homes) const {
+async<listing> copies::list(const std::vector<wire::Home>& homes,
+                            removal_guard& guard) const {
   listing out;
   pb::SyncRead what;
   what.set_source(source_of(datacenter_));
@@ -59,9 +60,11 @@ async<listing> copies::list(const std::vector<wire::Home>& homes) const {
       const auto page = co_await stored_.configs(home.space(), position);
       if (!page)
         co_return std::unexpected(page.error());
-      for (const auto& row : page->configs())
+      for (const auto& row : page->configs()) {
+        guard.count(home, row, source_);
         out.emplace(entry_key(entry_kind::config, row.key()),
-                    digest_of_copy(row, home.epoch()));
+                    digest_of_copy(row, home.epoch(), source_));
+      }
     }
   co_return out;
 }
@@ -83,7 +86,7 @@ async<void> copies::store(const receiver::work& given,
         config ? std::ranges::find(homes, config->space, &wire::Home::space)
                : homes.end();
     return home != homes.end()
-           && keep_if_valid(config_copy_in(entry, *home), configs);
+           && keep_if_valid(config_copy_in(entry, *home, source_), configs);
   };
   for (const auto& [key, entry] : given.entries) {
     problems.erase(key);
@@ -132,26 +135,11 @@ async<void> copies::store_catalog(std::vector<wire::CatalogCopy> all) const {
   co_return result<void>{};
 }
 
-async<void> copies::store_config(wire::ConfigCopy& copy) const {
-  const auto partition =
-      stored_.partition_of(copy.key().namespace_id(), copy.key().group());
-  wire::Change change;
-  *change.mutable_config() = std::move(copy);
-  auto done = co_await stored_.write(change, partition);
-  if (!done && done.error().code == errc::out_of_range) {
-    change.mutable_config()->set_removes_grays(true);
-    done = co_await stored_.write(change, partition);
-  }
-  if (!done)
-    co_return std::unexpected(done.error());
-  co_return result<void>{};
-}
-
 async<void> copies::store_configs(std::vector<wire::ConfigCopy> all) const {
   for (std::size_t at = 0; at < all.size();) {
     const auto end = end_of_wave(all, at);
     const common::numbered_step write = [&](std::size_t i) {
-      return store_config(all[at + i]);
+      return stored_.write_config(std::move(all[at + i]));
     };
     const auto outcomes = co_await common::run_all(end - at, write);
     for (const auto& one : outcomes)
@@ -178,7 +166,8 @@ async<void> copies::mark_stale(bool is_stale) const {
 
 async<void> copies::remove_services() const {
   const std::vector<wire::Home> none;
-  const auto all = co_await list(none);
+  removal_guard unused;
+  const auto all = co_await list(none, unused);
   if (!all)
     co_return std::unexpected(all.error());
   receiver::work removals;

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/core/federation/stream.hpp"
+#include "actors/core/federation/removal_guard.hpp"
 #include "protocols/federation/records.hpp"
 
 namespace muster::federation {
@@ -19,8 +19,12 @@ public:
   copies(const records& stored, std::string datacenter)
       : stored_(stored), datacenter_(std::move(datacenter)) {}
 
-  /// The services, and the configs of these namespaces.
-  async<listing> list(const std::vector<wire::Home>& homes) const;
+  /// Call it before configs are listed or stored.
+  void set_source(config_source source) { source_ = std::move(source); }
+
+  /// The services, and the configs of these namespaces, which `guard` counts.
+  async<listing> list(const std::vector<wire::Home>& homes,
+                      removal_guard& guard) const;
   /// After a failure, any of the entries may have been stored.
   async<void> store(const receiver::work& given,
                     const std::vector<wire::Home>& homes,
@@ -32,10 +36,10 @@ private:
   async<void> store_instances(std::vector<pb::SyncChange::Instances> all) const;
   async<void> store_catalog(std::vector<wire::CatalogCopy> all) const;
   async<void> store_configs(std::vector<wire::ConfigCopy> all) const;
-  async<void> store_config(wire::ConfigCopy& copy) const;
 
   const records& stored_;
   const std::string datacenter_;
+  config_source source_;
 };
 
 } // namespace muster::federation

@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/federation/peers.hpp"
 #include "protocols/common/calls/run_all.hpp"
 #include "protocols/federation/follow/adoption.hpp"
 #include "protocols/federation/link/client.hpp"
@@ -21,6 +22,26 @@ constexpr milliseconds late_writes_time = 2 * frontend::store_timeout;
 constexpr std::size_t unstored_bytes_max = std::size_t{8} << 20U;
 constexpr int shown_problems_max = 20;
 constexpr milliseconds check_interval{500};
+
+config_source source_in(const wire::State& state, const std::string& peer,
+                        const wire::Welcome& from) {
+  const auto* link = find_link(state, peer);
+  if (state.identity() == 0 || link == nullptr)
+    return std::nullopt;
+  wire::ConfigCopy::Source out;
+  out.set_identity(from.identity());
+  out.set_was_replaced(link->was_replaced());
+  return out;
+}
+
+bool changes_held_namespace(const receiver::work& work,
+                            const wire::Progress& progress) {
+  return !progress.held().empty()
+         && std::ranges::any_of(work.entries, [&](const auto& each) {
+              const auto config = config_in(each.first);
+              return config && find_held(progress, config->space) != nullptr;
+            });
+}
 
 } // namespace following
 } // namespace
@@ -51,6 +72,7 @@ private:
     if (!state)
       co_return std::unexpected(state.error());
     revision_ = state->site().revision();
+    copies_.set_source(following::source_in(*state, of_.peer_, welcome_));
     homes_ = followed(*state, of_.peer_, welcome_);
     known_.of_homes = home_problems(*state, of_.peer_, welcome_);
     auto& progress = known_.progress;
@@ -70,7 +92,7 @@ private:
         && after_comparison(homes_, here_.name, welcome_).empty()) {
       *request.mutable_cursor() = progress.cursor();
     } else {
-      auto all = co_await copies_.list(homes_);
+      auto all = co_await copies_.list(homes_, guard_);
       if (!all)
         co_return std::unexpected(all.error());
       incoming_.compare(std::move(*all), request);
@@ -122,7 +144,8 @@ private:
            && (known_.must_compare || here_.now() < known_.compare_at)) {
       if (!co_await arrived_.wait(here_.now() + following::check_interval))
         continue;
-      const auto work = incoming_.take();
+      auto work = incoming_.take();
+      hold_mass_removals(work);
       const auto current_ms = current_ms_;
       unstored_bytes_ = 0;
       taken_.wake();
@@ -135,6 +158,16 @@ private:
         co_return done;
     }
     co_return result<void>{};
+  }
+
+  void hold_mass_removals(receiver::work& work) {
+    if (work.ends_comparison)
+      guard_.hold(work, known_.progress);
+    // Only a comparison shows whether the home has the configs again.
+    else if (!known_.must_compare
+             && following::changes_held_namespace(work, known_.progress))
+      known_.compare_at = std::min(known_.compare_at,
+                                   here_.now() + following::late_writes_time);
   }
 
   async<void> after_storing(const receiver::work& work,
@@ -180,9 +213,12 @@ private:
           return is_of_kind(each.first, entry_kind::config);
         }))
       co_return result<void>{};
-    for (const auto& change : after_comparison(homes_, here_.name, welcome_))
+    for (const auto& change : after_comparison(homes_, here_.name, welcome_)) {
+      if (find_held(known_.progress, change.space()) != nullptr)
+        continue;
       if (auto done = co_await stored_.change_home(change); !done)
         co_return done;
+    }
     co_return result<void>{};
   }
 
@@ -190,13 +226,14 @@ private:
   site& here_;
   memory& known_;
   const records& stored_;
-  const copies copies_;
+  copies copies_;
   const std::unique_ptr<channel> with_;
   const wire::Welcome welcome_;
   std::uint64_t revision_ = 0;
   std::vector<wire::Home> homes_;
 
   receiver incoming_;
+  removal_guard guard_;
   std::size_t unstored_bytes_ = 0;
   std::uint64_t current_ms_ = 0; ///< when the last current batch arrived
   frontend::watcher arrived_, taken_;
@@ -228,7 +265,7 @@ boost::asio::awaitable<bool> follower::run(frontend::job_round& round) {
 
 async<void> follower::attempt(const records& stored,
                               const std::stop_token& term) {
-  const auto state = co_await stored.state();
+  const auto state = co_await stored.identified_state();
   if (!state)
     co_return std::unexpected(state.error());
   const auto* link = find_link(*state, peer_);
@@ -244,20 +281,44 @@ async<void> follower::attempt(const records& stored,
     co_return named;
   wire::Hello hello;
   hello.set_follow(true);
+  std::optional<wire::Peer> newcomer;
   auto opened =
-      co_await call(*here_, state->site(), *link, std::move(hello), term);
+      co_await call(*here_, *state, *link, std::move(hello), term, &newcomer);
+  if (!opened && newcomer
+      && must_note_newcomer(*link, *newcomer, here_->now_ms()))
+    if (auto done = co_await stored.change_peer(
+            *state, wire::PeerChange::NOTE_NEWCOMER, peer_, *newcomer);
+        !done)
+      co_return done;
   if (!opened)
     co_return std::unexpected(opened.error());
-  if (const auto& told = opened->welcome.addresses();
-      !std::ranges::equal(told, link->addresses())) {
-    wire::Change change;
-    change.mutable_update_link()->set_name(peer_);
-    *change.mutable_update_link()->mutable_addresses() = told;
-    if (const auto done = co_await stored.write(change); !done)
-      co_return std::unexpected(done.error());
-  }
+  if (auto done = co_await update_link(stored, *state, *link, opened->welcome);
+      !done)
+    co_return done;
   session one(*this, stored, std::move(*opened));
   co_return co_await one.run();
+}
+
+async<void> follower::update_link(const records& stored,
+                                  const wire::State& state,
+                                  const wire::Link& link,
+                                  const wire::Welcome& from) const {
+  if (link.identity() != from.identity()) {
+    wire::Peer peer;
+    peer.set_identity(from.identity());
+    if (auto done = co_await stored.change_peer(state, wire::PeerChange::LEARN,
+                                                peer_, peer);
+        !done)
+      co_return done;
+  }
+  if (std::ranges::equal(from.addresses(), link.addresses()))
+    co_return result<void>{};
+  wire::Change change;
+  change.mutable_update_link()->set_name(peer_);
+  *change.mutable_update_link()->mutable_addresses() = from.addresses();
+  if (const auto done = co_await stored.write(change); !done)
+    co_return std::unexpected(done.error());
+  co_return result<void>{};
 }
 
 async<void> follower::remove_link(const records& stored) const {
@@ -289,6 +350,8 @@ async<void> follower::tend_outage(const records& stored, const error& cause) {
           && here_->now() >= known.noted_at + progress_interval);
   if (!is_news)
     co_return result<void>{};
+  // What the peer claimed cannot be checked until it responds again.
+  known.of_homes.clear();
   progress.clear_is_connected();
   progress.set_error(to_utf8(cause.message));
   // These are stored first, so that a later leader knows what to undo.

@@ -37,6 +37,10 @@ private:
   };
 
   async<void> attempt(const records& stored, const std::stop_token& term);
+  /// Stores the identity and the addresses that the peer has sent.
+  async<void> update_link(const records& stored, const wire::State& state,
+                          const wire::Link& link,
+                          const wire::Welcome& from) const;
   async<void> remove_link(const records& stored) const;
   async<void> tend_outage(const records& stored, const error& cause);
   async<void> note_progress(const records& stored);

@@ -5,6 +5,7 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/federation/peers.hpp"
 #include "actors/core/federation/stream.hpp"
 
 namespace muster::federation {
@@ -25,12 +26,28 @@ result<void> check_welcome(const wire::Welcome& welcome,
   return {};
 }
 
+wire::Peer responder_of(const wire::Welcome& welcome, const wire::Link& to) {
+  wire::Peer out;
+  out.set_identity(welcome.identity());
+  *out.mutable_addresses() =
+      welcome.addresses().empty() ? to.addresses() : welcome.addresses();
+  return out;
+}
+
 } // namespace
 
-async<opened_call> call(site& here, const wire::Site& own, const wire::Link& to,
-                        wire::Hello hello, std::stop_token stop) {
+async<opened_call> call(site& here, const wire::State& own,
+                        const wire::Link& to, wire::Hello hello,
+                        std::stop_token stop,
+                        std::optional<wire::Peer>* newcomer) {
+  if (here.is_suspended())
+    co_return fail(errc::unavailable,
+                   "the links of this cluster are suspended after a restore or "
+                   "a recovery; see `musterctl resume`");
   hello.set_version(protocol_version);
-  hello.set_name(own.name());
+  hello.set_name(own.site().name());
+  hello.set_identity(own.identity());
+  hello.set_expected_identity(to.identity());
   for (const auto& one : here.addresses())
     hello.add_addresses(one);
   const auto patience =
@@ -42,21 +59,28 @@ async<opened_call> call(site& here, const wire::Site& own, const wire::Link& to,
   for (std::size_t i = 0; i < count; ++i) {
     const auto& address = to.addresses(static_cast<int>((first + i) % count));
     opened_call out{std::make_unique<channel>(executor, stop), {}};
-    done = co_await out.with->connect(address, own, to.certificate());
+    done = co_await out.with->connect(address, own.site(), to.certificate());
     if (!done)
       continue;
     done = co_await out.with->send(hello);
     if (done)
       done = co_await out.with->receive(out.welcome, patience);
-    if (!done && hello.has_request())
-      break; // it may have been executed
-    if (done)
+    const bool may_be_executed = (hello.has_request() || hello.has_apply())
+                                 && (!done || out.welcome.refusal().empty());
+    if (done && is_from_newcomer(to, out.welcome)) {
+      if (newcomer != nullptr)
+        *newcomer = responder_of(out.welcome, to);
+      done = fail(errc::unavailable, "the cluster at " + address
+                                         + " has another identity than "
+                                         + to.name() + " had");
+    } else if (done) {
       done = check_welcome(out.welcome, to.name());
+    }
     if (done) {
       here.first_address = first + i;
       co_return out;
     }
-    if (!done.error().retriable())
+    if (may_be_executed || !done.error().retriable())
       break;
   }
   co_return std::unexpected(done.error());
@@ -71,8 +95,8 @@ forward_request(site_ptr here, std::string datacenter,
     co_return fail(errc::unavailable, "there is no link to " + datacenter);
   wire::Hello hello;
   *hello.mutable_request() = to_wire(std::move(request));
-  const auto opened = co_await call(*here, state->site(), *link,
-                                    std::move(hello), std::move(stop));
+  const auto opened =
+      co_await call(*here, *state, *link, std::move(hello), std::move(stop));
   if (!opened)
     co_return std::unexpected(opened.error());
   co_return from_wire(opened->welcome.response());

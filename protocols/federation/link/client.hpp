@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 
@@ -15,9 +16,12 @@ struct opened_call {
 
 /// Sends `hello`, which needs only its purpose, to a node of a linked cluster.
 /// It tries each address once. The other side's refusal is
-/// `failed_precondition`.
-async<opened_call> call(site& here, const wire::Site& own, const wire::Link& to,
-                        wire::Hello hello, std::stop_token stop);
+/// `failed_precondition`. A cluster with another identity than the link's
+/// counts as unreachable, and is stored in `newcomer` if that is not null.
+async<opened_call> call(site& here, const wire::State& own,
+                        const wire::Link& to, wire::Hello hello,
+                        std::stop_token stop,
+                        std::optional<wire::Peer>* newcomer = nullptr);
 
 /// For `common::datacenters::forward`. `here` is null once the module is gone.
 async<common::forwarded_message>

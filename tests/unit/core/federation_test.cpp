@@ -6,7 +6,10 @@
 #include <vector>
 
 #include "actors/core/federation/catalog_copy.hpp"
-#include "actors/core/federation/stream.hpp"
+#include "actors/core/federation/homes.hpp"
+#include "actors/core/federation/peers.hpp"
+#include "actors/core/federation/removal_guard.hpp"
+#include "actors/core/model/check.hpp"
 #include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/packed.hpp"
 #include "tests/unit/core/model_fixture.hpp"
@@ -56,6 +59,81 @@ pb::Command command_of(const wire::Change& change) {
   pb::Command out;
   model::pack(model::federation_domain::number, change, out);
   return out;
+}
+
+/// A config partition of a datacenter that follows dc2.
+struct follower_fixture : test::model_fixture {
+  follower_fixture() { set_home("dc2"); }
+
+  void set_home(const std::string& datacenter) {
+    wire::Change change;
+    auto& home = *change.mutable_mark()->add_homes();
+    home.set_space("public");
+    home.set_datacenter(datacenter);
+    home.set_epoch(epoch);
+    apply(command_of(change));
+  }
+
+  /// An empty content is a removal. The revision is also the time of the write.
+  wire::Change copy(const std::string& content, std::uint64_t identity,
+                    std::uint64_t revision) const {
+    wire::Change change;
+    auto& made = *change.mutable_config();
+    *made.mutable_key() = config();
+    made.set_home("dc2");
+    made.set_epoch(epoch);
+    made.mutable_source()->set_identity(identity);
+    made.mutable_source()->set_revision(identity != 0 ? revision : 0);
+    if (!content.empty()) {
+      auto& formal = *made.mutable_config()->mutable_formal();
+      formal.set_content(content);
+      formal.set_md5("md5 of " + content);
+      formal.set_modify_time_ms(revision);
+    }
+    return change;
+  }
+
+  /// Returns whether the replaced version was kept.
+  bool keeps(const wire::Change& change) {
+    const auto before = state.count(model::federated::conflict_table_id);
+    REQUIRE(apply(command_of(change)).result.code == errc::ok);
+    return state.count(model::federated::conflict_table_id) > before;
+  }
+
+  std::uint64_t epoch = 2;
+};
+
+wire::Peer peer_at(std::uint64_t identity, const std::string& address) {
+  wire::Peer out;
+  out.set_identity(identity);
+  out.add_addresses(address);
+  return out;
+}
+
+/// Returns how many removals are held if the home lacks `absent` configs.
+std::size_t held_of(std::size_t configs, std::size_t absent,
+                    std::uint64_t identity, wire::Progress& progress,
+                    bool accepts_removals = false) {
+  wire::Home home;
+  home.set_space("shop");
+  home.set_accepts_removals(accepts_removals);
+  federation::config_source source(std::in_place);
+  source->set_identity(identity);
+  federation::removal_guard guard;
+  federation::receiver::work work;
+  for (std::size_t i = 0; i < configs; ++i) {
+    wire::Found::ConfigRow row;
+    row.set_key(key_codec::encode("shop", "g", std::to_string(i)));
+    row.set_digest(5);
+    row.mutable_received()->set_digest(5);
+    row.mutable_received()->set_identity(1);
+    guard.count(home, row, source);
+    const auto key = entry_key(federation::entry_kind::config, row.key());
+    if (i < absent)
+      work.entries[*work.absent.insert(key).first].set_key(key);
+  }
+  guard.hold(work, progress);
+  return absent - work.entries.size();
 }
 
 } // namespace federation_cases
@@ -163,4 +241,139 @@ TEST_CASE(
   CHECK(at.load()->formal->content == "remote");
   CHECK(at.load()->grays.empty());
   CHECK(at.state.count(model::federated::conflict_table_id) == 1);
+}
+
+TEST_CASE("federation: a version that the sender has not seen is kept") {
+  federation_cases::follower_fixture at;
+  CHECK_FALSE(at.keeps(at.copy("a", 1, 10)));
+  CHECK_FALSE(at.keeps(at.copy("b", 1, 20)));
+  SUBCASE("the same cluster may remove it") {
+    CHECK_FALSE(at.keeps(at.copy("", 1, 0)));
+  }
+  SUBCASE("reverted disks") {
+    CHECK(at.keeps(at.copy("a", 1, 10)));
+  }
+  SUBCASE("a restored home, whose later writes are ordinary again") {
+    CHECK(at.keeps(at.copy("c", 2, 30)));
+    CHECK_FALSE(at.keeps(at.copy("d", 2, 40)));
+  }
+  SUBCASE("a rebuilt home") {
+    CHECK(at.keeps(at.copy("", 2, 0)));
+  }
+  SUBCASE("a promoted copy that was behind, or ahead") {
+    for (const std::uint64_t theirs : {10U, 25U}) {
+      auto other = at;
+      other.epoch = 3;
+      other.set_home("dc2");
+      auto change = other.copy("c", 2, 5);
+      auto& base =
+          *change.mutable_config()->mutable_source()->mutable_received();
+      base.set_identity(1);
+      base.set_epoch(2);
+      base.set_revision(theirs);
+      CHECK(other.keeps(change) == (theirs < 20));
+    }
+  }
+  SUBCASE("a write or a removal before a promotion is taken back") {
+    for (const auto& write : {at.publish("mine"), at.remove()}) {
+      at.set_home("");
+      REQUIRE(at.apply(write).result.code == errc::ok);
+      at.set_home("dc2");
+      CHECK(at.keeps(at.copy("b", 1, 20)));
+    }
+  }
+}
+
+TEST_CASE("federation: the time decides if an older version is the home") {
+  federation_cases::follower_fixture at;
+  CHECK_FALSE(at.keeps(at.copy("a", 0, 10)));
+  CHECK_FALSE(at.keeps(at.copy("b", 0, 20)));
+  CHECK(at.keeps(at.copy("a", 0, 10)));
+  auto upgraded = at.copy("c", 1, 30);
+  SUBCASE("its upgrade") {
+    CHECK_FALSE(at.keeps(upgraded));
+  }
+  SUBCASE("its replacement") {
+    upgraded.mutable_config()->mutable_source()->set_was_replaced(true);
+    CHECK(at.keeps(upgraded));
+  }
+}
+
+TEST_CASE(
+    "federation: commands of older logs keep their effect and their set") {
+  using namespace federation_cases;
+  follower_fixture at;
+  at.keeps(at.copy("b", 1, 20));
+  auto change = at.copy("a", 2, 10);
+  CHECK(model::command_set(command_of(change)) == 9);
+  change.mutable_config()->clear_source();
+  CHECK(model::command_set(command_of(change)) == 8);
+  CHECK_FALSE(at.keeps(change));
+}
+
+TEST_CASE("federation: only the home applies a conflict, as a new write") {
+  using namespace federation_cases;
+  follower_fixture at;
+  auto change = at.copy("kept", 1, 10);
+  change.mutable_config()->set_applies_conflict(true);
+  CHECK(at.apply(command_of(change)).result.code == errc::failed_precondition);
+  at.set_home("");
+  CHECK(at.apply(command_of(change)).result.code == errc::ok);
+  CHECK(at.load()->formal->content == "kept");
+  CHECK(at.load()->formal->modify_time_ms == at.now);
+}
+
+TEST_CASE("federation: a copy of a linked cluster does not take its link") {
+  using namespace federation_cases;
+  using enum federation::peer_match;
+  wire::State own;
+  own.set_identity(9);
+  wire::Link link;
+  link.set_identity(1);
+  link.add_addresses("a:1");
+  const auto match = [&](std::uint64_t identity, const std::string& address) {
+    return federation::match_caller(own, link, peer_at(identity, address));
+  };
+  CHECK(match(1, "a:1") == known);
+  CHECK(match(2, "a:1") == newcomer);
+  CHECK(match(0, "a:1") == newcomer);
+  CHECK(match(1, "b:1") == elsewhere);
+  link.mutable_progress()->set_is_stale(true);
+  CHECK(match(1, "b:1") == known);
+  CHECK(match(2, "b:1") == newcomer);
+  // The peer runs an older version, is upgraded, or is restored elsewhere.
+  link.clear_identity();
+  CHECK(match(0, "a:1") == known);
+  CHECK(match(1, "a:1") == known);
+  CHECK(match(1, "b:1") == newcomer);
+}
+
+TEST_CASE("federation: a mass removal is held until it is accepted") {
+  using namespace federation_cases;
+  wire::Progress progress;
+  CHECK(held_of(3, 3, 1, progress) == 0);
+  CHECK(held_of(40, 20, 2, progress) == 0);
+  CHECK(held_of(3, 3, 2, progress) == 3);
+  CHECK(held_of(3, 0, 2, progress) == 0);
+  CHECK(progress.held().empty());
+  CHECK(held_of(40, 21, 1, progress) == 21);
+  CHECK(held_of(40, 2, 1, progress) == 2);
+  CHECK(held_of(40, 40, 1, progress, true) == 0);
+  CHECK(progress.held().empty());
+}
+
+TEST_CASE("federation: a second home is reported, but a planned move is not") {
+  using namespace federation_cases;
+  wire::State own;
+  own.mutable_site()->set_name("west");
+  own.add_homes()->set_space("shop");
+  own.mutable_homes(0)->set_epoch(2);
+  wire::Welcome east;
+  east.add_claims()->set_space("shop");
+  east.mutable_claims(0)->set_epoch(1);
+  const auto problems = federation::home_problems(own, "east", east);
+  REQUIRE(problems.size() == 1);
+  CHECK(problems[0].contains("follow shop --home west` in east"));
+  east.mutable_claims(0)->set_heir("west");
+  CHECK(federation::home_problems(own, "east", east).empty());
 }

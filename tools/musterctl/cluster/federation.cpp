@@ -13,6 +13,7 @@
 #include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl {
 
@@ -25,10 +26,11 @@ using boost::json::value;
 struct wishes {
   node_options at;
   std::string format = "table";
-  std::string subject, home, space, shown_id, discarded_id;
+  std::string subject, home, space, shown_id, discarded_id, applied_id;
   std::vector<std::string> services, configs;
   bool has_requests = false;
   bool is_forced = false;
+  bool applies = false;
 };
 using output = result<std::string>;
 
@@ -134,6 +136,11 @@ output remove_link(const wishes& wanted) {
       call(wanted, "DELETE", "links", {{"datacenter", wanted.subject}}));
 }
 
+output confirm_peer(const wishes& wanted) {
+  return line_of(
+      call(wanted, "POST", "confirm", {{"datacenter", wanted.subject}}));
+}
+
 template <bool Adds>
 output change_exports(const wishes& wanted) {
   parameters given;
@@ -146,8 +153,12 @@ output change_exports(const wishes& wanted) {
   if (given.empty())
     return fail(errc::invalid_argument,
                 "name what to change with --services, --configs or --requests");
-  return line_of(
-      call(wanted, Adds ? "POST" : "DELETE", "exports", std::move(given)));
+  const auto done =
+      call(wanted, Adds ? "POST" : "DELETE", "exports", std::move(given));
+  if (done)
+    for (const auto& one : items_in(*done, "warnings"))
+      warn(printable(doc::text_of(one)));
+  return line_of(done);
 }
 
 output promote(const wishes& wanted) {
@@ -159,6 +170,11 @@ output promote(const wishes& wanted) {
 output follow(const wishes& wanted) {
   return line_of(call(wanted, "POST", "follow",
                       {{"namespace", wanted.subject}, {"home", wanted.home}}));
+}
+
+output unfollow(const wishes& wanted) {
+  return line_of(
+      call(wanted, "DELETE", "follow", {{"namespace", wanted.subject}}));
 }
 
 output conflicts_as_text(const value& found, bool shows_content) {
@@ -184,18 +200,31 @@ output conflicts_as_text(const value& found, bool shows_content) {
              + 'Z'});
   return as_table(rows)
          + (doc::text_at(found, "hasMore") == "true"
-                ? "There are more; they are listed once these are discarded.\n"
+                ? "There are more; they are listed once these are gone.\n"
                 : "");
 }
 
+parameters selection(const wishes& wanted, const std::string& id) {
+  const bool is_all = id == "all";
+  return {{"namespace", wanted.space},
+          {is_all ? "all" : "id", is_all ? "true" : id}};
+}
+
+output apply_conflicts(const wishes& wanted) {
+  if (!wanted.discarded_id.empty() || !wanted.shown_id.empty())
+    return fail(errc::invalid_argument,
+                "apply cannot be combined with --show or --discard");
+  return line_of(call(wanted, "POST", "conflicts/apply",
+                      selection(wanted, wanted.applied_id)));
+}
+
 output conflicts(const wishes& wanted) {
+  if (wanted.applies)
+    return apply_conflicts(wanted);
+  if (!wanted.discarded_id.empty())
+    return line_of(call(wanted, "DELETE", "conflicts",
+                        selection(wanted, wanted.discarded_id)));
   parameters given{{"namespace", wanted.space}};
-  if (!wanted.discarded_id.empty()) {
-    const bool is_all = wanted.discarded_id == "all";
-    given.emplace_back(is_all ? "all" : "id",
-                       is_all ? "true" : wanted.discarded_id);
-    return line_of(call(wanted, "DELETE", "conflicts", std::move(given)));
-  }
   if (!wanted.shown_id.empty())
     given.emplace_back("id", wanted.shown_id);
   const auto found = call(wanted, "GET", "conflicts", std::move(given));
@@ -224,6 +253,16 @@ void add_conflict_options(CLI::App& to, wishes& wanted) {
                 "Delete the one with this ID, or all that are listed (`all`)")
       ->excludes(show);
   add_output_option(to, wanted.format);
+  to.require_subcommand(0, 1);
+  auto* apply = to.add_subcommand(
+      "apply", "Write a conflict at its namespace's home, and delete it");
+  apply->callback([&wanted] { wanted.applies = true; });
+  apply
+      ->add_option("id", wanted.applied_id,
+                   "Its ID, or `all` for all that are listed")
+      ->required();
+  apply->add_option("--namespace", wanted.space,
+                    "Only those of this namespace");
 }
 
 } // namespace federation_commands
@@ -259,6 +298,10 @@ void add_federation(CLI::App& app, action& chosen) {
           &run::remove_link)
       .add_option("datacenter", wanted->subject, "The other datacenter")
       ->required();
+  command("confirm", "Accept a linked cluster after its restore or recovery",
+          &run::confirm_peer)
+      .add_option("datacenter", wanted->subject, "The other datacenter")
+      ->required();
   run::add_export_options(command("export",
                                   "Share data with all linked clusters",
                                   &run::change_exports<true>),
@@ -278,8 +321,12 @@ void add_federation(CLI::App& app, action& chosen) {
   following
       .add_option("--home", wanted->home, "The datacenter that exports it")
       ->required();
+  command("unfollow", "Turn the copy of a namespace into local configs",
+          &run::unfollow)
+      .add_option("namespace", wanted->subject, "Its ID")
+      ->required();
   run::add_conflict_options(
-      command("conflicts", "List local writes that a namespace's home replaced",
+      command("conflicts", "List versions that a namespace's home replaced",
               &run::conflicts),
       *wanted);
 }

@@ -114,9 +114,13 @@ json::array warnings_in(const status_sources& from,
           [](const auto& each) { return is_positive(each, "zoneDependent"); }))
     out.emplace_back("the loss of one zone would stop some partitions; add "
                      "members in other zones");
+  // The versions that have this field report the same as members' warnings.
+  const bool has_links_reported =
+      !doc::member(from.federation, "suspended").is_null();
   for (const auto* source : {&from.federation, &from.exposure})
-    for (const auto& each : doc::list_of(doc::member(*source, "warnings")))
-      out.push_back(each);
+    if (source != &from.federation || !has_links_reported)
+      for (const auto& each : doc::list_of(doc::member(*source, "warnings")))
+        out.push_back(each);
   return out;
 }
 

@@ -30,21 +30,29 @@ Record portable(Record record) {
   return record;
 }
 
-wire::Config load(const state_reader& state, std::string_view key) {
-  wire::Config out;
+struct stored_config {
+  wire::Config config;
+  std::uint64_t revision = 0; ///< of its last change
+};
+
+stored_config load(const state_reader& state, std::string_view key) {
+  stored_config out;
   auto formal = config_table::get(state, key);
+  out.revision = formal ? formal->revision() : 0;
   if (!formal || formal->gray_count() > 0)
     scan_prefix(
         state, gray_table::id, key,
         [&](std::string_view row, std::string_view value) {
-          auto& gray = *out.add_grays();
+          auto& gray = *out.config.add_grays();
           if (!key_codec::decode(row.substr(key.size()), *gray.mutable_name()))
             corrupt("gray key does not parse");
-          *gray.mutable_record() = portable(gray_table::parse(value));
+          auto record = gray_table::parse(value);
+          out.revision = std::max(out.revision, record.revision());
+          *gray.mutable_record() = portable(std::move(record));
           return true;
         });
   if (formal)
-    *out.mutable_formal() = portable(std::move(*formal));
+    *out.config.mutable_formal() = portable(std::move(*formal));
   return out;
 }
 
@@ -64,6 +72,14 @@ const pb::GrayRecord* gray_named(const wire::Config& in,
   const auto found =
       std::ranges::find(in.grays(), name, &wire::Config::Gray::name);
   return found != in.grays().end() ? &found->record() : nullptr;
+}
+
+bool removes_grays_unannounced(const wire::ConfigCopy& copy,
+                               const wire::Config& was) {
+  return !copy.removes_grays()
+         && std::ranges::any_of(was.grays(), [&](const auto& gray) {
+              return gray_named(copy.config(), gray.name()) == nullptr;
+            });
 }
 
 /// Replaces one config. All changed versions share one history row, which the
@@ -144,13 +160,48 @@ private:
 };
 
 /// Whether the stored version, with the digest `own`, was written here and has
-/// not reached the home.
+/// not reached the home. This is the rule for commands without a source, which
+/// older logs contain.
 bool is_unreplicated(std::uint64_t own, const wire::ConfigCopy& copy,
                      const std::optional<wire::Received>& received,
                      const wire::Home& home) {
   if (own == copy.base() || (received && received->epoch() == home.epoch()))
     return false;
   return home.was_home() || (own != 0 && !received);
+}
+
+/// Whether the sender has seen `was`, which this cluster once received.
+bool has_seen_received(const wire::ConfigCopy& copy, const wire::Config& was,
+                       const wire::Received& received) {
+  const auto& from = copy.source();
+  // A cluster's log goes back only if its disks were reverted.
+  if (from.identity() != 0 && from.identity() == received.identity())
+    return from.revision() == 0 || from.revision() >= received.revision();
+  // Older versions send no identity, so only the time can reveal a restore.
+  if (received.identity() == 0 && received.epoch() == copy.epoch()
+      && (from.identity() == 0 || !from.was_replaced()))
+    return !copy.config().has_formal()
+           || copy.config().formal().modify_time_ms()
+                  >= was.formal().modify_time_ms();
+  const auto& theirs = from.received();
+  return received.revision() != 0 && theirs.revision() >= received.revision()
+         && theirs.identity() == received.identity()
+         && theirs.epoch() == received.epoch();
+}
+
+/// Whether the sender replaces `was`, with the digest `own`, without having
+/// seen it. In doubt, it has not.
+bool is_unseen(std::uint64_t own, const wire::Config& was,
+               const wire::ConfigCopy& copy,
+               const std::optional<wire::Received>& received,
+               const wire::Home& home) {
+  if (received && received->digest() == own)
+    return own != 0 && own != copy.base()
+           && !has_seen_received(copy, was, *received);
+  // It was changed here. A home that has kept its epoch has not followed since.
+  if (received && received->epoch() == copy.epoch())
+    return true;
+  return own != copy.base() && (own != 0 || received || home.was_home());
 }
 
 void keep(const apply_step& step, const wire::ConfigCopy& copy,
@@ -242,11 +293,8 @@ applied copy_config(const apply_step& step, const wire::ConfigCopy& copy) {
   if (received && received->time_ms() > step.time_ms
       && received->time_ms() - step.time_ms < lateness_max_ms)
     return step.refuse(errc::aborted, "the config has a newer change");
-  const auto was = load(step.state, key);
-  if (!copy.removes_grays()
-      && std::ranges::any_of(was.grays(), [&](const auto& gray) {
-           return gray_named(copy.config(), gray.name()) == nullptr;
-         }))
+  const auto was = load(step.state, key).config;
+  if (removes_grays_unannounced(copy, was))
     return step.refuse(errc::out_of_range, "the copy removes gray versions");
 
   const auto own = digest_of(was);
@@ -254,6 +302,8 @@ applied copy_config(const apply_step& step, const wire::ConfigCopy& copy) {
   now.set_epoch(copy.epoch());
   now.set_digest(digest_of(copy.config()));
   now.set_time_ms(step.time_ms);
+  now.set_identity(copy.source().identity());
+  now.set_revision(copy.source().revision());
   // A former home must not mistake a copied removal for one of its own.
   if (now.digest() == 0 && !home->was_home())
     received_table::erase(step.state, key);
@@ -261,9 +311,31 @@ applied copy_config(const apply_step& step, const wire::ConfigCopy& copy) {
     received_table::put(step.state, key, now);
   if (own == now.digest())
     return step.done(0, false);
-  if (is_unreplicated(own, copy, received, *home))
+  if (copy.has_source() ? is_unseen(own, was, copy, received, *home)
+                        : is_unreplicated(own, copy, received, *home))
     keep(step, copy, was);
   return replacement(step, copy).run(was);
+}
+
+applied apply_conflict(const apply_step& step, const wire::ConfigCopy& kept) {
+  using namespace config_copies;
+  const auto key = key_of(kept.key());
+  if (auto refusal = refusal_of_manager(step.state, key))
+    return step.refuse(errc::failed_precondition, std::move(*refusal));
+  const auto was = load(step.state, key).config;
+  if (removes_grays_unannounced(kept, was))
+    return step.refuse(errc::out_of_range,
+                       "the conflict removes gray versions");
+  if (digest_of(was) == digest_of(kept.config()))
+    return step.done(0, false);
+  // It is a new write for clients, for the SQL mirror and for the copies.
+  auto write = kept;
+  auto& config = *write.mutable_config();
+  if (config.has_formal())
+    config.mutable_formal()->set_modify_time_ms(step.time_ms);
+  for (auto& gray : *config.mutable_grays())
+    gray.mutable_record()->set_modify_time_ms(step.time_ms);
+  return replacement(step, write).run(was);
 }
 
 applied discard_conflict(const apply_step& step, const wire::Conflict& named) {
@@ -282,9 +354,10 @@ void read_configs(const state_reader& state, const wire::Read::Rows& what,
           : std::vector<std::string>(what.keys().begin(), what.keys().end());
   std::size_t bytes = 0;
   for (const auto& key : keys) {
-    auto config = load(state, key);
+    auto [config, revision] = load(state, key);
     auto& row = *answer.add_configs();
     row.set_key(key);
+    row.set_revision(revision);
     if (what.with_bodies())
       row.set_body(config.SerializeAsString());
     row.set_digest(digest_of(std::move(config)));

@@ -63,6 +63,13 @@ result<void> check_link(const wire::Link& link) {
   return check_name(link.name());
 }
 
+result<void> check_peer(const wire::PeerChange& change) {
+  wire::Link link;
+  link.set_name(change.datacenter());
+  *link.mutable_addresses() = change.peer().addresses();
+  return check_link(link);
+}
+
 result<void> check_exports(const wire::Change::Exports& given) {
   for (const auto& pattern : given.added())
     if (pattern.empty() || pattern.size() > text_bytes_max
@@ -95,6 +102,14 @@ applied create_site(const apply_step& step, const wire::Site& given) {
   site.set_key(given.key());
   site.set_revision(step.index.value);
   site_table::put(step.state, only_row, site);
+  return step.done(0, false);
+}
+
+applied create_identity(const apply_step& step, std::uint64_t identity) {
+  if (step.state.get(identity_table_id, only_row))
+    return step.done(0, true);
+  step.state.put(identity_table_id, only_row, key_codec::encode(identity));
+  restart_streams(step);
   return step.done(0, false);
 }
 
@@ -184,6 +199,30 @@ applied update_link(const apply_step& step, const wire::Link& given) {
   return step.done(0, true);
 }
 
+applied change_peer(const apply_step& step, const wire::PeerChange& change) {
+  const auto& name = change.datacenter();
+  const auto& peer = change.peer();
+  auto link = link_table::get(step.state, name);
+  if (!link || link->is_removed())
+    return step.refuse(errc::not_found, "there is no link to " + name);
+  if (change.kind() == wire::PeerChange::NOTE_NEWCOMER) {
+    *link->mutable_newcomer() = peer;
+    link->mutable_newcomer()->set_seen_ms(step.time_ms);
+  } else if (change.kind() == wire::PeerChange::CONFIRM) {
+    if (link->identity() != peer.identity())
+      link->set_was_replaced(true);
+    link->set_identity(peer.identity());
+    if (!peer.addresses().empty())
+      *link->mutable_addresses() = peer.addresses();
+    link->clear_newcomer();
+    restart_streams(step);
+  } else if (link->identity() == 0) {
+    link->set_identity(peer.identity());
+  }
+  link_table::put(step.state, name, *link);
+  return step.done(0, true);
+}
+
 applied change_exports(const apply_step& step,
                        const wire::Change::Exports& given) {
   auto site = site_table::get(step.state, only_row).value_or(wire::Site{});
@@ -207,6 +246,8 @@ applied change_exports(const apply_step& step,
 void read_state(const state_reader& state, wire::State& out) {
   if (auto site = site_table::get(state, only_row))
     *out.mutable_site() = std::move(*site);
+  if (const auto identity = state.get(identity_table_id, only_row))
+    out.set_identity(parse_count(*identity));
   state.scan(link_table_id, {}, [&](std::string_view, std::string_view value) {
     *out.add_links() = link_table::parse(value);
     return true;
@@ -227,6 +268,17 @@ void read_state(const state_reader& state, wire::State& out) {
 } // namespace
 } // namespace federated
 
+std::uint32_t
+federation_domain::command_set_of(const pb::federation::Change& command) {
+  const auto& home = command.home();
+  const bool needs_identity =
+      command.has_create_identity() || command.has_peer()
+      || command.config().has_source() || command.config().applies_conflict()
+      || home.accepts_removals()
+      || home.kind() == pb::federation::HomeChange::RELEASE;
+  return needs_identity ? identity_command_set : command_set;
+}
+
 result<void> federation_domain::check(const pb::federation::Change& command) {
   using namespace federated::link_rules;
   using change = pb::federation::Change;
@@ -239,6 +291,8 @@ result<void> federation_domain::check(const pb::federation::Change& command) {
     return check_link(command.update_link());
   case change::kRemoveLink:
     return check_name(command.remove_link());
+  case change::kPeer:
+    return check_peer(command.peer());
   case change::kExports:
     return check_exports(command.exports());
   case change::kHome:
@@ -263,6 +317,10 @@ applied federation_domain::apply(const apply_step& step,
   switch (command.what_case()) {
   case wire::Change::kCreateSite:
     return create_site(step, command.create_site());
+  case wire::Change::kCreateIdentity:
+    return create_identity(step, command.create_identity());
+  case wire::Change::kPeer:
+    return change_peer(step, command.peer());
   case wire::Change::kInvite:
     return invite(step, command.invite());
   case wire::Change::kAddLink:
@@ -284,7 +342,9 @@ applied federation_domain::apply(const apply_step& step,
   case wire::Change::kMark:
     return mark_homes(step, command.mark());
   case wire::Change::kConfig:
-    return copy_config(step, command.config());
+    return command.config().applies_conflict()
+               ? apply_conflict(step, command.config())
+               : copy_config(step, command.config());
   case wire::Change::kDiscard:
     return discard_conflict(step, command.discard());
   case wire::Change::WHAT_NOT_SET:

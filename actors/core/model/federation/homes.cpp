@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "actors/core/base/hash.hpp"
+#include "actors/core/model/federation/namespace_home.hpp"
 #include "actors/core/model/federation/rules.hpp"
 
 namespace muster::model::federated {
@@ -36,6 +37,7 @@ applied make_home(const apply_step& step, wire::Home home) {
   home.clear_datacenter();
   home.clear_heir();
   home.clear_was_home();
+  home.clear_accepts_removals();
   home.set_epoch(std::max(home.epoch() + 1, step.time_ms));
   return store(step, std::move(home));
 }
@@ -51,6 +53,11 @@ applied follow(const apply_step& step, const stored_home& was,
   home.set_origin(change.origin());
   home.set_epoch(change.epoch());
   home.set_was_home(was && (was->was_home() || was->datacenter().empty()));
+  // The operator's decision covers the first claim that arrives after it.
+  home.set_accepts_removals(change.accepts_removals()
+                            || (was && was->accepts_removals()
+                                && was->epoch() == 0
+                                && was->datacenter() == change.datacenter()));
   return store(step, std::move(home));
 }
 
@@ -86,6 +93,20 @@ applied unexport(const apply_step& step, const wire::Home& home) {
   return step.done(0, true);
 }
 
+/// The row stays until all config partitions accept writes again.
+applied release(const apply_step& step, const wire::Home& home) {
+  if (home.datacenter().empty())
+    return step.refuse(errc::failed_precondition,
+                       "this datacenter is the home of " + home.space()
+                           + "; to stop sharing it, run `musterctl federation "
+                             "unexport --configs "
+                           + home.space() + '`');
+  wire::Home released;
+  released.set_space(home.space());
+  released.set_is_released(true);
+  return store(step, std::move(released));
+}
+
 applied hand_over(const apply_step& step, wire::Home home,
                   const std::string& heir) {
   if (!home.datacenter().empty())
@@ -112,8 +133,13 @@ applied change_known(const apply_step& step, wire::Home home,
     if (change.epoch() == 0 || is_as_expected)
       return make_home(step, std::move(home));
     break;
+  case wire::HomeChange::RELEASE:
+    if (change.epoch() == 0 || is_as_expected)
+      return release(step, home);
+    break;
   case wire::HomeChange::COMPARED:
     home.clear_was_home();
+    home.clear_accepts_removals();
     if (is_as_expected)
       return store(step, std::move(home));
     break;
@@ -121,8 +147,11 @@ applied change_known(const apply_step& step, wire::Home home,
     if (home.revision() != change.revision() || home.is_marked())
       break;
     home.set_is_marked(true);
-    home_table::put(step.state, home.space(), home);
-    if (!home.heir().empty())
+    if (home.is_released())
+      home_table::erase(step.state, home.space());
+    else
+      home_table::put(step.state, home.space(), home);
+    if (!home.heir().empty() || home.is_released())
       restart_streams(step);
     break;
   default:
@@ -131,12 +160,23 @@ applied change_known(const apply_step& step, wire::Home home,
   return step.done(0, true);
 }
 
+namespace_home summary_of(const wire::Home& home) {
+  const auto& other =
+      home.datacenter().empty() ? home.heir() : home.datacenter();
+  return {.space = home.space(),
+          .other_datacenter = other,
+          .revision = home.revision(),
+          .takes_writes = other.empty() && home.is_marked()};
+}
+
 } // namespace home_rules
 } // namespace
 
 applied change_home(const apply_step& step, const wire::HomeChange& change) {
   using namespace home_rules;
-  const auto was = home_table::get(step.state, change.space());
+  auto was = home_table::get(step.state, change.space());
+  if (was && was->is_released() && change.kind() != wire::HomeChange::MARKED)
+    was.reset();
   const auto own =
       site_table::get(step.state, only_row).value_or(wire::Site{}).name();
   if (!was && count_rows(step.state, home_table_id) >= homes_max)
@@ -153,6 +193,20 @@ applied change_home(const apply_step& step, const wire::HomeChange& change) {
                        "the configs of " + change.space()
                            + " are neither exported nor followed");
   return change_known(step, *was, change);
+}
+
+std::optional<namespace_home> home_of(const state_reader& state,
+                                      std::string_view space) {
+  return home_table::get(state, space).transform(home_rules::summary_of);
+}
+
+std::vector<namespace_home> all_homes(const state_reader& state) {
+  std::vector<namespace_home> out;
+  state.scan(home_table_id, {}, [&](std::string_view, std::string_view value) {
+    out.push_back(home_rules::summary_of(home_table::parse(value)));
+    return true;
+  });
+  return out;
 }
 
 } // namespace muster::model::federated

@@ -30,6 +30,7 @@ applied change_home(const apply_step& step, const wire::HomeChange& change);
 
 applied mark_homes(const apply_step& step, const wire::Change::Homes& given);
 applied copy_config(const apply_step& step, const wire::ConfigCopy& copy);
+applied apply_conflict(const apply_step& step, const wire::ConfigCopy& kept);
 applied discard_conflict(const apply_step& step, const wire::Conflict& named);
 void read_configs(const state_reader& state, const wire::Read::Rows& what,
                   wire::Found& answer);

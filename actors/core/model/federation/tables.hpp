@@ -14,6 +14,8 @@ inline constexpr table_id catalog_table_id{207};
 inline constexpr table_id invitation_table_id{208};
 /// One row: the log index of the last change of the catalog table.
 inline constexpr table_id catalog_index_table_id{209};
+/// One row: the cluster's identity. A restore or a recovery drops it.
+inline constexpr table_id identity_table_id{213};
 
 // In config partitions, which also have `read_only_namespace_table`.
 /// Copies of partition 0's homes, so that `apply` can check them.
