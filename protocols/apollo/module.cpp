@@ -129,8 +129,8 @@ public:
             {context.address, context.http_port, own.service_url}, *shared_);
         !started)
       return started;
-    auto mirror =
-        start_nacos_sync(context.jobs, *shared_, own.mirror_namespace);
+    auto mirror = start_nacos_sync(context.jobs, *shared_, own.mirror_namespace,
+                                   *context.metrics);
     if (!mirror)
       return std::unexpected(mirror.error());
     shared_->background_jobs = std::move(*mirror);

@@ -112,6 +112,11 @@ public:
     shared_->background_jobs =
         std::make_shared<maintenance_jobs>(context.jobs, own.collect_every);
     shared_->background_jobs->start();
+    context.metrics->add_warnings(
+        [weak = std::weak_ptr(shared_->background_jobs)](auto& to) {
+          if (const auto alive = weak.lock())
+            alive->add_warnings(to);
+        });
     return {};
   }
 

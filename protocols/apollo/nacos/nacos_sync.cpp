@@ -6,7 +6,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/api/handle_cell.hpp"
 #include "actors/core/model/config/managed_write.hpp"
+#include "actors/core/model/federation/tables.hpp"
 #include "protocols/apollo/nacos/follower.hpp"
 #include "protocols/common/calls/node_calls.hpp"
 
@@ -72,6 +74,23 @@ void warn_of(const nx::Shown& shown, const char* why) {
         config.namespace_id(), config.group(), config.data_id(), why);
 }
 
+std::vector<common::warning> warnings_of(const nx::Owed& owed) {
+  std::vector<common::warning> out;
+  for (const auto& one : owed.blocked()) {
+    const auto cause = one.home().empty()
+                           ? " already existed. Set"
+                           : " has its home in " + one.home()
+                                 + ". Run `musterctl federation promote "
+                                 + one.space() + "`, or set";
+    out.push_back({"apollo_copy_blocked",
+                   "Apollo's releases do not reach Nacos clients, because the "
+                   "namespace "
+                       + one.space() + cause
+                       + " apollo.mirror-namespace to an unused name"});
+  }
+  return out;
+}
+
 /// Sends the proposals concurrently. `owed` must outlive the coroutine.
 awaitable<bool> show_all(const frontend::job_round& round,
                          const nx::Owed& owed) {
@@ -111,7 +130,8 @@ public:
         job_(context, {.name = "apollo-nacos-mirror",
                        .scope = jobs::scope::leader,
                        .tables = {model::apollo::notice_table,
-                                  links_domain::progress_table}}),
+                                  links_domain::progress_table,
+                                  model::federated::home_table_id}}),
         links_(std::make_shared<follower>(context)) {}
 
   void start() {
@@ -126,24 +146,34 @@ public:
     links_->stop();
   }
 
+  void add_warnings(std::vector<common::warning>& to) const {
+    if (job_.leads())
+      for (auto& one : warnings_.load())
+        to.push_back(std::move(one));
+  }
+
 private:
   /// Runs one step. Each completed step changes the progress row, which
   /// triggers the next one.
   awaitable<bool> mirror(const frontend::job_round& round) {
     nx::Read what;
     *what.mutable_owed() = rules_;
+    what.mutable_owed()->set_takes_over(
+        frontend::is_upgrade_complete(node_, model::takeover_command_set));
     const auto found = co_await read_nacos(node_, std::move(what));
     if (!found)
       co_return false;
     const auto& owed = found->owed();
     nx::Change next;
     if (owed.has_other_rules()) {
-      *next.mutable_adopt() = rules_;
+      *next.mutable_adopt() = owed.rules();
     } else {
+      warnings_.store(warnings_of(owed));
       for (const auto& space : owed.taken())
         warn_of_taken(space);
       for (const auto& space : owed.wanted())
-        if (!co_await claim(round, space))
+        if (!co_await claim(round, space,
+                            std::ranges::count(owed.inherited(), space) != 0))
           co_return false;
       if (!owed.has_then())
         co_return true;
@@ -156,13 +186,15 @@ private:
   }
 
   /// A new claim resets the cursor, so rows that this page skipped come later.
-  awaitable<bool> claim(const frontend::job_round& round, std::string space) {
+  awaitable<bool> claim(const frontend::job_round& round, std::string space,
+                        bool takes_over) {
     const auto is_used = co_await has_configs(node_, space);
     if (!is_used)
       co_return false;
     nx::Change what;
     what.mutable_claim()->set_space(space);
     what.mutable_claim()->set_has_configs(*is_used);
+    what.mutable_claim()->set_takes_over(takes_over);
     const auto done = co_await change_nacos(round, std::move(what));
     if (done && done->is_taken())
       warn_of_taken(space);
@@ -182,16 +214,23 @@ private:
   frontend::job job_;
   const std::shared_ptr<follower> links_;
   std::set<std::string> warned_;
+  api::handle_cell<std::vector<common::warning>> warnings_;
 };
 
 result<std::shared_ptr<nacos_sync>>
 start_nacos_sync(frontend::job_context context, const api_context& shared,
-                 const std::string& mirror_space) {
+                 const std::string& mirror_space,
+                 common::metrics_registry& metrics) {
   auto rules = rules_of(shared, mirror_space);
   if (!rules)
     return std::unexpected(std::move(rules.error()));
   auto out = std::make_shared<nacos_sync>(context, std::move(*rules));
   out->start();
+  metrics.add_warnings(
+      [weak = std::weak_ptr(out)](std::vector<common::warning>& to) {
+        if (const auto alive = weak.lock())
+          alive->add_warnings(to);
+      });
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "protocols/apollo/context.hpp"
+#include "protocols/common/metrics.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
 /// While this node is the leader, mirrors releases to Nacos configs and creates
@@ -13,7 +14,8 @@ namespace muster::apollo {
 /// `mirror_space` is the configured namespace; empty disables the mirror.
 result<std::shared_ptr<nacos_sync>>
 start_nacos_sync(frontend::job_context context, const api_context& shared,
-                 const std::string& mirror_space);
+                 const std::string& mirror_space,
+                 common::metrics_registry& metrics);
 
 /// Call it before the pool stops.
 void stop_nacos_sync(nacos_sync& which);

@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/model/config/managed_write.hpp"
+#include "actors/core/model/federation/tables.hpp"
 #include "actors/core/model/releases/domain.hpp"
 #include "actors/core/model/releases/mirror.hpp"
 #include "actors/core/model/releases/rules.hpp"
@@ -49,6 +50,13 @@ awaitable<result<pb::Changed>> change_now(const job_round& round,
 awaitable<result<pb::Mirrors>> read_owed(api::node& node, std::string from) {
   pb::MirrorsRead what;
   what.set_from(std::move(from));
+  return frontend::store(node, {}, releases::home)
+      .read<mirror_domain>(what, frontend::consistency::local);
+}
+
+awaitable<result<pb::Mirrors>> read_blocked(api::node& node) {
+  pb::MirrorsRead what;
+  what.set_blocked(true);
   return frontend::store(node, {}, releases::home)
       .read<mirror_domain>(what, frontend::consistency::local);
 }
@@ -122,13 +130,60 @@ awaitable<bool> list_namespaces(const job_round& round, const pb::Mirrors& owed,
   co_return false;
 }
 
+/// A name also seems taken if the namespace's home has moved since the page was
+/// read. Such a release stays pending.
+awaitable<bool> drop_blocked(api::node& node, pb::Change::Mirrored& done) {
+  auto& all = *done.mutable_releases();
+  if (std::ranges::count(all, releases::name_is_taken,
+                         &pb::Release::mirror_note)
+      == 0)
+    co_return true;
+  const auto found = co_await read_blocked(node);
+  if (!found)
+    co_return false;
+  const auto is_blocked = [&found](const pb::Release& one) {
+    return std::ranges::count(found->blocked(), one.name().tenant(),
+                              &pb::Mirrors::Blocked::tenant)
+           != 0;
+  };
+  all.erase(std::remove_if(all.begin(), all.end(), is_blocked), all.end());
+  co_return true;
+}
+
+/// The other home may change any copy, so all are written again afterwards.
+awaitable<bool> make_all_pending(const job_round& round, std::string tenant) {
+  pb::Read what;
+  what.mutable_configs_below()->set_tenant(std::move(tenant));
+  do {
+    const auto page = co_await read_now(round.node(), what, consistency::local);
+    if (!page)
+      co_return false;
+    proposal_list commands;
+    for (const auto& config : page->configs()) {
+      pb::Change again;
+      again.set_mirror_again(config.id());
+      commands.push_back(own_change(round.node(), std::move(again)));
+    }
+    const auto said = co_await round.propose_each(std::move(commands));
+    if (!std::ranges::all_of(said, &result<model::outcome>::has_value))
+      co_return false;
+    what.set_from(page->next());
+  } while (!what.from().empty());
+  co_return true;
+}
+
 awaitable<bool> mirror_page(const job_round& round, pb::Mirrors& owed) {
+  if (!frontend::is_upgrade_complete(round.node(), model::takeover_command_set))
+    for (auto& mirror : *owed.mutable_mirrors())
+      mirror.clear_takes_over();
   pb::Change done;
   auto& list = *done.mutable_mirrored();
   std::vector<pb::Mirror*> left(owed.mutable_mirrors()->pointer_begin(),
                                 owed.mutable_mirrors()->pointer_end());
   left = co_await send(round, std::move(left), list);
   co_await send(round, std::move(left), list);
+  if (!co_await drop_blocked(round.node(), list))
+    co_return false;
   const bool is_all = list.releases_size() == owed.mirrors_size();
   if (list.releases().empty())
     co_return is_all;
@@ -233,7 +288,8 @@ maintenance_jobs::maintenance_jobs(frontend::job_context context,
       mirrors_(context,
                {.name = "conflux-nacos-mirror",
                 .scope = jobs::scope::leader,
-                .tables = {releases::release_table, releases::chore_table},
+                .tables = {releases::release_table, releases::chore_table,
+                           model::federated::home_table_id},
                 // A round has to skip the deleted rows of earlier ones until
                 // the storage compacts them, so a burst shares few rounds.
                 .timing = {.spacing = milliseconds{50}}}),
@@ -273,9 +329,43 @@ maintenance_jobs::next_collection_ms(std::uint64_t last_ms) const {
   return (last_ms == 0 ? started_ms_ : last_ms) + collect_every_ms_;
 }
 
+void maintenance_jobs::add_warnings(std::vector<common::warning>& to) const {
+  if (mirrors_.leads())
+    for (auto& one : warnings_.load())
+      to.push_back(std::move(one));
+}
+
+awaitable<bool> maintenance_jobs::note_blocked_tenants(const job_round& round) {
+  const auto found = co_await read_blocked(node_);
+  if (!found)
+    co_return false;
+  std::vector<common::warning> warnings;
+  std::map<std::string, std::uint64_t> pending;
+  bool is_all = true;
+  for (const auto& one : found->blocked()) {
+    if (one.home().empty())
+      continue;
+    warnings.push_back(
+        {"conflux_copy_blocked",
+         "Conflux's releases do not reach Nacos clients, because the namespace "
+             + one.tenant() + " has its home in " + one.home()
+             + ". Run `musterctl federation promote " + one.tenant() + '`'});
+    bool is_pending = made_pending_[one.tenant()] == one.revision();
+    if (!is_pending)
+      is_pending = co_await make_all_pending(round, one.tenant());
+    if (is_pending)
+      pending.emplace(one.tenant(), one.revision());
+    else
+      is_all = false;
+  }
+  made_pending_ = std::move(pending);
+  warnings_.store(std::move(warnings));
+  co_return is_all;
+}
+
 /// A failed mirror stays pending and does not delay the following pages.
 awaitable<bool> maintenance_jobs::mirror(job_round& round) {
-  bool is_all = true;
+  bool is_all = co_await note_blocked_tenants(round);
   std::string from;
   do {
     auto owed = co_await read_owed(node_, std::move(from));

@@ -2,10 +2,14 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include <vector>
 
+#include "actors/api/handle_cell.hpp"
+#include "protocols/common/metrics.hpp"
 #include "protocols/conflux/context.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
@@ -31,9 +35,12 @@ public:
   bool is_collecting() const;
   /// `last_ms` is the last collection's start, or 0. Returns 0 for never.
   std::uint64_t next_collection_ms(std::uint64_t last_ms) const;
+  /// Appends the tenants whose releases cannot reach Nacos clients.
+  void add_warnings(std::vector<common::warning>& to) const;
 
 private:
   awaitable<bool> mirror(frontend::job_round& round);
+  awaitable<bool> note_blocked_tenants(const frontend::job_round& round);
   awaitable<bool> run_maintenance(frontend::job_round& round);
   awaitable<bool> collect_if_due(frontend::job_round& round);
 
@@ -45,6 +52,10 @@ private:
   std::atomic<bool> is_collecting_{false};
   frontend::job mirrors_, maintenance_, collection_;
   std::set<std::string> known_namespaces_; ///< used by `mirrors_`
+  /// The revision of the home for which all of a tenant's configs were made
+  /// pending. Used by `mirrors_`.
+  std::map<std::string, std::uint64_t> made_pending_;
+  api::handle_cell<std::vector<common::warning>> warnings_;
 };
 
 } // namespace muster::conflux

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -48,6 +49,9 @@ inline constexpr config_manager apollo_manager{
 inline constexpr config_manager kubernetes_manager{
     "kubernetes", "Kubernetes", "Managed by Kubernetes",
     "this config is managed by Kubernetes: change "};
+
+/// The command set of `managed_write::is_foreign(true)`.
+inline constexpr std::uint32_t takeover_command_set = 9;
 
 /// Returns the manager whose `member` is the start of `text`, or null.
 inline const config_manager* manager_with(const char* config_manager::*member,

@@ -29,13 +29,15 @@ bool managed_write::is_late(std::uint64_t revision) const {
   return last && parse_count(*last) > revision;
 }
 
-bool managed_write::is_foreign() const {
+bool managed_write::is_foreign(bool takes_over) const {
   if (refusal_of_namespace(step_.state, key_))
     return true;
   if (const auto* manager = manager_of(step_.state, key_))
     return manager != &by_;
-  return count_grays(step_.state, key_) > 0
-         || step_.state.get(config_table::id, key_);
+  // The mark is not copied to other datacenters, but the description is.
+  if (const auto stored = config_table::get(step_.state, key_))
+    return !takes_over || stored->description() != by_.description;
+  return count_grays(step_.state, key_) > 0;
 }
 
 void managed_write::note(std::uint64_t revision) {

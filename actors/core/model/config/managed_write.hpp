@@ -27,7 +27,9 @@ public:
   /// Whether a greater revision was applied, as after a slow former leader.
   bool is_late(std::uint64_t revision) const;
   /// Whether another owner's config, which must not change, has this name.
-  bool is_foreign() const;
+  /// With `takes_over`, a config that the same product published in another
+  /// datacenter counts as this manager's.
+  bool is_foreign(bool takes_over = false) const;
   /// Stores the revision. It outlasts the config, so that a late command cannot
   /// bring the config back.
   void note(std::uint64_t revision);

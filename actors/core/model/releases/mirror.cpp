@@ -11,6 +11,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/records.hpp"
+#include "actors/core/model/federation/namespace_home.hpp"
 #include "actors/core/model/releases/rules.hpp"
 #include "actors/core/model/releases/tables.hpp"
 
@@ -111,6 +112,21 @@ Mirror mirror_of(const state_reader& state, const cx::Release& owed) {
   return out;
 }
 
+void list_blocked(const state_reader& state, cx::Mirrors& out) {
+  for (const auto& home : federated::all_homes(state)) {
+    const auto has_rows = [&](table_id in) {
+      return !read_page(state, in, encode(home.space), {}, 1).rows.empty();
+    };
+    if (home.takes_writes
+        || (!has_rows(configs::id) && !has_rows(unmirrored::id)))
+      continue;
+    auto& one = *out.add_blocked();
+    one.set_tenant(home.space);
+    one.set_home(home.other_datacenter);
+    one.set_revision(home.revision);
+  }
+}
+
 // -- from commands to configs -------------------------------------------------
 
 template <class Command>
@@ -157,6 +173,11 @@ applied done_with(const apply_step& step, std::string note) {
 
 } // namespace releases
 
+std::uint32_t
+release_mirror_domain::command_set_of(const pb::conflux::Mirror& mirror) {
+  return mirror.takes_over() ? takeover_command_set : command_set;
+}
+
 result<void> release_mirror_domain::check(const pb::conflux::Mirror& mirror) {
   pb::conflux::Name name;
   name.set_tenant(mirror.tenant());
@@ -190,7 +211,7 @@ applied release_mirror_domain::apply(const apply_step& step,
   managed_write write(step, conflux_manager, name, mirror.actor());
   if (write.is_late(mirror.revision()))
     return done_with(step, {});
-  const bool is_foreign = write.is_foreign();
+  const bool is_foreign = write.is_foreign(mirror.takes_over());
   if (!is_foreign
       && count_grays(step.state, write.key()) > mirror.gray_places())
     return step.refuse(
@@ -215,14 +236,24 @@ void release_mirror_domain::query(const state_reader& state,
                                   const pb::conflux::MirrorsRead& what,
                                   pb::conflux::Mirrors& answer) {
   using releases::unmirrored;
+  if (what.blocked())
+    return releases::list_blocked(state, answer);
   const auto owed = unmirrored::read(state, {}, what.from(), page_rows_max);
   answer.set_next(owed.next);
   std::size_t bytes = 0;
   for (const auto& [key, row] : owed.rows) {
     if (bytes >= page_bytes_max)
       return answer.set_next(key);
-    bytes += (*answer.add_mirrors() = releases::mirror_of(state, row))
-                 .ByteSizeLong();
+    const auto home = federated::home_of(state, row.name().tenant());
+    if (home && !home->takes_writes) {
+      // This sorts after all keys of the tenant.
+      auto next = key_codec::encode(row.name().tenant());
+      ++next.back();
+      return answer.set_next(next);
+    }
+    auto& mirror = *answer.add_mirrors() = releases::mirror_of(state, row);
+    mirror.set_takes_over(home && !mirror.is_deleted());
+    bytes += mirror.ByteSizeLong();
   }
 }
 

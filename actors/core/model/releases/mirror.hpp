@@ -27,6 +27,7 @@ struct release_mirror_domain {
   using queries =
       packed_query<number, pb::conflux::MirrorsRead, pb::conflux::Mirrors>;
 
+  static std::uint32_t command_set_of(const pb::conflux::Mirror& mirror);
   static result<void> check(const pb::conflux::Mirror& mirror);
   static applied apply(const apply_step& step,
                        const pb::conflux::Mirror& mirror);

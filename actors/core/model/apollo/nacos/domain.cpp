@@ -6,6 +6,7 @@
 #include "actors/core/model/apollo/editing.hpp"
 #include "actors/core/model/apollo/nacos/links.hpp"
 #include "actors/core/model/apollo/nacos/mirror.hpp"
+#include "actors/core/model/config/managed.hpp"
 
 namespace muster::model {
 
@@ -102,6 +103,12 @@ result<void> change_home(work& on, const apply_step& step,
 } // namespace
 
 } // namespace apollo
+
+std::uint32_t apollo_nacos_domain::command_set_of(const change& what) {
+  return what.show().takes_over() || what.claim().takes_over()
+             ? takeover_command_set
+             : command_set;
+}
 
 result<void> apollo_nacos_domain::check(const change& what) {
   if (!apollo::is_good(what))

@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/base/hash.hpp"
 #include "actors/core/base/md5.hpp"
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/text.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/federation/namespace_home.hpp"
 #include "actors/core/model/naming/domain.hpp"
+#include "actors/core/model/naming/tables.hpp"
 
 namespace muster::model::apollo {
 
@@ -21,6 +24,7 @@ using progress_row = table<links_domain::progress_table, nx::Progress>;
 using spellings = table<table_id{195}, ap::Place>;
 
 constexpr std::string_view progress_key = "mirror";
+constexpr const char* space_description = "Releases of Apollo";
 
 nx::Progress progress_of(const state_reader& state) {
   return progress_row::get(state, progress_key).value_or(nx::Progress{});
@@ -71,6 +75,66 @@ std::string text_of(const ap::Release& release, std::string_view format) {
   return text;
 }
 
+/// Adds what depends on the homes of the targets.
+nx::Rules with_homes(const state_reader& state, nx::Rules rules,
+                     const nx::Rules& stored) {
+  std::uint64_t homes = 0;
+  for (const auto& target : rules.targets())
+    if (const auto home = federated::home_of(state, target.space()))
+      homes += stable_hash(target.space(),
+                           2 * home->revision + (home->takes_writes ? 1 : 0));
+  rules.set_homes(homes);
+  rules.set_takes_over(homes != 0
+                       && (rules.takes_over() || stored.takes_over()));
+  return rules;
+}
+
+/// Whether the namespace came from another datacenter's Apollo, and now has its
+/// home here. A copy has no record if that was created after the export.
+bool is_inherited(const state_reader& state, const std::string& space) {
+  const auto home = federated::home_of(state, space);
+  const auto record = namespace_table::get(state, encode(space));
+  return home && home->takes_writes && space != public_namespace
+         && (!record || record->description() == space_description);
+}
+
+/// Beyond its limit, this assumes that there are some.
+bool has_releases(const state_reader& state, const std::string& env) {
+  constexpr int rows_max = 2'000;
+  int rows = 0;
+  bool found = false;
+  state.scan(namespaces::id, {}, [&](std::string_view, std::string_view value) {
+    const auto row = namespaces::parse(value);
+    found =
+        ++rows > rows_max
+        || (row.place().env() == env && row.release() != 0 && !row.has_link());
+    return !found;
+  });
+  return found;
+}
+
+void describe_target(const state_reader& state, const nx::Progress& progress,
+                     const nx::Target& target, nx::Owed& out) {
+  const auto& space = target.space();
+  const auto home = federated::home_of(state, space);
+  const bool is_elsewhere = home && !home->other_datacenter.empty();
+  if (!is_elsewhere) {
+    if (is_among(progress.claimed(), space) || (home && !home->takes_writes))
+      return;
+    if (progress.rules().takes_over() && is_inherited(state, space))
+      return out.add_inherited(space);
+    if (!is_listed(state, space))
+      return;
+    out.add_taken(space);
+  }
+  if (!has_releases(state, target.env()))
+    return;
+  auto& blocked = *out.add_blocked();
+  blocked.set_space(space);
+  if (is_elsewhere)
+    blocked.set_home(home->other_datacenter);
+}
+
 /// Builds one page of pending mirror updates.
 class owing {
 public:
@@ -105,9 +169,16 @@ private:
   }
 
   void add_in(const std::string& space, const ap::Place& place) {
+    const auto home = federated::home_of(state_, space);
+    // The rules change when it takes writes again, which repeats all notices.
+    if (home && !home->takes_writes)
+      return;
     auto shown = config_in(space, place);
+    shown.set_takes_over(home && progress_.rules().takes_over()
+                         && !shown.content().empty());
     const bool is_ours = is_among(progress_.claimed(), space);
-    if (!shown.content().empty() && !is_listed(state_, space)
+    if (!shown.content().empty()
+        && (!is_listed(state_, space) || is_among(out_.inherited(), space))
         && !is_among(out_.wanted(), space))
       out_.add_wanted(space);
     if (!is_ours)
@@ -177,16 +248,16 @@ void announce_keys(work& on, const ap::Place& of) {
 nx::Owed owed_to_mirror(const state_reader& state, const nx::Rules& rules) {
   nx::Owed out;
   const auto progress = progress_of(state);
-  if (!is_same(progress.rules(), rules)) {
+  if (auto wanted = with_homes(state, rules, progress.rules());
+      !is_same(progress.rules(), wanted)) {
     out.set_has_other_rules(true);
+    *out.mutable_rules() = std::move(wanted);
     return out;
   }
   if (rules.targets().empty() && progress.former().empty())
     return out;
   for (const auto& target : rules.targets())
-    if (!is_among(progress.claimed(), target.space())
-        && is_listed(state, target.space()))
-      out.add_taken(target.space());
+    describe_target(state, progress, target, out);
   const auto behind =
       read_page(state, notices_by_id::id, {}, encode(progress.cursor() + 1),
                 links_domain::page_rows_max);
@@ -223,12 +294,13 @@ bool claim_space(work& on, const apply_step& step,
   const auto& space = claim.space();
   auto progress = progress_of(on.state);
   const bool is_ours = is_among(progress.claimed(), space);
-  if (!is_ours && (claim.has_configs() || is_listed(on.state, space)))
+  if (!is_ours && !claim.takes_over()
+      && (claim.has_configs() || is_listed(on.state, space)))
     return false;
   pb::NamespacePut listing;
   listing.set_id(space);
   listing.set_name(space);
-  listing.set_description("Releases of Apollo");
+  listing.set_description(space_description);
   naming_domain::apply({step.time_ms, step.partition, step.index, on.state},
                        listing);
   if (is_ours)
@@ -257,7 +329,7 @@ applied show_config(const apply_step& step, const nx::Shown& shown) {
   if (write.is_late(shown.revision()))
     return step.done(0, false);
   write.note(shown.revision());
-  if (write.is_foreign()) {
+  if (write.is_foreign(shown.takes_over())) {
     nx::Changed said;
     said.set_is_taken(true);
     auto out = step.done(0, false);
