@@ -13,6 +13,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import error_texts
 from cpp_text import functions, strip
 from include_graph import IncludeGraph
 
@@ -449,6 +450,11 @@ def locks_are_listed(tree: Tree) -> Iterator[str]:
     return lock_findings({name: tree.text(name) for name in names}, LOCK_FILES)
 
 
+def errors_have_reasons(tree: Tree) -> Iterator[str]:
+    names = tree.of(".cpp", ".hpp", under=(*PRODUCT, "tools/"))
+    return error_texts.findings({name: tree.text(name) for name in names})
+
+
 def pure_core(tree):
     for name in tree.of(".cpp", ".hpp", under="actors/core/"):
         if name.startswith(CORE_ALLOWED):
@@ -739,7 +745,7 @@ RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_as
          awaits_in_returned_conditions, direct_store_access, indirect_includes, locks_are_listed,
          loops_over_what_is_gone, sleeping_tests, tests_assert, markers, machine_paths, pragma_once, clean_lines,
          settings_are_obeyed, module_settings_are_obeyed, modules_stay_in_their_folders,
-         one_cluster_harness, shell_syntax, self_check]
+         one_cluster_harness, errors_have_reasons, shell_syntax, self_check]
 
 
 def main():
