@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "actors/core/cluster/leaderless.hpp"
+#include "actors/core/cluster/peer_checks.hpp"
 
 namespace muster::cluster {
 
@@ -19,6 +20,7 @@ constexpr milliseconds clock_offset_max{5'000};
 const char* warning_code(refusal_cause cause) {
   return cause == refusal_cause::second_process  ? "member_cloned"
          : cause == refusal_cause::outdated_copy ? "member_outdated_copy"
+         : cause == refused_for_version          ? "member_version_refused"
                                                  : "member_security_refused";
 }
 

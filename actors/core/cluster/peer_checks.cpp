@@ -65,6 +65,14 @@ std::optional<peer_refusal> check_process(const pb::PeerHello& theirs,
     if (auto current = check_age(*known.directories, theirs); !current)
       return refuse(refusal_cause::outdated_copy,
                     std::move(current.error().message));
+  // A released version would skip the commands that it does not know.
+  if (theirs.command_set() < own.active_command_set())
+    return refuse(refused_for_version,
+                  "member " + address + " is refused because its version "
+                      + theirs.version() + " lacks command set "
+                      + std::to_string(own.active_command_set())
+                      + ", which the cluster uses. Upgrade it to version "
+                      + own.version());
   if (const auto missing = newly_missing(theirs, own, known); !missing.empty())
     return refuse(refusal_cause::weaker_security,
                   weaker_security_text(address, missing));

@@ -435,12 +435,6 @@ result<void> check_hello(const pb::PeerHello& theirs, const pb::PeerHello& own,
       && theirs.cluster() != own.cluster())
     return refuse(self + " and " + other + " are in different clusters ("
                   + own.cluster() + " and " + theirs.cluster() + ")");
-  // A released version would skip the commands that it does not know.
-  if (theirs.command_set() < own.active_command_set())
-    return refuse(other + " runs version " + theirs.version()
-                  + ", which does not support the data on " + self
-                  + " (command set " + std::to_string(own.active_command_set())
-                  + "); upgrade it to version " + own.version());
   const auto* member = known != nullptr ? cluster::find(*known, from) : nullptr;
   if (member != nullptr && !member->incarnation().empty()
       && member->incarnation() != theirs.incarnation())

@@ -256,7 +256,7 @@ TEST_CASE("cluster: nodes of another cluster and strangers are refused") {
     out.set_incarnation(incarnation);
     return out;
   };
-  auto own = hello(1, "blue", "one");
+  const auto own = hello(1, "blue", "one");
   pb::MembershipRecord known;
   known.set_id("blue");
   auto& member = *known.add_members();
@@ -279,13 +279,6 @@ TEST_CASE("cluster: nodes of another cluster and strangers are refused") {
   other = hello(2, "blue", "two");
   other.set_to(9);
   CHECK_FALSE(check(other));
-  other = hello(2, "blue", "two");
-  other.set_command_set(8);
-  CHECK(check(other));
-  own.set_active_command_set(9);
-  CHECK_FALSE(check(other));
-  other.set_command_set(9);
-  CHECK(check(other));
 }
 
 TEST_CASE("cluster: without a majority nothing is acknowledged") {

@@ -78,6 +78,21 @@ std::vector<node_id> first_nodes(std::uint64_t count) {
   return out;
 }
 
+TEST_CASE("a version that lacks the active command set is refused") {
+  auto own = member_checks::hello(1, true);
+  auto theirs = member_checks::hello(2, true);
+  theirs.set_command_set(8);
+  CHECK(!cluster::check_process(theirs, own, {}));
+  own.set_active_command_set(9);
+  const auto refusal = cluster::check_process(theirs, own, {});
+  REQUIRE(refusal);
+  cluster::refusal_watch watch;
+  watch.refused(*refusal, {});
+  CHECK(watch.warnings({}).at(0).code == "member_version_refused");
+  theirs.set_command_set(9);
+  CHECK(!cluster::check_process(theirs, own, {}));
+}
+
 TEST_CASE("member checks: a second process is refused while the first runs") {
   receiver at;
   auto original = hello(2, true);
