@@ -12,7 +12,8 @@ import { bytes, t } from "../../lib/words.js";
 
 /**
  * Counters start when a node's process starts.
- * @typedef {Record<Figure, number> & {address: string, leads: number[], leaderless: number[]}} Figures
+ * @typedef {Record<Figure, number> & {address: string, leads: number[], leaderless: number[],
+ *   warnings?: {code: string, message: string}[]}} Figures
  * @typedef {"uptimeSeconds" | "cpuSeconds" | "memoryBytes" | "memoryLimitBytes" | "freeBytes"
  *   | "clients" | "httpRequests" | "httpErrors" | "grpcRequests" | "dnsAnswers" | "pushes"
  *   | "logEntries" | "serving" | "storageStopped" | "rebuilding" | "tablesUndecided"
@@ -82,6 +83,10 @@ export function problemsOf(
   for (const own of figures) for (const partition of own.leads) lacking.delete(partition);
   const list = [...lacking].sort((a, b) => a - b).join(", ");
   const versions = new Set(members.map((member) => member.version).filter(Boolean));
+  // The nodes word these themselves. A node of an older version sends none.
+  const reported = new Set(figures.flatMap((own) => own.warnings ?? []).map((one) => one.message));
+  /** @type {(message: string) => Problem} */
+  const quoted = (message) => ({ tone: "warn", text: t("Warning: {message}", { message }) });
   const all = [
     lacking.size > 0 && bad(t("Writes fail: these partitions have no leader: {list}", { list })),
     ...members.flatMap((member) =>
@@ -90,6 +95,7 @@ export function problemsOf(
         figures.find((own) => own.address === member.address),
       ),
     ),
+    ...[...reported].map(quoted),
     failingShare > 0.05 && warn(t("Over 5% of HTTP requests are failing.")),
     servicesDown > 0 &&
       warn(t("Services without a healthy instance: {count}", { count: servicesDown }), "services"),
