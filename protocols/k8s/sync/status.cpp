@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/api/node.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/common/metric_list.hpp"

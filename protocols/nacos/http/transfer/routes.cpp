@@ -5,6 +5,7 @@
 
 #include "actors/core/base/utc_text.hpp"
 #include "protocols/common/calls/offload.hpp"
+#include "protocols/common/limits/limits.hpp"
 #include "protocols/common/requests/multipart.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
