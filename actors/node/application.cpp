@@ -185,6 +185,25 @@ journal_of(const settings& s, std::unique_ptr<storage::generations>& file) {
   return out;
 }
 
+/// The image's entrypoint sets this variable if the data directory does not
+/// outlive the container.
+void warn_of_temporary_storage(const settings& s, const std::string& node,
+                               common::metrics_registry& metrics) {
+  for (const auto& [name, place] : read_environment(environ)) {
+    if (name != "CONTAINER_TEMPORARY_STORAGE" || place.empty())
+      continue;
+    auto text = "the data directory " + s.storage.data_dir;
+    text.append(" of ").append(node).append(" is ").append(place);
+    text += ", so its data is lost when the container or pod is replaced, even "
+            "with a SQL mirror. Mount a named volume or a persistent volume "
+            "claim there";
+    spdlog::warn("{}", text);
+    metrics.add_warnings([text](auto& to) {
+      to.push_back({"data_not_persistent", text});
+    });
+  }
+}
+
 /// Of files and directories that do not go with the settings: these are wrong,
 /// and trying again is no use.
 std::unexpected<error> as_settings_error(error why) {
@@ -236,11 +255,15 @@ struct application::parts {
     certificates->log_warnings();
   }
 
-  void monitor_certificates() {
+  /// For warnings, which the status shows for all members together.
+  std::string own_address() const {
     const auto& facts = node->facts();
-    certificates = std::make_shared<certificate_monitor>(
-        cluster::address_text(facts.advertised_ip, facts.http_port),
-        system_clock());
+    return cluster::address_text(facts.advertised_ip, facts.http_port);
+  }
+
+  void monitor_certificates() {
+    certificates =
+        std::make_shared<certificate_monitor>(own_address(), system_clock());
     track_certificates(chosen);
     metrics->add(certificates);
     metrics->add_warnings([source = certificates](auto& to) {
@@ -346,6 +369,7 @@ struct application::parts {
     metrics->add(tracing);
     metrics->add(key_figures);
     monitor_certificates();
+    warn_of_temporary_storage(chosen, own_address(), *metrics);
     limit_clients();
     keep_audit_log();
     suspension = admin::follow_suspension({*node, node->job_host(), *pool},

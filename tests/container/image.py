@@ -199,6 +199,32 @@ def nacos_cluster() -> None:
         nodes[2].wait_content("a", "shared")
 
 
+def nacos_pods_do_not_run_alone() -> None:
+    finder = variables(SERVICE_NAME="nacos-headless", DOMAIN_NAME="cluster.local")
+    for settings, cause in ((finder, "no members are configured"),
+                            (variables(NACOS_REPLICAS="3"), "no members are configured"),
+                            ([*finder, "--env=MODE=cluster"], "there is no member list")):
+        done = engine.attempt("podman", *OFFLINE, *settings, IMAGE)
+        assert done.returncode == 2 and cause in done.stderr, done
+    for settings in (variables(MODE="standalone"), variables(NACOS_REPLICAS="1")):
+        assert summary(*finder, *settings, IMAGE)["members"] == "none configured"
+    joining = variables(MODE="cluster", MUSTER_CLUSTER_JOIN="127.0.0.1",
+                        MUSTER_CLUSTER_BOOTSTRAP_EXPECT="3",
+                        MUSTER_CLUSTER_JOIN_TOKEN="a-shared-secret-for-this-test")
+    assert "3 needed" in summary(*finder, *joining, IMAGE)["members"]
+
+
+def temporary_storage_is_reported() -> None:
+    for options, place in (((), "in an anonymous volume"),
+                           (("--image-volume=ignore", "--read-only=false"),
+                            "in the container's own file system"),
+                           (("--volume=kept:/var/lib/muster",), "")):
+        with serving("storage", *options):
+            for text in (log_of("storage"), podman("exec", "storage", "musterctl", "status")):
+                assert (f"is {place}, so its data is lost" in text if place
+                        else "its data is lost" not in text), text
+
+
 def console_port_avoids_other_settings() -> None:
     standalone = ("--env=MODE=standalone", IMAGE)
     assert summary(*standalone, "--apollo.enabled=true")["console"].endswith(":8081")
@@ -234,6 +260,7 @@ def data_folder_of_root_is_explained() -> None:
 CHECKS = [metadata, files_needed_at_run_time, serves_without_settings_and_keeps_its_data,
           is_unhealthy_while_it_waits_to_join, java_sdk_with_256_mib,
           secret_files_seeding_and_any_user_id, nacos_variables_and_paths, nacos_cluster,
+          nacos_pods_do_not_run_alone, temporary_storage_is_reported,
           console_port_avoids_other_settings, settings_files_are_found,
           data_folder_of_root_is_explained]
 
