@@ -164,3 +164,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.task }} is behind the Kubernetes cluster {{ $labels.cluster }}. Run musterctl k8s status."
+
+      - alert: MusterNeedsOperator
+        expr: max by (job, code) (muster_warnings) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster has the warning {{ $labels.code }}. Run musterctl status for the cause and the fix."
+
+      # MusterNeedsOperator gives the early notice.
+      - alert: MusterCertificateExpires
+        expr: muster_certificate_expiry_timestamp_seconds - time() < 86400
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires within a day. Run musterctl status."

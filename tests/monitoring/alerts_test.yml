@@ -260,3 +260,23 @@ tests:
             exp_annotations: {summary: "import-services is behind the Kubernetes cluster ill. Run musterctl k8s status."}
           - exp_labels: {cluster: ill, task: import-configs, severity: warning}
             exp_annotations: {summary: "import-configs is behind the Kubernetes cluster ill. Run musterctl k8s status."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_warnings{job="a",instance="one",code="certificate_expiring"}', values: '1x30'}
+      - {series: 'muster_warnings{job="a",instance="two",code="certificate_expiring"}', values: '2x30'}
+      - {series: 'muster_warnings{job="a",instance="one",code="brief"}', values: '0x16 1x10'}
+      - {series: 'muster_warnings{job="b",instance="one"}', values: '0x30'}
+      - {series: 'muster_certificate_expiry_timestamp_seconds{instance="ill",certificate="http"}', values: '87000x30'}
+      - {series: 'muster_certificate_expiry_timestamp_seconds{instance="well",certificate="http"}', values: '90000x30'}
+    alert_rule_test:
+      - alertname: MusterNeedsOperator
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, code: certificate_expiring, severity: warning}
+            exp_annotations: {summary: "The cluster has the warning certificate_expiring. Run musterctl status for the cause and the fix."}
+      - alertname: MusterCertificateExpires
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, certificate: http, severity: critical}
+            exp_annotations: {summary: "The http certificate of ill has expired or expires within a day. Run musterctl status."}

@@ -5,12 +5,13 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from monitoring import health, logs, metrics, readiness, scraping
+from monitoring import certificates, health, logs, metrics, readiness, scraping
 from support.checks import run_checks
 from support.volume import missing_for_volumes
 
 if __name__ == "__main__":
-    checks = [*metrics.CHECKS, *scraping.CHECKS, *health.CHECKS, *readiness.CHECKS, *logs.CHECKS]
+    checks = [*metrics.CHECKS, *scraping.CHECKS, *health.CHECKS, *readiness.CHECKS, *logs.CHECKS,
+              *certificates.CHECKS]
     if why := missing_for_volumes():
         print(f"SKIP: the full disk and the journal: {why}")
     else:

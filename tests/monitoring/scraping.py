@@ -17,7 +17,7 @@ from support.server import ROOT, PortFamily, Server, wait_until
 PROGRAMS = ROOT / "build/prometheus/usr/bin"
 ALERTS = ROOT / "deploy/monitoring/alerts.yml"
 # Of features that are off here: such a query has to be a good one, but finds nothing.
-SWITCHED_OFF = re.compile("muster_(db|otel|xds|k8s|federation)_")
+SWITCHED_OFF = re.compile("muster_(certificate|db|otel|xds|k8s|federation)_")
 
 # The names and labels that Nacos' two dashboards rely on.
 OF_NACOS = [
