@@ -468,7 +468,8 @@ def the_audit_log_shows_who_did_what() -> None:
     assert root.do("GET", f"{audit}/properties") == {"enabled": True}
     last, before = root.do("GET", f"{audit}/logs?size=2")
     assert (last["operator"], last["opType"]) == (f"consumer:{body['appId']}", "CREATE")
-    assert last["description"] == f"apollo/DEV/{app}/default/application operator={USER}"
+    assert last["description"].startswith(
+        f"apollo/DEV/{app}/default/application operator={USER} key="), last
     assert f"Master+{app}" in before["description"] and script.token not in str(before)
     assert root.do("GET", f"{audit}/logs?size=1&page=1") == [before]
     whole = root.node.server.data / "audit" / "audit.log"

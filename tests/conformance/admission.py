@@ -57,13 +57,22 @@ def audit_records(node: Node) -> dict[str, dict[str, object]]:
     return {record.get("traceId", ""): record for record in map(json.loads, lines)}
 
 
+def names_another_kind(endpoint: Endpoint, resource: str) -> bool:
+    """Whether a Nacos resource has a type that the endpoint is not about."""
+    kinds = {"lock": "/lock", "config": "/cs/|Config|/ai/|/v0|Mcp|Agent|Prompt",
+             "naming": "/ns/|Instance|Service|Naming"}
+    return any(f":{kind}/" in resource and not re.search(paths, endpoint.path)
+               for kind, paths in kinds.items())
+
+
 def unrecorded(traces: dict[Endpoint, str], records: dict[str, dict[str, object]]) -> list[str]:
     """Repeated denials of a route are folded into the last one, which a stop writes at the latest.
     So a route that several listeners serve is expected once, for the last of them."""
     faults = []
     for each in {(each.method, each.path): each for each in traces}.values():
         record = records.get(traces[each], {})
-        if (record.get("address"), record.get("outcome")) != (HOST, "denied"):
+        if (record.get("address"), record.get("outcome")) != (HOST, "denied") or (
+                names_another_kind(each, str(record.get("resource")))):
             faults.append(f"{each}: audit record {record}")
     return faults
 

@@ -199,13 +199,13 @@ def nacos_messages_need_credentials() -> None:
         assert has_mark(client.call("ConfigQueryRequest", body)[1]["content"].encode())
 
 
-def grpc_status(method: str, token: str) -> str:
+def grpc_status(method: str, token: str, node: FullNode | None = None) -> str:
     """By nghttp, because curl can miss a status that arrives before it has sent its request."""
     frames = subprocess.run(
         ["nghttp", "--null-out", "--verbose", f"--timeout={MAX_WAIT_S}", "--data=-",
          "--header=content-type: application/grpc", "--header=te: trailers",
          *([f"--header=authorization: Bearer {token}"] if token else []),
-         f"http://127.0.0.1:{strict_node().shared.grpc_port}/{method}"],
+         f"http://127.0.0.1:{(node or strict_node()).shared.grpc_port}/{method}"],
         input=framed(b""), capture_output=True, check=False).stdout.decode()
     status = re.search(r"\) grpc-status: (\d+)", frames)
     assert status, f"{method}: no gRPC status in:\n{frames}"

@@ -1,7 +1,9 @@
 """The cluster at a glance, also when it is in trouble."""
 
 import contextlib
+import os
 import re
+from unittest import mock
 
 from playwright.sync_api import Browser, expect
 
@@ -72,5 +74,18 @@ def problems_are_shown_while_they_last(browser: Browser) -> None:
         expect(status).not_to_contain_text(re.compile("is down|no leader|starting"))
 
 
+def warnings_of_nodes_are_shown_as_text(browser: Browser) -> None:
+    """The image's entrypoint sets this variable, and the warning quotes it."""
+    with (mock.patch.dict(os.environ, CONTAINER_TEMPORARY_STORAGE="in <b>memory</b>"),
+          running(False, 1) as cluster,
+          contextlib.closing(Desk(browser, cluster, Look())) as desk):
+        desk.open()
+        status = desk.main.get_by_role("status")
+        expect(status).to_contain_text("Warning: the data directory")
+        expect(status).to_contain_text(f"{cluster.nodes[0].address} is in <b>memory</b>")
+        expect(status).not_to_contain_text("No problems detected.")
+        desk.inspect()
+
+
 TASKS = [see_that_all_is_well]
-ALONE = [problems_are_shown_while_they_last]
+ALONE = [problems_are_shown_while_they_last, warnings_of_nodes_are_shown_as_text]
