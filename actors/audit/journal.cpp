@@ -28,13 +28,16 @@ journal::journal(std::unique_ptr<table> records,
 
 void journal::add(pb::AuditRecord record) {
   record.set_time_ms(to_unix_ms(time_.wall()));
+  const auto name_bytes = record.resource().size() + record.detail().size();
   std::size_t waiting = 0;
   {
     const std::lock_guard lock(mutex_);
-    if (is_stopped_ || waiting_.size() >= limits_.records_max) {
+    if (is_stopped_ || waiting_.size() >= limits_.records_max
+        || waiting_name_bytes_ >= limits_.name_bytes_max) {
       figures_.lost_full.fetch_add(1, std::memory_order_relaxed);
       return;
     }
+    waiting_name_bytes_ += name_bytes;
     waiting_.push_back(std::move(record));
     waiting = waiting_.size();
   }
@@ -90,6 +93,7 @@ void journal::work() {
       std::unique_lock lock(mutex_);
       wait(lock);
       records.swap(waiting_);
+      waiting_name_bytes_ = 0;
       if (!readers_.empty()) {
         next = std::move(readers_.front());
         readers_.pop_front();

@@ -23,6 +23,8 @@ struct journal_limits {
   /// The most queued records: enough for a disk stall of a few seconds at full
   /// load.
   std::size_t records_max = 65'536;
+  /// The most queued text, because a bulk change has a long list of names.
+  std::size_t name_bytes_max = 64U << 20U;
   /// The most waiting readers.
   std::size_t readers_max = 16;
   /// How long the first record of a batch waits for more.
@@ -97,6 +99,7 @@ private:
   std::mutex mutex_;
   std::condition_variable changed_;
   group waiting_;
+  std::size_t waiting_name_bytes_ = 0;
   std::deque<reader> readers_;
   bool is_stopped_ = false;
 

@@ -143,6 +143,29 @@ TEST_CASE("journal: a queue that is full loses records, and nobody waits") {
   CHECK(all.figures().records == 11);
 }
 
+TEST_CASE("journal: long lists of names count against the queue's limit") {
+  disk file;
+  file.is_stuck = true;
+  const set_clock time;
+  journal all(nullptr, std::make_unique<test_lines>(file),
+              {.name_bytes_max = 3'000}, time);
+  auto bulk = change_of("bulk");
+  bulk.set_resource(std::string(1'000, 'a'));
+  all.add(bulk);
+  {
+    std::unique_lock lock(file.mutex);
+    file.changed.wait(lock, [&] { return file.is_waited_for; });
+  }
+  for (int i = 0; i < 5; ++i)
+    all.add(bulk);
+  CHECK(all.figures().lost_full == 2);
+  {
+    const std::lock_guard lock(file.mutex);
+    file.is_stuck = false;
+  }
+  file.changed.notify_all();
+}
+
 TEST_CASE("journal: one broken outlet does not keep records from the other") {
   const temporary_directory place;
   disk file;
