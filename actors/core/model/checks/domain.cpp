@@ -11,6 +11,15 @@ namespace muster::model {
 
 namespace {
 
+/// Builds the event in place. With `apply_step::tell`, GCC 12 wrongly reports
+/// that moving the variant reads uninitialized memory.
+void report_health(const apply_step& step, applied& out, service_changed what) {
+  auto& added = out.events.emplace_back();
+  added.partition = step.partition;
+  added.index = step.index;
+  added.what.emplace<service_changed>(std::move(what));
+}
+
 using switches_table =
     table<checks_domain::switches_table_id, pb::NamingSwitches>;
 constexpr std::string_view switches_row = "switches";
@@ -51,7 +60,7 @@ applied apply_by_hand(const apply_step& step,
   const auto delta = std::make_shared<service_delta>();
   set_health(step, verdict, *record, *delta);
   auto out = step.done(0, true);
-  step.tell(out, service_changed{to_service_key(verdict.key()), false, delta});
+  report_health(step, out, {to_service_key(verdict.key()), false, delta});
   return out;
 }
 
@@ -71,9 +80,9 @@ applied apply_probed(const apply_step& step, const pb::ChecksChange& command) {
   }
   auto out = step.done(0, !changed.empty());
   for (auto& [key, delta] : changed)
-    step.tell(out, service_changed{key, false,
-                                   std::make_shared<const service_delta>(
-                                       std::move(delta))});
+    report_health(
+        step, out,
+        {key, false, std::make_shared<const service_delta>(std::move(delta))});
   return out;
 }
 
