@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "actors/node/interfaces.hpp"
+#include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/security/exposure.hpp"
 #include "actors/node/settings/modules.hpp"
 
@@ -24,7 +26,7 @@ pb::SecuritySettings security_settings_of(const settings& s) {
   add("mandatory client certificates",
       s.tls.is_on() && s.tls.clients == "need" && !s.tls.plain_too);
   // A disabled module is in neither list, so members can differ in their APIs.
-  const auto apis = report_exposure(s, true).apis;
+  const auto apis = report_exposure(s, node_tables_of(s), true).apis;
   for (const auto* spec : enabled_modules(s)) {
     bool is_served = false;
     bool is_open = false;
