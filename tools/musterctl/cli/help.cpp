@@ -219,8 +219,10 @@ std::string example_section(const CLI::App& command) {
 }
 
 std::string render(const CLI::App& command) {
-  auto usage = "Usage: " + full_name(command)
-               + (subcommands_of(command).empty() ? "" : " COMMAND");
+  auto usage = "Usage: " + full_name(command);
+  if (!subcommands_of(command).empty())
+    usage +=
+        command.get_require_subcommand_min() > 0 ? " COMMAND" : " [COMMAND]";
   std::string arguments;
   for (const auto* option : command.get_options())
     if (option->get_positional()) {
