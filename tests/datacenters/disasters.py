@@ -3,14 +3,12 @@
 import contextlib
 import itertools
 import random
-import shutil
-import subprocess
 import tempfile
 import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-from datacenters.world import IS_LONG, Node, World, becomes, datacenters
+from datacenters.world import IS_LONG, World, becomes, datacenters
 
 from support.consul_api import MAX_WAIT_S
 from support.server import wait_until
@@ -120,12 +118,6 @@ def slow_and_torn_streams_resume() -> None:
         assert world["dc2"].link("dc1")["comparisons"] < relay.torn, "it never used its cursor"
 
 
-def conflicts_of(node: Node) -> dict[str, str]:
-    listed = node.call("GET", "/muster/v1/federation/conflicts")["conflicts"]
-    return {one["dataId"]: "" if one["removed"]
-            else node.federation("conflicts", "--show", one["id"]) for one in listed}
-
-
 def move_under_load(world: World) -> None:
     acknowledged: dict[str, str] = {}
 
@@ -144,7 +136,7 @@ def move_under_load(world: World) -> None:
     assert world["dc2"].publish("shop", "c0", "moved") == (200, "true")
     for name in ("dc1", "dc3"):
         becomes(lambda name=name: world[name].configs("shop"), acknowledged | {"c0": "moved"})
-        assert conflicts_of(world[name]) == {}
+        assert world[name].conflicts() == {}
 
 
 def move_by_force(world: World) -> None:
@@ -171,7 +163,7 @@ def move_by_force(world: World) -> None:
     becomes(lambda: new.hosts("web"), ["127.0.2.1@dc2"])
     refusal = old.publish("shop", "c1", "again")
     assert "home datacenter, dc1" in refusal[1], refusal
-    assert conflicts_of(old) == {"c1": "never replicated", "c2": ""}
+    assert old.conflicts() == {"c1": "never replicated", "c2": ""}
     becomes(lambda: old.metric("muster_federation_conflicts"), 2)
     old.federation("conflicts", "--discard", "all")
     assert old.federation("conflicts") == "There are no conflicts.\n"
@@ -191,7 +183,7 @@ def restores_and_long_outages_heal() -> None:
     with (datacenters({"dc1": 1, "dc2": 1}, {"federation.forget-after-seconds": 3}) as world,
           tempfile.TemporaryDirectory() as folder):
         share_everything(world)
-        restored, archive = world["dc1"].server, str(Path(folder, "archive"))
+        restored, archive = world["dc1"], Path(folder, "archive")
         for has_backup in (False, True):
             with Writer(world, "dc1").running() as one, Writer(world, "dc2").running() as two:
                 one.goes_on()
@@ -199,16 +191,21 @@ def restores_and_long_outages_heal() -> None:
             wait_until_equal(world)
             if not has_backup:
                 then = world["dc1"].configs("dc1")
-                assert world["dc1"].run("backup", archive)[0] == 0
-        restored.kill9()
+                assert world["dc1"].run("backup", str(archive))[0] == 0
+        restored.server.kill9()
         becomes(lambda: world["dc2"].consul.get("/v1/catalog/services?dc=dc1"), {})
-        assert world["dc2"].configs("dc1"), "configs are never forgotten"
-        shutil.rmtree(restored.data)
-        subprocess.run([Path(restored.binary).with_name("musterctl"), "restore", archive, "--data",
-                        restored.data], check=True, capture_output=True)
-        restored.start()
+        newest = world["dc2"].configs("dc1")
+        assert newest, "configs are never forgotten"
+        restored.restore(archive, "--original-is-gone")
+        world["dc2"].wait_for_warning("federation confirm dc1")
+        assert world["dc2"].configs("dc1") == newest
+        # The writer may have created so many configs that their removal would be held.
+        world["dc2"].federation("follow", "dc1", "--home", "dc1")
+        world["dc2"].federation("confirm", "dc1")
+        becomes(lambda: world["dc2"].configs("dc1"), then)
+        assert newest.items() - (then or {}).items() <= world["dc2"].conflicts().items()
+        world["dc2"].federation("conflicts", "--discard", "all")
         wait_until_equal(world)
-        assert world["dc2"].configs("dc1") == then
         world["dc1"].federation("promote", "dc2")
         assert world["dc1"].publish("dc2", "c0", "moved") == (200, "true")
 

@@ -2,6 +2,7 @@
 
 import contextlib
 import hashlib
+import itertools
 import json
 
 from datacenters.world import Node, World, becomes, datacenters
@@ -10,6 +11,8 @@ from support.consul_api import MAX_WAIT_S, Api, receive
 from support.grpc_pushes import PushedConnection
 
 APOLLO_TOKEN = "a-token-for-the-open-api"
+CONFLUX_CONFIG = "/api/v1/configs/acme/shop/prod/db.toml"
+RELEASED = ("apollo", "acme")
 
 
 def pushed(client: PushedConnection, kind: str) -> list[dict]:
@@ -93,30 +96,75 @@ def shared_port(node: Node) -> Api:
     return Api(8080, host=node.server.host)
 
 
-def check_apollo(world: World) -> None:
-    one, two = world["dc1"], world["dc2"]
-    two.federation("export", "--configs", "apollo", env={"APOLLO_TOKEN": APOLLO_TOKEN})
-    space = "/openapi/v1/envs/DEV/apps/pay/clusters/default/namespaces/application"
-    for path, body in (
-            ("/openapi/v1/apps", {"app": {"appId": "pay", "name": "pay", "orgId": "o",
-                                          "orgName": "o", "ownerName": "nacos",
-                                          "ownerEmail": "a@example.com"}}),
-            (f"{space}/items", {"key": "limit", "value": "5", "dataChangeCreatedBy": "nacos"}),
-            (f"{space}/releases", {"releaseTitle": "first", "releasedBy": "nacos"})):
-        done = shared_port(two).call("POST", path, body, {"Authorization": APOLLO_TOKEN,
-                                                          "Content-Type": "application/json"})
-        assert done.status == 200, done
-    becomes(lambda: [text.strip() for text in (one.configs("apollo") or {}).values()], ["limit=5"])
+def call_apollo(node: Node, method: str, path: str, body: object) -> None:
+    done = shared_port(node).call(method, f"/openapi/v1{path}", body, {
+        "Authorization": APOLLO_TOKEN, "Content-Type": "application/json"})
+    assert done.status == 200, done
 
 
-def check_conflux(world: World) -> None:
-    one, two = world["dc1"], world["dc2"]
-    two.federation("export", "--configs", "acme", env={"APOLLO_TOKEN": APOLLO_TOKEN})
-    done = shared_port(two).call("POST", "/api/v1/mgt/configs", {
+def create_releases(node: Node) -> None:
+    """One config in Apollo and one in Conflux, which `release` changes."""
+    call_apollo(node, "POST", "/apps", {"app": {
+        "appId": "pay", "name": "pay", "orgId": "o", "orgName": "o", "ownerName": "nacos",
+        "ownerEmail": "a@example.com"}})
+    done = shared_port(node).call("POST", "/api/v1/mgt/configs", {
         "namespace": {"tenant": "acme", "app": "shop", "env": "prod"}, "name": "db.toml",
-        "content": "pool = 10\n"})
+        "content": "limit=0"})
     assert done.status == 201, done
-    becomes(lambda: one.configs("acme"), {"db.toml": "pool = 10\n"})
+
+
+def release(node: Node, limit: int) -> None:
+    space = "/envs/DEV/apps/pay/clusters/default/namespaces/application"
+    call_apollo(node, "PUT", f"{space}/items/limit?createIfNotExists=true", {
+        "key": "limit", "value": str(limit), "dataChangeCreatedBy": "nacos",
+        "dataChangeLastModifiedBy": "nacos"})
+    call_apollo(node, "POST", f"{space}/releases", {"releaseTitle": "next", "releasedBy": "nacos"})
+    done = shared_port(node).call("POST", f"{CONFLUX_CONFIG}/publish",
+                                  {"content": f"limit={limit}"})
+    assert done.status in (200, 201), done
+
+
+def wait_for_limit(world: World, limit: int) -> None:
+    for name, space in itertools.product(world.sites, RELEASED):
+        becomes(lambda name=name, space=space: [
+            text.strip() for text in (world[name].configs(space) or {}).values()],
+            [f"limit={limit}"])
+
+
+def check_releases(world: World) -> None:
+    one, two = world["dc1"], world["dc2"]
+    env = {"APOLLO_TOKEN": APOLLO_TOKEN}
+    two.federation("export", "--configs", *RELEASED, env=env)
+    create_releases(two)
+    release(two, 1)
+    wait_for_limit(world, 1)
+    assert "do not reach Nacos" not in one.run("status")[1] + two.run("status")[1]
+
+    for space in RELEASED:
+        one.federation("promote", space, env=env)
+    release(two, 2)
+    becomes(lambda: two.run("status")[1].count("releases do not reach Nacos clients"), 2)
+    create_releases(one)
+    release(one, 3)
+    wait_for_limit(world, 3)
+
+    for space in RELEASED:
+        two.federation("promote", space, env=env)
+    wait_for_limit(world, 2)
+    becomes(lambda: "do not reach Nacos" in two.run("status")[1], False)
+
+
+def check_remote_changes(world: World) -> None:
+    one, two = world["dc1"], world["dc2"]
+    two.register("far", "127.0.2.9")
+    becomes(lambda: one.hosts("far"), ["127.0.2.9@dc2"])
+    where = {"serviceName": "far", "ip": "127.0.2.9", "port": 80, "enabled": "false"}
+    for method, path in (("PUT", "v1/ns"), ("PATCH", "v1/ns"), ("DELETE", "v1/ns"),
+                         ("PUT", "v2/ns"), ("PUT", "v3/admin/ns"), ("DELETE", "v3/admin/ns")):
+        status, text = one.ask(method, f"/nacos/{path}/instance", **where)
+        assert status == 400 and "from the datacenter dc2" in text, (method, path, status, text)
+    one.register("far", "127.0.2.9")
+    assert one.ask("DELETE", "/nacos/v1/ns/instance", **where) == (200, "ok")
 
 
 def clients_see_the_other_datacenter() -> None:
@@ -124,14 +172,14 @@ def clients_see_the_other_datacenter() -> None:
         world.link_all()
         for node in (world["dc1"], world["dc2"]):
             node.federation("export", "--services", "public")
-        for check in (check_nacos_instances, check_blocking_queries, check_configs):
+        for check in (check_nacos_instances, check_blocking_queries, check_configs,
+                      check_remote_changes):
             check(world)
-        home = world["dc2"].server
-        home.args += ["--apollo.enabled=true", f"--apollo.admin-token={APOLLO_TOKEN}",
-                      "--conflux.enabled=true"]
-        home.restart()
-        check_apollo(world)
-        check_conflux(world)
+        for server in (world["dc1"].server, world["dc2"].server):
+            server.args += ["--apollo.enabled=true", f"--apollo.admin-token={APOLLO_TOKEN}",
+                            "--conflux.enabled=true"]
+            server.restart()
+        check_releases(world)
 
 
 CHECKS = [clients_see_the_other_datacenter]

@@ -5,6 +5,7 @@ import dataclasses
 import itertools
 import json
 import os
+import shutil
 import subprocess
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
@@ -76,6 +77,27 @@ class Node:
 
     def wait_for_link(self, name: str, state: str | None) -> None:
         becomes(lambda: self.link(name).get("state"), state)
+
+    def wait_for_warning(self, part: str) -> None:
+        wait_until(lambda: any(part in one for one in self.status()["warnings"]), MAX_WAIT_S,
+                   lambda: f"the warning {part!r} in {self.status()['warnings']}", 0.05)
+
+    def conflicts(self) -> dict[str, str]:
+        """The kept content by data ID. That of a removal is empty."""
+        listed = self.call("GET", "/muster/v1/federation/conflicts")["conflicts"]
+        return {one["dataId"]: "" if one["removed"]
+                else self.federation("conflicts", "--show", one["id"]) for one in listed}
+
+    def erase(self) -> None:
+        self.server.kill9()
+        shutil.rmtree(self.server.data)
+        self.server.data.mkdir()
+
+    def restore(self, archive: Path, *options: str) -> None:
+        self.erase()
+        subprocess.run([Path(self.server.binary).with_name("musterctl"), "restore", archive,
+                        "--data", self.server.data, *options], check=True, capture_output=True)
+        self.server.start()
 
     def homes(self) -> dict[str, str]:
         return {one["namespace"]: one["home"] for one in self.status()["namespaces"]}
