@@ -6,9 +6,10 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from backup import archives, five_nodes, routes, survivors, suspension
+from backup import archives, combined, five_nodes, routes, survivors, suspension, versions
 from support.checks import run_checks
 
 if __name__ == "__main__":
     sys.exit(run_checks([*archives.CHECKS, *routes.CHECKS, *five_nodes.CHECKS,
-                         *survivors.CHECKS, *suspension.CHECKS]))
+                         *survivors.CHECKS, *combined.CHECKS, *suspension.CHECKS,
+                         *versions.CHECKS]))

@@ -43,14 +43,19 @@ def wipe(node: Node) -> None:
     node.log_path.unlink()
 
 
-def cluster_with_configs(shell: Shell, size: int, *args: str) -> list[Node]:
-    """The first node has acknowledged every write, and knows every member's directory."""
-    nodes = [shell.node(*args) for _ in range(size)]
-    Cluster(nodes).start()
+def wait_for_members(nodes: list[Node]) -> None:
+    """Returns when the first node knows every member's directory."""
     record = nodes[0].data / "CLUSTER"
     ids = [(node.data / "IDENTITY").read_bytes().split(b"cluster ")[1].split()[0] for node in nodes]
     wait_until(lambda: record.exists() and all(each in record.read_bytes() for each in ids),
                MAX_WAIT_S, "all members have entered")
+
+
+def cluster_with_configs(shell: Shell, size: int, *args: str) -> list[Node]:
+    """The first node has acknowledged every write, and knows every member's directory."""
+    nodes = [shell.node(*args) for _ in range(size)]
+    Cluster(nodes).start()
+    wait_for_members(nodes)
     for group in GROUPS:
         wait_until(lambda group=group: nodes[0].publish(group, group), MAX_WAIT_S, "a write")
     return nodes

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.4
-# seconds: 50
+# seconds: 90
 # minutes: 15
 # covers: tests/backup/ tests/upgrade/contents.py tools/musterctl/ actors/node/recovery/ protocols/consul/ protocols/nacos/
 exec python3 "$ROOT/tests/backup/run.py"

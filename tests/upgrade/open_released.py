@@ -9,6 +9,7 @@ Environment: MUSTERD = the program (default build/release/musterd).
 import json
 import lzma
 import os
+import subprocess
 import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -96,6 +97,20 @@ def is_encrypted(fixture: Fixture) -> None:
         assert not files_with(data, b"signed clients only")
 
 
+def changes_to_format_3(fixture: Fixture) -> None:
+    """The first command of set 9 changes the format, and nothing else."""
+    resume = bytes.fromhex("2809 8a0506 0813 12020801")  # a pb.Command with a pb.Resume
+    with fixtures.unpacked(fixture) as directory:
+        data = fixtures.node_directory(directory, 0)
+        subprocess.run([TODAY.with_name("musterd-change-row"), "--append", data, "0"],
+                       input=resume, check=True, timeout=fixtures.READY_S)
+        assert "\nformat 1\n" in (data / "IDENTITY").read_text()
+        for _ in range(2):
+            with fixtures.serving(fixtures.servers(fixture, directory)) as (node,):
+                assert "\nformat 3\n" in (data / "IDENTITY").read_text()
+                fixtures.expect_responses(fixture, node)
+
+
 def archive_is_restored(fixture: Fixture) -> None:
     with fixtures.scratch() as directory:
         archive, data = directory / "archive", fixtures.node_directory(directory, 0)
@@ -112,6 +127,8 @@ def checks_of(fixture: Fixture) -> Iterator[Check]:
     yield is_encrypted if fixture.encrypted else rows_are_whole
     if fixture.size > 1 and not fixture.encrypted:
         yield two_serve_all
+    if fixture.size == 1 and not fixture.encrypted:
+        yield changes_to_format_3
     if fixture.every_api:
         yield no_table_is_empty
     if fixture.every_api and fixture == Fixture(fixture.release, 1):
