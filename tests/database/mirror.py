@@ -170,7 +170,8 @@ def rows_that_do_not_fit_hold_up_nothing() -> None:
         publish(node, "app", "with \0 in it")
         publish(node, "much-too-long", "x")
         publish(node, "fits", "x", desc="is cut")
-        shows(base, "SELECT data_id, tenant_id, c_desc FROM config_info", ("fits", "", "is "))
+        shows(base, "SELECT data_id, tenant_id, content, c_desc FROM config_info ORDER BY 1",
+              ("app", "", CONTENT, None), ("fits", "", "x", "is "))
         becomes(lambda: metric(node, "db_rows_skipped_total"), 2)
         same(read(node, "app"), "with \0 in it")
         assert "config public/G/app" in node.log_text()

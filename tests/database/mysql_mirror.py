@@ -4,6 +4,7 @@ import functools
 import os
 import subprocess
 from collections.abc import Callable
+from typing import TypeVar
 
 from clients.harness.accounts import ask
 from database.mirror import CONTENTS, shows, stands, survives_kills_under_load
@@ -20,10 +21,11 @@ from database.nodes import (
     read,
     same,
 )
-from database.servers import Database, MysqlFamily, mariadb, mysql
+from database.servers import Daemon, Database, MysqlFamily, mariadb, mysql
 from database.sources import UPGRADED, has_only_live_configs
 from support.server import PortFamily
 
+Product = TypeVar("Product", bound=Daemon)
 IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
 ODD = "it's \\ \"; -- 商店 😀"
 OLD = NACOS.replace("timestamp", "datetime")
@@ -109,7 +111,8 @@ def rows_that_do_not_fit_hold_up_nothing(server: MysqlFamily) -> None:
         shows(base, CONTENTS, ("emoji", "old"))
         publish(node, "emoji", ODD)
         publish(node, "fits", "x", desc="😀 is cut")
-        shows(base, "SELECT data_id, c_desc FROM config_info", ("fits", "\ufffd is"))
+        shows(base, "SELECT data_id, content, c_desc FROM config_info ORDER BY 1",
+              ("emoji", "old", ""), ("fits", "x", "\ufffd is"))
         becomes(lambda: metric(node, "db_rows_skipped_total"), 1)
         shows(base, "SELECT op_type FROM his_config_info WHERE ext_info LIKE '%is cut%'", ("I",))
         publish(node, "large", "x" * 600_000)
@@ -185,7 +188,7 @@ def tls_is_used_if_it_is_required(server: MysqlFamily) -> None:
         server.sql("SET GLOBAL require_secure_transport = OFF")
 
 
-def on(server: Callable[[], MysqlFamily], name: str, check: Callable[[MysqlFamily], None]
+def on(server: Callable[[], Product], name: str, check: Callable[[Product], None]
        ) -> Callable[[], None]:
     @functools.wraps(check)
     def run() -> None:

@@ -5,9 +5,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from database import apollo_migrate, migrate, mirror, mysql_mirror, probes, sources
+from database import apollo_migrate, migrate, mirror, mysql_mirror, probes, safety, sources
 from support.checks import run_checks
 
 if __name__ == "__main__":
     sys.exit(run_checks([*mirror.CHECKS, *migrate.CHECKS, *apollo_migrate.CHECKS,
-                         *mysql_mirror.CHECKS, *probes.CHECKS, *sources.CHECKS]))
+                         *mysql_mirror.CHECKS, *safety.CHECKS, *probes.CHECKS, *sources.CHECKS]))

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release databases mysql
 # cpu: 0.45
-# seconds: 85
+# seconds: 140
 # minutes: 15
 # covers: protocols/nacos/ protocols/apollo/ tools/musterctl/ tests/database/ tests/apollo/
 # covers: tests/cluster/ tests/clients/harness/ tests/monitoring/asking.py
