@@ -49,6 +49,10 @@ class Http:
         query = urllib.parse.urlencode({"serviceName": service, "groupName": GROUP})
         return json.loads(self._request("GET", f"/v1/ns/instance/list?{query}"))["hosts"]
 
+    def register_persistent(self, service: str, ip: str, port: int) -> None:
+        assert self._request("POST", "/v1/ns/instance", serviceName=service,
+                             groupName=GROUP, ip=ip, port=port, ephemeral="false") == b"ok"
+
     def register_sick(self, service, ip, port):
         """An ephemeral instance that is not healthy; no beat ever makes it so."""
         assert self._request("POST", "/v1/ns/instance", serviceName=service,
@@ -77,6 +81,9 @@ class Context:
         return self.adapter.call("remove", dataId=data_id, group=GROUP)
 
     def listen(self, data_id, client="main"):
+        if self.sdk == "java1.4":
+            # A key that is added while a poll is held waits for the end of that poll (30 s).
+            client = f"{client}-{data_id}"
         self.adapter.call("listen", client, dataId=data_id, group=GROUP, tag=data_id)
 
     def heard(self, data_id):

@@ -1,6 +1,7 @@
 """Installs each SDK, once, and says how its adapter is started."""
 
 import os
+import shutil
 from pathlib import Path
 
 from . import jvm, packages
@@ -21,8 +22,22 @@ def _java_tls():
     return {f"nacos.remote.client.rpc.tls.{name}": value for name, value in values.items()}
 
 
-def _java(line):
+def _old_java_home(version: str, compiled: Path) -> Path:
+    """The JVM links lazily, so the adapter runs with older jars until it needs a newer method."""
+    pom = SOURCES / "java_old/pom.xml"
+
+    def install(to: Path) -> None:
+        packages.maven(pom.parent, f"-Dmuster.build={to}", f"-Dnacos.version={version}",
+                       "dependency:copy-dependencies")
+        shutil.copytree(compiled / "classes", to / "classes")
+
+    return packages.once(f"nacos-java-{version}", [pom, str(compiled)], install)
+
+
+def _java(line, old_version=None):
     home = packages.java_project("nacos-java", SOURCES / "java") / f"nacos{line}"
+    if old_version:
+        home = _old_java_home(old_version, home)
 
     def command(workdir):
         timeouts = {} if os.environ.get("MUSTER_TEST_DEFAULT_TIMEOUTS") else jvm.NACOS_TIMEOUTS
@@ -50,6 +65,8 @@ def _node():
 INSTALLERS = {
     "java3": lambda: _java(3),
     "java2": lambda: _java(2),
+    "java2.2": lambda: _java(2, "2.2.1"),
+    "java1.4": lambda: _java(2, "1.4.1"),
     "go": _go,
     "python-grpc": lambda: _python("grpc"),
     "python-http": lambda: _python("http"),

@@ -15,8 +15,8 @@ MEBIBYTE = 1 << 20
 # nacos-sdk-python's HTTP line sends the content in the request line.
 LONGEST_QUERY_CONTENT = 32 << 10
 
-WITH_CAS = {"java3", "java2", "go", "python-grpc"}
-WITH_BATCH = {"java3", "java2", "go", "python-grpc"}
+WITH_CAS = {"java3", "java2", "java2.2", "go", "python-grpc"}
+WITH_BATCH = {"java3", "java2", "java2.2", "go", "python-grpc"}
 TEXTS = {
     "cjk": "名称=集合点\n说明=配置中心与注册中心\n日本語=テスト 한국어",
     "emoji": "👩‍🚀🚀 mixed ascii 𝔘𝔫𝔦",
