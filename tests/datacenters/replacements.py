@@ -2,10 +2,14 @@
 
 import json
 import shutil
+import subprocess
 import tempfile
 from pathlib import Path
 
 from datacenters.world import Node, World, becomes, datacenters
+
+from backup.survivors import cluster_id
+from support.consul_api import MAX_WAIT_S
 
 
 def share_shop(world: World, count: int) -> dict[str, str]:
@@ -69,6 +73,37 @@ def a_restored_cluster_waits_for_two_decisions() -> None:
         becomes(lambda: two.configs("shop"), written | newer)
         for node in (two, drill):
             becomes(lambda node=node: node.status()["warnings"], [])
+
+
+def offline(node: Node, *words: str) -> str:
+    server = node.server
+    done = subprocess.run([*server.wrap, server.binary, "--bind", server.host, "--port",
+                           str(server.port), "--data", server.data, *server.args, *words],
+                          cwd=server.data, capture_output=True, text=True, timeout=MAX_WAIT_S,
+                          check=False)
+    assert done.returncode == 0, done
+    return done.stdout + done.stderr
+
+
+def a_recovered_home_that_lagged_leaves_conflicts() -> None:
+    with datacenters({"dc1": 3, "dc2": 1}) as world:
+        two, survivor = world["dc2"], world.sites["dc1"][2]
+        written = share_shop(world, 3)
+        becomes(lambda: survivor.configs("shop"), written)
+        survivor.server.kill9()
+        world["dc1"].write("shop", "c0", "second")
+        becomes(lambda: two.configs("shop"), written | {"c0": "second"})
+        for node in world.sites["dc1"]:
+            node.server.kill9()
+        offline(survivor, "--force-new-cluster", cluster_id(offline(survivor, "--recovery-report")))
+        survivor.server.start()
+        assert survivor.status()["suspended"]
+        assert survivor.run("resume", "federation")[0] == 0
+        two.wait_for_warning("federation confirm dc1")
+        assert two.configs("shop") == written | {"c0": "second"}
+        two.federation("confirm", "dc1")
+        becomes(lambda: two.configs("shop"), written)
+        assert two.conflicts() == {"c0": "second"}
 
 
 def a_clone_does_not_take_the_link() -> None:
@@ -177,6 +212,6 @@ def an_export_is_taken_back() -> None:
         becomes(lambda: two.status()["warnings"], [])
 
 
-CHECKS = [a_restored_cluster_waits_for_two_decisions, a_clone_does_not_take_the_link,
-          a_rebuilt_home_removes_nothing_by_itself, a_promotion_is_taken_back_without_a_loss,
-          an_export_is_taken_back]
+CHECKS = [a_restored_cluster_waits_for_two_decisions, a_recovered_home_that_lagged_leaves_conflicts,
+          a_clone_does_not_take_the_link, a_rebuilt_home_removes_nothing_by_itself,
+          a_promotion_is_taken_back_without_a_loss, an_export_is_taken_back]

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release consul-server
 # cpu: 0.35
-# seconds: 120
+# seconds: 170
 # minutes: 25
 # covers: protocols/federation/ protocols/consul/ actors/core/federation/ actors/core/model/federation/
 # covers: actors/core/cluster/ tools/musterctl/cluster/ tests/datacenters/
