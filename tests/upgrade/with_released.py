@@ -7,7 +7,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from upgrade import RELEASES, fixtures, mixed_writes
+from upgrade import RELEASES, fixtures, mixed_links, mixed_writes
 from upgrade.fixtures import TODAY, Fixture
 from upgrade.open_released import Check, run_on_fixtures
 
@@ -33,6 +33,10 @@ def mixed_versions_accept_writes(fixture: Fixture) -> None:
     mixed_writes.upgrade_while_writing(released(fixture.release))
 
 
+def links_work_between_versions(fixture: Fixture) -> None:
+    mixed_links.upgrade_one_datacenter(released(fixture.release))
+
+
 def first_release_refuses_encrypted_data(fixture: Fixture) -> None:
     """It knows only disk format 1. Today's server has opened the directory last."""
     with fixtures.unpacked(fixture) as directory:
@@ -54,4 +58,5 @@ if __name__ == "__main__":
         for fixture in fixtures.of_release(release) if fixture.size > 1]
     CHECKS.append((mixed_versions_accept_writes, Fixture(RELEASES[1], 3)))
     CHECKS.append((first_release_refuses_encrypted_data, Fixture(RELEASES[-1], 1, True)))
+    CHECKS.append((links_work_between_versions, Fixture("d838a99e", 1)))
     sys.exit(run_on_fixtures(CHECKS))
