@@ -81,6 +81,12 @@ def translations_show_the_same_commands() -> None:
         assert commands(translation) == commands(original), f"{translation} differs from {original}"
 
 
+def needs_subcommand(command: list[str]) -> bool:
+    page = subprocess.run([PROGRAMS / "musterctl", *command[1:], "--help"], capture_output=True,
+                          text=True, check=True).stdout
+    return " [COMMAND] " not in page
+
+
 def unknown_musterctl_words(text: str, known: set[str]) -> Iterator[str]:
     """The commands and flags in this text that `musterctl --list-interfaces` does not list."""
     for arguments in re.findall(r"(?:^|[ /(])musterctl ([^\n|;&#)]*)", text.replace("\\\n", " ")):
@@ -93,7 +99,7 @@ def unknown_musterctl_words(text: str, known: set[str]) -> Iterator[str]:
                     for depth in range(len(command))):
                 yield f"{' '.join(command)} has no flag {word}"
         if any(line.startswith(f"command {' '.join(command)} ") for line in known) and (
-                not {"--help", "--version"} & set(words)):
+                not {"--help", "--version"} & set(words)) and needs_subcommand(command):
             yield f"musterctl {arguments.strip()} names no complete command"
 
 
