@@ -13,7 +13,7 @@ from support.server import wait_until
 
 TIMEOUT_S = 60
 # The first node's ports. Those of each further node are higher by PORT_STEP.
-PORTS = {"nacos": 8848, "consul": 8500, "shared": 8080, "grpc": 9090}
+PORTS = {"nacos": 8848, "consul": 8500, "shared": 8080, "grpc": 9090, "federation": 9850}
 PORT_STEP = 10
 HEADERS = ("Content-Type", "Content-MD5", "Last-Modified", "Encrypted-Data-Key", "ETag",
            "X-Config-Version", "X-Config-Hash")
@@ -38,11 +38,13 @@ class Call:
     def __str__(self) -> str:
         return f"{self.api} {self.method} {self.target}"
 
-    def send(self, node: int) -> Answer:
+    def send(self, node: int, host: str = "127.0.0.1") -> Answer:
         if self.api == "grpc":
+            assert host == "127.0.0.1", "gRPC calls go only to loopback"
             return call_grpc(port(self.api, node), self.target, bytes.fromhex(str(self.body)),
                              self.headers)
-        return Api(port(self.api, node)).call(self.method, self.target, self.body, self.headers)
+        return Api(port(self.api, node), host=host).call(self.method, self.target, self.body,
+                                                         self.headers)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -109,6 +111,7 @@ class Client:
     reads: list[Read]
     prefix: str = ""
     headers: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    host: str = "127.0.0.1"
 
     def but(self, **changes: Any) -> "Client":
         return dataclasses.replace(self, **changes)
@@ -150,7 +153,7 @@ class Client:
         answers: list[Answer] = []
 
         def attempt() -> bool:
-            answers[:] = [call.send(self.node)]
+            answers[:] = [call.send(self.node, self.host)]
             return done(answers[0])
         wait_until(attempt, TIMEOUT_S, lambda: f"{call}: {answers[0]}", 0.1)
         return answers[0]

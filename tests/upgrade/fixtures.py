@@ -23,12 +23,15 @@ sys.path.insert(0, str(ROOT / "tests"))
 from cluster import clocks  # noqa: E402
 from support.cluster import Cluster, start_all  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
-from upgrade import RELEASES, contents, every_api  # noqa: E402
-from upgrade.exchanges import Json, Read, port  # noqa: E402
+from upgrade import RELEASES, contents, every_api, integrations  # noqa: E402
+from upgrade.exchanges import PORT_STEP, Json, Read, port  # noqa: E402
 
 READY_S = 60
 # The outcomes of forwarded proposals. Every start of a cluster adds other rows to it.
 PROPOSALS_TABLE = 32
+JOIN_TOKEN = "not a secret: test join token"
+# The tags of the two sets of data: one is in table files, and the other only in the Raft log.
+TAGS = ("flushed", "logged")
 TODAY = Path(os.environ.get("MUSTERD") or ROOT / "build/release/musterd").absolute()
 
 
@@ -43,6 +46,11 @@ class Fixture:
     def every_api(self) -> bool:
         """The first release had only Nacos' API; contents.py has its data."""
         return self.release != RELEASES[0]
+
+    @property
+    def integrated(self) -> bool:
+        """It has the state of integrations.py, and its cluster was founded with a join token."""
+        return self.release not in RELEASES[:2]
 
     @property
     def folder(self) -> Path:
@@ -70,6 +78,9 @@ class Fixture:
 
 
 def of_release(release: str) -> list[Fixture]:
+    if Fixture(release, 1).integrated:
+        # The disk formats are those of the second release, which has all four combinations.
+        return [Fixture(release, 1), Fixture(release, 3, encrypted=True)]
     modes = (False,) if release == RELEASES[0] else (False, True)
     return [Fixture(release, size, encrypted) for encrypted in modes for size in (1, 3)]
 
@@ -81,7 +92,7 @@ def node_directory(directory: Path, number: int) -> Path:
 
 
 def number_of(node: Server) -> int:
-    return [port("nacos", number) for number in range(3)].index(node.port)
+    return (node.port - port("nacos", 0)) // PORT_STEP
 
 
 def key_file(directory: Path, name: str) -> Path:
@@ -96,32 +107,53 @@ def key_file(directory: Path, name: str) -> Path:
 def recorded_clock(fixture: Fixture, directory: Path) -> dict[str, str]:
     """Tokens, history and audit records expire. With this environment a node's time of day is
     the time at which the responses were recorded, whatever today's date is."""
-    (directory / "clock").write_text(f"{fixture.load()['time'] - int(time.time()):+d}\n")
-    return clocks.environment(directory / "clock")
+    clock = directory / "clock"
+    if not clock.exists():
+        clock.write_text(f"{fixture.load()['time'] - int(time.time()):+d}\n")
+    return clocks.environment(clock)
 
 
-def servers(fixture: Fixture, directory: Path, binary: Path = TODAY,
-            real_clock: bool = False) -> list[Server]:
-    """One for each node, with its data below the directory; not started.
+def settings_of(fixture: Fixture, directory: Path, number: int) -> dict[str, Any]:
+    if not fixture.every_api:
+        return {}
+    if fixture.integrated and number == integrations.WEST:
+        return integrations.west_settings()
+    settings = every_api.settings(number)
+    settings["conflux.encryption.key-file"] = key_file(directory, "conflux")
+    if fixture.encrypted and number == fixture.size - 1:
+        settings["config.encryption.key-file"] = key_file(directory, f"node{number + 1}")
+    if fixture.integrated:
+        settings |= integrations.east_settings(number, fixture.size, directory)
+        if not (directory / "kubeconfig").exists():
+            integrations.write_kubeconfig(directory)
+    if fixture.integrated and fixture.size > 1:
+        settings |= {
+            "cluster.join": ",".join(f"127.0.0.1:{port('nacos', n)}" for n in range(fixture.size)),
+            "cluster.bootstrap-expect": fixture.size, "cluster.join-token": JOIN_TOKEN}
+    return settings
+
+
+def server(fixture: Fixture, directory: Path, number: int, binary: Path = TODAY,
+           real_clock: bool = False) -> Server:
+    """The node with this number and its data below the directory; not started.
 
     Members are known by their addresses, so they come back at the same ones. The test has a
     network of its own, where nobody else listens."""
     environment = {"TZ": "UTC"}
     if fixture.every_api and not real_clock:
         environment |= recorded_clock(fixture, directory)
-    out = []
-    for number in range(fixture.size):
-        data = node_directory(directory, number)
-        data.mkdir(exist_ok=True)
-        settings = every_api.settings(number) if fixture.every_api else {}
-        if fixture.every_api:
-            settings["conflux.encryption.key-file"] = key_file(directory, "conflux")
-        if fixture.encrypted and number == fixture.size - 1:
-            settings["config.encryption.key-file"] = key_file(directory, data.name)
-        out.append(Server(port=port("nacos", number), data=data, binary=binary, ready_s=READY_S,
-                          name=f"upgrade-{fixture.release}-{fixture.name}-{data.name}",
-                          settings=settings, env=environment))
-    return Cluster(out, standalone=fixture.size == 1).nodes
+    data = node_directory(directory, number)
+    data.mkdir(exist_ok=True)
+    return Server(port=port("nacos", number), data=data, binary=binary, ready_s=READY_S,
+                  name=f"upgrade-{fixture.release}-{fixture.name}-{data.name}",
+                  settings=settings_of(fixture, directory, number), env=environment)
+
+
+def servers(fixture: Fixture, directory: Path, binary: Path = TODAY,
+            real_clock: bool = False) -> list[Server]:
+    """One for each member of the fixture's cluster."""
+    out = [server(fixture, directory, number, binary, real_clock) for number in range(fixture.size)]
+    return out if fixture.integrated else Cluster(out, standalone=fixture.size == 1).nodes
 
 
 @contextlib.contextmanager
@@ -179,10 +211,10 @@ def _comparison(read: Read, wanted: Json, number: int) -> Callable[[], list[str]
 
 # -- rows and archives --------------------------------------------------------------
 
-def run(program: Path, *words: str | Path, env: Mapping[str, str] | None = None) -> str:
+def run(program: str | Path, *words: str | Path, env: Mapping[str, str] | None = None) -> str:
     done = subprocess.run([program, *words], capture_output=True, text=True, env=env,
                           timeout=3 * READY_S, check=False)
-    assert done.returncode == 0, f"{program.name}: {done.stderr.strip()}"
+    assert done.returncode == 0, f"{Path(program).name}: {done.stderr.strip()}"
     return done.stdout
 
 
@@ -238,8 +270,7 @@ def pack(fixture: Fixture, directory: Path) -> None:
         info.uname = info.gname = ""
         return info
     with tarfile.open(fixture.file(".tar.xz"), "w:xz") as out:
-        for number in range(fixture.size):
-            data = node_directory(directory, number)
+        for data in sorted(filter(Path.is_dir, directory.glob("node*"))):
             out.add(data, data.name, filter=wanted)
 
 

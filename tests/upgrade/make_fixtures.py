@@ -24,7 +24,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 from cluster.network import enter_own_network
 from memquorum.kafka.rdkafka import Topic, mock_cluster
 from support.server import Server, wait_until
-from upgrade import RELEASES, every_api, fixtures
+from upgrade import RELEASES, every_api, fixtures, integrations
 from upgrade.exchanges import TIMEOUT_S, Client, Json, Read
 from upgrade.fixtures import Fixture
 
@@ -62,21 +62,27 @@ def write_set(node: int, tag: str, topic: Topic) -> list[Read]:
 def write(fixture: Fixture, musterd: Path) -> list[Read]:
     """One set of data is in the table files, since the nodes are stopped after it. The second
     is only in the log, since they are killed."""
+    reads: list[Read] = []
     with fixtures.scratch() as directory, mock_cluster(1) as kafka:
         topic = kafka.topic("memquorum-input", 1)
         nodes = fixtures.servers(fixture, directory, musterd, real_clock=True)
+        west = fixtures.server(fixture, directory, integrations.WEST, musterd, real_clock=True)
         properties = directory / "kafka.properties"
         properties.write_text("session.timeout.ms=6000\nheartbeat.interval.ms=500\n")
         for node in nodes:
             node.args += ["--memquorum.kafka.enabled=true",
                           f"--memquorum.kafka.bootstrap-servers={topic.servers}",
                           f"--memquorum.kafka.properties-file={properties}"]
-        with fixtures.serving(nodes):
-            every_api.create_admin(0)
-            reads = write_set(0, "flushed", topic)
-            fixtures.stop(nodes)
-        with fixtures.serving(nodes):
-            reads += write_set(fixture.size - 1, "logged", topic)
+        for count, (tag, number) in enumerate(zip(fixtures.TAGS, (0, fixture.size - 1),
+                                                  strict=True), 1):
+            with (integrations.kubernetes(directory, fixtures.TAGS[:count], 1),
+                  fixtures.serving([*nodes, west])):
+                if count == 1:
+                    every_api.create_admin(0)
+                reads += integrations.write(number, nodes[number], west, tag)
+                reads += write_set(number, tag, topic)
+                if count == 1:
+                    fixtures.stop([*nodes, west])
         fixtures.pack(fixture, directory)
     return reads
 

@@ -20,14 +20,17 @@ sys.path.insert(0, str(ROOT / "tests"))
 from cluster.network import enter_own_network
 from support.checks import run_checks
 from support.stored_bytes import files_with
-from upgrade import RELEASES, contents, every_api, fixtures
+from upgrade import RELEASES, contents, every_api, fixtures, integrations
 from upgrade.fixtures import TODAY, Fixture
 
 Check = Callable[[Fixture], None]
 
-# Conflux' releases that are not yet copied to Nacos. A row lasts for milliseconds, so it exists
-# only while the log of a fixture is applied.
-TRANSIENT_TABLES = {155}
+# Conflux' releases that are not yet copied to Nacos, unfinished writes to the AI registries, and
+# quota reservations. A row lasts for milliseconds.
+TRANSIENT_TABLES = {155, 232, 240}
+# A running node adds its identity to the row of its datacenter, and its progress to that of a link.
+# `integrations_resume` shows that the certificates and addresses in those rows still work.
+LINK_TABLES = {204, 205}
 # Members and forwarded proposals. A standalone node has neither.
 CLUSTER_TABLES = {24, fixtures.PROPOSALS_TABLE}
 # Members and Apollo's ports. An archive leaves them out, so only plain fixtures can show them.
@@ -46,7 +49,9 @@ def serves(fixture: Fixture) -> None:
         with fixtures.serving(nodes):
             # The rows come first, because some reads change them.
             if fixture.every_api:
-                expect_rows(fixture.load("-applied"), fixtures.applied_rows(nodes[-1]))
+                wanted = {place: checksum for place, checksum in fixture.load("-applied").items()
+                          if fixtures.table_of(place) not in LINK_TABLES}
+                expect_rows(wanted, fixtures.applied_rows(nodes[-1]))
             for node in nodes:
                 fixtures.expect_responses(fixture, node)
             fixtures.stop(nodes)
@@ -75,6 +80,21 @@ def two_serve_all(fixture: Fixture) -> None:
             with fixtures.serving(nodes):
                 for node in nodes:
                     fixtures.expect_responses(fixture, node)
+
+
+def integrations_resume(fixture: Fixture) -> None:
+    """An upgrade is not a restore: the link and the Kubernetes sync continue by themselves. A new
+    node can join with the token, and the members accept its certificate."""
+    with (fixtures.unpacked(fixture) as directory,
+          integrations.kubernetes(directory, fixtures.TAGS, 2),
+          fixtures.serving([*fixtures.servers(fixture, directory),
+                            fixtures.server(fixture, directory, integrations.WEST)])):
+        for tag in fixtures.TAGS:
+            integrations.expect_link(range(fixture.size), tag, "after the upgrade")
+            integrations.expect_synced(integrations.administrator(0, []), tag, 2)
+        newcomer = integrations.WEST + 1
+        with fixtures.serving([fixtures.server(fixture, directory, newcomer)]):
+            integrations.expect_link([newcomer], fixtures.TAGS[0], "through a new member")
 
 
 def no_table_is_empty(fixture: Fixture) -> None:
@@ -127,8 +147,10 @@ def checks_of(fixture: Fixture) -> Iterator[Check]:
     yield is_encrypted if fixture.encrypted else rows_are_whole
     if fixture.size > 1 and not fixture.encrypted:
         yield two_serve_all
-    if fixture.size == 1 and not fixture.encrypted:
+    if fixture.size == 1 and not fixture.encrypted and not fixture.integrated:
         yield changes_to_format_3
+    if fixture.integrated and fixture.size > 1:
+        yield integrations_resume
     if fixture.every_api:
         yield no_table_is_empty
     if fixture.every_api and fixture == Fixture(fixture.release, 1):

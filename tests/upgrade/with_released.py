@@ -7,7 +7,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from upgrade import RELEASES, fixtures, mixed_links, mixed_writes
+from upgrade import RELEASES, fixtures, integrations, mixed_links, mixed_writes
 from upgrade.fixtures import TODAY, Fixture
 from upgrade.open_released import Check, run_on_fixtures
 
@@ -27,6 +27,19 @@ def mixed_versions_serve_all(fixture: Fixture) -> None:
             upgraded.start()
             for node in nodes:
                 fixtures.expect_responses(fixture, node)
+
+
+def mixed_versions_stay_linked(fixture: Fixture) -> None:
+    """A linked cluster is upgraded node by node, and the other datacenter after it."""
+    old = released(fixture.release)
+    with (fixtures.unpacked(fixture) as directory,
+          fixtures.serving([*fixtures.servers(fixture, directory, old),
+                            fixtures.server(fixture, directory, integrations.WEST, old)]) as nodes):
+        for step, upgraded in enumerate(nodes):
+            fixtures.stop([upgraded])
+            upgraded.binary = str(TODAY)
+            upgraded.start()
+            integrations.expect_link(range(fixture.size), fixtures.TAGS[step % 2], f"step {step}")
 
 
 def mixed_versions_accept_writes(fixture: Fixture) -> None:
@@ -56,7 +69,8 @@ if __name__ == "__main__":
     CHECKS: list[tuple[Check, Fixture]] = [
         (mixed_versions_serve_all, fixture) for release in RELEASES
         for fixture in fixtures.of_release(release) if fixture.size > 1]
-    CHECKS.append((mixed_versions_accept_writes, Fixture(RELEASES[1], 3)))
-    CHECKS.append((first_release_refuses_encrypted_data, Fixture(RELEASES[-1], 1, True)))
+    CHECKS += [(mixed_versions_stay_linked, fixture) for _, fixture in CHECKS if fixture.integrated]
+    CHECKS += [(mixed_versions_accept_writes, Fixture(release, 3)) for release in RELEASES[1:]]
+    CHECKS.append((first_release_refuses_encrypted_data, Fixture(RELEASES[1], 1, True)))
     CHECKS.append((links_work_between_versions, Fixture("d838a99e", 1)))
     sys.exit(run_on_fixtures(CHECKS))

@@ -34,6 +34,8 @@ def catalog(api: Client, tag: str) -> None:
         "Name": f"{tag}-web", "Address": "127.0.0.1", "Port": 9, "Tags": ["blue"],
         "Checks": [{"CheckID": f"{tag}-ttl", "TTL": "24h", "Notes": "set by the service"},
                    {"CheckID": f"{tag}-tcp", "TCP": "127.0.0.1:9", "Interval": "1s"}]})
+    # Only ports in the range of sidecars are indexed.
+    api.write("PUT", "/agent/service/register", {"Name": f"{tag}-proxy", "Port": 21000})
     api.write("PUT", f"/agent/check/warn/{tag}-ttl", note="slow")
     api.wait_for("refused", f"/health/checks/{tag}-web")
     api.read("rack", f"/catalog/node/{tag}")
