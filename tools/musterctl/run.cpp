@@ -23,9 +23,14 @@ constexpr int wrong_command_line = 2;
 
 /// CLI11 quotes arguments, and a misplaced one may be a password or a token.
 std::string without_secrets(const CLI::ParseError& problem) {
-  if (dynamic_cast<const CLI::ExtrasError*>(&problem) != nullptr)
-    return "too many arguments (they are not shown, because they may be secrets)";
   const std::string text = problem.what();
+  if (dynamic_cast<const CLI::ExtrasError*>(&problem) != nullptr) {
+    if (const auto at = text.find(" --"); at != std::string::npos)
+      return "this command has no option '"
+             + std::string(leading_name(std::string_view(text).substr(at + 1)))
+             + "'";
+    return "too many arguments (they are not shown, because they may be secrets)";
+  }
   // As in `Could not convert: --password-stdin = VALUE`.
   const auto front = text.substr(0, text.find(" = "));
   const bool is_secret = problem.get_name() == "ConversionError"
