@@ -209,6 +209,7 @@ TEST_CASE("member checks: a node waits only for votes that add tolerance") {
   for (const auto id : first_nodes(3))
     nodes.push_back({.id = id});
   std::vector<cluster::placed_group> groups;
+  groups.reserve(4);
   for (std::uint64_t p = 0; p < 4; ++p)
     groups.push_back(
         {partition_id{p}, node_id{1}, {first_nodes(3), {}, {}}, true, {}});
