@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Real nodes that must not act as a member, and what readiness and the status say of members."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -13,9 +14,11 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
 from cluster.growing import READY_S, members, publish  # noqa: E402
-from cluster.joining import Site, expect_waiting, readiness, site  # noqa: E402
+from cluster.joining import TOKEN, Site, expect_waiting, readiness, site  # noqa: E402
+from cluster.network import missing_for_namespaces  # noqa: E402
 from cluster.states import call, expect_warning, run_musterctl, status_of  # noqa: E402
 from support.checks import run_checks  # noqa: E402
+from support.nacos_payload import fields  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
 
 PARTITIONS = 4
@@ -75,6 +78,29 @@ def a_clone_does_not_displace_the_member() -> None:
         expect_no_warning(s.nodes[1], "older copy")
 
 
+def a_clone_stays_refused_when_the_member_stops() -> None:
+    """It lacks writes that the member has acknowledged, so it must never vote."""
+    with site("moved-clone") as s:
+        start_three(s)
+        real = s.nodes[3]
+        os.kill(real.pid, signal.SIGSTOP)
+        shutil.copytree(s.data(3), s.data(13))
+        os.kill(real.pid, signal.SIGCONT)
+        age = (s.data(3) / "AGE").read_bytes()
+        clone = s.start(13, *founding(s, 1, 2, 3), "--moved", f"{real.address}={s.address(13)}")
+        expect_warning(s.nodes[1], f"a second process at {clone.address} claims to be member")
+        wait_until(lambda: (s.data(3) / "AGE").read_bytes() != age, READY_S, "the age increases")
+        # A checksum line precedes a pb.DirectoryAge. The other nodes store its first field.
+        _, use = next(fields((s.data(3) / "AGE").read_bytes().partition(b"\n")[2]))
+        for number in (1, 2):
+            wait_until(lambda number=number: use in (s.data(number) / "KNOWN").read_bytes(),
+                       READY_S, f"node {number} knows the new age")
+        real.kill9()
+        expect_waiting(clone, "its data directory is an outdated copy")
+        real.start()
+        s.expect_members(1, 2, 3)
+
+
 def weaker_settings_need_consent() -> None:
     def is_open(node: Server) -> bool:
         return call(node, "GET", "/nacos/v1/cs/configs", dataId="key-0", group="key-0")[0] == 200
@@ -97,6 +123,8 @@ def weaker_settings_need_consent() -> None:
         joining = s.start(4, *s.join(1))
         expect_waiting(joining, "joining the cluster", "it lacks core.auth.enabled=true")
         expect_warning(first, f"{s.address(4)} is refused")
+        # SDKs would use its placeholder token at the other members too.
+        assert call(joining, "POST", "/nacos/v1/auth/login", username="a", password="b")[0] == 503
         assert s.address(4) not in members(first)
         assert run_musterctl(first, "member", "add", s.address(4)).returncode == 0
         wait_until(lambda: f"connection from {s.address(4)}: {s.address(4)} is refused"
@@ -168,14 +196,50 @@ def nodes_with_equal_process_ids_form_a_cluster() -> None:
         s.expect_members(1, 2)
 
 
+def nodes_without_ipv4_form_a_cluster() -> None:
+    """Their network has no IPv4 address at all, and each node has the process ID 1."""
+    hosts = ["fd00::1", "fd00::2"]
+    addresses = [f"[{host}]:8848" for host in hosts]
+    setup = ["ip link set lo up", "ip -4 address flush dev lo",
+             *(f"ip address add {host}/128 dev lo nodad" for host in hosts), "echo", "cat"]
+    with contextlib.ExitStack() as stack:
+        network = stack.enter_context(subprocess.Popen(
+            ["unshare", "--net", "sh", "-ec", "; ".join(setup)], stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE))
+        assert network.stdout and network.stdout.readline(), "the network was not set up"
+        inside = ["nsenter", "--target", str(network.pid), "--net"]
+        for number, host in enumerate(hosts):
+            node = stack.enter_context(contextlib.closing(Server(
+                host=host, port=8848, name=f"ipv6-{number}", wrap=[*inside, *OWN_PROCESS_IDS],
+                args=["--join", ",".join(addresses), "--bootstrap-expect", "2",
+                      "--storage.partitions=3"], env={"MUSTER_CLUSTER_JOIN_TOKEN": TOKEN})))
+            node.start(wait=False)
+
+        def musterctl(*words: str) -> subprocess.CompletedProcess[str]:
+            return subprocess.run([*inside, Path(node.binary).with_name("musterctl"), *words],
+                                  input="content", capture_output=True, text=True, check=False)
+        wait_until(lambda: musterctl("config", "put", "a", "--node", addresses[0]).returncode == 0,
+                   READY_S, node.log_tail, 0.2)
+        wait_until(lambda: musterctl("config", "get", "a", "--node", addresses[1]).stdout
+                   == "content", READY_S, node.log_tail, 0.2)
+
+
+def has_ipv6_namespaces() -> bool:
+    return not missing_for_namespaces() and Path("/proc/net/if_inet6").exists()
+
+
 def main() -> int:
-    checks = [a_clone_does_not_displace_the_member, weaker_settings_need_consent,
-              replaces_the_next_disk_as_soon_as_all_are_ready,
+    checks = [a_clone_does_not_displace_the_member, a_clone_stays_refused_when_the_member_stops,
+              weaker_settings_need_consent, replaces_the_next_disk_as_soon_as_all_are_ready,
               tells_the_truth_about_absent_members]
     if subprocess.run([*OWN_PROCESS_IDS, "true"], check=False).returncode:
         print("SKIP: equal process IDs need PID namespaces")
+        return run_checks(checks, skipped=2)
+    checks.append(nodes_with_equal_process_ids_form_a_cluster)
+    if not has_ipv6_namespaces():
+        print("SKIP: a network without IPv4 needs root, and a kernel with IPv6")
         return run_checks(checks, skipped=1)
-    return run_checks([*checks, nodes_with_equal_process_ids_form_a_cluster])
+    return run_checks([*checks, nodes_without_ipv4_form_a_cluster])
 
 
 if __name__ == "__main__":

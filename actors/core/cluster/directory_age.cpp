@@ -57,7 +57,8 @@ result<void> check_age(const pb::KnownDirectories& known,
       errc::failed_precondition,
       address
           + " was started with an older copy of its data directory, which may "
-            "lack acknowledged writes. Run 'musterctl member remove "
+            "lack acknowledged writes. Stop it, and start the original if that "
+            "still exists. Otherwise, run 'musterctl member remove "
           + address
           + "', restart the node with an empty data directory, and run "
             "'musterctl member add "

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "actors/core/cluster/leaderless.hpp"
-#include "actors/core/cluster/peer_checks.hpp"
 
 namespace muster::cluster {
 
@@ -18,10 +17,18 @@ constexpr std::size_t refusals_max = 64;
 constexpr milliseconds clock_offset_max{5'000};
 
 const char* warning_code(refusal_cause cause) {
-  return cause == refusal_cause::second_process  ? "member_cloned"
-         : cause == refusal_cause::outdated_copy ? "member_outdated_copy"
-         : cause == refused_for_version          ? "member_version_refused"
-                                                 : "member_security_refused";
+  switch (cause) {
+  case refusal_cause::second_process:
+    return "member_cloned";
+  case refusal_cause::outdated_copy:
+    return "member_outdated_copy";
+  case refusal_cause::version_too_old:
+    return "member_version_refused";
+  case refusal_cause::weaker_security:
+  case refusal_cause::none:
+    break;
+  }
+  return "member_security_refused";
 }
 
 std::string rough_duration(milliseconds time) {
@@ -59,6 +66,8 @@ std::string explain_own_refusal(refusal_cause cause) {
   case refusal_cause::weaker_security:
     return refused
            + "its security settings differ from theirs (the log has details)";
+  case refusal_cause::version_too_old:
+    return refused + "its version is too old for their data; upgrade it";
   case refusal_cause::none:
     break;
   }

@@ -22,6 +22,7 @@ enum class refusal_cause : std::uint8_t {
   second_process = 1,
   outdated_copy = 2,
   weaker_security = 3,
+  version_too_old = 4,
 };
 
 /// Why a process may not act as a member.

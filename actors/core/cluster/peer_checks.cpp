@@ -37,6 +37,14 @@ std::string newly_missing(const pb::PeerHello& theirs, const pb::PeerHello& own,
   return missing_protections(own.security(), theirs.security());
 }
 
+/// Says where the sender runs, unless it claims the member's own address.
+std::string other_place(const pb::PeerHello& theirs,
+                        const std::string& member_address) {
+  const auto& at = theirs.address();
+  const auto address = address_text(at.host(), at.http_port());
+  return address == member_address ? std::string() : " at " + address;
+}
+
 } // namespace
 
 std::optional<peer_refusal> check_process(const pb::PeerHello& theirs,
@@ -56,7 +64,8 @@ std::optional<peer_refusal> check_process(const pb::PeerHello& theirs,
   if (known.connected_boot != 0 && known.connected_boot != theirs.boot())
     return refuse(
         refusal_cause::second_process,
-        "a second process claims to be member " + address
+        "a second process" + other_place(theirs, address)
+            + " claims to be member " + address
             + ", which is still running. If its machine or data directory was "
               "cloned, stop the clone and delete its data directory. To add "
               "it as a new node, start it with its own --advertise and --join "
@@ -67,7 +76,7 @@ std::optional<peer_refusal> check_process(const pb::PeerHello& theirs,
                     std::move(current.error().message));
   // A released version would skip the commands that it does not know.
   if (theirs.command_set() < own.active_command_set())
-    return refuse(refused_for_version,
+    return refuse(refusal_cause::version_too_old,
                   "member " + address + " is refused because its version "
                       + theirs.version() + " lacks command set "
                       + std::to_string(own.active_command_set())

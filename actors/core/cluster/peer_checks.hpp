@@ -21,9 +21,6 @@ struct peer_knowledge {
   std::uint64_t connected_boot = 0;
 };
 
-/// The cause for a version that lacks the active command set.
-inline constexpr refusal_cause refused_for_version{4};
-
 /// Refuses a second process of a member, an outdated copy of its directory, a
 /// version that is too old for the data, and security settings that would open
 /// the cluster.

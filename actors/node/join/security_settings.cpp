@@ -21,8 +21,8 @@ pb::SecuritySettings security_settings_of(const settings& s) {
   add("core.auth.admin.enabled=true", s.auth.guards_admin());
   add("core.auth.console.enabled=true", s.auth.guards_console());
   add("core.auth.metrics.enabled=true", s.auth.metrics_enabled);
-  add("an empty auth.anonymous.read",
-      s.auth.enabled && s.auth.anonymous_read.empty());
+  if (s.auth.enabled)
+    add("an empty auth.anonymous.read", s.auth.anonymous_read.empty());
   add("mandatory client certificates",
       s.tls.is_on() && s.tls.clients == "need" && !s.tls.plain_too);
   // A disabled module is in neither list, so members can differ in their APIs.

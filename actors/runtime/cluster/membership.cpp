@@ -170,6 +170,8 @@ private:
   void adopt_founders();
   void note_joined();
   void publish_warnings();
+  void increase_age();
+  void outdate_clone();
   void stay_out(const pb::MembershipRecord& record);
   void follow(const pb::MembershipRecord& record);
   std::uint32_t presumed_command_set(const pb::MemberRecord& member) const;
@@ -200,6 +202,7 @@ private:
   /// Addresses that members have reported but that are not in the record yet.
   std::map<node_id, cluster::member> located_;
   cluster::refusal_watch refusals_;
+  steady_time next_outdating_{};
   std::map<node_id, milliseconds> clock_offsets_;
   std::optional<cluster::beginning> beginning_;
   std::optional<membership_parts> parts_;
@@ -459,6 +462,9 @@ void membership_state::locate(const pb::PeerHello& hello) {
 
 void membership_state::greeted(const pb::PeerHello& hello) {
   locate(hello);
+  if (hello.refusal_cause()
+      == std::to_underlying(cluster::refusal_cause::second_process))
+    outdate_clone();
   auto& context = parts_->context;
   // Members announce a new state at once. Only this node's own probes decide
   // whether a member is reachable.
@@ -490,9 +496,25 @@ void membership_state::greeted(const pb::PeerHello& hello) {
 }
 
 void membership_state::age() {
-  const auto& options = parts_->options;
-  self_->delayed_send(self_, options.grow_older_every, grow_older{});
-  if (auto now = options.grow_older(); now)
+  self_->delayed_send(self_, parts_->options.grow_older_every, grow_older{});
+  increase_age();
+}
+
+/// Once the members know a later age than the clone has, they also refuse it
+/// after this process has stopped.
+void membership_state::outdate_clone() {
+  // The age must not increase twice while a hello is on its way.
+  constexpr milliseconds interval{10'000};
+  const auto now = parts_->context.time.steady();
+  if (!parts_->options.grow_older || now < next_outdating_)
+    return;
+  next_outdating_ = now + interval;
+  increase_age();
+  notify_peer_sender();
+}
+
+void membership_state::increase_age() {
+  if (auto now = parts_->options.grow_older(); now)
     parts_->context.directory_age =
         std::make_shared<const pb::DirectoryAge>(std::move(*now));
   else

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include <caf/event_based_actor.hpp>
@@ -10,6 +11,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/released_errors.hpp"
+#include "actors/core/cluster/directory_age.hpp"
 #include "actors/core/cluster/peer_checks.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/raft/wire.hpp"
@@ -87,6 +89,8 @@ private:
   std::map<node_id, std::uint64_t> untold_;
   /// Why nodes were refused last: they come again and again.
   std::map<node_id, std::string> refused_;
+  /// Members with a clone that could still pass for them after they stop.
+  std::set<node_id> cloned_;
 };
 
 caf::error refused(std::string why) {
@@ -135,6 +139,9 @@ caf::result<peer_hello> peer_receiver_state::greet(const peer_hello& m) {
           fine ? cluster::check_process(in, own, about) : std::nullopt) {
     fine = fail(errc::failed_precondition, refusal->message);
     own.set_refusal_cause(std::to_underlying(refusal->cause));
+    if (refusal->cause == cluster::refusal_cause::second_process
+        && (!directories || cluster::check_age(*directories, in)))
+      cloned_.insert(from);
     if (membership)
       self_->send(membership, peer_refused{std::move(*refusal)});
   }
@@ -144,6 +151,10 @@ caf::result<peer_hello> peer_receiver_state::greet(const peer_hello& m) {
       warn(in, fine.error().message);
     own.set_refused(fine.error().message);
   } else {
+    // Without a refusal, this cause tells the member that it has a clone.
+    if (cloned_.erase(from) != 0)
+      own.set_refusal_cause(
+          std::to_underlying(cluster::refusal_cause::second_process));
     if (membership)
       self_->send(membership, member_greeted{said});
     if (const auto peer_sender = parts_->handles.peer_sender.load())
@@ -475,8 +486,9 @@ peer_parts peers_of(const supervisor_parts& parts) {
   const auto hello = [self = parts.self, partitions = parts.partitions,
                       incarnation = parts.cluster->incarnation, known,
                       address = cluster::address_of(parts.cluster->self),
-                      security = parts.cluster->security, &tables = parts.tables,
-                      &context = parts.context, facts = parts.own_facts] {
+                      security = parts.cluster->security,
+                      &tables = parts.tables, &context = parts.context,
+                      facts = parts.own_facts] {
     const auto now = facts();
     pb::PeerHello out;
     out.set_protocol(peer_protocol);

@@ -272,9 +272,11 @@ result<void> peer_sender_state::read_hello(link& l, const peer_hello& m,
   if (in.has_record())
     tell_membership(record_heard{
         std::make_shared<const pb::MembershipRecord>(in.record())});
-  l.refusal = static_cast<cluster::refusal_cause>(in.refusal_cause());
-  if (!in.refused().empty())
+  l.refusal = cluster::refusal_cause::none;
+  if (!in.refused().empty()) {
+    l.refusal = static_cast<cluster::refusal_cause>(in.refusal_cause());
     return fail(errc::failed_precondition, in.refused());
+  }
   const auto known = parts_->cluster();
   const auto own = parts_->hello();
   if (auto fine = check_hello(in, own, l.peer.id, known.get()); !fine)
