@@ -28,7 +28,7 @@ WITH_ACCOUNTS = {"core.auth.enabled": "true"}
 # The SDKs of Go and Java get a new token in time; Python's do so with each call.
 BRIEF = {"core.auth.plugin.nacos.token.expire.seconds": "10"}
 KILL = "leader-killed"
-OLD_SDKS = ("java2.2", "java1.4")  # only with --sdk
+OLD_SDKS = ("java2.2", "java1.4")  # only with --sdk or --long
 # Most of the time cases wait, but each begins by having the server hash passwords.
 CASES_AT_ONCE = 12
 Play = Callable[[Desk], None]
@@ -138,7 +138,8 @@ def main() -> int:
                                        f"{', '.join(together)}")
     parser.add_argument("--cluster", action="store_true", help="at three nodes")
     options = parser.parse_args()
-    usual = [sdk for sdk in INSTALLERS if sdk not in OLD_SDKS]
+    is_long = os.environ.get("MUSTER_TEST_LONG") == "1"
+    usual = [sdk for sdk in INSTALLERS if is_long or sdk not in OLD_SDKS]
     sdks = chosen(options.sdk or ",".join(usual), INSTALLERS, "SDK")
     cases = chosen(options.case, together if options.cluster else alone, "case")
     # Whoever ends this also ends the nodes.

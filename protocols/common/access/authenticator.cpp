@@ -36,6 +36,9 @@ struct wiped_at_the_end {
 /// Nacos tokens do not identify the password they were issued for, so their age
 /// must be compared with the last password change.
 accounts::password_change last_change(const accounts::user& of) {
+  // An imported user keeps the tokens of the source, whose log indexes differ.
+  if (of.modify_time_ms == 0 && of.create_time_ms != 0)
+    return {log_index{}, wall_time{}};
   return {of.credentials, wall_time{milliseconds{static_cast<milliseconds::rep>(
                               of.modify_time_ms)}}};
 }

@@ -2,6 +2,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/api/node.hpp"
 #include "protocols/common/access/authenticator.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/names.hpp"
@@ -40,11 +41,20 @@ response login_reply(const logged_in& who) {
   return answer;
 }
 
+response node_is_closed(const context& c) {
+  return accounts_error(
+      c, to_api_error({errc::unavailable,
+                       "this node is not serving requests; log in at another "
+                       "node, or try again later"}));
+}
+
 /// Consoles display this text verbatim.
 response login_refused(const context& c, const error& why) {
-  return why.code == errc::unauthenticated
-             ? text_reply(403, why.message)
-             : accounts_error(c, to_api_error(why));
+  if (why.code != errc::unauthenticated)
+    return accounts_error(c, to_api_error(why));
+  // Such a node may not have all accounts yet.
+  return api::is_closed(c.node) ? node_is_closed(c)
+                                : text_reply(403, why.message);
 }
 
 /// Fails if the `username` or `password` parameter is missing.
@@ -89,6 +99,23 @@ response log_in_by_token(context& c, common::authenticator& authn,
       {std::string(token), left, who.who->unbounded, who.who->name});
 }
 
+/// SDKs keep a token for hours and use it at every member. A user who exists
+/// gets a real one, which stays valid when authentication is enabled.
+awaitable<response> log_in_without_auth(context& c) {
+  if (api::is_closed(c.node) && !c.node.facts().standalone)
+    co_return node_is_closed(c);
+  std::string user(c.request.params().get("username"));
+  const auto accounts = c.node.account_snapshot();
+  if (const auto authn = parts_of(c).authn;
+      authn && accounts && accounts->users().find(user)) {
+    auto reply = co_await log_in_by_password(c, *authn);
+    if (reply.status == 200)
+      co_return reply;
+  }
+  const logged_in anybody{.token = "AUTH_DISABLED", .user = std::move(user)};
+  co_return login_reply(anybody);
+}
+
 /// Nacos' own pages report a failure unless the response has the password.
 response first_admin_reply(const context& c, std::string_view password) {
   std::string data;
@@ -131,9 +158,7 @@ awaitable<response> login(context& c) {
     co_return error_reply(family::console_v1, c.request, both.error());
   // Clients that are configured with a user log in before they do anything
   // else.
-  co_return login_reply(
-      {.token = "AUTH_DISABLED",
-       .user = std::string(c.request.params().get("username"))});
+  co_return co_await log_in_without_auth(c);
 }
 
 awaitable<response> first_admin(context& c) {

@@ -197,7 +197,9 @@ def taken(d: Desk, user: User, take: Callable[[], None]) -> None:
     def hears_nothing() -> None:
         expect("after" not in loser.heard(key), "a listener without the permission gets a push")
         pushed = [host["ip"] for hosts in loser.adapter.events(service) for host in hosts]
-        expect(comes["ip"] not in pushed, "a subscriber without the permission gets a push")
+        # A UDP subscription lasts for 15 seconds after the last poll that was allowed.
+        expect(comes["ip"] not in pushed or d.sdk == "java1.4",
+               "a subscriber without the permission gets a push")
 
     hears_nothing()
     d.at_the_end(hears_nothing)

@@ -270,6 +270,28 @@ TEST_CASE("log-in: what is wrong is not told") {
         == "400 Required parameter 'password' is not present.");
 }
 
+TEST_CASE("log-in: a token outlasts enabling authentication") {
+  fixture f(false);
+  f.post("/v3/auth/user", ann);
+  const auto token_for = [&f](const std::string& form) {
+    const auto said =
+        boost::json::parse(f.post("/v1/auth/login", form).substr(4));
+    return std::string(said.at("accessToken").as_string());
+  };
+  CHECK(token_for("username=ann&password=wrong") == "AUTH_DISABLED");
+  const auto token = token_for(ann);
+  const auto& parts = static_cast<const nacos::http_parts&>(*f.run.parts);
+  const auto known = parts.authn->recognise({.token = token});
+  REQUIRE(*known);
+  CHECK((*known)->who->name == "ann");
+}
+
+TEST_CASE("log-in: a starting node does not say that a user is unknown") {
+  fixture f;
+  f.node.state_now = api::node_state::starting;
+  CHECK(f.post("/v1/auth/login", ann).starts_with("503 "));
+}
+
 TEST_CASE("log-in: while nobody is asked, everybody may") {
   fixture f(false);
   const auto said = boost::json::parse(
