@@ -8,6 +8,7 @@ import json
 from datacenters.world import Node, World, becomes, datacenters
 
 from support.consul_api import MAX_WAIT_S, Api, receive
+from support.grpc_connection import GrpcConnection
 from support.grpc_pushes import PushedConnection
 
 APOLLO_TOKEN = "a-token-for-the-open-api"
@@ -163,6 +164,12 @@ def check_remote_changes(world: World) -> None:
                          ("PUT", "v2/ns"), ("PUT", "v3/admin/ns"), ("DELETE", "v3/admin/ns")):
         status, text = one.ask(method, f"/nacos/{path}/instance", **where)
         assert status == 400 and "from the datacenter dc2" in text, (method, path, status, text)
+    with contextlib.closing(GrpcConnection(one.server.host, 9848, module="naming")) as sdk:
+        _, response = sdk.call("PersistentInstanceRequest", {
+            "namespace": "public", "groupName": "DEFAULT_GROUP", "serviceName": "far",
+            "type": "deregisterInstance",
+            "instance": {"ip": "127.0.2.9", "port": 80, "ephemeral": False}})
+    assert response["errorCode"] == 400 and "from the datacenter dc2" in response["message"]
     one.register("far", "127.0.2.9")
     assert one.ask("DELETE", "/nacos/v1/ns/instance", **where) == (200, "ok")
 

@@ -68,7 +68,11 @@ def a_restored_cluster_waits_for_two_decisions() -> None:
         assert drill.server.host in two.federation("confirm", "dc1")
         becomes(lambda: two.configs("shop"), written | {"c0": "only a drill"})
         assert two.conflicts() == newer
-        assert two.federation("conflicts", "apply", "all") == "conflicts applied: 2\n"
+        assert two.federation("conflicts", "apply", "all").startswith(
+            "conflicts applied: 1; left because the config is newer: 1.")
+        assert drill.configs("shop") == written | newer | {"c0": "only a drill"}
+        (older,) = json.loads(two.federation("conflicts", "--output", "json"))["conflicts"]
+        two.federation("conflicts", "apply", older["id"])
         assert drill.configs("shop") == written | newer
         becomes(lambda: two.configs("shop"), written | newer)
         for node in (two, drill):
@@ -125,17 +129,34 @@ def a_clone_does_not_take_the_link() -> None:
         assert two.link("dc1")["addresses"] == addresses
 
 
+def rebuild_the_home(world: World) -> None:
+    one, two = world["dc1"], world["dc2"]
+    one.erase()
+    one.server.start()
+    two.federation("remove", "dc1")
+    two.wait_for_link("dc1", None)
+    world.link_all()
+    one.federation("export", "--configs", "shop")
+    two.wait_for_warning("dc1 lacks 3 of the 3 configs of shop")
+
+
+def a_rebuilt_home_gets_its_configs_back() -> None:
+    """It has not removed them, so it must list no removals that an operator could apply."""
+    with datacenters({"dc1": 1, "dc2": 1}) as world:
+        one, two = world["dc1"], world["dc2"]
+        written = share_shop(world, 3)
+        rebuild_the_home(world)
+        two.federation("promote", "shop", "--force")
+        two.wait_for_link("dc1", "connected")
+        becomes(lambda: one.configs("shop"), written)
+        assert one.conflicts() == {}
+
+
 def a_rebuilt_home_removes_nothing_by_itself() -> None:
     with datacenters({"dc1": 1, "dc2": 1}) as world:
         one, two = world["dc1"], world["dc2"]
         written = share_shop(world, 3)
-        one.erase()
-        one.server.start()
-        two.federation("remove", "dc1")
-        two.wait_for_link("dc1", None)
-        world.link_all()
-        one.federation("export", "--configs", "shop")
-        two.wait_for_warning("dc1 lacks 3 of the 3 configs of shop")
+        rebuild_the_home(world)
         two.server.restart()
         one.write("shop", "new", "arrives")
         becomes(lambda: two.configs("shop"), written | {"new": "arrives"})
@@ -213,5 +234,6 @@ def an_export_is_taken_back() -> None:
 
 
 CHECKS = [a_restored_cluster_waits_for_two_decisions, a_recovered_home_that_lagged_leaves_conflicts,
-          a_clone_does_not_take_the_link, a_rebuilt_home_removes_nothing_by_itself,
+          a_clone_does_not_take_the_link, a_rebuilt_home_gets_its_configs_back,
+          a_rebuilt_home_removes_nothing_by_itself,
           a_promotion_is_taken_back_without_a_loss, an_export_is_taken_back]

@@ -63,6 +63,12 @@ const wire::Peer* recent_newcomer(const wire::Link& link,
              : nullptr;
 }
 
+void clear_foreign_base(wire::ConfigCopy& copy, std::uint64_t own_identity) {
+  const auto from = copy.source().received().identity();
+  if (from != 0 && from != own_identity)
+    copy.clear_base();
+}
+
 std::string
 address_list(const google::protobuf::RepeatedPtrField<std::string>& addresses) {
   std::string out;

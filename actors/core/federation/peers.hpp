@@ -31,6 +31,11 @@ bool must_note_newcomer(const wire::Link& link, const wire::Peer& seen,
 /// Returns null unless a newcomer has been seen a moment ago.
 const wire::Peer* recent_newcomer(const wire::Link& link, std::uint64_t now_ms);
 
+/// Clears the copy's base unless its sender got that from the cluster with
+/// `own_identity`. Otherwise, a restored or rebuilt home would take each config
+/// that it never had for one that it has removed.
+void clear_foreign_base(wire::ConfigCopy& copy, std::uint64_t own_identity);
+
 /// The addresses of a link or a peer, for messages.
 std::string
 address_list(const google::protobuf::RepeatedPtrField<std::string>& addresses);

@@ -245,7 +245,8 @@ async<std::string> confirm_peer(site& here, const std::string& datacenter) {
     co_return fail(errc::failed_precondition,
                    "the linked cluster " + datacenter + " still responds at "
                        + address_list(link->addresses())
-                       + "; stop it before you confirm another one");
+                       + ", so there is nothing to confirm. To replace it with "
+                         "a restored copy, stop it first");
   result<wire::Peer> found;
   if (in_place)
     found = std::move(*in_place);

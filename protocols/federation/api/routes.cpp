@@ -328,12 +328,64 @@ async<void> apply_one(site& here, const records& stored,
   co_return co_await discard_one(stored, listed);
 }
 
-/// The conflicts of one config are listed oldest first, so its newest one wins.
-async<std::string> apply_conflicts(site& here, const params& given) {
-  const records stored(here.node());
-  const auto found = co_await select_to_change(stored, given);
+std::uint64_t last_change_ms(const wire::Config& of) {
+  auto out = of.formal().modify_time_ms();
+  for (const auto& gray : of.grays())
+    out = std::max(out, gray.record().modify_time_ms());
+  return out;
+}
+
+/// Whether the config has been written after the conflict's version.
+async<bool> is_superseded(const records& stored, const wire::Conflict& listed) {
+  const auto kept = co_await with_content(stored, listed);
+  if (!kept)
+    co_return std::unexpected(kept.error());
+  const auto& key = listed.key();
+  wire::Read what;
+  what.mutable_configs()->set_with_bodies(true);
+  what.mutable_configs()->add_keys(
+      key_codec::encode(key.namespace_id(), key.group(), key.data_id()));
+  const auto found = co_await stored.read(what, partition_of(stored, listed));
   if (!found)
     co_return std::unexpected(found.error());
+  wire::Config current;
+  if (found->configs().empty()
+      || !current.ParseFromString(found->configs(0).body()))
+    co_return fail(errc::internal, "cannot read the config of a conflict");
+  // A removal has no time of its own.
+  const auto kept_ms =
+      kept->has_config() ? last_change_ms(kept->config()) : kept->time_ms();
+  co_return last_change_ms(current) > kept_ms;
+}
+
+/// Takes the superseded conflicts out of the list, and returns their number.
+async<std::size_t> leave_out_superseded(const records& stored,
+                                        std::vector<wire::Conflict>& all) {
+  std::vector<wire::Conflict> rest;
+  for (const auto& one : all) {
+    const auto is_old = co_await is_superseded(stored, one);
+    if (!is_old)
+      co_return std::unexpected(is_old.error());
+    if (!*is_old)
+      rest.push_back(one);
+  }
+  const auto count = all.size() - rest.size();
+  all = std::move(rest);
+  co_return count;
+}
+
+/// The conflicts of one config are listed oldest first, so its newest one wins.
+/// Only a conflict that is named by its ID replaces a newer version.
+async<std::string> apply_conflicts(site& here, const params& given) {
+  const records stored(here.node());
+  auto found = co_await select_to_change(stored, given);
+  if (!found)
+    co_return std::unexpected(found.error());
+  result<std::size_t> superseded = 0;
+  if (!given.find("id"))
+    superseded = co_await leave_out_superseded(stored, *found);
+  if (!superseded)
+    co_return std::unexpected(superseded.error());
   std::size_t count = 0;
   std::optional<error> failure;
   for (const auto& one : *found) {
@@ -349,7 +401,11 @@ async<std::string> apply_conflicts(site& here, const params& given) {
     if (failure->code != errc::failed_precondition)
       break;
   }
-  const auto total = "conflicts applied: " + std::to_string(count);
+  auto total = "conflicts applied: " + std::to_string(count);
+  if (*superseded != 0)
+    total +=
+        "; left because the config is newer: " + std::to_string(*superseded)
+        + ". Apply those by their IDs, or discard them";
   if (failure)
     co_return fail(failure->code, failure->message + " (" + total + ')');
   co_return saying(found, total);

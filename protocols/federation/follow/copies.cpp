@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/federation/peers.hpp"
 #include "actors/core/model/sync/domain.hpp"
 #include "protocols/common/calls/run_all.hpp"
 
@@ -136,6 +137,8 @@ async<void> copies::store_catalog(std::vector<wire::CatalogCopy> all) const {
 }
 
 async<void> copies::store_configs(std::vector<wire::ConfigCopy> all) const {
+  for (auto& copy : all)
+    clear_foreign_base(copy, own_identity_);
   for (std::size_t at = 0; at < all.size();) {
     const auto end = end_of_wave(all, at);
     const common::numbered_step write = [&](std::size_t i) {

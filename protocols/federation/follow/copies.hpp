@@ -20,7 +20,10 @@ public:
       : stored_(stored), datacenter_(std::move(datacenter)) {}
 
   /// Call it before configs are listed or stored.
-  void set_source(config_source source) { source_ = std::move(source); }
+  void set_source(config_source source, std::uint64_t own_identity) {
+    source_ = std::move(source);
+    own_identity_ = own_identity;
+  }
 
   /// The services, and the configs of these namespaces, which `guard` counts.
   async<listing> list(const std::vector<wire::Home>& homes,
@@ -40,6 +43,7 @@ private:
   const records& stored_;
   const std::string datacenter_;
   config_source source_;
+  std::uint64_t own_identity_ = 0;
 };
 
 } // namespace muster::federation

@@ -72,7 +72,8 @@ private:
     if (!state)
       co_return std::unexpected(state.error());
     revision_ = state->site().revision();
-    copies_.set_source(following::source_in(*state, of_.peer_, welcome_));
+    copies_.set_source(following::source_in(*state, of_.peer_, welcome_),
+                       state->identity());
     homes_ = followed(*state, of_.peer_, welcome_);
     known_.of_homes = home_problems(*state, of_.peer_, welcome_);
     auto& progress = known_.progress;

@@ -195,13 +195,18 @@ bool is_unseen(std::uint64_t own, const wire::Config& was,
                const wire::ConfigCopy& copy,
                const std::optional<wire::Received>& received,
                const wire::Home& home) {
+  const auto& from = copy.source();
+  const auto seen =
+      from.has_received() ? from.received().digest() : copy.base();
   if (received && received->digest() == own)
-    return own != 0 && own != copy.base()
-           && !has_seen_received(copy, was, *received);
+    return own != 0 && own != seen && !has_seen_received(copy, was, *received);
   // It was changed here. A home that has kept its epoch has not followed since.
   if (received && received->epoch() == copy.epoch())
     return true;
-  return own != copy.base() && (own != 0 || received || home.was_home());
+  // Only a config that this cluster once sent can have been removed here.
+  if (own == 0)
+    return copy.base() != 0 && (received || home.was_home());
+  return own != seen;
 }
 
 void keep(const apply_step& step, const wire::ConfigCopy& copy,
