@@ -25,6 +25,9 @@ using std::chrono::steady_clock;
 /// The last setting releases the cursors that a frozen node has locked.
 constexpr const char* session_rules =
     "SET client_min_messages = error; SET statement_timeout = '60s';"
+    // Cursors are read to their end. By default, they are planned for a quick
+    // start, which scans a table without statistics for each batch of keys.
+    "SET cursor_tuple_fraction = 1;"
     "SET lock_timeout = '5s'; SET idle_in_transaction_session_timeout = '60s';";
 /// For a server that does not even report its statement timeout.
 constexpr auto answer_timeout = 65s;

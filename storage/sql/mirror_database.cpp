@@ -166,10 +166,10 @@ mirror_database::read_cursors(const std::string& cluster) {
        link_->run("SELECT * FROM muster_mirror ORDER BY partition_id")) {
     if (each.at("cluster_id") != cluster)
       foreign("it is the mirror of another cluster, or of this one before a "
-              "restore or recovery. If that cluster is gone, run `musterctl "
-              "database claim`; otherwise, set db.url to an empty database. To "
-              "import this one into an empty cluster, run DROP TABLE "
-              "muster_mirror");
+              "restore or recovery. If that cluster still runs, set db.url to "
+              "an empty database. Otherwise, an empty cluster imports it after "
+              "DROP TABLE muster_mirror, and a cluster with data needs "
+              "`musterctl database claim`");
     public_tenant_ = each.at("public_tenant");
     out.push_back(cursor_in(each));
   }
@@ -369,6 +369,35 @@ mirror_database::adopt(const std::string& cluster,
   });
 }
 
+result<void> mirror_database::send_heartbeat() {
+  return connected([&] {
+    link_->begin(writer::isolation::read_committed);
+    link_->run("UPDATE muster_heartbeat SET beats = beats + 1; INSERT INTO "
+               "muster_heartbeat (id, beats) SELECT 1, 0 FROM (SELECT 1) one "
+               "WHERE NOT EXISTS (SELECT 1 FROM muster_heartbeat); COMMIT");
+  });
+}
+
+result<std::string>
+mirror_database::activity_of_others(const std::string& cluster) {
+  return connected([&] {
+    read_tables();
+    std::string out;
+    if (!tables_.contains("muster_mirror"))
+      return out;
+    // Version 0.3.0 sends no heartbeats, but its writes move the cursors.
+    for (const auto& each :
+         link_->run("SELECT applied_index FROM muster_mirror WHERE cluster_id "
+                    "<> "
+                    + link_->quote(cluster) + " ORDER BY partition_id"))
+      out += each.at("applied_index") + ' ';
+    if (!out.empty() && tables_.contains("muster_heartbeat"))
+      for (const auto& each : link_->run("SELECT beats FROM muster_heartbeat"))
+        out += each.at("beats");
+    return out;
+  });
+}
+
 result<std::vector<pending_counts>> mirror_database::count_pending() {
   return connected([&] {
     std::vector<pending_counts> out(partitions_ + 1);
@@ -479,6 +508,8 @@ void mirror_database::write_backlog(const mirror::backlog& work,
   using enum reconciler::cause;
   // Remove last, because a deletion's history row needs the config's ID.
   work.visit_written(state, [&](const record& one) { with.add(one, change); });
+  work.visit_without_revision(state,
+                              [&](const record& one) { with.add(one, sweep); });
   work.visit_removed(state, [&](const record& one) {
     with.add(one.what_case(), mirror::mirrored_key(one), change);
   });

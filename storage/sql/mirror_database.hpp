@@ -69,6 +69,12 @@ public:
   result<void> adopt(const std::string& cluster,
                      const std::function<result<cursors>()>& positions);
 
+  /// Shows other clusters that this one is running. Call it after `attach`.
+  result<void> send_heartbeat();
+  /// Returns a text that changes while another cluster uses the database as its
+  /// mirror, or "" if it is no other cluster's.
+  result<std::string> activity_of_others(const std::string& cluster);
+
   /// Indexed by partition. Call it after `attach`.
   result<std::vector<pending_counts>> count_pending();
 

@@ -53,7 +53,7 @@ public:
   };
   enum class cause : std::uint8_t {
     change,
-    /// The log shows that the cluster may have deleted it.
+    /// The log shows that the cluster may have added or deleted it.
     sweep,
     comparison,
     /// Only removes the notes about a record that exists nowhere any more.

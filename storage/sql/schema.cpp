@@ -74,6 +74,7 @@ std::vector<table_plan> ledger_plans(const type_names& types) {
        {"partition_id"}},
       {"muster_tracked", "",
        "partition_id integer PRIMARY KEY, applied_index bigint NOT NULL"},
+      {"muster_heartbeat", "", "id integer PRIMARY KEY, beats bigint NOT NULL"},
       {"muster_replaced", "id",
        "table_name " + required + listed(required, {"row_json"})
            + listed(types.instant, {"replaced_at"})}};

@@ -7,12 +7,14 @@ import subprocess
 import tempfile
 import threading
 import urllib.parse
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
+from apollo.shared import SETTINGS as APOLLO
+from apollo.shared import Portal
 from clients.harness.accounts import ask
 from cluster.network import Loopback
 from database.nodes import (
@@ -32,6 +34,7 @@ from database.nodes import (
     same,
 )
 from database.servers import MAX_WAIT_S, PASSWORD, Daemon, Database, postgres
+from support.api_nodes import nodes
 from support.cluster import Cluster
 from support.server import PortFamily, Server, wait_until
 
@@ -122,6 +125,23 @@ def what_operators_change_is_mirrored() -> None:
         shows(base, "SELECT quota FROM tenant_capacity WHERE tenant_id = 'small'", (7,))
 
 
+def accounts_from_apollo_are_mirrored_at_once() -> None:
+    base = Database(postgres())
+    with nodes(1, {**APOLLO, **base.settings}, name="database") as [node]:
+        portal, roles = Portal(node), "SELECT count(*) FROM roles WHERE username = 'ann'"
+        portal.do("POST", "/users?isCreate=true&operator=apollo",
+                  {"username": "ann", "password": USER_PASSWORD})
+        shows(base, "SELECT username FROM users", ("ann",))
+        portal.do("POST", "/apps", {"app": {
+            "appId": "shop", "name": "shop", "orgId": "TEST1", "orgName": "Tests",
+            "ownerName": "ann", "ownerEmail": "ann@example.com", "dataChangeCreatedBy": "ann"}})
+        shows(base, roles, (3,))
+        portal.do("DELETE", "/apps/shop?operator=ann")
+        shows(base, roles, (0,))
+        # Otherwise, the periodic comparison has written them.
+        same(metric(node.server, "db_rows_repaired_total"), 0)
+
+
 def a_database_of_nacos_is_taken_over() -> None:
     base = Database(postgres(), NACOS)
     before = base.rows(VERSIONS)
@@ -177,28 +197,49 @@ def rows_that_do_not_fit_hold_up_nothing() -> None:
         assert "config public/G/app" in node.log_text()
 
 
-def a_take_over_outlives_its_node() -> None:
-    base = Database(postgres(), NACOS + "INSERT INTO config_info (id, data_id, group_id, content) "
-                    "SELECT n, n, 'G' || n % 7, n FROM generate_series(101, 700) n")
-    # The lock stops the import at its last table.
+@contextlib.contextmanager
+def import_blocked(base: Database) -> Iterator[Callable[[], None]]:
+    """A lock stops the import at its last table. Yields the function that releases it."""
     with subprocess.Popen(postgres().psql(base.name), env=postgres().env, text=True,
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
         assert holder.stdin and holder.stdout
         print("BEGIN; LOCK his_config_info; SELECT 1;", file=holder.stdin, flush=True)
         same(holder.stdout.readline(), "1\n")
-        with three_nodes(base.settings) as cluster:
-            shows(base, "SELECT count(*) FROM pg_locks WHERE NOT granted", (1,))
-            for node in cluster.nodes:
-                becomes(partial(read, node, "app"), 503)
-                same(answer(node, "POST", "/v3/auth/user/admin", password=USER_PASSWORD), 503)
-            next(node for node in cluster.nodes if "database: importing" in node.log_text()).kill9()
-            holder.stdin.close()
-            for node in sorted(cluster.nodes, key=Server.running, reverse=True):
-                (node.wait_ready if node.running() else node.start)()
-                same(read(node, "700", group="G0"), "700")
-            found = Migration(cluster.nodes[0], base.url, "--dry-run")
-            same((found.differences, found.count("added")), ([], {}))
-            same((found.count("same")["config"], found.count("same")["history"]), (603, 3))
+        yield holder.stdin.close
+
+
+def reads_of_old_sdks_wait_for_a_takeover() -> None:
+    """These SDKs would take a refusal for a missing config."""
+    base = Database(postgres(), NACOS)
+    with (import_blocked(base) as release, contextlib.closing(
+            node_with({**base.settings, "limits.read-hold-ms": "60000"})) as node):
+        node.start(wait=False)
+        shows(base, "SELECT count(*) FROM pg_locks WHERE NOT granted", (1,))
+        becomes(partial(read, node, "app"), 503)
+        with contextlib.closing(http.client.HTTPConnection(node.address, timeout=90)) as sdk:
+            sdk.request("GET", f"/nacos{CONFIGS}?dataId=app&group=G",
+                        headers={"Client-Version": "1.4.1"})
+            same(read(node, "app"), 503)
+            release()
+            same(sdk.getresponse().read().decode(), CONTENT)
+
+
+def a_take_over_outlives_its_node() -> None:
+    base = Database(postgres(), NACOS + "INSERT INTO config_info (id, data_id, group_id, content) "
+                    "SELECT n, n, 'G' || n % 7, n FROM generate_series(101, 700) n")
+    with import_blocked(base) as release, three_nodes(base.settings) as cluster:
+        shows(base, "SELECT count(*) FROM pg_locks WHERE NOT granted", (1,))
+        for node in cluster.nodes:
+            becomes(partial(read, node, "app"), 503)
+            same(answer(node, "POST", "/v3/auth/user/admin", password=USER_PASSWORD), 503)
+        next(node for node in cluster.nodes if "database: importing" in node.log_text()).kill9()
+        release()
+        for node in sorted(cluster.nodes, key=Server.running, reverse=True):
+            (node.wait_ready if node.running() else node.start)()
+            same(read(node, "700", group="G0"), "700")
+        found = Migration(cluster.nodes[0], base.url, "--dry-run")
+        same((found.differences, found.count("added")), ([], {}))
+        same((found.count("same")["config"], found.count("same")["history"]), (603, 3))
 
 
 def a_database_of_others_is_never_written() -> None:
@@ -342,6 +383,7 @@ def the_mirror_is_exact_after_kills_under_load() -> None:
 
 
 CHECKS = [a_fresh_database_shows_every_change, a_database_of_nacos_is_taken_over,
+          accounts_from_apollo_are_mirrored_at_once, reads_of_old_sdks_wait_for_a_takeover,
           the_database_goes_before_the_seed,
           what_operators_change_is_mirrored,
           rows_that_do_not_fit_hold_up_nothing, a_take_over_outlives_its_node,

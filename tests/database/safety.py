@@ -228,6 +228,20 @@ def a_restored_cluster_claims_the_old_database(server: Daemon) -> None:
         warns(node)
 
 
+def a_running_cluster_keeps_its_database(server: Daemon) -> None:
+    base = Database(server)
+    with node_with(base.settings) as original:
+        publish(original, "a", "original")
+        shows(base, CONTENTS, ("a", "original"))
+        with node_with({}) as other:
+            publish(other, "a", "other")
+            other.args += [f"--{name}={value}" for name, value in base.settings.items()]
+            warns(other.restart(), "foreign")
+            assert "another cluster is running" in database(other, "claim", code=1)
+        publish(original, "a", "later")
+        shows(base, CONTENTS, ("a", "later"))
+
+
 def a_restored_empty_cluster_serves() -> None:
     with node_with(Database(postgres()).settings) as node:
         replace_by_backup(node)
@@ -265,7 +279,8 @@ def the_mirror_of_an_older_version_is_continued() -> None:
     with node_with(base.settings) as node:
         stands(node, "mirroring")
         node.stop()
-        base.sql("DROP TABLE muster_rows, muster_pending, muster_tracked, muster_replaced")
+        base.sql("DROP TABLE muster_rows, muster_pending, muster_tracked, muster_replaced, "
+                 "muster_heartbeat")
         node.start()
         database(node, "verify")
         ask(node, "DELETE", "/v1/auth/users", username="gone")
@@ -300,11 +315,11 @@ def verify_covers_all_members_and_pages() -> None:
         warns(other)
 
 
-def token_of_nacos(user: str) -> str:
-    """As Nacos issued it ten minutes ago."""
+def token_of_nacos(user: str, **more: int) -> str:
+    """As Nacos issued it ten minutes ago. Muster adds the claim `cred`."""
     def text(data: bytes) -> bytes:
         return base64.urlsafe_b64encode(data).rstrip(b"=")
-    claims = json.dumps({"sub": user, "exp": int(time.time()) - 600 + 18_000}).encode()
+    claims = json.dumps({"sub": user, "exp": int(time.time()) - 600 + 18_000, **more}).encode()
     signed = text(b'{"alg":"HS256"}') + b"." + text(claims)
     return (signed + b"." + text(hmac.digest(KEY, signed, "sha256"))).decode()
 
@@ -322,6 +337,7 @@ def tokens_of_nacos_last_until_a_password_change() -> None:
         becomes(partial(read, node, "app", token), 403)
     with node_with({**WITH_KEY, **Database(postgres(), NACOS).settings}) as node:
         same(read(node, "app", token), CONTENT)
+        same(read(node, "app", token_of_nacos("reader", cred=1)), CONTENT)
         for words in (["verify"], ["claim"]):
             assert "403" in database(node, *words, code=1, token=token)
             assert "log in" in database(node, *words, code=1)
@@ -333,7 +349,8 @@ def tokens_of_nacos_last_until_a_password_change() -> None:
 
 FOR_EACH_PRODUCT = [refused_values_are_retried, rows_of_another_writer_stay,
                     permissions_use_the_spelling_of_the_database,
-                    a_restored_cluster_claims_the_old_database]
+                    a_restored_cluster_claims_the_old_database,
+                    a_running_cluster_keeps_its_database]
 PRODUCTS: list[tuple[Callable[[], Daemon], str]] = [
     (postgres, "postgres"), (mariadb, "mariadb"), *([(mysql, "mysql")] if IS_LONG else [])]
 CHECKS = [*(on(server, name, check) for server, name in PRODUCTS for check in FOR_EACH_PRODUCT),

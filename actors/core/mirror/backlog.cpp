@@ -1,9 +1,15 @@
 #include "actors/core/mirror/backlog.hpp"
 
+#include <algorithm>
+
 #include "actors/core/mirror/comparison.hpp"
 #include "actors/core/model/accounts/tables.hpp"
 #include "actors/core/model/ai/domain.hpp"
+#include "actors/core/model/apollo/access.hpp"
+#include "actors/core/model/apollo/items.hpp"
+#include "actors/core/model/apollo/migration.hpp"
 #include "actors/core/model/apollo/nacos/domain.hpp"
+#include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/records.hpp"
@@ -84,6 +90,23 @@ std::pair<std::uint64_t, std::uint64_t> time_and_nid(std::string_view key) {
   return out;
 }
 
+template <class Domain>
+auto change_of(const pb::Command& command) {
+  return model::unpack<typename Domain::change>(Domain::number, command);
+}
+
+/// Apollo's users and roles are stored with all other accounts.
+bool may_change_apollo_accounts(const pb::Command& command) {
+  if (const auto change = change_of<model::apollo_access_domain>(command))
+    return change->has_user_roles() || change->has_put_user();
+  if (const auto change = change_of<model::apollo_items_domain>(command))
+    return change->has_bring();
+  if (const auto change = change_of<model::apollo_migration_domain>(command))
+    return std::ranges::any_of(change->units(),
+                               &pb::apollo::migration::Unit::has_grant);
+  return change_of<model::apollo_structure_domain>(command).has_value();
+}
+
 } // namespace
 
 record record_of(record_kind kind, std::string_view key,
@@ -125,36 +148,7 @@ bool backlog::note(const pb::Command& command, log_index index) {
     trims_ = true;
     return true;
   case Command::kPacked:
-    if (const auto shown = model::unpack<pb::conflux::Mirror>(
-            model::release_mirror_domain::number, command)) {
-      const auto key = model::releases::nacos_key(*shown);
-      for (std::uint32_t place = 0; place < shown->gray_places(); ++place)
-        touch(key, model::releases::gray_name(place), index);
-      return touch(key, {}, index);
-    }
-    if (const auto change = model::unpack<pb::apollo::nacos::Change>(
-            model::apollo_nacos_domain::number, command)) {
-      if (change->has_show())
-        return touch(model::apollo::nacos_key(change->show().config()), {},
-                     index);
-      if (change->has_claim())
-        widen();
-      return change->has_claim();
-    }
-    if (const auto limited = model::unpack<pb::QuotaChange>(
-            model::quota_domain::number, command))
-      return (limited->has_publish() || limited->has_part())
-             && touch(limited->key(), {}, index);
-    if (const auto synced =
-            model::unpack<pb::SyncChange>(model::sync_domain::number, command))
-      return synced->has_config() && touch(synced->config().key(), {}, index);
-    if (const auto copied = model::unpack<pb::federation::Change>(
-            model::federation_domain::number, command))
-      return copied->has_config() && note_copy(copied->config(), index);
-    if (const auto entry =
-            model::unpack<pb::AiCommand>(model::ai_domain::number, command))
-      return entry->has_change() && touch(entry->change().key(), {}, index);
-    return note_config_change(command, index);
+    return note_packed(command, index);
   case Command::kImported:
     if (record one;
         partition_.value != 0 && one.ParseFromString(command.imported()))
@@ -175,6 +169,43 @@ bool backlog::note(const pb::Command& command, log_index index) {
   default:
     return false;
   }
+}
+
+bool backlog::note_packed(const pb::Command& command, log_index index) {
+  if (const auto shown = model::unpack<pb::conflux::Mirror>(
+          model::release_mirror_domain::number, command)) {
+    const auto key = model::releases::nacos_key(*shown);
+    for (std::uint32_t place = 0; place < shown->gray_places(); ++place)
+      touch(key, model::releases::gray_name(place), index);
+    return touch(key, {}, index);
+  }
+  if (const auto change = model::unpack<pb::apollo::nacos::Change>(
+          model::apollo_nacos_domain::number, command)) {
+    if (change->has_show())
+      return touch(model::apollo::nacos_key(change->show().config()), {},
+                   index);
+    if (change->has_claim())
+      widen();
+    return change->has_claim();
+  }
+  if (const auto limited =
+          model::unpack<pb::QuotaChange>(model::quota_domain::number, command))
+    return (limited->has_publish() || limited->has_part())
+           && touch(limited->key(), {}, index);
+  if (const auto synced =
+          model::unpack<pb::SyncChange>(model::sync_domain::number, command))
+    return synced->has_config() && touch(synced->config().key(), {}, index);
+  if (const auto copied = model::unpack<pb::federation::Change>(
+          model::federation_domain::number, command))
+    return copied->has_config() && note_copy(copied->config(), index);
+  if (const auto entry =
+          model::unpack<pb::AiCommand>(model::ai_domain::number, command))
+    return entry->has_change() && touch(entry->change().key(), {}, index);
+  if (may_change_apollo_accounts(command)) {
+    widen();
+    return true;
+  }
+  return note_config_change(command, index);
 }
 
 bool backlog::note_copy(const pb::federation::ConfigCopy& copy,
@@ -267,6 +298,18 @@ void backlog::visit_written(const state_reader& state,
   for (auto keys = history_behind(state, model::make_id(partition_, after_));
        !keys.empty(); keys = history_behind(state, keys.rbegin()->first))
     visit_history(keys);
+}
+
+void backlog::visit_without_revision(const state_reader& state,
+                                     const visitor& visit) const {
+  if (!is_whole_ || partition_.value != 0)
+    return;
+  state.scan(table_id::role_binding, {},
+             [&](std::string_view key, std::string_view value) {
+               if (record one; read_row(record::kRole, key, value, one) == 0)
+                 visit(one);
+               return true;
+             });
 }
 
 void backlog::visit_removed(const state_reader& state,

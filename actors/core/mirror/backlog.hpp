@@ -45,6 +45,10 @@ public:
 
   /// Visits new and changed records, and then new history in log order.
   void visit_written(const state_reader& state, const visitor& visit) const;
+  /// Visits the records that may be new although they have no revision. These
+  /// are the role bindings that Apollo creates.
+  void visit_without_revision(const state_reader& state,
+                              const visitor& visit) const;
   /// Visits the keys of records that are known to be deleted.
   void visit_removed(const state_reader& state, const visitor& visit) const;
   /// Visits the keys of configs whose history was pruned, with the number of
@@ -59,6 +63,7 @@ public:
                std::uint64_t partitions) const;
 
 private:
+  bool note_packed(const pb::Command& command, log_index index);
   bool note_copy(const pb::federation::ConfigCopy& copy, log_index index);
   bool note_config_change(const pb::Command& command, log_index index);
   bool touch(const pb::ConfigKey& key, const std::string& gray,

@@ -33,6 +33,8 @@ constexpr milliseconds round_pause{100};
 constexpr milliseconds follower_pause{1'000};
 constexpr milliseconds retry_pause_max{2'000};
 constexpr milliseconds repeat_warning_after{60'000};
+/// A running cluster sends a heartbeat to its database every 5 seconds.
+constexpr milliseconds owner_silence{12'000};
 
 enum class standing : std::uint8_t {
   starting,
@@ -239,6 +241,31 @@ private:
     return {node_, pool, database_, is_first_start_, stop_.get_token()};
   }
 
+  /// Returns false until the database's owner has been silent for long enough.
+  result<bool> is_owner_gone(const std::string& claim_id) {
+    const auto activity = database_.activity_of_others(cluster_);
+    if (!activity)
+      return std::unexpected(activity.error());
+    const auto now = node_.time().steady();
+    if (watched_.claim_id != claim_id)
+      watched_ = {claim_id, *activity, now};
+    if (activity->empty())
+      return true;
+    if (*activity != watched_.activity)
+      return fail(errc::failed_precondition,
+                  "another cluster is running and uses it as its mirror; stop "
+                  "that cluster, or set db.url to an empty database");
+    return now - watched_.since >= owner_silence;
+  }
+
+  void continue_claim(common::io_pool& pool, const std::string& id) {
+    const auto is_gone = is_owner_gone(id);
+    if (!is_gone)
+      requests_.finish_claim(id, std::unexpected(is_gone.error()));
+    else if (*is_gone)
+      requests_.finish_claim(id, claim(pool));
+  }
+
   result<void> claim(common::io_pool& pool) {
     const initial_import cluster({node_, pool, stop_.get_token(), "database"});
     auto done =
@@ -277,7 +304,7 @@ private:
       return {};
     }
     if (const auto id = requests_.next_claim())
-      requests_.finish_claim(*id, claim(pool));
+      continue_claim(pool, *id);
     auto done = rounds_.run(cluster_);
     if (done
         && standing_.exchange(standing::mirroring) != standing::mirroring) {
@@ -316,6 +343,11 @@ private:
   std::string cluster_; ///< empty until the take-over is settled
   std::atomic<standing> standing_{standing::starting};
   runtime::figure errors_;
+  /// What a claim first saw of the database's owner.
+  struct {
+    std::string claim_id, activity;
+    steady_time since;
+  } watched_;
   std::string last_warning_;
   steady_time warned_at_;
   mutable std::mutex error_mutex_;

@@ -307,6 +307,9 @@ result<void> mirror_rounds::attach(const std::string& cluster) {
   attached_at_ = now;
   for (std::size_t p = 0; p < partitions_.size(); ++p)
     see_cursor(p, (*cursors)[p]);
+  if (leads(0))
+    if (auto sent = with_.database.send_heartbeat(); !sent)
+      return sent;
   return count_pending();
 }
 

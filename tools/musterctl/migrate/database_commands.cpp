@@ -202,9 +202,12 @@ result<std::string> verify(const database_request& wanted) {
   std::fflush(stdout);
   return fail(errc::failed_precondition,
               std::string("the database differs from the cluster. ")
-                  + (wanted.repairs ? "Change the values that it refuses, or "
-                                      "alter its tables to fit them"
-                                    : conflict_advice));
+                  + (wanted.repairs
+                         ? "Change the values that it refuses, or "
+                           "alter its tables to fit them"
+                         : conflict_advice
+                               + std::string(". A skipped value must be "
+                                             "changed, or its table altered")));
 }
 
 result<void> claim_database(const node_client& node) {
