@@ -102,6 +102,11 @@ std::string own_figures(const api::node& node,
                    "muster_raft_leaderless_seconds");
   write_partitions(out.key("replicas"), all, "muster_raft_term");
   write_voters(out.key("voters"), node, all);
+  out.key("unreachable").array();
+  for (const auto members = node.members(); const auto& each : members->all)
+    if (each.state == cluster::member_state::down)
+      out.value(each.address());
+  out.end();
   out.key("warnings").array();
   for (const auto& each : metrics.warnings())
     out.object()

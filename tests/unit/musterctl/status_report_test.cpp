@@ -34,8 +34,32 @@ Warnings:
   - member n2:8848 did not respond
   - member n10:8848 is DOWN
   - members run different versions; finish the upgrade
-  - partitions without a leader: 0-1, 3
+  - partitions without a leader: 0-1, 3. Start or reconnect their members. If a majority's disks are lost, stop a survivor and run `musterd --recovery-report` there
 )");
+}
+
+TEST_CASE("musterctl status: no node can fail while a leader is missing") {
+  status_sources from;
+  from.status = boost::json::parse(R"({"partitions":1,"members":[
+    {"address":"a","state":"UP"},{"address":"b","state":"UP"},
+    {"address":"c","state":"UP"}],
+    "figures":[{"address":"b","leaderless":[0]},{"address":"c"},
+      {"address":"a","voters":[{"partition":0,"voters":["a","b","c"]}]}]})");
+  CHECK(status_report(from).at("failureTolerance") == 0);
+}
+
+TEST_CASE("musterctl status: a broken link between other members counts") {
+  status_sources from;
+  from.status = boost::json::parse(R"({"partitions":1,"members":[
+    {"address":"a","state":"UP"},{"address":"b","state":"UP"},
+    {"address":"c","state":"UP"}],
+    "figures":[{"address":"b","unreachable":["c"]},
+      {"address":"c","unreachable":["b"]},
+      {"address":"a","voters":[{"partition":0,"voters":["a","b","c"]}]}]})");
+  const auto report = status_report(from);
+  CHECK(report.at("failureTolerance") == 0);
+  REQUIRE(report.at("warnings").as_array().size() == 1);
+  CHECK(status_text(report).contains("members b and c cannot reach each"));
 }
 
 TEST_CASE("musterctl status: the weakest partition limits the failures") {

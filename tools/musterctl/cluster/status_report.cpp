@@ -84,28 +84,54 @@ void add_member_warnings(const json::value& status, const json::array& members,
     out.emplace_back("with 2 members, writes stop if one fails; add a third");
 }
 
+using broken_link = std::pair<std::string, std::string>;
+
+/// Pairs of members that both respond to the asked node, but not to each other.
+std::set<broken_link> broken_links(const json::value& status) {
+  std::set<broken_link> out;
+  for (const auto& member : doc::list_of(doc::member(status, "figures")))
+    for (const auto& each : doc::list_of(doc::member(member, "unreachable"))) {
+      const std::string one = doc::text_at(member, "address");
+      const std::string other = doc::text_of(each);
+      if (!metrics_of(status, other).is_null())
+        out.emplace(std::min(one, other), std::max(one, other));
+    }
+  return out;
+}
+
 void add_reported_warnings(const json::value& status, json::array& out) {
   std::set<std::string> seen;
   for (const auto& member : doc::list_of(doc::member(status, "figures")))
     for (const auto& each : doc::list_of(doc::member(member, "warnings")))
-      if (auto text = doc::text_at(each, "message"); seen.insert(text).second)
-        out.emplace_back(text);
+      seen.insert(doc::text_at(each, "message"));
+  for (const auto& text : seen)
+    out.emplace_back(text);
+}
+
+std::set<std::size_t> leaderless_in(const json::value& status) {
+  std::set<std::size_t> out;
+  for (const auto& each : doc::list_of(doc::member(status, "figures")))
+    for (const auto& number : doc::list_of(doc::member(each, "leaderless")))
+      if (number.is_int64())
+        out.insert(static_cast<std::size_t>(number.get_int64()));
+  return out;
 }
 
 json::array warnings_in(const status_sources& from,
                         const json::array& members) {
   json::array out;
   add_member_warnings(from.status, members, out);
+  for (const auto& [one, other] : broken_links(from.status))
+    out.emplace_back(("members " + one).append(" and ").append(other)
+                     + " cannot reach each other; check the network and the "
+                       "certificates between them");
   add_reported_warnings(from.status, out);
-  std::set<std::size_t> leaderless;
-  for (const auto& each : doc::list_of(doc::member(from.status, "figures")))
-    for (const auto& number : doc::list_of(doc::member(each, "leaderless")))
-      if (number.is_int64())
-        leaderless.insert(static_cast<std::size_t>(number.get_int64()));
-  if (!leaderless.empty())
+  if (const auto leaderless = leaderless_in(from.status); !leaderless.empty())
     out.emplace_back(
         "partitions without a leader: "
-        + cluster::ranges_of({leaderless.begin(), leaderless.end()}));
+        + cluster::ranges_of({leaderless.begin(), leaderless.end()})
+        + ". Start or reconnect their members. If a majority's disks are lost, "
+          "stop a survivor and run `musterd --recovery-report` there");
   if (is_positive(from.status, "servicesDown"))
     out.emplace_back("services without a healthy instance: "
                      + doc::text_at(from.status, "servicesDown"));
@@ -133,6 +159,9 @@ json::value failure_tolerance(const json::value& status,
         return doc::member(each, "voters").is_array();
       }))
     return nullptr;
+  // The members may be up, but unable to reach each other.
+  if (!leaderless_in(status).empty())
+    return 0;
   std::set<std::string> working;
   for (const auto& each : members) {
     auto address = doc::text_at(each, "address");
@@ -142,6 +171,7 @@ json::value failure_tolerance(const json::value& status,
       working.insert(std::move(address));
   }
   auto fewest = static_cast<std::int64_t>(members.size());
+  const auto broken = broken_links(status);
   std::set<std::string> reported;
   for (const auto& member : figures)
     for (const auto& group : doc::list_of(doc::member(member, "voters"))) {
@@ -149,8 +179,17 @@ json::value failure_tolerance(const json::value& status,
       const auto up = std::ranges::count_if(voters, [&](const json::value& v) {
         return working.contains(doc::text_of(v));
       });
+      const auto votes = [&](const std::string& address) {
+        return std::ranges::any_of(voters, [&](const json::value& v) {
+          return doc::text_of(v) == address;
+        });
+      };
+      // A majority may need both ends of a broken link.
+      const auto cut = std::ranges::count_if(broken, [&](const auto& link) {
+        return votes(link.first) && votes(link.second);
+      });
       const auto majority = static_cast<std::int64_t>(voters.size() / 2 + 1);
-      fewest = std::min<std::int64_t>(fewest, up - majority);
+      fewest = std::min<std::int64_t>(fewest, up - cut - majority);
       reported.insert(doc::text_at(group, "partition"));
     }
   const bool has_all =
