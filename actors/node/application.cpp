@@ -300,7 +300,7 @@ struct application::parts {
     traffic = traffic_control_of(chosen);
     limit_rules.emplace(chosen.storage.data_dir, traffic);
     metrics->add(traffic);
-    warn_of_overload(*metrics, traffic);
+    warn_of_overload(*metrics, own_address(), traffic);
   }
 
   void keep_audit_log() {

@@ -84,15 +84,15 @@ rpc::overload_rules overload_rules_of(const settings& s) {
           .max_wait = s.limits.overload_max_wait};
 }
 
-void warn_of_overload(common::metrics_registry& into,
+void warn_of_overload(common::metrics_registry& into, const std::string& node,
                       std::shared_ptr<const common::traffic_control> traffic) {
-  into.add_warnings([traffic = std::move(traffic)](auto& warnings) {
+  into.add_warnings([node, traffic = std::move(traffic)](auto& warnings) {
     if (traffic->was_overloaded(std::chrono::minutes{1}))
       warnings.push_back(
           {"grpc_overloaded",
-           "gRPC calls were refused within the last minute because the node is "
-           "overloaded; add cores or nodes, or limit busy clients with "
-           "--limits.requests-per-address"});
+           "gRPC calls were refused within the last minute because " + node
+               + " is overloaded; add cores or nodes, or limit busy clients "
+                 "with --limits.requests-per-address"});
   });
 }
 

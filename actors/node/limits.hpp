@@ -20,7 +20,7 @@ std::shared_ptr<common::traffic_control> traffic_control_of(const settings& s);
 rpc::overload_rules overload_rules_of(const settings& s);
 
 /// Warns for a minute after a gRPC port has refused a call for overload.
-void warn_of_overload(common::metrics_registry& into,
+void warn_of_overload(common::metrics_registry& into, const std::string& node,
                       std::shared_ptr<const common::traffic_control> traffic);
 
 /// Loads Nacos' rule files in the data directory: `connection/limitRule` and

@@ -196,8 +196,10 @@ result<void> choose_replicas(survivor& found) {
   return {};
 }
 
+/// Returns early if the directory is not of the cluster `expected_id`.
 result<survivor> open_survivor(const settings& s,
-                               const std::vector<std::string>& source_paths) {
+                               const std::vector<std::string>& source_paths,
+                               std::optional<std::string_view> expected_id) {
   auto options = options_of_stopped(s);
   if (!options)
     return std::unexpected(options.error());
@@ -234,6 +236,8 @@ result<survivor> open_survivor(const settings& s,
   out.is_interrupted = begun->has_value();
   const auto note = begun->value_or(out.record.id() + "\n");
   out.cluster_id = note.substr(0, note.find('\n'));
+  if (expected_id && *expected_id != out.cluster_id)
+    return out;
   options->data.expected_partitions = owner.partitions;
   auto sources = open_sources(source_paths, *options, out.cluster_id);
   if (!sources)
@@ -319,7 +323,7 @@ result<void> convert_survivor(const survivor& found,
 
 result<std::string> report(const settings& s,
                            const std::vector<std::string>& sources) {
-  const auto found = open_survivor(s, sources);
+  const auto found = open_survivor(s, sources, std::nullopt);
   if (!found)
     return std::unexpected(found.error());
   return found->report + "\n"
@@ -335,7 +339,7 @@ result<std::string> report(const settings& s,
 result<std::string> force_new_cluster(const settings& s,
                                       const std::string& cluster_id,
                                       const std::vector<std::string>& sources) {
-  const auto found = open_survivor(s, sources);
+  const auto found = open_survivor(s, sources, cluster_id);
   if (!found)
     return std::unexpected(found.error());
   if (cluster_id != found->cluster_id)
@@ -360,9 +364,12 @@ result<std::string> force_new_cluster(const settings& s,
   return found->report + "\n" + cluster::address_text(at.host(), at.http_port())
          + " is now the only member of the new cluster " + record.id()
          + ".\nStart it without --force-new-cluster. Then start the other "
-           "nodes with empty data directories,\nand add each with: musterctl "
-           "member add HOST:PORT\nIf db.url is set, point it at an empty "
-           "database. The old SQL mirror is no longer written.\n";
+           "nodes with empty data directories.\nUnless they have cluster.join, "
+           "add each with: musterctl member add HOST:PORT\nIts integrations, "
+           "such as the SQL mirror and links to other datacenters, are\n"
+           "suspended. Once the old cluster is gone for good, run: musterctl "
+           "resume\nThe warnings of musterctl status then name the remaining "
+           "steps.\n";
 }
 
 result<std::string> reset_password(const settings& s, const std::string& user) {

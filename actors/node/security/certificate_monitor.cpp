@@ -15,7 +15,8 @@ namespace muster {
 namespace {
 
 constexpr const char* node_certificate_remedy =
-    "Create a new one with 'musterctl tls init' and replace the files";
+    "Move the old certificate and key out of the CA's folder, run 'musterctl "
+    "tls init --dir FOLDER --node HOST', and replace the files";
 constexpr const char* cluster_ca_remedy =
     "Add a new CA to this file on all nodes, replace their certificates "
     "('musterctl tls init' with a new --dir), then remove the old CA";

@@ -65,7 +65,7 @@ private:
     }
   }
 
-  /// A password can contain `${…}` by chance, so in a secret only a name in the
+  /// A password may happen to contain `${…}`, so in a secret only a name in the
   /// style of an environment variable is quoted.
   std::string placeholder(const std::string& name) const {
     const bool is_variable =

@@ -11,6 +11,7 @@
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl {
 
@@ -47,6 +48,9 @@ result<std::string> send_resume(const resume_request& wanted) {
   const boost::json::value response(*parsed);
   const auto resumed = names_at(response, "resumed");
   const auto suspended = names_at(response, "suspended");
+  if (resumed.empty() && suspended.empty())
+    warn("nothing is suspended in the cluster of " + node->name()
+         + "; to resume another cluster, pass --node");
   return (resumed.empty() ? "no change needed\n" : "resumed: " + resumed + '\n')
          + (suspended.empty() ? "" : "still suspended: " + suspended + '\n');
 }
