@@ -84,6 +84,9 @@ class Ledger:
         for key, content in configs.items():
             if content not in self._sent[key]:
                 yield f"{key} is {content!r}, which no client of these clusters wrote"
+        for key, content in conflicts:
+            if content not in self._sent[key]:
+                yield f"a conflict has {content!r} for {key}, which no client sent"
         for key, versions in self._shared.items():
             kept = {configs.get(key, REMOVED), *(text for name, text in conflicts if name == key)}
             for one in versions:

@@ -30,7 +30,8 @@ MAX_WAIT_S = 180
 # The namespace whose configs both sites have, and one that each site keeps to itself.
 SHARED, LOCAL = "shop", "local"
 SETTINGS = {**every_api.settings(0), "security.mode": "strict", "federation.enabled": "true",
-            "security.initial-admin-password": PASSWORD, "naming.healthcheck.enabled": "false"}
+            "security.initial-admin-password": PASSWORD, "naming.healthcheck.enabled": "false",
+            "dns.enabled": "true", "xds.enabled": "true"}
 
 
 class Site:

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 
 from procedures.clients import APIS, Clients, client_of, configs, instances
 from procedures.ledger import REMOVED, Ledger
+from procedures.readers import dns_ports, xds_ports
 from procedures.sites import LOCAL, MAX_WAIT_S, SHARED, Deployment, Site
 
 from support.server import wait_until
@@ -42,12 +43,24 @@ def difference(what: str, one: Mapping[str, object], other: Mapping[str, object]
         yield f"{what} differ in {len(keys)} keys, such as {examples}"
 
 
+def discovery_differences(client: Client, site: str) -> Iterator[str]:
+    """DNS and xDS must list the instances that were registered through Nacos."""
+    service, registered = f"of-{site}", dict.fromkeys(instances(client, site), True)
+    if not registered:
+        return  # xDS sends no response for an unknown service.
+    for api, ports in (("DNS", dns_ports(client.host, service)),
+                       ("xDS", xds_ports(client.host, service, client.headers["Authorization"]))):
+        yield from difference(f"the instances in Nacos and {api} at {client.host}", registered,
+                              {f"k{port}": True for port in ports})
+
+
 class Watch:
     def __init__(self, deployment: Deployment, clients: Clients, ledger: Ledger) -> None:
         self._deployment, self._sites = deployment, deployment.sites
         self._clients, self._ledger = clients, ledger
         self._readings: dict[tuple[Site, str], int] = {}
         self._shown: list[str] = []
+        self._comparisons = 0
         self.conflicts_applied = 0
 
     def wait_until_safe(self) -> None:
@@ -59,6 +72,7 @@ class Watch:
 
     def verify(self) -> None:
         """Checks both promises of the test, and applies the conflicts."""
+        self._comparisons += 1
         with self._clients.paused():
             self.wait_until_equal()
             shared = self._shared(self._sites[0])
@@ -140,6 +154,8 @@ class Watch:
                 for client in others:
                     yield from difference(f"the {name} of {first.host} and {client.host}", keys,
                                           dict.fromkeys(api.keys(client, site.name), True))
+            # Another node each time, because these clients are slow to start.
+            yield from discovery_differences(clients[self._comparisons % len(clients)], site.name)
             for space in (SHARED, LOCAL):
                 yield from difference(f"the namespace {space} of {site} and its mirror",
                                       configs(first, space), mirrored(site, space))
@@ -157,6 +173,8 @@ class Watch:
         for site, each in conflicts.items():
             if each:
                 site.musterctl("federation", "conflicts", "apply", "all")
+                for older in site.report("federation", "conflicts")["conflicts"]:
+                    site.musterctl("federation", "conflicts", "apply", str(older["id"]))
         self.wait_until_equal()
         shared = self._shared(self._sites[0])
         wrong = {key for key, _ in listed if (key, shared.get(key, REMOVED)) not in listed}
