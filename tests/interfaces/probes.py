@@ -6,6 +6,7 @@ import json
 import re
 import subprocess
 from collections.abc import Iterator
+from pathlib import Path
 
 from support.api_nodes import MAX_WAIT_S, nodes
 from support.consul_api import Api, ConsulPorts
@@ -102,6 +103,14 @@ def add_limits_and_mirror(server: Server) -> None:
     server.start()
 
 
+def optional_tls(folder: Path) -> dict[str, object]:
+    certificate, key = folder / "tls.crt", folder / "tls.key"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-days", "90",
+                    "-subj", "/CN=localhost", "-out", certificate, "-keyout", key],
+                   capture_output=True, check=True)
+    return {"tls.cert": certificate, "tls.key": key, "tls.compatibility": "true"}
+
+
 @contextlib.contextmanager
 def node_with_everything() -> Iterator[Node]:
     with contextlib.ExitStack() as stack:
@@ -109,7 +118,7 @@ def node_with_everything() -> Iterator[Node]:
         consul, console = stack.enter_context(contextlib.closing(ConsulPorts())), PortFamily()
         stack.callback(console.release)
         (node,) = stack.enter_context(nodes(1, {
-            **FEATURES, **consul.settings, "console.port": console.port,
+            **FEATURES, **consul.settings, **optional_tls(folder), "console.port": console.port,
             "xds.enabled": "true", "xds.port": console.port + SDK_OFFSET,
             "federation.enabled": "true", "federation.port": console.port + CLUSTER_OFFSET,
             "muster.datacenter": "dc1",

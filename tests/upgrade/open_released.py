@@ -19,6 +19,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 
 from cluster.network import enter_own_network
 from support.checks import run_checks
+from support.server import Server, wait_until
 from support.stored_bytes import files_with
 from upgrade import RELEASES, contents, every_api, fixtures, integrations
 from upgrade.fixtures import TODAY, Fixture
@@ -42,6 +43,13 @@ def expect_rows(wanted: dict[str, str], rows: dict[str, str]) -> None:
     assert wanted and not lost, f"{len(lost)} of {len(wanted)} rows are gone or changed: {lost[:5]}"
 
 
+def expect_format_3(node: Server, is_encrypted: bool) -> None:
+    """A cluster with links gets an identity, which needs the new format."""
+    identity = node.data / "IDENTITY"
+    wait_until(lambda: "\nformat 3\n" in identity.read_text(), fixtures.READY_S, identity.read_text)
+    assert identity.read_text().endswith(f"encrypted {'yes' if is_encrypted else 'no'}\n")
+
+
 def serves(fixture: Fixture) -> None:
     """Each node has all of it, and again after a restart; writes are accepted."""
     with fixtures.unpacked(fixture) as directory:
@@ -54,6 +62,8 @@ def serves(fixture: Fixture) -> None:
                 expect_rows(wanted, fixtures.applied_rows(nodes[-1]))
             for node in nodes:
                 fixtures.expect_responses(fixture, node)
+                if fixture.integrated:
+                    expect_format_3(node, fixture.encrypted and node is nodes[-1])
             fixtures.stop(nodes)
         with fixtures.serving(nodes):
             for node in nodes:
