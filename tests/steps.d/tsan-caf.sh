@@ -21,7 +21,7 @@ download() {
   mkdir -p lists/partial
   # shellcheck disable=SC2016 # apt expands these
   apt-get indextargets --format 'deb-src $(REPO_URI) $(RELEASE) $(COMPONENT)' \
-    'Created-By: Packages' 'Codename: bookworm' 'Origin: Debian' | sort -u >sources.list
+    'Created-By: Packages' "Codename: $(debian_codename)" 'Origin: Debian' | sort -u >sources.list
   "${apt[@]}" update
   "${apt[@]}" source --download-only --tar-only "$source_package"
   tar -xf ./*.orig.tar.* --strip-components=1

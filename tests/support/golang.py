@@ -7,12 +7,14 @@ everything else.
 
 import json
 import os
+import platform
 import re
 import subprocess
 from pathlib import Path
 
 NEEDED = (1, 21)
-TOOLCHAIN = "golang.org/toolchain@v0.0.1-go1.24.4.linux-amd64"
+ARCHITECTURE = "arm64" if platform.machine() == "aarch64" else "amd64"
+TOOLCHAIN = f"golang.org/toolchain@v0.0.1-go1.24.4.linux-{ARCHITECTURE}"
 
 
 def _fetch():

@@ -36,3 +36,6 @@ digest() { sha256sum | cut -c1-16; }
 with_lock() (
   exec {lock}>"$1" && flock "$lock" && "${@:2}" {lock}>&-
 )
+
+# debian_codename: prints the name of this system's release, such as bookworm.
+debian_codename() { sed -n 's/^VERSION_CODENAME=//p' /etc/os-release; }

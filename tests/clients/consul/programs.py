@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import platform
 import shutil
 import subprocess
 import sys
@@ -18,7 +19,7 @@ from support.server import PortFamily
 
 HERE = Path(__file__).resolve().parent
 BUILD = ROOT / "build/clients"
-LIBRARIES = "usr/lib/x86_64-linux-gnu"
+LIBRARIES = f"usr/lib/{platform.machine()}-linux-gnu"
 
 
 def go_adapter() -> Path:

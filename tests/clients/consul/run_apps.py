@@ -128,7 +128,7 @@ def database(name: str, api: Api, python: Path, root: Path) -> Iterator[Api]:
                           "initdb": [{"auth": "trust"}, "no-sync"]},
             "postgresql": {
                 **at(port), "data_dir": f"{folder}/data", "pgpass": f"{folder}/pgpass",
-                "bin_dir": f"{root}/usr/lib/postgresql/15/bin",
+                "bin_dir": str(next(Path(root).glob("usr/lib/postgresql/*/bin"))),
                 "basebackup": [{"checkpoint": "fast"}, "no-sync"],
                 "parameters": {"unix_socket_directories": str(folder), "fsync": "off"},
                 "authentication": {"superuser": {"username": "postgres"},
