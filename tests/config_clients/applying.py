@@ -12,6 +12,7 @@ from conflux import shared
 from conflux.command_line import Shell
 from manual.pages import read
 from support.api_nodes import MAX_WAIT_S, nodes
+from support.checks import SkipError, from_conda
 from support.consul_api import ConsulPorts
 from support.server import ROOT
 
@@ -82,7 +83,8 @@ def a_bad_file_changes_nothing() -> None:
 
 def opentofu_manages_configs() -> None:
     tofu, folder = ROOT / "build/opentofu", shared.folder() / "tofu"
-    assert tofu.exists(), "there is no OpenTofu; run tests/steps.d/opentofu.sh"
+    if not tofu.exists():
+        raise SkipError(from_conda("OpenTofu"))
     page = read(ROOT / "deploy/docs/apis/config-as-code.md")
     (source,) = ("\n".join(block.lines) for block in page.blocks if block.language == "hcl")
     # The package files the provider under Terraform's registry.

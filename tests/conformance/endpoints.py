@@ -11,6 +11,7 @@ import subprocess
 from collections.abc import Iterator, Mapping
 
 from support.api_nodes import MAX_WAIT_S
+from support.checks import SkipError
 from support.cluster import member_arguments
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
@@ -23,13 +24,19 @@ def loopback_address() -> str:
     try:
         socket.create_server(("::1", 0), family=socket.AF_INET6).close()
     except OSError:
-        print("note: this machine has no IPv6, so the peers are on 127.0.0.1")
         return "127.0.0.1"
     return "::1"
 
 
 HOST = loopback_address()
 URL_HOST = f"[{HOST}]" if ":" in HOST else HOST
+
+
+def peers_with_ipv6_addresses() -> None:
+    raise SkipError("this kernel has no IPv6, so the other checks use 127.0.0.1")
+
+
+CHECKS = [] if ":" in HOST else [peers_with_ipv6_addresses]
 PROGRAM = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 PATH_VALUES = {"env": "DEV", "cluster": "default", "namespace": "application"}
 QUERY = ("?appId=a&cluster=default&notifications="

@@ -14,6 +14,7 @@ from consul.dice import IDS, KEYS, SERVICES, THEMES, Dice, Request
 from consul.tolerated import TOLERATED
 from golden.consul_compare import TRACKED, Difference, compare
 
+from support.checks import SkipError
 from support.consul_api import Answer, Api, consul_node
 from support.consul_tally import becomes, same
 
@@ -118,8 +119,7 @@ def play(program: real.Program, theme: str, seed: str, tolerated: collections.Co
         for step, request in enumerate(requests):
             found = pair.differences(request)
             if found and theme == "agent" and time.monotonic() - began > NEXT_SYNC_S:
-                print(f"compared only {step} steps, because Consul may have synced", flush=True)
-                return
+                raise SkipError(f"only {step} steps were compared before Consul may have synced")
             writes = [each for each in requests[:step] if each.method != "GET"] if found else []
             assert not found, "\n  ".join([
                 f"step {step}: {request}", *(each.describe(300) for each in found[:10]),

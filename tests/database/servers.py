@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from support.checks import SkipError, from_conda
 from support.server import ROOT, PortFamily, wait_until
 
 MAX_WAIT_S = 90
@@ -104,7 +105,7 @@ class Postgres(Daemon):
         for libraries in filter(None, self.env["LD_LIBRARY_PATH"].split(":")):
             shutil.copytree(libraries, self.folder / "lib", True, ignored, dirs_exist_ok=True)
         self.env["LD_LIBRARY_PATH"] = str(self.folder / "lib")
-        self.programs = self.folder / "usr/lib/postgresql/15/bin"
+        self.programs = next(self.folder.glob("usr/lib/postgresql/*/bin"))
         self.as_user = []
         if os.geteuid() == 0:
             shutil.chown(self.folder, "nobody")
@@ -171,7 +172,8 @@ class MariaDb(MysqlFamily):
 class MySql(MysqlFamily):
     def __init__(self) -> None:
         server = ROOT / "build/mysql/bin/mysqld"
-        assert server.exists(), "there is no MySQL; run tests/steps.d/mysql.sh"
+        if not server.exists():
+            raise SkipError(from_conda("MySQL"))
         own = ["--innodb-redo-log-capacity=8M", "--performance-schema=OFF", "--skip-log-bin"]
         super().__init__(server, *own, "--mysqlx=OFF")
         self.run(server, *self.options, *own, "--initialize-insecure")

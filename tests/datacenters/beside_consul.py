@@ -8,6 +8,7 @@ from typing import Any
 from consul import real
 from datacenters.world import becomes, datacenters, dig
 
+from support.checks import SkipError, from_conda
 from support.consul_api import Api
 
 HOSTS = ("127.0.7.1", "127.0.7.2")
@@ -34,7 +35,8 @@ FIELDS = {"Node", "Nodes", "Address", "Datacenter", "Service", "Services", "Serv
 @contextlib.contextmanager
 def real_datacenters() -> Iterator[None]:
     program = real.find()
-    assert program, "there is no Consul; run tests/steps.d/consul-server.sh"
+    if not program:
+        raise SkipError(from_conda("Consul"))
     with contextlib.ExitStack() as stack:
         for number, host in enumerate(HOSTS, 1):
             agent = subprocess.Popen(

@@ -25,10 +25,7 @@ LONG = [scenarios.scaling, scenarios.lost_volumes, scenarios.broken_spec,
 
 
 def main() -> int:
-    obstacle = missing_for_namespaces()
-    if missing := programs.missing():
-        obstacle = f"not found: {', '.join(missing)}; install them or micromamba"
-    if obstacle:
+    if obstacle := programs.missing() or missing_for_namespaces():
         print(f"SKIP: {obstacle}\n0 passed, 0 failed, 1 skipped")
         return 0
     long = os.environ.get("MUSTER_TEST_LONG") == "1" or len(sys.argv) > 1

@@ -19,8 +19,8 @@ from kubernetes import programs  # noqa: E402
 from support.checks import run_modules  # noqa: E402
 
 if __name__ == "__main__":
-    if obstacle := missing_for_namespaces() or ", ".join(programs.missing()):
-        print(f"SKIP: missing: {obstacle}\n0 passed, 0 failed, 1 skipped")
+    if obstacle := missing_for_namespaces() or programs.missing():
+        print(f"SKIP: {obstacle}\n0 passed, 0 failed, 1 skipped")
         sys.exit(0)
     with WORLD:
         WORLD.enter_network()

@@ -3,6 +3,7 @@
 import os
 import shutil
 
+from support.checks import from_conda
 from support.server import ROOT
 
 NAMES = ("etcd", "helm", "kubectl", "kube-apiserver", "kube-controller-manager")
@@ -15,5 +16,7 @@ def find(name: str) -> str:
     return shutil.which(variable or shutil.which(name) or INSTALLED / name) or ""
 
 
-def missing() -> list[str]:
-    return [name for name in NAMES if not find(name)]
+def missing() -> str:
+    """Names what is missing and says how to get it, or returns ""."""
+    names = [name for name in NAMES if not find(name)]
+    return from_conda(", ".join(names)) if names else ""

@@ -5,18 +5,7 @@
 # minutes: 20
 set -euo pipefail
 . "$ROOT/tools/lib/common.sh"
-packages=(kubernetes-server=1.34.3 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 etcd=3.4.16)
-
-install_programs() {
-  if [ ! -e "$1/installed" ]; then
-    rm -rf "$1"
-    micromamba create -qy -p "$1" --override-channels -c conda-forge "${packages[@]}"
-    touch "$1/installed"
-  fi
-  mkdir -p "$ROOT/build"
-  rm -rf "$ROOT/build/kubernetes"
-  ln -s "$1" "$ROOT/build/kubernetes"
-}
+. "$ROOT/tools/lib/conda.sh"
 
 missing=no
 for program in etcd helm kubectl kube-apiserver kube-controller-manager; do
@@ -24,7 +13,5 @@ for program in etcd helm kubectl kube-apiserver kube-controller-manager; do
   [ -n "${!variable:-}" ] || command -v "$program" >/dev/null || missing=yes
 done
 [ $missing = yes ] || exit 0
-# Without these programs, the suite reports a skip.
-command -v micromamba >/dev/null || exit 0
-prefix="$(cache_folder conda)/kubernetes-$(digest <<<"${packages[*]}")"
-with_lock "$prefix.lock" install_programs "$prefix"
+conda_packages kubernetes kubernetes-server=1.34.3 kubernetes-client=1.34.3 \
+  kubernetes-helm=4.2.0 etcd=3.4.16

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from clients.harness.adapter import SdkError
+from support.checks import SkipError
 from support.consul_api import MAX_WAIT_S
 from support.server import wait_until
 
@@ -57,6 +58,9 @@ class Tally:
     def _attempt(self, name: str, work: Callable[[], object]) -> bool:
         try:
             work()
+        except SkipError as reason:
+            self.skip(name, str(reason))
+            return False
         except Exception as problem:  # an answer of another shape raises anything
             lines = [f"{Path(frame.filename).name}:{frame.lineno}"
                      for frame in traceback.extract_tb(problem.__traceback__)

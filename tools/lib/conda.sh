@@ -19,6 +19,6 @@ install_conda_prefix() {
 conda_packages() {
   command -v micromamba >/dev/null || return 0
   local prefix
-  prefix="$(cache_folder conda)/${2/=/-}"
+  prefix="$(cache_folder conda)/$1-$(digest <<<"${*:2}")"
   with_lock "$prefix.lock" install_conda_prefix "$prefix" "$@"
 }
