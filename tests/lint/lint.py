@@ -13,9 +13,12 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+
 import error_texts
 from cpp_text import functions, strip
 from include_graph import IncludeGraph
+from support.source_files import source_files
 
 FILE_LINES_MAX = 800
 FUNCTION_LINES_MAX = 70
@@ -266,11 +269,7 @@ CODE = (".cpp", ".hpp", ".py", ".sh", ".proto", ".java", ".go", ".js", ".ts")
 class Tree:
     def __init__(self, root):
         self.root = root
-        listed = subprocess.run(
-            ["git", "-C", root, "ls-files", "-z", "-co", "--exclude-standard"],
-            capture_output=True, check=True).stdout.decode().split("\0")
-        self.files = sorted(name for name in listed
-                            if name and (root / name).is_file())
+        self.files = source_files(root)
         self._texts = {}
 
     def text(self, name):

@@ -2,11 +2,12 @@
 """clang-format, clang-tidy, ruff and mypy for files that are new since the first release.
 
 Older files are left as they are. Which are new is asked of git, so the clone has to have its
-history: without it nothing is checked, and this fails. With --fix it formats C++ and mends
-what ruff can mend. Versions: tools/lib/packages-test.txt, requirements.txt beside this.
+history: without it this reports a skip. With --fix it formats C++ and mends
+what ruff can mend. Versions: tools/lib/packages-checks.txt, requirements.txt beside this.
 """
 
 import argparse
+import shutil
 import subprocess
 import sys
 from collections.abc import Callable
@@ -45,11 +46,13 @@ def new_files() -> list[Path]:
     def is_shallow() -> bool:
         return git("rev-parse", "--is-shallow-repository")[0].strip() == "true"
 
-    if is_shallow():
+    is_clone = (ROOT / ".git").exists()
+    if is_clone and is_shallow():
         subprocess.run(["git", "-C", ROOT, "fetch", "--quiet", "--unshallow"], check=False)
-    if is_shallow():
-        sys.exit("FAIL: a shallow clone does not tell which files are new: "
-                 "git fetch --unshallow\n0 passed, 1 failed, 0 skipped")
+    if not is_clone or is_shallow():
+        print("SKIP: only a clone with the full history shows which files are new; in a shallow "
+              "one, run git fetch --unshallow\n0 passed, 0 failed, 1 skipped")
+        sys.exit(0)
     names = git("diff", "-z", "--find-renames", "--name-only", "--diff-filter=A", FIRST_RELEASE)
     names += git("ls-files", "-z", "--others", "--exclude-standard")
     return sorted(ROOT / name for name in set(names) - MOVED_OLDER_FILES
@@ -92,8 +95,12 @@ def main() -> int:
         ("mypy", python, lambda: run(
             tools / "mypy", "--no-error-summary", "--config-file", RULES / "mypy.ini", *python)),
     ]
+    skips = [] if tidy else ["clang-tidy, because of --no-tidy"]
     if tidy:
         checks.append(("clang-tidy", cpp, lambda: clang_tidy.check(cpp)))
+    if not shutil.which(CLANG_FORMAT):
+        skips.append(f"the format is that of {CLANG_FORMAT}, which Debian 12 has")
+        del checks[0]
     failed = 0
     for name, those, check in checks:
         findings = check() if those else []
@@ -102,9 +109,9 @@ def main() -> int:
         print(f"{name}: {len(those)} files, {'findings' if findings else 'nothing found'}",
               flush=True)
         failed += bool(findings)
-    if not tidy:
-        print("SKIP: clang-tidy, because of --no-tidy")
-    print(f"{len(checks) - failed} passed, {failed} failed, {int(not tidy)} skipped")
+    for reason in skips:
+        print(f"SKIP: {reason}")
+    print(f"{len(checks) - failed} passed, {failed} failed, {len(skips)} skipped")
     return 1 if failed else 0
 
 

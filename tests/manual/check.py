@@ -26,6 +26,7 @@ from manual.commands import (
 )
 from manual.pages import LINE_LENGTH_MAX, broken_links, reachable, read
 from support.checks import run_checks
+from support.source_files import source_files
 
 README = ROOT / "README.md"
 DOCS = ROOT / "deploy/docs"
@@ -49,9 +50,8 @@ def expect_none(problems: Iterable[str]) -> None:
 
 def links_resolve() -> None:
     """This includes the README files of the source folders, which link to the manual."""
-    tracked = subprocess.run(["git", "-C", ROOT, "ls-files", "-z", "*.md"], capture_output=True,
-                             text=True, check=True).stdout.split("\0")
-    expect_none(broken_links(sorted({*PAGES, *filter(Path.is_file, map(ROOT.joinpath, tracked))})))
+    tracked = (ROOT / name for name in source_files(ROOT) if name.endswith(".md"))
+    expect_none(broken_links(sorted({*PAGES, *tracked})))
 
 
 def links_work_in_the_package() -> None:
