@@ -21,6 +21,17 @@ def reports_a_passing_run() -> None:
         expect(here.run(1, "--only", "b", "--only", "c"), 'no suite matches "c"')
 
 
+def tests_and_checks_run_separately() -> None:
+    with project() as here:
+        here.step("asan-server")
+        here.suite("feature", asan="yes")
+        here.suite("linter", 'echo "10 passed, 0 failed, 0 skipped"', check="yes")
+        for arguments, passed in (((), 1), (("--checks",), 11), (("--all",), 12),
+                                  (("--only", "linter"), 10)):
+            expect(here.run(0, *arguments), f"\n{passed} passed, 0 failed")
+        expect(here.run(1, "--checks", "--only", "feature"), "excludes all suites")
+
+
 def every_kind_of_failure_counts() -> None:
     with project() as here:
         here.suite("honest", 'echo "FAIL: wrong value"; echo "1 passed, 2 failed, 0 skipped"')
@@ -72,9 +83,9 @@ def a_sanitizer_report_fails_a_passing_suite() -> None:
                         f"{PASS}", asan="long")
         here.suite("c", f'echo "a.cpp:1:2: runtime error: overflow" >&2; {PASS}', asan="yes")
         here.suite("clean", asan="yes")
-        expect(here.run(1, "--long"), "asan-a: sanitizer report in", "tsan-a: sanitizer report in",
-               "#0 in culprit", "asan-b: sanitizer report in", "asan-c: sanitizer report in",
-               "9 passed, 4 failed")
+        expect(here.run(1, "--all", "--long"), "asan-a: sanitizer report in",
+               "tsan-a: sanitizer report in", "#0 in culprit", "asan-b: sanitizer report in",
+               "asan-c: sanitizer report in", "9 passed, 4 failed")
         rows = json.loads(here.read("build/board.json"))["rows"]
         assert rows["tests under sanitizers"] == {"sanitized_tests": 5, "sanitizer_failures": 4}
         assert rows["planted bugs"] == {"planted": 1, "caught": 1}
@@ -93,6 +104,7 @@ def a_terminal_gets_a_live_line() -> None:
         expect(seen.decode(), "\r\033[K[0/1 done, 0:0", "running: a", "\r\033[Ka 1 passed")
 
 
-CHECKS = [reports_a_passing_run, every_kind_of_failure_counts, a_failed_step_fails_its_suites,
+CHECKS = [tests_and_checks_run_separately,
+          reports_a_passing_run, every_kind_of_failure_counts, a_failed_step_fails_its_suites,
           a_suite_is_stopped_at_its_time_limit, a_sanitizer_report_fails_a_passing_suite,
           a_terminal_gets_a_live_line]

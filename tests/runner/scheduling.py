@@ -57,6 +57,13 @@ def downloads_run_beside_the_build() -> None:
     assert starts(jobs) == {"step-release": 0, "step-a": 0, "step-b": 0, "step-c": 30, "lint": 600}
 
 
+def the_shortest_suite_follows_the_build() -> None:
+    built = ("step-release",)
+    jobs = [Job("step-release", cpu=2, seconds=600), Job("short", seconds=5, needs=built),
+            *(Job(f"long{number}", seconds=200, needs=built) for number in range(6))]
+    assert starts(jobs)["short"] == 600
+
+
 def steps_do_not_overload_running_suites() -> None:
     jobs = [Job("step-a", seconds=5), Job("suite", cpu=1, seconds=50),
             Job("step-b", cpu=2, seconds=5, needs=("step-a",))]
@@ -108,7 +115,8 @@ def reads_cgroup_limits() -> None:
             assert machine.memory_limit(Path(folder)) == 4096, groups
 
 
-CHECKS = [fills_the_cores_longest_first, counts_the_whole_remaining_path,
+CHECKS = [the_shortest_suite_follows_the_build,
+          fills_the_cores_longest_first, counts_the_whole_remaining_path,
           small_jobs_do_not_delay_an_expensive_one, overdue_jobs_stop_the_backfill,
           downloads_run_beside_the_build, steps_do_not_overload_running_suites,
           background_jobs_have_their_own_budget, suites_leave_room_for_background_work,

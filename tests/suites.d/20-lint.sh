@@ -1,4 +1,5 @@
 # about: rules of the source tree: who may include whom, sizes, banned calls
+# check: yes
 # lane: fast
 # cpu: 0.95
 # seconds: 15

@@ -1,4 +1,5 @@
 # about: the test runner itself: heads, scheduling, --changed, failures and isolation
+# check: yes
 # lane: fast
 # cpu: 0.55
 # seconds: 15

@@ -1,4 +1,5 @@
 # about: clang-format, clang-tidy, ruff and mypy for files newer than the first release
+# check: yes
 # needs: unit-tests lint-venv
 # background: yes
 # cpu: 2

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # about: every source file compiles outside its unity batch
+# check: yes
 # lane: long
 # needs: unit-tests
 # background: yes

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # about: types, formatting and translations of the console's sources
+# check: yes
 # lane: full
 # needs: console-tools
 # cpu: 1.35

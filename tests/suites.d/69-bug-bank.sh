@@ -1,4 +1,5 @@
 # about: a sample of the bugs planted in the core (with --long all): the simulation must find each
+# check: yes
 # needs: release
 # background: yes
 # cpu: 2

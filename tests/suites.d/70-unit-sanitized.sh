@@ -1,4 +1,5 @@
 # about: unit tests of the core and storage under ASan and UBSan; with --long all unit tests
+# check: yes
 # needs: asan-tests
 # cpu: 1
 # seconds: 150

@@ -1,4 +1,5 @@
 # about: every fuzz target for 10 seconds (with --long: ten minutes)
+# check: yes
 # needs: asan-tests
 # cpu: 1
 # seconds: 180

@@ -21,6 +21,10 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tools/test", description=__doc__, epilog=EPILOG,
                                      allow_abbrev=False)
     add = parser.add_argument
+    kinds = parser.add_mutually_exclusive_group()
+    kinds.add_argument("--checks", action="store_true",
+                       help="check the code instead: linters, sanitizers, fuzzing and planted bugs")
+    kinds.add_argument("--all", action="store_true", help="test the product and check the code")
     add("--fast", action="store_true", help="run only the fast lane: unit tests and lint")
     add("--long", action="store_true", help="add the long lane, and run other suites in more depth")
     add("--only", action="append", default=[], metavar="NAME",
@@ -42,7 +46,16 @@ def print_list(suites: Sequence[Job]) -> None:
     width = max((len(job.name) for job in suites), default=0)
     for job in suites:
         about = f"INVALID: {job.problem}" if job.problem else job.about
-        print(f"{job.name:{width}} {job.lane:5} {about}")
+        print(f"{job.name:{width}} {job.lane:4} {'check' if job.is_check else 'test ':5} {about}")
+
+
+def keep_kind(suites: list[Job], options: argparse.Namespace) -> list[Job]:
+    """Options that choose suites in another way choose among both kinds."""
+    if options.checks:
+        return [job for job in suites if job.is_check or job.is_step]
+    if options.all or options.only or options.fast or options.list or options.changed is not None:
+        return suites
+    return [job for job in suites if not job.is_check]
 
 
 def keep_affected(root: Path, jobs: catalog.Catalog, suites: list[Job], revision: str) -> list[Job]:
@@ -86,6 +99,9 @@ def main() -> int:
     jobs = catalog.load(root, options.long)
     list_all = options.list and options.changed is None and not options.fast
     suites = catalog.select(jobs, options.only, options.fast, options.long or list_all)
+    suites = keep_kind(suites, options)
+    if not suites and options.only:
+        raise UsageError("--checks excludes all suites that --only names")
     if options.changed is not None:
         suites = keep_affected(root, jobs, suites, options.changed)
     elif options.list:

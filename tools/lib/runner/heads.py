@@ -9,10 +9,10 @@ from .jobs import STEP_PREFIX, Job
 FIELD = re.compile(r"# ([a-z][a-z-]*):(?:\s+(.*))?$")
 LISTS = ("needs", "covers")
 NUMBERS = ("cpu", "seconds", "minutes", "long-minutes")
-CHOICES = {"lane": ("fast", "full", "long"), "background": ("yes",),
+CHOICES = {"lane": ("fast", "full", "long"), "background": ("yes",), "check": ("yes",),
            "asan": ("yes", "long"), "tsan": ("yes",)}
 SUITE_FIELDS = {"about", *LISTS, *NUMBERS, *CHOICES}
-STEP_FIELDS = SUITE_FIELDS - {"asan", "tsan"}
+STEP_FIELDS = SUITE_FIELDS - {"asan", "tsan", "check"}
 LONG_FACTOR = 3
 
 
@@ -38,8 +38,8 @@ def parse(name: str, file: str, text: str, long: bool) -> Head:
     job = Job(name=name, file=file, about=fields.get("about", ""), lane=fields.get("lane", "full"),
               needs=tuple(STEP_PREFIX + step for step in fields.get("needs", "").split()),
               cpu=float(fields.get("cpu", Job.cpu)), seconds=seconds, minutes=minutes,
-              background="background" in fields, covers=tuple(fields.get("covers", "").split()),
-              problem="; ".join(problems))
+              background="background" in fields, is_check="check" in fields,
+              covers=tuple(fields.get("covers", "").split()), problem="; ".join(problems))
     variants = {}
     if "asan" in fields:
         variants["asan"] = "long" if "long" in (fields["asan"], job.lane) else "full"

@@ -23,6 +23,7 @@ class Job:
     background: bool = False
     covers: tuple[str, ...] = ()
     sanitizer: str = ""  # "asan" or "tsan" for a sanitized variant of a suite
+    is_check: bool = False  # it checks the code, and does not test the product
     problem: str = ""  # what is wrong with its head; such a job fails without running
 
     @property

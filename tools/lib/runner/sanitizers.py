@@ -19,7 +19,7 @@ IN_LOG = re.compile(r"^\S+:\d+:\d+: runtime error: .*$|^.*(?:ERROR|WARNING): \w+
 def variant(suite: Job, sanitizer: str, lane: str) -> Job:
     cpu, seconds, minutes = FACTORS[sanitizer]
     return replace(suite, name=f"{sanitizer}-{suite.name}", sanitizer=sanitizer, lane=lane,
-                   about=f"{suite.name}, with the server of build/{sanitizer}",
+                   is_check=True, about=f"{suite.name}, with the server of build/{sanitizer}",
                    needs=(*suite.needs, f"{STEP_PREFIX}{sanitizer}-server"), cpu=suite.cpu * cpu,
                    seconds=suite.seconds * seconds, minutes=suite.minutes * minutes)
 

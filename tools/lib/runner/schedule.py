@@ -18,6 +18,7 @@ BACKGROUND_FACTOR = 2.0
 # Suites leave at most this share of the cores to background jobs.
 BACKGROUND_SHARE_MAX = 0.25
 ROUNDING = 1e-9
+SERVER_STEP = "step-release"
 
 
 @dataclass(frozen=True)
@@ -41,6 +42,7 @@ class Schedule:
         lengths = path_lengths(jobs)
         self._limits = limits
         self._done: set[str] = set()
+        self._has_first_suite = False
         self.waiting = sorted(jobs, key=lambda job: -lengths[job.name])
         self.running: dict[Job, float] = {}  # the time at which each one started
 
@@ -76,12 +78,22 @@ class Schedule:
                  and (job.is_step or suites < self._limits.suites)]
         if background:
             return _pick(ready, running, self._limits.cores * BACKGROUND_FACTOR, now)
+        if first := self._first_suite(ready):
+            return first
         cores = self._limits.cores
         used = sum(min(job.cpu, cores) for job in running)
         step = next((job for job in ready if job.is_step), None)
         if step and not suites and used < cores + STEP_OVERCOMMIT - ROUNDING:
             return step
         return _pick(ready, running, cores - self._left_to_background(), now)
+
+    def _first_suite(self, ready: Sequence[Job]) -> Job | None:
+        """The shortest suite follows the build at once, so that a result appears soon."""
+        suites = [job for job in ready if SERVER_STEP in job.needs and not job.is_step]
+        if self._has_first_suite or not suites:
+            return None
+        self._has_first_suite = True
+        return min(suites, key=lambda job: job.seconds)
 
     def _left_to_background(self) -> float:
         """Cores in proportion to the background's share of the unfinished work.
