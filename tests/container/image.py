@@ -95,7 +95,8 @@ def files_needed_at_run_time() -> None:
         grep -q 'BEGIN CERTIFICATE' /usr/lib/ssl/cert.pem
         ls /usr/lib/*/ossl-modules/legacy.so /usr/lib/*/gconv/GBK.so /usr/lib/*/gconv/gconv-modules
         ls /usr/lib/*/libmariadb3/plugin/caching_sha2_password.so
-        ls /usr/share/doc/muster/LICENSE /usr/share/doc/librocksdb*/copyright
+        ls /usr/share/doc/muster/LICENSE /usr/share/doc/libssl3*/copyright
+        grep -q '^rocksdb=' /usr/share/doc/muster/THIRD-PARTY-LICENSES.txt
         grep -q '^Version: ' /var/lib/dpkg/status.d/libssl3
         test -z "$(find /etc /usr -perm -4000)"
         """)

@@ -47,6 +47,7 @@ def contents(package, unpacked):
                        ("usr/share/bash-completion/completions/musterctl", 0o644),
                        ("usr/share/zsh/vendor-completions/_musterctl", 0o644),
                        ("usr/share/doc/muster/README.md", 0o644),
+                       ("usr/share/doc/muster/THIRD-PARTY-LICENSES.txt", 0o644),
                        ("usr/share/doc/muster/operating/clusters.md", 0o644),
                        ("usr/share/doc/muster/getting-started/three-machines.md", 0o644)):
         found = (unpacked / name).stat().st_mode & 0o777

@@ -11,6 +11,9 @@ install(CODE "file(READ \"${CMAKE_SOURCE_DIR}/README.md\" readme)
   string(REPLACE \"](deploy/docs/\" \"](\" readme \"\${readme}\")
   file(WRITE \"${installed_readme}\" \"\${readme}\")")
 install(FILES "${installed_readme}" LICENSE DESTINATION share/doc/muster)
+# deploy/package derives this file from the finished build.
+install(FILES "${CMAKE_BINARY_DIR}/installed/THIRD-PARTY-LICENSES.txt"
+  DESTINATION share/doc/muster OPTIONAL)
 install(DIRECTORY deploy/docs/ DESTINATION share/doc/muster
   FILES_MATCHING PATTERN "*.md" PATTERN "*.png")
 install(DIRECTORY deploy/monitoring DESTINATION share/muster)

@@ -1,0 +1,57 @@
+"""Formats the license notices of installed Debian packages as one text."""
+
+import platform
+import re
+import sys
+import textwrap
+from collections.abc import Iterable
+from itertools import groupby
+from pathlib import Path
+
+from .origins import Package
+
+COMMON_LICENSES = Path("/usr/share/common-licenses")
+LGPL = re.compile(r"\bLGPL|(Lesser|Library)\s+General\s+Public", re.IGNORECASE)
+SOURCES = """\
+The code comes unmodified from the following source packages of {system}. To download one, run
+`apt-get source NAME=VERSION`. Debian's snapshot archive keeps versions that have been replaced.
+
+"LGPL" marks a package whose notice names the GNU Lesser General Public License for some or all of
+its files. If you distribute a library that is under the LGPL, you must include its notice, make
+its source code available in exactly this version, and allow users to replace the library and to
+reverse engineer the program to debug their changes."""
+
+
+def _section(title: str, text: str) -> str:
+    return f"{'=' * 100}\n{title}\n{'=' * 100}\n\n{text.rstrip()}\n"
+
+
+def _copyright(package: Package) -> str:
+    file = Path("/usr/share/doc", package.name, "copyright")
+    if not file.is_file():
+        sys.exit(f"error: the license notice {file} is missing; reinstall {package.name} "
+                 "with its documentation")
+    return file.read_text(encoding="utf-8", errors="replace")
+
+
+def _common_licenses(notices: str) -> list[str]:
+    """Debian's notices refer to these files instead of quoting the licenses."""
+    names = {name.rstrip(".") for name in re.findall(r"common-licenses/([\w.-]+)", notices)}
+    return [_section(str(file), file.read_text(encoding="utf-8"))
+            for file in sorted(COMMON_LICENSES.iterdir()) if file.name in names]
+
+
+def notices(title: str, introduction: str, packages: Iterable[Package]) -> str:
+    """A table of the source packages, their copyright files, and the licenses that those name."""
+    rows, sections = [f"{'Source package=version':<56} {'':<5} Binary packages"], []
+    for source, group in groupby(sorted(set(packages)),
+                                 lambda each: f"{each.source}={each.source_version}"):
+        members = list(group)
+        names = ", ".join(each.name for each in members)
+        text = "\n".join(dict.fromkeys(map(_copyright, members)))
+        rows.append(f"{source:<56} {'LGPL' if LGPL.search(text) else '':<5} {names}")
+        sections.append(_section(f"{source} ({names})", text))
+    sources = SOURCES.format(system=platform.freedesktop_os_release()["PRETTY_NAME"])
+    paragraphs = [textwrap.fill(each, 100) for each in (introduction, *sources.split("\n\n"))]
+    summary = _section(title, "\n\n".join([*paragraphs, "\n".join(rows)]))
+    return "\n".join([summary, *sections, *_common_licenses("".join(sections))])
