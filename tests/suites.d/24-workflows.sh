@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # about: actionlint for the GitHub Actions workflows
+# check: yes
 # needs: actionlint
 # cpu: 0.5
 # seconds: 2
