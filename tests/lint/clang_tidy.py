@@ -19,19 +19,6 @@ import clang_units
 from clang_units import ROOT, Headers, Unit
 
 TIDY = "clang-tidy-22"
-# The checks of .clang-tidy that find most for their time.
-CHECKS = ",".join((
-    "-*", "clang-diagnostic-*", "custom-unity",
-    "bugprone-argument-comment", "bugprone-branch-clone", "bugprone-copy-constructor-init",
-    "bugprone-dangling-handle", "bugprone-inaccurate-erase", "bugprone-infinite-loop",
-    "bugprone-integer-division", "bugprone-move-forwarding-reference",
-    "bugprone-parent-virtual-call", "bugprone-sizeof-expression", "bugprone-string-constructor",
-    "bugprone-swapped-arguments", "bugprone-terminating-continue",
-    "bugprone-throw-keyword-missing", "bugprone-too-small-loop-variable", "bugprone-unused-raii",
-    "bugprone-unused-return-value", "bugprone-use-after-move", "concurrency-mt-unsafe",
-    "misc-redundant-expression", "modernize-use-override", "performance-for-range-copy",
-    "performance-inefficient-vector-operation", "performance-move-const-arg",
-    "performance-noexcept-move-constructor", "performance-unnecessary-copy-initialization"))
 FINDING = re.compile(r"^(.+?):\d+:\d+: (?:warning|error): .* \[([\w,+#=.-]+)\]$", re.M)
 # These count in files of any age.
 UNITY_CHECKS = ("clang-diagnostic-error", "clang-diagnostic-shadow", "custom-unity")
@@ -64,7 +51,7 @@ def findings(group: list[Unit], new_files: set[Path], headers: Headers, folder: 
                      + unity_check([source for unit in group for source in unit.sources()]))
     done = subprocess.run(
         [TIDY, "--quiet", "--experimental-custom-checks", f"--config-file={rules}",
-         f"--checks={CHECKS}", "--warnings-as-errors=-*", "--header-filter=.*", joined, "--",
+         "--checks=custom-unity", "--warnings-as-errors=-*", "--header-filter=.*", joined, "--",
          *clang_units.FLAGS, *group[0].flags, *headers.flags(group[0])],
         cwd=ROOT, capture_output=True, text=True, check=False)
     found = [match[0] for match in FINDING.finditer(done.stdout)
