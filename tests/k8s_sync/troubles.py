@@ -2,6 +2,7 @@
 
 import base64
 import json
+from collections import Counter
 
 from k8s_sync.objects import (
     addresses,
@@ -26,6 +27,13 @@ def leader() -> Node:
         'muster_job_active{name="k8s-default-import-services"}'))
 
 
+def count_writes(members: list[Node], names: list[str]) -> Counter[str]:
+    """A node counts since its start, which includes earlier terms as the leader."""
+    return Counter({name: int(sum(node.metric(
+        f'muster_k8s_writes_total{{cluster="default",task="{name}"}}') for node in members))
+        for name in names})
+
+
 def create(name: str, address: str) -> None:
     WORLD.create("services", service(name))
     WORLD.create("endpointslices", endpoint_slice(name, address))
@@ -36,17 +44,20 @@ def a_new_leader_writes_only_what_has_changed() -> None:
         create(name, "10.7.3.1")
     WORLD.create("configmaps", {"data": {"stays": "1"}, "metadata": {
         "name": "stays", "annotations": {"muster.io/sync": "true"}}})
-    killed = leader()
-    other = next(node for node in WORLD.nodes if node is not killed)
-    becomes(lambda: (addresses(other, "goes"), config(other, "stays")), (["10.7.3.1:8080"], "1"))
+    node = WORLD.nodes[0]
+    becomes(lambda: (addresses(node, "goes"), config(node, "stays")), (["10.7.3.1:8080"], "1"))
+    becomes(lambda: states(node), {"synced"})
+    killed, names = leader(), list(tasks(node))
+    survivors = [node for node in WORLD.nodes if node is not killed]
+    other, before = survivors[0], count_writes(survivors, names)
     killed.server.kill9()
     WORLD.delete("services", "goes")
     becomes(lambda: addresses(other, "goes"), [])
     becomes(lambda: states(other), {"synced"})
-    writes = {name: one["writes"] for name, one in tasks(other).items() if one["writes"]}
-    assert writes == {"import-services": 1}, writes
+    writes = count_writes(survivors, names) - before
     create("new", "10.7.3.2")
     killed.server.start()
+    assert writes == {"import-services": 1}, writes
     becomes(lambda: addresses(killed, "new") + addresses(killed, "stays"),
             ["10.7.3.2:8080", "10.7.3.1:8080"])
 
