@@ -14,6 +14,8 @@ from support.consul_api import MAX_WAIT_S
 from support.server import wait_until
 
 NAMES = [f"c{number}" for number in range(30)]
+# No content is written twice, so equal contents mean equal versions.
+CONTENTS = itertools.count()
 
 
 class Writer:
@@ -33,7 +35,7 @@ class Writer:
                 node.ask(chance.choice(("POST", "DELETE")), "/nacos/v1/ns/instance", port=80,
                          serviceName=f"of-{self._name}", ephemeral="false",
                          ip=f"127.0.3.{chance.randint(1, 9)}")
-                content = "" if chance.random() < 0.2 else str(self.count)
+                content = "" if chance.random() < 0.2 else str(next(CONTENTS))
                 self.count += node.publish(self._name, chance.choice(NAMES), content)[0] == 200
 
     def goes_on(self) -> None:
