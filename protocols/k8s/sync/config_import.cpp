@@ -195,6 +195,10 @@ awaitable<result<void>> config_import::reconcile(frontend::job_round& round) {
       co_return goes_on;
   }
   for (; !due_.empty(); due_.erase(due_.begin())) {
+    // A list that has just arrived is still unread, so its configs would seem
+    // to be unclaimed. It starts another round.
+    if (compared != lists())
+      co_return result<void>{};
     auto done =
         co_await settle(round, due_.begin()->first, due_.begin()->second);
     if (done)
