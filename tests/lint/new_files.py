@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """clang-format, clang-tidy, ruff and mypy for files that are new since the first release.
 
-Older files are left as they are. Which are new is asked of git, so the clone has to have its
-history: without it this reports a skip. With --fix it formats C++ and mends
-what ruff can mend. Versions: tools/lib/packages-checks.txt, requirements.txt beside this.
+Older files are not checked. Git says which files are new, so this reports a skip without the
+full history. With --fix, it formats C++ and applies ruff's fixes. The versions of the tools are
+in tools/lib/packages-checks.txt and tests/lint/requirements.txt.
 """
 
 import argparse

@@ -270,7 +270,7 @@ TEST_CASE("log-in: what is wrong is not told") {
         == "400 Required parameter 'password' is not present.");
 }
 
-TEST_CASE("log-in: a token outlasts enabling authentication") {
+TEST_CASE("login: a token stays valid when authentication is enabled") {
   fixture f(false);
   f.post("/v3/auth/user", ann);
   const auto token_for = [&f](const std::string& form) {
@@ -286,7 +286,7 @@ TEST_CASE("log-in: a token outlasts enabling authentication") {
   CHECK((*known)->who->name == "ann");
 }
 
-TEST_CASE("log-in: a starting node does not say that a user is unknown") {
+TEST_CASE("login: a starting node does not say that a user is unknown") {
   fixture f;
   f.node.state_now = api::node_state::starting;
   CHECK(f.post("/v1/auth/login", ann).starts_with("503 "));
