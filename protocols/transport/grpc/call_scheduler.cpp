@@ -13,9 +13,10 @@ namespace muster::rpc {
 
 namespace {
 
-/// The limits on how long queued calls are started before the next poll.
+/// The limits on how long queued calls are started before the next poll. A poll
+/// reports only 128 sockets, so a health check can wait for several slices.
 constexpr milliseconds shortest_slice{5};
-constexpr milliseconds longest_slice{100};
+constexpr milliseconds longest_slice{40};
 
 } // namespace
 

@@ -39,8 +39,14 @@ bool fair_queue::push(const std::shared_ptr<flow>& of, std::weak_ptr<void> call,
   if (waiting_ >= capacity_ && of->waiting_.size() >= share_of(*of, capacity_))
     return false;
   advance(now);
-  if (of->waiting_.empty())
+  if (of->waiting_.empty()) {
     of->backlog_since_ = elapsed_;
+    of->is_overloaded_ = false;
+  }
+  // A call that is refused after a long wait costs twice as much.
+  if (of->is_overloaded_ && of->waiting_.size() >= rules_.connection_calls
+      && elapsed_ - of->waiting_.front().since >= rules_.max_wait / 4)
+    return false;
   of->waiting_.push_back({std::move(call), elapsed_});
   ++waiting_;
   update(of);
@@ -61,6 +67,7 @@ std::optional<fair_queue::turn> fair_queue::pop(time_point now) {
                          && elapsed_ - first.since >= rules_.max_wait};
   of->waiting_.pop_front();
   --waiting_;
+  of->is_overloaded_ = of->is_overloaded_ || out.is_refused;
   // Refusals are free, so that a flow gets rid of all its old calls at once.
   if (out.call && !out.is_refused) {
     ++running_;

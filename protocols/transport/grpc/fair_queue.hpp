@@ -46,6 +46,7 @@ public:
     std::uint64_t tag_ = 0; ///< the virtual time of its next turn
     bool is_active_ = false;
     bool is_scheduled_ = false;
+    bool is_overloaded_ = false; ///< a call of this backlog has waited too long
   };
 
   struct turn {
@@ -59,7 +60,8 @@ public:
 
   /// Returns true if a new call can start at once. It is then in progress.
   bool try_start(flow& of);
-  /// Queues a call that cannot start. Returns false if there is no room.
+  /// Queues a call that cannot start. Returns false if there is no room, or if
+  /// the connection is overloaded and its queue is still long.
   bool push(const std::shared_ptr<flow>& of, std::weak_ptr<void> call,
             time_point now);
   /// Takes the next call. It is in progress, unless it is refused or null.

@@ -110,6 +110,29 @@ TEST_CASE("fair queue: only lasting overload is refused, and only its source") {
   CHECK_FALSE(port.queue.has_ready());
 }
 
+TEST_CASE("fair queue: an overloaded connection's queue stays short") {
+  simulated_queue port;
+  const auto noisy = port.connect("a");
+  port.flood(noisy, 10s);
+  const auto served = noisy->served;
+  port.serve(10'000);
+  CHECK(served == 10'000);
+  // Without refusals on arrival, 2,000 calls would be waiting.
+  CHECK(noisy->served - served <= 500);
+  CHECK(noisy->served + noisy->refused == 20'000);
+}
+
+TEST_CASE("fair queue: a client that waits for its calls is only slowed down") {
+  simulated_queue port;
+  const auto app = port.connect("a");
+  port.send(app, 900);
+  for (int i = 0; i < 20'000; ++i) {
+    port.serve(1);
+    port.send(app, 1);
+  }
+  CHECK(app->refused == 0);
+}
+
 TEST_CASE("fair queue: more connections give an address no larger share") {
   simulated_queue port;
   std::vector<std::shared_ptr<queued_sender>> noisy;
