@@ -114,6 +114,7 @@ def a_list_never_empties_the_registry() -> None:
         assert (present(node), config(node, "k")) == (["c"], "v")
         becomes(lambda: states(node), {"holding", "synced"})
         assert node.metric('muster_k8s_held_removals{cluster="default",task="import-configs"}') == 1
+        assert "import-services: removals are held back (1)" in node.server.log_text()
         prune(node, "default")
         becomes(lambda: (present(node), config(node, "k")), ([], 404))
 

@@ -50,6 +50,10 @@ def pods_become_instances_for_every_api() -> None:
     WORLD.create("services", service(
         "web", {"consul.hashicorp.com/service-tags": "a, b"}, selector={"app": "web"},
         ports=[{"name": "http", "port": 80, "targetPort": "main"}, {"name": "stats", "port": 9}]))
+    # A leader that is elected while the only Service is deleted would wait for an operator.
+    WORLD.create("services", service("other"))
+    WORLD.create("endpointslices", endpoint_slice("other", "10.7.0.9"))
+    becomes(lambda: addresses(first, "other"), ["10.7.0.9:8080"])
     with NacosSdk(first) as sdk:
         def told(*wanted: tuple[str, bool]) -> None:
             sdk.adapter.await_event("web", lambda event: sorted(

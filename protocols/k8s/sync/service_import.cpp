@@ -64,7 +64,8 @@ private:
               const result<pb::SyncChange::Instances>& wanted);
   void mark_all();
   void plan(const std::string& id, bool is_by_event);
-  awaitable<result<void>> flush(frontend::job_round& round);
+  awaitable<result<void>> flush(frontend::job_round& round,
+                                std::set<std::string>& to_repeat);
 
   const std::shared_ptr<collection<service_object>> services_;
   const std::shared_ptr<collection<slice_object>> slices_;
@@ -162,7 +163,9 @@ void service_import::plan(const std::string& id, bool is_by_event) {
   *batch_.add_instances() = std::move(*wanted);
 }
 
-awaitable<result<void>> service_import::flush(frontend::job_round& round) {
+awaitable<result<void>>
+service_import::flush(frontend::job_round& round,
+                      std::set<std::string>& to_repeat) {
   auto change = std::exchange(batch_, {});
   batch_weight_ = 0;
   result<void> done;
@@ -173,7 +176,7 @@ awaitable<result<void>> service_import::flush(frontend::job_round& round) {
     done = co_await write(round, partition_id{0}, change);
   for (const auto& one : change.instances())
     if (!done)
-      listed_.insert(one.object());
+      to_repeat.insert(one.object());
     else if (one.instances().empty())
       stored().erase(one.object());
     else
@@ -204,8 +207,9 @@ awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
       plan(due.extract(due.begin()).value(), is_by_event);
       done = co_await yield(round);
     }
+    // A failed write must not turn a deletion that was watched into a guess.
     if (done)
-      done = co_await flush(round);
+      done = co_await flush(round, due);
     if (!done)
       co_return done;
   }
@@ -217,10 +221,10 @@ awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
     batch_.add_instances()->set_object(id);
     if (batch_.instances_size() < batch_instances_min)
       continue;
-    if (auto done = co_await flush(round); !done)
+    if (auto done = co_await flush(round, listed_); !done)
       co_return done;
   }
-  co_return co_await flush(round);
+  co_return co_await flush(round, listed_);
 }
 
 } // namespace

@@ -177,7 +177,11 @@ std::string_view task::state() const {
 void task::update_counters() const {
   auto& counters = *parts_.counters;
   counters.synced = synced_count();
-  counters.held = held_count();
+  if (const auto held = held_count(); counters.held.exchange(held) < held)
+    spdlog::warn("Kubernetes cluster {}, {}: removals are held back ({}), "
+                 "because most objects are missing from a list; "
+                 "`musterctl k8s prune {}` confirms it",
+                 rules().cluster, parts_.name, held, rules().cluster);
   counters.problems = problems_.size();
   counters.lag_ms = static_cast<std::uint64_t>(lag().count());
 }
