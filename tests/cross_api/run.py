@@ -9,7 +9,7 @@ from typing import Any
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
-from cross_api import batata, cors
+from cross_api import batata, cors, visibility
 
 from apollo import nacos_http
 from apollo.shared import ADMIN_TOKEN, Portal, path_of
@@ -204,4 +204,4 @@ if __name__ == "__main__":
     sys.exit(run_checks([
         outgoing_requests_cannot_call_the_node, dns_shows_metadata_only_as_its_api_would,
         keys_and_snapshots_cannot_affect_configs, the_console_does_not_bypass_apollos_token,
-        *batata.CHECKS, *cors.CHECKS]))
+        *batata.CHECKS, *cors.CHECKS, *visibility.CHECKS]))

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# about: no API, health check or webhook bypasses the access control of another API
+# about: no API, health check or webhook bypasses the access control of another API; registrations show in all
 # lane: full
 # needs: release
 # cpu: 0.3

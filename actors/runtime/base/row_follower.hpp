@@ -70,10 +70,12 @@ public:
   void on_turn(const follower_tick& m);
 
   /// Proposes the command, and responds once the rows that it wrote are
-  /// published.
+  /// published. `delay` then gets the function that responds, if it is set.
+  using response_delay = std::function<void(std::function<void()>)>;
   caf::result<model::outcome>
   change(const api::request_meta& meta,
-         const std::shared_ptr<const pb::Command>& command);
+         const std::shared_ptr<const pb::Command>& command,
+         response_delay delay = {});
   /// Responds once every write acknowledged so far, on any node, is published.
   caf::result<api::done> catch_up();
 
@@ -253,7 +255,7 @@ void row_follower<Kept, Self>::on_down(const caf::down_msg& m) {
 template <class Kept, class Self>
 caf::result<model::outcome> row_follower<Kept, Self>::change(
     const api::request_meta& meta,
-    const std::shared_ptr<const pb::Command>& command) {
+    const std::shared_ptr<const pb::Command>& command, response_delay delay) {
   const auto replica = node_.replica(meta_partition);
   if (!replica)
     return api::to_caf({errc::unavailable, "partition 0 is restarting"});
@@ -262,8 +264,12 @@ caf::result<model::outcome> row_follower<Kept, Self>::change(
       ->request(replica, node_.naming.request_timeout,
                 api::propose{meta, command})
       .then(
-          [this, to](const model::outcome& outcome) {
-            when_shown([to, outcome] { to->deliver(outcome); });
+          [this, to, delay = std::move(delay)](const model::outcome& outcome) {
+            const auto respond = [to, outcome] { to->deliver(outcome); };
+            if (delay)
+              when_shown([delay, respond] { delay(respond); });
+            else
+              when_shown(respond);
           },
           [to](const caf::error& e) { to->fail(api::write_error(e)); });
   return caf::delegated<model::outcome>{};

@@ -40,6 +40,11 @@ struct service_view_event {
   bool has_view = false;
   trace_context cause = {};
 };
+/// A client waits for the merge. Without `until_merged`, the message comes from
+/// this actor, and starts one merge for all that have arrived before it.
+struct merge_request {
+  deferred_ptr until_merged;
+};
 
 } // namespace
 
@@ -48,6 +53,7 @@ struct service_view_event {
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_at_sessions)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::exchange_instances)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::service_view_event)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::merge_request)
 
 namespace muster::runtime {
 
@@ -56,27 +62,22 @@ namespace {
 using manager_actor = api::catalog_manager_actor::extend<
     caf::reacts_to<model::event>, caf::reacts_to<follower_tick>,
     caf::reacts_to<look_at_sessions>, caf::reacts_to<exchange_instances>,
-    caf::reacts_to<service_view_event>,
+    caf::reacts_to<service_view_event>, caf::reacts_to<merge_request>,
     caf::replies_to<merge_views>::with<api::done>>;
 
 constexpr milliseconds session_tick{500};
 /// If the majority was lost for this long, clients could not renew either.
 constexpr milliseconds outage_min{2'000};
-/// Service changes that arrive within this interval are batched.
+/// Watchers learn of service changes in batches of this interval. Changes that
+/// no client of this node waits for are also merged in such batches.
 constexpr milliseconds exchange_pause{100};
+/// A write does not wait for more services than this, as after a restore.
+constexpr std::size_t awaited_services_max = 100;
 
 /// Only the default namespace has stored rows.
 const catalog::table_snapshot_ptr& no_rows() {
   static const auto empty = std::make_shared<const catalog::table_snapshot>();
   return empty;
-}
-
-bool has_catalog(const naming_settings& rules, std::string_view space) {
-  return rules.catalog_shows_services
-         && (space == public_namespace
-             || std::ranges::any_of(rules.catalog_spaces, [&](const auto& one) {
-                  return one == "*" || one == space;
-                }));
 }
 
 /// Batched changes continue the trace of the last sampled one.
@@ -148,6 +149,10 @@ public:
     pauses_ = false;
     exchange();
   }
+  void on_merge_request(const merge_request& m);
+  void merge_unseen();
+  /// Calls `work`, on any thread, when the services show the current catalog.
+  void when_services_show(std::function<void()> work);
   void tick();
 
 private:
@@ -156,10 +161,12 @@ private:
   void merge_spaces();
   catalog::merger& merger_of(const std::string& space);
   void wake(const pb::Rows* changed);
+  void report_merged();
   void note_services(const catalog::table_snapshot& before,
                      const catalog::table_snapshot& after);
   void exchange();
-  void tell_service(const service_key& key, const trace_context& cause);
+  void tell_services();
+  void tell_service(const service_key& key, catalog_changed news);
   void tell_if_ready() const;
   void end_sessions();
 
@@ -172,6 +179,13 @@ private:
   trace_context cause_; ///< of changes that are not yet reported
   /// Services with an unprocessed view, and services with a pending update.
   std::map<service_key, trace_context> unseen_, untold_;
+  /// Merged rows that watchers have not heard of, and the cause of their
+  /// change.
+  pb::Rows unreported_;
+  trace_context merge_cause_;
+  std::vector<deferred_ptr> until_merged_;
+  /// Lives until the services have shown all that they were told.
+  std::weak_ptr<deferred> until_shown_;
   std::size_t telling_ = 0;
   bool reported_all_ = true; ///< in this round, so far
   bool pauses_ = false;
@@ -190,24 +204,31 @@ void catalog_manager::show(const catalog::table_snapshot& now,
   if (!changed && node_.naming.catalog_shows_services) {
     merger_ = catalog::merger(catalog::read_tags(node_.naming.catalog_tags));
     for (const auto& space : node_.services.spaces())
-      if (has_catalog(node_.naming, space))
+      if (has_catalog(node_, space))
         for (const auto& slot : node_.services.in_space(space))
           merger_of(space).see(slot->key(), slot->view());
     merge_spaces();
   }
   merge(changed ? *changed : pb::Rows::default_instance());
+  note_cause(merge_cause_, std::exchange(cause_, {}));
   wake(changed);
   report_catalog(node_, changed);
-  report_merged_catalog(node_);
-  cause_ = {};
+  report_merged();
   exchange();
   tell_if_ready();
 }
 
 void catalog_manager::merge(const pb::Rows& changed) {
-  const auto rows = merger_.merge(*table_snapshot_, changed, node_.time.wall());
+  unreported_.MergeFrom(
+      merger_.merge(*table_snapshot_, changed, node_.time.wall()));
   node_.merged_catalog = merger_.merged();
+}
+
+void catalog_manager::report_merged() {
+  const auto rows = std::exchange(unreported_, {});
   wake(&rows);
+  report_merged_catalog(node_);
+  merge_cause_ = {};
 }
 
 catalog::merger& catalog_manager::merger_of(const std::string& space) {
@@ -224,16 +245,14 @@ void catalog_manager::merge_spaces() {
   if (node_.naming.catalog_spaces.empty())
     return;
   auto table_snapshots = std::make_shared<node_context::catalog_map>();
-  pb::Rows changed;
   for (auto& [space, merger] : of_spaces_) {
-    changed.MergeFrom(merger.merge(*no_rows(), {}, node_.time.wall()));
+    unreported_.MergeFrom(merger.merge(*no_rows(), {}, node_.time.wall()));
     if (merger.merged())
       table_snapshots->emplace(space, merger.merged());
   }
   std::erase_if(of_spaces_,
                 [](const auto& each) { return !each.second.merged(); });
   node_.space_catalogs = std::move(table_snapshots);
-  wake(&changed);
 }
 
 /// Sends one message per target, however many of its watches fire.
@@ -256,7 +275,7 @@ void catalog_manager::wake(const pb::Rows* changed) {
   std::size_t woken = 0;
   for (const auto& [target, tokens] : fired)
     woken += tokens.size();
-  const auto traced = trace::push_span(cause_, "push catalog", woken);
+  const auto traced = trace::push_span(merge_cause_, "push catalog", woken);
   for (auto& [target, tokens] : fired)
     caf::anon_send(target, api::catalog_fired{std::move(tokens), traced});
 }
@@ -290,31 +309,68 @@ void catalog_manager::note_services(const catalog::table_snapshot& before,
 }
 
 void catalog_manager::exchange() {
-  if (!table_snapshot_ || pauses_ || (unseen_.empty() && untold_.empty()))
+  if (!table_snapshot_ || pauses_
+      || (unseen_.empty() && untold_.empty() && unreported_.rows().empty()))
     return;
   pauses_ = true;
   reported_all_ = true;
   self_->delayed_send(self_, exchange_pause, exchange_instances{});
-  const auto of_unread_rows = std::exchange(cause_, {});
+  merge_unseen();
+  report_merged();
+  tell_services();
+}
+
+void catalog_manager::merge_unseen() {
+  if (!table_snapshot_ || unseen_.empty())
+    return;
   for (const auto& [key, cause] : std::exchange(unseen_, {})) {
-    note_cause(cause_, cause);
+    note_cause(merge_cause_, cause);
     const auto slot = node_.services.find(key.view());
     merger_of(key.space).see(key, slot ? slot->view() : nullptr);
   }
   merge({});
   merge_spaces();
-  report_merged_catalog(node_);
-  cause_ = of_unread_rows;
+}
+
+void catalog_manager::on_merge_request(const merge_request& m) {
+  if (!m.until_merged) {
+    merge_unseen();
+    until_merged_.clear();
+  } else if (!unseen_.empty()) {
+    if (until_merged_.empty())
+      self_->send(self_, merge_request{});
+    until_merged_.push_back(m.until_merged);
+  }
+}
+
+void catalog_manager::when_services_show(std::function<void()> work) {
+  if (untold_.size() <= awaited_services_max)
+    tell_services();
+  if (const auto until_shown = until_shown_.lock())
+    until_shown->add(std::move(work));
+  else
+    work();
+}
+
+void catalog_manager::tell_services() {
+  deferred_ptr until_shown;
+  if (!untold_.empty() && untold_.size() <= awaited_services_max) {
+    until_shown = std::make_shared<deferred>();
+    // Waiting for the latest updates includes waiting for the earlier ones.
+    if (const auto earlier = until_shown_.lock())
+      earlier->add([until_shown] {});
+    until_shown_ = until_shown;
+  }
   for (const auto& [key, cause] : std::exchange(untold_, {}))
-    tell_service(key, cause);
+    tell_service(key, {cause, until_shown});
 }
 
 /// A service actor that is started or restarted reads the catalog itself.
 void catalog_manager::tell_service(const service_key& key,
-                                   const trace_context& cause) {
+                                   catalog_changed news) {
   const auto spaces = node_.namespaces();
   if (!spaces) {
-    untold_.emplace(key, cause);
+    untold_.emplace(key, news.cause);
     reported_all_ = false;
     return;
   }
@@ -323,11 +379,9 @@ void catalog_manager::tell_service(const service_key& key,
       ->request(spaces, node_.naming.request_timeout,
                 api::open_service{{}, key})
       .then(
-          [this, cause](const api::service_opened& opened) {
+          [this, news = std::move(news)](const api::service_opened& opened) {
             if (const auto to = opened.slot->actor())
-              caf::anon_send(
-                  to, model::event{
-                          meta_partition, {}, model::row_changed{}, cause});
+              caf::anon_send(caf::actor_cast<caf::actor>(to), news);
             --telling_;
             tell_if_ready();
           },
@@ -355,6 +409,7 @@ void catalog_manager::tick() {
     return;
   merge({});
   merge_spaces();
+  exchange();
   const auto replica = node_.replica(meta_partition);
   if (!replica || table_snapshot_->sessions().empty()) {
     timers_ = {};
@@ -391,7 +446,9 @@ manager_actor::behavior_type run_catalog_manager(
   return {
       [&s](const model::event& e) { s.on_event(e); },
       [&s](const api::change_catalog& m) {
-        return s.rows().change(m.meta, m.command);
+        return s.rows().change(m.meta, m.command, [&s](auto respond) {
+          s.when_services_show(std::move(respond));
+        });
       },
       [&s](const api::catch_up_catalog&) { return s.rows().catch_up(); },
       [&s](const api::watch_catalog& m) { return s.watch(m); },
@@ -399,8 +456,9 @@ manager_actor::behavior_type run_catalog_manager(
       [&s](const follower_tick& m) { s.rows().on_turn(m); },
       [&s](const service_view_event& m) { s.on_service_update(m); },
       [&s](exchange_instances) { s.end_pause(); },
+      [&s](const merge_request& m) { s.on_merge_request(m); },
       [&s](merge_views) {
-        s.end_pause();
+        s.merge_unseen();
         return api::done{};
       },
       [&s](look_at_sessions) { s.tick(); },
@@ -408,7 +466,8 @@ manager_actor::behavior_type run_catalog_manager(
 }
 
 /// A catalog actor that is still starting reads all services itself.
-void send(const node_context& node, service_view_event news) {
+template <class Message>
+void send(const node_context& node, Message news) {
   if (!node.catalog_manager)
     return;
   if (const auto table_actor = node.catalog_manager())
@@ -423,8 +482,24 @@ api::catalog_manager_actor spawn_catalog_manager(caf::actor_system& system,
   return system.spawn(run_catalog_manager, &node);
 }
 
+bool has_catalog(const node_context& node, std::string_view space) {
+  const auto& rules = node.naming;
+  return rules.catalog_shows_services
+         && (space == public_namespace
+             || std::ranges::any_of(rules.catalog_spaces, [&](const auto& one) {
+                  return one == "*" || one == space;
+                }));
+}
+
+void when_merged(const node_context& node,
+                 std::move_only_function<void()> work) {
+  auto until_merged = std::make_shared<deferred>();
+  until_merged->add(std::move(work));
+  send(node, merge_request{std::move(until_merged)});
+}
+
 api::catalog_ptr catalog_of(const node_context& node, std::string_view space) {
-  if (!has_catalog(node.naming, space))
+  if (!has_catalog(node, space))
     return nullptr;
   if (const auto all = node.space_catalogs.load())
     if (const auto found = all->find(space); found != all->end())
@@ -434,8 +509,8 @@ api::catalog_ptr catalog_of(const node_context& node, std::string_view space) {
 
 void tell_catalog(const node_context& node, const service_key& key,
                   const trace_context& cause) {
-  if (has_catalog(node.naming, key.space))
-    send(node, {key, true, cause});
+  if (has_catalog(node, key.space))
+    send(node, service_view_event{key, true, cause});
 }
 
 } // namespace muster::runtime

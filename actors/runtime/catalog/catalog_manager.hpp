@@ -1,9 +1,12 @@
 #pragma once
 
+#include <functional>
+
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/fwd.hpp>
 
 #include "actors/api/catalog.hpp"
+#include "actors/runtime/base/deferred.hpp"
 
 namespace muster::runtime {
 
@@ -24,9 +27,25 @@ void tell_catalog(const node_context& node, const service_key& key,
 /// merged catalog contains all views that were reported before.
 struct merge_views {};
 
+/// Whether the catalog lists the instances of this namespace's services.
+bool has_catalog(const node_context& node, std::string_view space);
+
+/// Calls `work`, on any thread, when the merged catalog contains all views that
+/// the caller has reported.
+void when_merged(const node_context& node,
+                 std::move_only_function<void()> work);
+
+/// Tells a service to read its instances in the catalog. The service keeps
+/// `until_shown` until it has published them.
+struct catalog_changed {
+  trace_context cause;
+  deferred_ptr until_shown;
+};
+
 /// Implements `api::node::catalog_of`. It can be called from any thread.
 api::catalog_ptr catalog_of(const node_context& node, std::string_view space);
 
 } // namespace muster::runtime
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::merge_views)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::catalog_changed)

@@ -34,7 +34,7 @@ using impl_actor = api::service_actor::extend<
     caf::replies_to<distro_orders>::with<api::done>, caf::reacts_to<flush_view>,
     caf::reacts_to<service_tick>, caf::reacts_to<push_view>,
     caf::reacts_to<push_more>, caf::reacts_to<reload_stored>,
-    caf::reacts_to<retired_long_enough>>;
+    caf::reacts_to<retired_long_enough>, caf::reacts_to<catalog_changed>>;
 
 /// Ticks closer together than this are merged into one.
 constexpr milliseconds service_tick_min{500};
@@ -60,6 +60,7 @@ public:
   }
 
   void on_event(const model::event& e);
+  void on_catalog(const catalog_changed& m);
   void on_down(const caf::down_msg& m);
   void flush();
   void tick(const service_tick& m);
@@ -78,6 +79,12 @@ private:
   struct owed_answer {
     reply to;
     answer value;
+    /// A client's change must also be visible in Consul's API and in DNS.
+    bool awaits_catalog = true;
+
+    void deliver() {
+      std::visit([this](auto& each) { to.deliver(std::move(each)); }, value);
+    }
   };
   struct shown_later {
     model::outcome outcome;
@@ -144,13 +151,15 @@ private:
 
   /// The answer goes out with the next view, or at once if there is none due.
   template <class T>
-  void answer_shown(reply to, T value) {
+  void answer_shown(reply to, T value, bool awaits_catalog = true) {
+    owed_answer owed{std::move(to), std::move(value), awaits_catalog};
     if (core_.dirty())
-      owed_.push_back({std::move(to), std::move(value)});
+      owed_.push_back(std::move(owed));
     else
-      to.deliver(std::move(value));
+      deliver(std::move(owed));
     changed();
   }
+  void deliver(owed_answer owed);
 
   void changed();
   void schedule();
@@ -184,6 +193,7 @@ private:
 
   /// Answers that go out with the next view.
   std::vector<owed_answer> owed_;
+  std::vector<deferred_ptr> until_shown_;
   bool flush_sent_ = false;
   bool push_armed_ = false;
   /// What the parent was told about hosts.
@@ -289,7 +299,8 @@ void service::handle(const api::beat_instance& m, reply to) {
   if (!beat)
     to.fail(beat.error());
   else
-    answer_shown(std::move(to), api::beat_answer{beat->known, beat->interval});
+    answer_shown(std::move(to), api::beat_answer{beat->known, beat->interval},
+                 core_.dirty());
 }
 
 void service::handle(const api::change_service& m, reply to) {
@@ -366,10 +377,19 @@ void service::flush() {
       push_cause_ = view_cause_;
   }
   view_cause_ = own_cause_ = {};
-  for (auto& o : std::exchange(owed_, {}))
-    std::visit([&](auto& value) { o.to.deliver(std::move(value)); }, o.value);
+  for (auto& owed : std::exchange(owed_, {}))
+    deliver(std::move(owed));
+  until_shown_.clear();
   tell_presence();
   schedule();
+}
+
+void service::deliver(owed_answer owed) {
+  if (owed.awaits_catalog && has_catalog(parts_.node, core_.key().space))
+    when_merged(parts_.node,
+                [owed = std::move(owed)]() mutable { owed.deliver(); });
+  else
+    owed.deliver();
 }
 
 void service::tell_presence() {
@@ -432,6 +452,7 @@ void service::call(node_id node, M m, distro::client_call call, reply to) {
   call.service = core_.key();
   call.revision = core_.revision_of(m.client_id);
   m.here = true;
+  const bool is_registration = !call.instances.empty();
   auto owed = share(std::move(to));
   const auto do_here = [this, m, owed] { take<Answer>(m, std::move(*owed)); };
   const auto distro = share_->actor();
@@ -443,14 +464,15 @@ void service::call(node_id node, M m, distro::client_call call, reply to) {
       ->request(distro, rules_.request_timeout,
                 call_elsewhere{node, std::move(call), m.meta.trace})
       .then(
-          [this, owed, do_here](const distro::call_answer& a) {
+          [=, this](const distro::call_answer& a) {
             const auto code = a.failure.code;
             if (code == errc::unavailable || code == errc::unknown)
               do_here();
             else if (code != errc::ok)
               owed->fail(a.failure);
             else if constexpr (std::is_same_v<Answer, api::beat_answer>)
-              answer_shown(std::move(*owed), Answer{a.known, a.interval});
+              answer_shown(std::move(*owed), Answer{a.known, a.interval},
+                           is_registration);
             else
               answer_shown(std::move(*owed), Answer{});
           },
@@ -476,7 +498,7 @@ void service::handle(const distro_orders& m, reply to) {
       break;
     }
   }
-  answer_shown(std::move(to), api::done{});
+  answer_shown(std::move(to), api::done{}, false);
 }
 
 /// The view shows it already: a distro that is just starting reads it there.
@@ -499,18 +521,22 @@ bool service::follows_events() const {
   return tables && tables.address() == read_from_;
 }
 
+void service::on_catalog(const catalog_changed& m) {
+  if (retired_)
+    return open_successor(parts_.node, core_.key());
+  if (!loaded_)
+    return;
+  follow_catalog(parts_.node, in_catalog_, core_);
+  if (core_.dirty() && m.cause.is_sampled())
+    view_cause_ = m.cause;
+  if (core_.dirty() && m.until_shown)
+    until_shown_.push_back(m.until_shown);
+  changed();
+}
+
 void service::on_event(const model::event& e) {
   if (retired_)
     return open_successor(parts_.node, core_.key());
-  if (std::holds_alternative<model::row_changed>(e.what)) {
-    if (loaded_) {
-      follow_catalog(parts_.node, in_catalog_, core_);
-      if (e.trace.is_sampled() && core_.dirty())
-        view_cause_ = e.trace;
-      changed();
-    }
-    return;
-  }
   if (e.index <= read_index_)
     return;
   if (e.trace.is_sampled())
@@ -759,6 +785,7 @@ run_service(impl_actor::stateful_pointer<holder<service>> self,
       [&s](const api::unwatch_service& m) { return s.accept<done>(m); },
       [&s](const api::count_watchers&) { return s.watchers(); },
       [&s](const model::event& e) { s.on_event(e); },
+      [&s](const catalog_changed& m) { s.on_catalog(m); },
       [&s](flush_view) { s.flush(); },
       [&s](const service_tick& m) { s.tick(m); },
       [&s](push_view) { s.push(); },

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace muster::runtime {
+
+/// Work that runs when the last owner lets go, on that owner's thread. Actors
+/// pass it along with a message and keep it until they have acted on that. An
+/// actor that dies also lets go, so nothing waits for it.
+class deferred {
+public:
+  deferred() = default;
+  deferred(const deferred&) = delete;
+  deferred& operator=(const deferred&) = delete;
+  ~deferred() {
+    for (auto& each : work_)
+      each();
+  }
+
+  /// Only the actor that created this object may call it.
+  void add(std::move_only_function<void()> work) {
+    work_.push_back(std::move(work));
+  }
+
+private:
+  std::vector<std::move_only_function<void()>> work_;
+};
+
+using deferred_ptr = std::shared_ptr<deferred>;
+
+} // namespace muster::runtime
