@@ -133,7 +133,7 @@ def failing_commands_are_found() -> None:
                              ("false | true", None), ("echo one two", ["one"]),
                              ("echo one two", ["... three"]), ("echo /etc/muster", None)):
             try:
-                terminal.run(Command(1, text, output), timeout_s=0)
+                terminal.run(Command(1, text, output))
             except AssertionError as problem:
                 assert str(problem).startswith("line 1: "), problem
             else:

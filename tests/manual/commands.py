@@ -27,9 +27,9 @@ START = "tools/run"
 # The commands run unchanged, so they need the default ports. A local cluster uses steps of 10.
 PORTS = [port + 10 * node for port in (8080, 8081, 8500, 8600, 8848, 9090, 9848, 9849)
          for node in range(3)]
-# Only these commands are repeated while their output differs: a change takes a moment to reach
-# other nodes and other APIs.
-READS = re.compile(r"dig |curl (?!.*-[dXF]\b)|\S*musterctl .*\b(get|list|history)\b", re.DOTALL)
+# A page tells its reader to wait with this command. A busy machine can need longer, so the test
+# repeats the next command instead, until its output is right.
+WAIT = re.compile(r"sleep \d+\s*(#.*)?")
 # A forgotten marker must not let a test change the host, or reach another one.
 LEAVES_SANDBOX = re.compile(r"\b(sudo|apt|apt-get|dpkg|systemctl|runuser)\b|/(etc|usr|var)/"
                             r"|(?<![\d.])(?!127\.)\d+(\.\d+){3}|://(?!127\.|localhost)")
@@ -101,6 +101,7 @@ class Terminal(contextlib.ExitStack):
         super().__init__()
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory()))
         self.server: subprocess.Popen[bytes] | None = None
+        self.is_told_to_wait = False
         self.callback(self.stop_server)
         logs = Path(os.environ.get("MUSTER_TEST_LOGS", ROOT / "build/test-logs"))
         logs.mkdir(parents=True, exist_ok=True)
@@ -160,7 +161,7 @@ class Terminal(contextlib.ExitStack):
             return f"its output is not what the page shows: {actual}"
         return ""
 
-    def run(self, command: Command, timeout_s: float = TIMEOUT_S) -> None:
+    def run(self, command: Command) -> None:
         """A page that starts no server gets that of a plain `tools/run`."""
         assert not LEAVES_SANDBOX.search(command.text), (
             f"line {command.line}: {command.text}: it names a system path, a system tool or "
@@ -168,8 +169,12 @@ class Terminal(contextlib.ExitStack):
         if command.text.split()[0] == START:
             self.start_server(command.text)
             return
+        if WAIT.fullmatch(command.text):
+            self.is_told_to_wait = True
+            return
         if not self.server:
             self.start_server(START)
+        patience_s, self.is_told_to_wait = TIMEOUT_S if self.is_told_to_wait else 0, False
         problem = ""
 
         def succeeds() -> bool:
@@ -177,5 +182,5 @@ class Terminal(contextlib.ExitStack):
             problem = self._problem_with(command)
             return not problem
         with contextlib.suppress(AssertionError):
-            wait_until(succeeds, timeout_s if READS.match(command.text) else 0, "success", 0.1)
+            wait_until(succeeds, patience_s, "success", 0.1)
         assert not problem, f"line {command.line}: {command.text}: {problem}"
