@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "actors/core/base/crc32c.hpp"
+#include "actors/core/model/table.hpp"
+#include "muster/record.pb.h"
 
 namespace muster::compare {
 
@@ -13,6 +15,21 @@ namespace {
 void put_length(char* to, std::size_t length) {
   for (std::size_t i = 0; i < 4; ++i)
     to[i] = static_cast<char>(length >> (8 * i));
+}
+
+/// Returns what all versions store alike in a row of remembered responses. Such
+/// rows outlast a rolling upgrade, and their messages, reasons and data can
+/// contain the wording of the version that wrote them.
+std::string without_texts(std::string_view key, std::string_view value) {
+  static const auto of_responses = key_codec::encode(std::uint64_t{1});
+  pb::DedupeRecord record;
+  if (!key.starts_with(of_responses)
+      || !record.ParseFromArray(value.data(), static_cast<int>(value.size())))
+    return std::string(value);
+  record.clear_message();
+  record.clear_reason();
+  record.clear_data();
+  return record.SerializeAsString();
 }
 
 } // namespace
@@ -43,9 +60,10 @@ result<bool> tables_adder::go_on(std::size_t bytes_max) {
           all = false;
           return false;
         }
-        // These rows hold error texts, which differ between versions. They
-        // outlast a rolling upgrade, so only their keys are compared.
-        add(table, key, table == table_id::dedupe ? std::string_view{} : value);
+        if (table == table_id::dedupe)
+          add(table, key, without_texts(key, value));
+        else
+          add(table, key, value);
         last.table = table;
         last.key = key;
         return true;

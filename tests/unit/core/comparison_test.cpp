@@ -9,6 +9,8 @@
 
 #include "actors/core/compare/comparison.hpp"
 #include "actors/core/compare/schedule.hpp"
+#include "actors/core/model/table.hpp"
+#include "muster/record.pb.h"
 
 using namespace muster;
 using namespace muster::compare;
@@ -271,9 +273,25 @@ TEST_CASE("tables' sum: any other row, or place of a byte, is seen") {
   }
 }
 
-TEST_CASE(
-    "tables' sum: the wording of a remembered response is no difference") {
-  const auto sum = add_up({{{table_id::dedupe, "a"}, "it is not there"}});
-  CHECK(add_up({{{table_id::dedupe, "a"}, "it does not exist"}}) == sum);
-  CHECK(add_up({{{table_id::dedupe, "b"}, "it is not there"}}) != sum);
+TEST_CASE("tables' sum: remembered responses may differ only in wording") {
+  const auto sum_with = [](const auto& change) {
+    pb::DedupeRecord record;
+    record.set_code(5);
+    record.set_index(7);
+    record.set_message("it is not there");
+    change(record);
+    const auto key = key_codec::encode(std::uint64_t{1}, std::uint64_t{2});
+    return add_up({{{table_id::dedupe, key}, record.SerializeAsString()}});
+  };
+  const auto sum = sum_with([](auto&) {});
+  CHECK(sum_with([](auto& r) { r.set_message("it does not exist"); }) == sum);
+  CHECK(sum_with([](auto& r) { r.set_reason(1); }) == sum);
+  CHECK(sum_with([](auto& r) { r.set_code(0); }) != sum);
+  CHECK(sum_with([](auto& r) { r.set_index(8); }) != sum);
+  CHECK(sum_with([](auto& r) { r.set_id(1); }) != sum);
+  CHECK(sum_with([](auto& r) { r.set_existed(true); }) != sum);
+
+  const auto slot = key_codec::encode(std::uint64_t{0}, std::uint64_t{7});
+  CHECK(add_up({{{table_id::dedupe, slot}, "a"}})
+        != add_up({{{table_id::dedupe, slot}, "b"}}));
 }
