@@ -10,6 +10,11 @@ add_custom_target(unit_tests)
 find_package(doctest REQUIRED)
 add_library(muster_test_main STATIC support/main.cpp)
 target_link_libraries(muster_test_main PUBLIC doctest::doctest)
+# Only this one line is compiled again in another clone.
+file(CONFIGURE OUTPUT source_folder.cpp @ONLY CONTENT [[
+namespace muster::test { extern const char* const source_folder = "@CMAKE_SOURCE_DIR@"; }
+]])
+target_sources(muster_test_main PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/source_folder.cpp")
 
 # What every run tries under the sanitizers: programs that need neither actors nor
 # front-ends, which take twice as long to build. Those and the simulation are for --long.

@@ -8,5 +8,3 @@ target_link_libraries(raft_sim PRIVATE muster_sim muster_options)
 add_executable(scaling_sim tool/scaling.cpp)
 target_link_libraries(scaling_sim PRIVATE muster_core muster_options)
 muster_test(sim_test DEPS muster_sim LABELS fast)
-target_compile_definitions(sim_test PRIVATE
-  MUSTER_SCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/scripts")

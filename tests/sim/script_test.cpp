@@ -9,6 +9,7 @@
 #include <string>
 
 #include "tests/sim/script/script.hpp"
+#include "tests/support/source_folder.hpp"
 
 using muster::sim::script::play;
 
@@ -16,7 +17,9 @@ namespace {
 
 std::set<std::filesystem::path> scripts() {
   std::set<std::filesystem::path> found;
-  for (const auto& f : std::filesystem::directory_iterator(MUSTER_SCRIPTS))
+  const std::filesystem::path root = muster::test::source_folder;
+  for (const auto& f :
+       std::filesystem::directory_iterator(root / "tests/sim/scripts"))
     if (f.path().extension() == ".txt")
       found.insert(f.path());
   return found;

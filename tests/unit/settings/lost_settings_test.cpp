@@ -13,12 +13,17 @@
 #include "actors/node/settings/source.hpp"
 #include "actors/node/settings/text_file.hpp"
 #include "actors/settings/values.hpp"
+#include "tests/support/source_folder.hpp"
 #include "tests/unit/settings/load_helper.hpp"
 #include "tests/unit/settings/temp_file.hpp"
 
 using namespace muster;
 
 namespace {
+
+std::string shipped_file() {
+  return std::string(test::source_folder) + "/conf/application.yml";
+}
 
 /// "error: " and its lines, or the warnings; the file is called `f`.
 std::string report_of(const std::string& text,
@@ -54,8 +59,7 @@ void check_warned(const std::string& report, std::string_view part) {
 /// The shipped file with its settings active, except for those whose value is
 /// only an example.
 std::string shipped_defaults(bool with_examples = false) {
-  const auto text =
-      source::read_text(MUSTER_SOURCE_DIR "/conf/application.yml").value();
+  const auto text = source::read_text(shipped_file()).value();
   std::string out;
   std::string prose;
   for (const auto line : values::split(text, '\n')) {
@@ -72,9 +76,7 @@ std::string shipped_defaults(bool with_examples = false) {
 } // namespace
 
 TEST_CASE("the shipped file sets nothing, and lists each obeyed setting") {
-  CHECK(source::read_file(MUSTER_SOURCE_DIR "/conf/application.yml")
-            .value()
-            .empty());
+  CHECK(source::read_file(shipped_file()).value().empty());
   const auto text = shipped_defaults(true);
   const auto written = source::parse_yaml(text, "f").value();
   CHECK(std::ssize(written) == std::ranges::count(text, '\n'));
