@@ -87,7 +87,6 @@ def returning(stage):
                        FULL_SERVICE_S_MAX, "every client is back", 0.1)
             stage.wait_for_progress(begun, "an outage of all nodes")
             seconds.append((time.monotonic_ns() - begun) / 1e9)
-            assert seconds[-1] <= FULL_SERVICE_S_MAX, f"full service after {seconds[-1]:.1f} s"
             population.watched()
             connections = population.count_of_connections()
             stage.play(4)

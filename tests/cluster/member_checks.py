@@ -17,7 +17,7 @@ from cluster.growing import READY_S, members, publish  # noqa: E402
 from cluster.joining import TOKEN, Site, expect_waiting, readiness, site  # noqa: E402
 from cluster.network import missing_for_namespaces  # noqa: E402
 from cluster.states import call, expect_warning, run_musterctl, status_of  # noqa: E402
-from support.checks import run_checks  # noqa: E402
+from support.checks import SkipError, run_checks  # noqa: E402
 from support.nacos_payload import fields  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
 
@@ -186,8 +186,14 @@ def tells_the_truth_about_absent_members() -> None:
         assert reason in components["cluster"]["message"], components
 
 
+def need_own_process_ids() -> None:
+    if subprocess.run([*OWN_PROCESS_IDS, "true"], capture_output=True, check=False).returncode:
+        raise SkipError("needs root, for PID namespaces")
+
+
 def nodes_with_equal_process_ids_form_a_cluster() -> None:
     """They also share this machine's MAC addresses, as some containers do."""
+    need_own_process_ids()
     with site("containers") as s:
         s.wrap = OWN_PROCESS_IDS
         for number in (1, 2):
@@ -198,6 +204,9 @@ def nodes_with_equal_process_ids_form_a_cluster() -> None:
 
 def nodes_without_ipv4_form_a_cluster() -> None:
     """Their network has no IPv4 address at all, and each node has the process ID 1."""
+    need_own_process_ids()
+    if missing_for_namespaces() or not Path("/proc/net/if_inet6").exists():
+        raise SkipError("needs root, and a kernel with IPv6")
     hosts = ["fd00::1", "fd00::2"]
     addresses = [f"[{host}]:8848" for host in hosts]
     setup = ["ip link set lo up", "ip -4 address flush dev lo",
@@ -224,22 +233,12 @@ def nodes_without_ipv4_form_a_cluster() -> None:
                    == "content", READY_S, node.log_tail, 0.2)
 
 
-def has_ipv6_namespaces() -> bool:
-    return not missing_for_namespaces() and Path("/proc/net/if_inet6").exists()
-
-
 def main() -> int:
-    checks = [a_clone_does_not_displace_the_member, a_clone_stays_refused_when_the_member_stops,
-              weaker_settings_need_consent, replaces_the_next_disk_as_soon_as_all_are_ready,
-              tells_the_truth_about_absent_members]
-    if subprocess.run([*OWN_PROCESS_IDS, "true"], check=False).returncode:
-        print("SKIP: equal process IDs need PID namespaces")
-        return run_checks(checks, skipped=2)
-    checks.append(nodes_with_equal_process_ids_form_a_cluster)
-    if not has_ipv6_namespaces():
-        print("SKIP: a network without IPv4 needs root, and a kernel with IPv6")
-        return run_checks(checks, skipped=1)
-    return run_checks([*checks, nodes_without_ipv4_form_a_cluster])
+    return run_checks([
+        a_clone_does_not_displace_the_member, a_clone_stays_refused_when_the_member_stops,
+        weaker_settings_need_consent, replaces_the_next_disk_as_soon_as_all_are_ready,
+        tells_the_truth_about_absent_members, nodes_with_equal_process_ids_form_a_cluster,
+        nodes_without_ipv4_form_a_cluster])
 
 
 if __name__ == "__main__":

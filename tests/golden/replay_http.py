@@ -30,12 +30,12 @@ sys.path.insert(0, str(HERE.parent))
 
 from golden import http2  # noqa: E402
 from support.archives import MULTIPART, multipart, unzipped, zipped  # noqa: E402
+from support.server import wait_until  # noqa: E402
 from support.stopping import CheckedServer  # noqa: E402
 
 CONTEXT = "/nacos"
 # Waits that the recorded server needed only because it applies writes late.
 SETTLE_MIN_MS = 5000
-HELD_PAUSE_S = 0.7
 TIMEOUT_S = 40
 MASK = "<volatile>"
 TRACKED = {
@@ -360,10 +360,15 @@ class Replay:
         else:
             self.check(held.line, held.answer, kept)
 
+    def held_by_server(self):
+        text = self.server("GET", "/metrics", {}, b"").body
+        return sum(map(float, re.findall(r"(?m)^muster_http_requests_held\S* (\S+)$", text)))
+
     def step(self, line, kept, waiting):
         if line.get("held"):
             waiting.append(Held(self.server, line, kept))
-            time.sleep(HELD_PAUSE_S)
+            wait_until(lambda: self.held_by_server() >= sum(each.is_alive() for each in waiting),
+                       TIMEOUT_S, "the server holds the long poll", 0.02)
         else:
             self.check(line, send(self.server, line, kept), kept)
         for held in [h for h in waiting

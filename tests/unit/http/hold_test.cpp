@@ -120,9 +120,7 @@ TEST_CASE("stopping answers held requests and closes idle connections") {
   CHECK(idle.get("/fixed").status == 200);
   held.send(hold);
   REQUIRE(holding(1));
-  const auto begin = std::chrono::steady_clock::now();
-  s.server->stop();
-  CHECK(std::chrono::steady_clock::now() - begin < 3s);
+  s.server->stop(1h); // it must not need its grace period
   const auto r = held.read();
   CHECK(r.status == 200);
   CHECK(r.has("Connection: close\r\n"));

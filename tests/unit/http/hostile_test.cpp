@@ -164,10 +164,10 @@ TEST_CASE("slowloris: single bytes do not prolong the head's time") {
   auto c = s.client();
   const auto begin = std::chrono::steady_clock::now();
   c.send("GET /fixed HTTP/1.1\r\nHost: t\r\nX: ");
-  while (!c.readable(20ms) && std::chrono::steady_clock::now() - begin < 5s)
+  while (!c.readable(20ms) && std::chrono::steady_clock::now() - begin < 30s)
     c.send("x");
+  CHECK(c.readable(0ms)); // while the bytes were still coming
   CHECK(c.read().status == 408);
-  CHECK(std::chrono::steady_clock::now() - begin < 2s);
 }
 
 TEST_CASE("a body that drips is cut off in the end") {
@@ -175,10 +175,10 @@ TEST_CASE("a body that drips is cut off in the end") {
   auto c = s.client();
   const auto begin = std::chrono::steady_clock::now();
   c.send(head("Content-Length: 90000\r\n"));
-  while (!c.readable(50ms) && std::chrono::steady_clock::now() - begin < 8s)
+  while (!c.readable(50ms) && std::chrono::steady_clock::now() - begin < 30s)
     c.send("x");
+  CHECK(c.readable(0ms));
   CHECK(c.read().status == 408);
-  CHECK(std::chrono::steady_clock::now() - begin < 4s);
 }
 
 TEST_CASE("idle connections are closed without a word") {

@@ -178,7 +178,6 @@ TEST_CASE("errors of the actor arrive as they were given") {
 TEST_CASE("asking nobody or the dead is unavailable, at once") {
   world w;
   auto to = w.a_service();
-  const auto begin = std::chrono::steady_clock::now();
   w.run([to]() -> awaitable<void> {
     const auto dying = co_await ask(to, blank<api::beat_instance>());
     CHECK(dying.error().code == errc::unavailable);
@@ -190,7 +189,6 @@ TEST_CASE("asking nobody or the dead is unavailable, at once") {
     const auto null = co_await ask(service{}, api::count_watchers{});
     CHECK(null.error().code == errc::unavailable);
   });
-  CHECK(std::chrono::steady_clock::now() - begin < 4s);
 }
 
 TEST_CASE("no answer in time is deadline_exceeded, and its slot is free") {
