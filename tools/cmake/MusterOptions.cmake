@@ -5,6 +5,8 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
 set(MUSTER_SANITIZE "" CACHE STRING "address (with undefined), thread or empty")
+# A newer compiler's warnings must not stop a user's build.
+option(MUSTER_WERROR "Treat warnings as errors, as sanitizer builds always do" OFF)
 
 find_program(MUSTER_CCACHE ccache)
 if(MUSTER_CCACHE)
@@ -19,7 +21,10 @@ endif()
 
 add_library(muster_options INTERFACE)
 target_compile_options(muster_options INTERFACE
-  -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wnon-virtual-dtor -Werror)
+  -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wnon-virtual-dtor)
+if(MUSTER_WERROR OR MUSTER_SANITIZE)
+  target_compile_options(muster_options INTERFACE -Werror)
+endif()
 target_include_directories(muster_options INTERFACE ${CMAKE_SOURCE_DIR})
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-fpch-preprocess -fno-semantic-interposition)

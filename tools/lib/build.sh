@@ -12,12 +12,16 @@ build() {
 
 _configure_and_build() {
   local preset=$1 folder="$ROOT/build/$1"
+  local -a options=()
   shift
+  [ "${MUSTER_WERROR:-}" != 1 ] || options=(-DMUSTER_WERROR=ON)
   # CMake cannot switch a folder to the compiler of a changed preset.
   if ! cmp -s "$ROOT/CMakePresets.json" "$folder/presets.json"; then
     say "configuring build/$preset"
-    (cd "$ROOT" && cmake --fresh --preset "$preset") || return
+    (cd "$ROOT" && cmake --fresh --preset "$preset" "${options[@]}") || return
     cp "$ROOT/CMakePresets.json" "$folder/presets.json"
+  elif [ ${#options[@]} != 0 ] && ! grep -qx MUSTER_WERROR:BOOL=ON "$folder/CMakeCache.txt"; then
+    cmake "${options[@]}" "$folder" || return
   fi
   ninja -C "$folder" -j "$(nproc)" "$@"
 }
