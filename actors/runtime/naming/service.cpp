@@ -19,6 +19,7 @@
 #include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/naming/distro.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
+#include "actors/runtime/naming/owed_answer.hpp"
 #include "actors/runtime/naming/service_steps.hpp"
 #include "actors/runtime/naming/service_watchers.hpp"
 #include "actors/runtime/naming/shared_id.hpp"
@@ -75,17 +76,6 @@ public:
   std::size_t watchers() const { return watchers_.size(); }
 
 private:
-  using answer = std::variant<api::done, api::beat_answer, model::outcome>;
-  struct owed_answer {
-    reply to;
-    answer value;
-    /// A client's change must also be visible in Consul's API and in DNS.
-    bool awaits_catalog = true;
-
-    void deliver() {
-      std::visit([this](auto& each) { to.deliver(std::move(each)); }, value);
-    }
-  };
   struct shown_later {
     model::outcome outcome;
     reply to;
@@ -156,10 +146,9 @@ private:
     if (core_.dirty())
       owed_.push_back(std::move(owed));
     else
-      deliver(std::move(owed));
+      deliver_when_visible(parts_.node, core_.key(), std::move(owed));
     changed();
   }
-  void deliver(owed_answer owed);
 
   void changed();
   void schedule();
@@ -378,18 +367,10 @@ void service::flush() {
   }
   view_cause_ = own_cause_ = {};
   for (auto& owed : std::exchange(owed_, {}))
-    deliver(std::move(owed));
+    deliver_when_visible(parts_.node, core_.key(), std::move(owed));
   until_shown_.clear();
   tell_presence();
   schedule();
-}
-
-void service::deliver(owed_answer owed) {
-  if (owed.awaits_catalog && has_catalog(parts_.node, core_.key().space))
-    when_merged(parts_.node,
-                [owed = std::move(owed)]() mutable { owed.deliver(); });
-  else
-    owed.deliver();
 }
 
 void service::tell_presence() {

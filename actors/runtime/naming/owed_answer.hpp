@@ -1,0 +1,33 @@
+#pragma once
+
+#include <utility>
+#include <variant>
+
+#include "actors/api/actors.hpp"
+#include "actors/runtime/base/reply.hpp"
+#include "actors/runtime/catalog/catalog_manager.hpp"
+
+namespace muster::runtime {
+
+/// A service's response that waits until readers can see the change.
+struct owed_answer {
+  reply to;
+  std::variant<api::done, api::beat_answer, model::outcome> value;
+  /// A client's change must also be visible in Consul's API and in DNS.
+  bool awaits_catalog = true;
+
+  void deliver() {
+    std::visit([this](auto& each) { to.deliver(std::move(each)); }, value);
+  }
+};
+
+/// Call this after the service has published its view.
+inline void deliver_when_visible(const node_context& node,
+                                 const service_key& key, owed_answer owed) {
+  if (owed.awaits_catalog && has_catalog(node, key.space))
+    when_merged(node, [owed = std::move(owed)]() mutable { owed.deliver(); });
+  else
+    owed.deliver();
+}
+
+} // namespace muster::runtime
