@@ -10,6 +10,7 @@
 #include <pqxx/except>
 #include <pqxx/nontransaction>
 #include <pqxx/result>
+#include <pqxx/version>
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -141,12 +142,13 @@ std::unique_ptr<pqxx::connection> connect(const std::string& options,
     return translated(
         [&] { return std::make_unique<pqxx::connection>(options); });
   });
-  // Deprecated because libpqxx 7 never reconnects, but version 6 does by
-  // default.
+#if PQXX_VERSION_MAJOR < 7
+  // Later versions never reconnect, but this one does by default.
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
   out->inhibit_reactivation(true);
 #pragma GCC diagnostic pop
+#endif
   return out;
 }
 

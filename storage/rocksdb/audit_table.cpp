@@ -78,6 +78,7 @@ rocksdb::Options options_of(rocksdb::Env* environment) {
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = rocksdb::NewLRUCache(mib, 0);
   table.cache_index_and_filter_blocks = true;
+  table.format_version = 5; // RocksDB 7 cannot read the default of RocksDB 9
   rocksdb::Options options;
   options.env = environment;
   options.create_if_missing = true;

@@ -9,6 +9,7 @@
 #include <rocksdb/compaction_filter.h>
 #include <rocksdb/env.h>
 #include <rocksdb/table_properties.h>
+#include <rocksdb/version.h>
 
 #include "storage/rocksdb/log_store.hpp"
 #include "storage/rocksdb/wal_file_system.hpp"
@@ -164,7 +165,11 @@ private:
     // hours later.
     auto status = db.DisableFileDeletions();
     if (status.ok())
+#if ROCKSDB_MAJOR < 9
       status = db.EnableFileDeletions(/*force=*/false);
+#else
+      status = db.EnableFileDeletions();
+#endif
     if (status.ok())
       status = db.GetEnv()->GetChildren(db.GetName(), &names);
     if (!status.ok())
