@@ -60,6 +60,9 @@ TEST_CASE("what operators do to a minority changes nothing for the majority") {
   CHECK(sum.mistakes > 300);
   CHECK(sum.diverged > 200);
   CHECK(sum.rebuilt > 300);
+  // Here a member leaves with an entry that the others commit afterwards.
+  const std::uint64_t rare = 20'261'233'027;
+  CHECK(run(rare, 60'000, mistakes(rare)).violation == "");
 }
 
 TEST_CASE("writes return after each adversary") {

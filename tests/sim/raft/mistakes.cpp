@@ -62,13 +62,15 @@ void world::take_away() {
   const auto count = chance_.between(1, (ids_.size() - 1) / 2);
   while (m.who.size() < count)
     m.who.insert(chance_.pick(ids_));
+  m.goal = checker_.committed();
   for (const auto id : m.who) {
     auto& n = nodes_.at(id);
     if (n.core || n.gone)
       crash(n);
     n.down_until = never;
+    // The others can still commit the rest of its log.
+    m.goal = std::max(m.goal, disks_.at(id).load().last);
   }
-  m.goal = checker_.committed();
   ++report_.mistakes;
 }
 
@@ -116,9 +118,9 @@ void world::settle() {
 /// And they have committed something meanwhile: else the others' logs may
 /// follow from theirs.
 bool world::others_agree() {
-  if (checker_.committed() == mistake_.goal) {
+  if (checker_.committed() <= mistake_.goal) {
     auto* leader = some_leader();
-    if (leader && leader->core->last().index == mistake_.goal
+    if (leader && leader->core->last().index <= mistake_.goal
         && take_command(*leader))
       drain(*leader);
     return false;
