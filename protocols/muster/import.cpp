@@ -161,8 +161,9 @@ awaitable<result<pb::ImportAnswer>> import_batch(api::node& node,
                                        fine.error().message);
   }
   const common::asker by{node, meta};
-  auto* const send = batch.dry_run() ? &compare_all : &propose_all;
-  const auto done = co_await send(by, all);
+  // GCC 14 crashes if a pointer to these functions is kept in this coroutine.
+  auto sending = batch.dry_run() ? compare_all(by, all) : propose_all(by, all);
+  const auto done = co_await std::move(sending);
   if (!done)
     co_return std::unexpected(done.error());
   co_return answer;

@@ -11,12 +11,13 @@ find_package(RocksDB REQUIRED)
 find_package(gRPC REQUIRED)
 muster_link_statically("^(gRPC|absl)::|^(upb|address_sorting)$")
 # Debian's gRPC finds RE2 by pkg-config, whose flags say -pthread. All it does is
-# to define _REENTRANT, and then GCC refuses the precompiled headers.
+# to define _REENTRANT, and then GCC refuses the precompiled headers. The same goes
+# for NOMINMAX, which Debian 13 adds and only Windows needs.
 foreach(target re2::re2 gRPC::grpc++ gRPC::grpc gRPC::gpr)
   if(TARGET ${target})
     get_target_property(flags ${target} INTERFACE_COMPILE_OPTIONS)
     if(flags)
-      list(REMOVE_ITEM flags -pthread)
+      list(REMOVE_ITEM flags -pthread -DNOMINMAX)
       set_target_properties(${target} PROPERTIES
         INTERFACE_COMPILE_OPTIONS "${flags}")
     endif()

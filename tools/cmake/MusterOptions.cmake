@@ -41,6 +41,16 @@ else()
   set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
 
+# Options for code that is optimized less than the precompiled headers. On x86-64, -O2 of
+# GCC 13 and later implies two options that must be the same in a header and its users.
+set(MUSTER_O1 -O1)
+set(MUSTER_OG -Og)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13
+    AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  list(APPEND MUSTER_O1 -munroll-only-small-loops -mvzeroupper)
+  list(APPEND MUSTER_OG -munroll-only-small-loops -mvzeroupper)
+endif()
+
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
@@ -86,5 +96,5 @@ endmacro()
 # operator, or while it waits for another server. It does not suit actors/node: the glue
 # there is on request paths, and the linker prefers its copies of inline functions.
 macro(muster_optimize_less)
-  add_compile_options($<$<CONFIG:Release>:-O1>)
+  add_compile_options("$<$<CONFIG:Release>:${MUSTER_O1}>")
 endmacro()

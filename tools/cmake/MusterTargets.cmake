@@ -103,7 +103,7 @@ function(muster_test name)
   set_source_files_properties(${units} PROPERTIES
     COMPILE_OPTIONS $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
   # Test code takes longer to optimize than to run. The code under test stays optimized.
-  target_compile_options(${name} PRIVATE "$<$<CONFIG:Release>:-Og;-g0>")
+  target_compile_options(${name} PRIVATE "$<$<CONFIG:Release>:${MUSTER_OG};-g0>")
   if(MUSTER_COMPUTES)
     target_compile_options(${name} PRIVATE ${MUSTER_BYTE_CHECKS})
     set(MUSTER_COMPUTES OFF)

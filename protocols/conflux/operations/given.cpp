@@ -37,7 +37,7 @@ joined(std::initializer_list<std::string_view> parts) {
 }
 
 /// Quotes a client's text for a message.
-std::string quoted(std::string_view word) {
+std::string in_quotes(std::string_view word) {
   return joined({"\"", to_utf8(word.substr(0, 64)), "\""});
 }
 
@@ -79,12 +79,12 @@ public:
     if (found == nullptr)
       return {};
     if (found->is_structured())
-      refuse(quoted(name) + " must be a string");
+      refuse(in_quotes(name) + " must be a string");
     auto out = found->is_string() ? std::string(found->get_string())
                                   : json::serialize(*found);
     if (out.size() > text_bytes_max)
-      refuse(quoted(name) + " is longer than " + std::to_string(text_bytes_max)
-             + " bytes");
+      refuse(in_quotes(name) + " is longer than "
+             + std::to_string(text_bytes_max) + " bytes");
     return out;
   }
 
@@ -97,7 +97,7 @@ public:
     const auto out = whole_number<std::int64_t>(*found);
     if (out && *out >= least && *out <= most)
       return out;
-    refuse(quoted(name) + " must be a whole number from "
+    refuse(in_quotes(name) + " must be a whole number from "
            + std::to_string(least)
            + (most == any_number ? "" : " to " + std::to_string(most)));
     return std::nullopt;
@@ -114,7 +114,7 @@ public:
       return std::nullopt;
     const auto word = lower(text(of, name));
     if (!is_among(word, "true 1 yes false 0 no"))
-      refuse(quoted(name) + " must be true or false");
+      refuse(in_quotes(name) + " must be true or false");
     return is_among(word, "true 1 yes");
   }
 
@@ -129,7 +129,7 @@ public:
     }
     for (const auto& one : from->get_object())
       if (!known.empty() && !is_among(one.key(), known))
-        refuse(joined({name, " has no field ", quoted(one.key()),
+        refuse(joined({name, " has no field ", in_quotes(one.key()),
                        "; allowed fields: ", known}));
     return from->get_object();
   }
@@ -188,7 +188,7 @@ std::string read_bytes(reader& in, const json::object& all) {
     return std::string(found->get_string());
   if (encoding != "base64")
     in.refuse("\"content_encoding\" must be text or base64, not "
-              + quoted(encoding));
+              + in_quotes(encoding));
   auto bytes = from_base64(found->get_string());
   if (!bytes)
     in.refuse("\"content\" is not base64");
@@ -298,7 +298,7 @@ void read_strategy(reader& in, const json::object& all,
       in.refuse("a stable release applies to all clients and cannot have "
                 "\"canary_labels\"");
   } else if (!type.empty()) {
-    in.refuse("the strategy must be stable or canary, not " + quoted(type));
+    in.refuse("the strategy must be stable or canary, not " + in_quotes(type));
   }
 }
 
@@ -324,7 +324,7 @@ result<void> check_words(const json::object& all, std::string_view known) {
     if (!one.value().is_null() && !is_among(word, always)
         && !is_among(is_label ? label_front : word, known))
       return fail(errc::invalid_argument,
-                  "this request does not accept " + quoted(word));
+                  "this request does not accept " + in_quotes(word));
   }
   return {};
 }
@@ -347,13 +347,13 @@ result<void> check_name(const pb::Name& name, bool is_whole) {
        {"name", name.name()}}};
   for (const auto& [word, part] : parts) {
     if (part.empty() && is_whole)
-      return fail(errc::invalid_argument, quoted(word) + " is missing");
+      return fail(errc::invalid_argument, in_quotes(word) + " is missing");
     const auto most = word == "name" ? name_bytes_max : std::size_t{128};
     if (!part.empty() && !is_plain_name(part, most))
       return fail(errc::invalid_argument,
-                  quoted(word) + " must be at most " + std::to_string(most)
+                  in_quotes(word) + " must be at most " + std::to_string(most)
                       + " letters, digits, '_', '-' and '.', but is "
-                      + quoted(part));
+                      + in_quotes(part));
   }
   if (name.env().contains('.'))
     return fail(errc::invalid_argument, "\"env\" must not contain a dot");
@@ -371,7 +371,7 @@ result<pb::Name> name_parts(const json::object& all) {
         if (auto one = in.text(*from, name); found.empty())
           found = std::move(one);
         else if (!one.empty() && one != found)
-          in.refuse(quoted(word) + " is given twice with different values");
+          in.refuse(in_quotes(word) + " is given twice with different values");
     return found;
   };
   pb::Name out;
@@ -407,7 +407,7 @@ result<std::uint64_t> proposal_id(const json::object& all) {
     word.erase(0, 5);
   const auto id = whole_number<std::int64_t>(json::value(word)).value_or(0);
   if (id <= 0)
-    in.refuse("invalid proposal ID " + quoted(in.text(all, "id"))
+    in.refuse("invalid proposal ID " + in_quotes(in.text(all, "id"))
               + ": expected an ID such as prop-7");
   return in.finish(static_cast<std::uint64_t>(id));
 }
@@ -495,7 +495,7 @@ result<pb::Change::Act> publish(const json::object& all) {
     plan.set_version(version);
     for (const auto* word : {"validate_only", "encryption"})
       if (const auto* found = member(all, word); found && *found != false)
-        in.refuse(quoted(word) + " can only be used with \"content\"");
+        in.refuse(in_quotes(word) + " can only be used with \"content\"");
   }
   read_strategy(in, all, plan);
   plan.set_make_default_after_mins(static_cast<std::uint32_t>(
@@ -515,7 +515,8 @@ result<pb::Change::Act> rollback(const json::object& all) {
         "specify exactly one of \"version_id\" and \"target_version_id\"");
   const auto mode = lower(in.text(all, "mode"));
   if (!mode.empty() && !is_among(mode, "emergency stable_only"))
-    in.refuse("\"mode\" must be emergency or stable_only, not " + quoted(mode));
+    in.refuse("\"mode\" must be emergency or stable_only, not "
+              + in_quotes(mode));
   auto& plan = *out.mutable_plan()->mutable_rollback();
   plan.set_version(std::max(stable, target));
   plan.set_is_emergency(mode.empty() ? target != 0 : mode == "emergency");

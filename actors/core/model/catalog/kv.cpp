@@ -19,7 +19,7 @@ constexpr std::uint64_t tombstone_ms = 15ULL * 60 * 1'000;
 /// This exceeds what accumulates between two purges, so rows do not pile up.
 constexpr std::size_t forgotten_at_once = 4'096;
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
   std::string out = "\"";
   for (const char each : text) {
     if (each == '"' || each == '\\')
@@ -30,7 +30,7 @@ std::string quoted(std::string_view text) {
 }
 
 op_failure stale(std::string_view doing, const pb::KvOp& op) {
-  return {"failed to " + std::string(doing) + " key " + quoted(op.key())
+  return {"failed to " + std::string(doing) + " key " + in_quotes(op.key())
           + ", index is stale"};
 }
 
@@ -102,15 +102,15 @@ bool is_delayed(const apply_step& step, const std::string& key) {
 failure lock(const apply_step& step, const pb::KvOp& op, const stored& was,
              pb::TxnResult& shown) {
   if (is_delayed(step, op.key()))
-    return op_failure{"failed to lock key " + quoted(op.key())
+    return op_failure{"failed to lock key " + in_quotes(op.key())
                       + " due to lock delay"};
   if (op.session().empty())
     return op_failure{"missing session", false};
   if (!session_table::get(step.state, op.session()))
-    return op_failure{"invalid session " + quoted(op.session()), false};
+    return op_failure{"invalid session " + in_quotes(op.session()), false};
   const bool is_held = was && !was->session().empty();
   if (is_held && was->session() != op.session())
-    return op_failure{"failed to lock key " + quoted(op.key())
+    return op_failure{"failed to lock key " + in_quotes(op.key())
                       + ", lock is already held"};
   auto record = wanted(op);
   record.set_session(op.session());
@@ -125,7 +125,7 @@ failure unlock(const apply_step& step, const pb::KvOp& op, const stored& was,
   if (op.session().empty())
     return op_failure{"missing session", false};
   if (!was || was->session() != op.session())
-    return op_failure{"failed to unlock key " + quoted(op.key())
+    return op_failure{"failed to unlock key " + in_quotes(op.key())
                       + ", lock isn't held, or is held by another session"};
   auto record = wanted(op);
   record.set_lock_index(was->lock_index());
@@ -173,7 +173,7 @@ void show_tree(const apply_step& step, const std::string& prefix,
 
 /// Returns why a `check-index` or `check-session` fails, or else nullopt.
 failure check(const pb::KvOp& op, const stored& was) {
-  const auto key = quoted(op.key());
+  const auto key = in_quotes(op.key());
   const bool by_index = op.verb() == pb::KvOp::CHECK_INDEX;
   if (!was)
     return op_failure{"failed to check "
@@ -186,8 +186,8 @@ failure check(const pb::KvOp& op, const stored& was) {
                       + " != " + std::to_string(op.index())};
   if (!by_index && was->session() != op.session())
     return op_failure{"failed session check for key " + key
-                      + ", current session " + quoted(was->session())
-                      + " != " + quoted(op.session())};
+                      + ", current session " + in_quotes(was->session())
+                      + " != " + in_quotes(op.session())};
   return std::nullopt;
 }
 
@@ -196,7 +196,7 @@ failure read(const apply_step& step, const pb::KvOp& op, const stored& was,
   switch (op.verb()) {
   case pb::KvOp::GET:
     if (!was)
-      return op_failure{"key " + quoted(op.key()) + " doesn't exist"};
+      return op_failure{"key " + in_quotes(op.key()) + " doesn't exist"};
     [[fallthrough]];
   case pb::KvOp::GET_OR_EMPTY:
     show(shown, op.key(), was.value_or(pb::KvRecord{}), true);
@@ -206,7 +206,7 @@ failure read(const apply_step& step, const pb::KvOp& op, const stored& was,
     break;
   case pb::KvOp::CHECK_NOT_EXISTS:
     if (was)
-      return op_failure{"key " + quoted(op.key()) + " exists"};
+      return op_failure{"key " + in_quotes(op.key()) + " exists"};
     break;
   default:
     if (auto missed = check(op, was))

@@ -6,4 +6,4 @@ file(CONFIGURE OUTPUT backup_script.inc CONTENT "R\"script(@text@)script\"\n" @O
 
 muster_library(muster_operator_plan PCH json DEPS muster_k8s_client)
 target_include_directories(muster_operator_plan PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
-target_compile_options(muster_operator_plan PRIVATE $<$<CONFIG:Release>:-Og>)
+target_compile_options(muster_operator_plan PRIVATE "$<$<CONFIG:Release>:${MUSTER_OG}>")
