@@ -54,7 +54,7 @@ def long_steps_are_left_out_of_other_runs() -> None:
 
 SUITES = {"step-release": "", "step-asan-server": "needs: release",
           "step-tsan-server": "lane: long", "a": "lane: fast; needs: release; asan: yes; tsan: yes",
-          "b": "asan: long", "c": "lane: long"}
+          "b": "asan: long", "c": "lane: long", "d": "lane: named"}
 
 
 def variants_need_their_server() -> None:
@@ -73,7 +73,7 @@ def selects_by_lane_name_and_pattern() -> None:
     assert names(fast=True) == "a"
     assert names() == names("*") == "a asan-a b"
     assert names(long=True) == "a asan-a tsan-a b asan-b c"
-    assert names("c", "asan-b") == "asan-b c"
+    assert names("c", "asan-b", "d") == "asan-b c d"
     assert names("asan-*") == "asan-a"
     assert names("asan-*", long=True) == "asan-a asan-b"
     assert names("tsan-*") == "tsan-a"

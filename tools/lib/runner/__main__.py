@@ -35,6 +35,8 @@ def parse_arguments() -> argparse.Namespace:
     add("--jobs", type=int, metavar="N",
         help="schedule for N cores; with 1, run one suite or step at a time")
     add("--no-namespaces", action="store_true", help="run suites in the host's network")
+    add("--prepare", action="store_true",
+        help="only install and build what the suites need, so that they can run offline later")
     add("--list", action="store_true", help="list the suites and run nothing")
     options = parser.parse_args()
     if options.jobs is not None and options.jobs < 1:
@@ -46,7 +48,7 @@ def print_list(suites: Sequence[Job]) -> None:
     width = max((len(job.name) for job in suites), default=0)
     for job in suites:
         about = f"INVALID: {job.problem}" if job.problem else job.about
-        print(f"{job.name:{width}} {job.lane:4} {'check' if job.is_check else 'test ':5} {about}")
+        print(f"{job.name:{width}} {job.lane:5} {'check' if job.is_check else 'test':5} {about}")
 
 
 def keep_kind(suites: list[Job], options: argparse.Namespace) -> list[Job]:
@@ -99,6 +101,8 @@ def main() -> int:
     jobs = catalog.load(root, options.long)
     list_all = options.list and options.changed is None and not options.fast
     suites = catalog.select(jobs, options.only, options.fast, options.long or list_all)
+    if list_all and not options.only:
+        suites += [job for job in jobs.values() if job.lane == "named" and not job.is_step]
     suites = keep_kind(suites, options)
     if not suites and options.only:
         raise UsageError("--checks excludes all suites that --only names")
@@ -110,7 +114,8 @@ def main() -> int:
         return 0
     if not suites:
         return 0 if report.print_sum([]) else 1
-    return execute(root, catalog.with_steps(jobs, suites), options)
+    chosen = catalog.with_steps(jobs, suites)
+    return execute(root, [job for job in chosen if job.is_step or not options.prepare], options)
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ from .jobs import STEP_PREFIX, Job
 FIELD = re.compile(r"# ([a-z][a-z-]*):(?:\s+(.*))?$")
 LISTS = ("needs", "covers")
 NUMBERS = ("cpu", "seconds", "minutes", "long-minutes")
-CHOICES = {"lane": ("fast", "full", "long"), "background": ("yes",), "check": ("yes",),
+CHOICES = {"lane": ("fast", "full", "long", "named"), "background": ("yes",), "check": ("yes",),
            "asan": ("yes", "long"), "tsan": ("yes",)}
 SUITE_FIELDS = {"about", *LISTS, *NUMBERS, *CHOICES}
 STEP_FIELDS = SUITE_FIELDS - {"asan", "tsan", "check"}

@@ -47,6 +47,11 @@ def set_up(scratch: Path) -> None:
         Path(folder).mkdir(exist_ok=True)
         _mount("tmpfs", folder, "tmpfs", options="mode=755")
     _keep_lookups_local(scratch)
+    set_up_network()
+
+
+def set_up_network() -> None:
+    """Prepares a new network namespace."""
     # Mode 1 generates no link-local addresses. They would become usable a second or two later,
     # which Chromium takes for a change of the network, and it would abort its requests.
     generation = Path("/proc/sys/net/ipv6/conf/default/addr_gen_mode")
