@@ -2,7 +2,7 @@
 # For the steps that build images. No image can be pulled in CI, so the base image is made from
 # Debian's packages. It is kept with the reusable layers in a store in the user's cache directory.
 . "$ROOT/tools/lib/common.sh"
-BASE_IMAGE=localhost/debian-base:12
+BASE_IMAGE=localhost/debian-base:$(debian_codename)
 STORE="$(cache_folder containers)/store-$(uname -m)"
 export CONTAINER_ENGINE=buildah BUILDAH_ISOLATION=chroot
 export CONTAINERS_CONF=$TMPDIR/containers.conf CONTAINERS_STORAGE_CONF=$TMPDIR/storage.conf

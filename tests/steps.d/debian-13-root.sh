@@ -4,26 +4,17 @@
 # cpu: 0.5
 # seconds: 80
 # minutes: 20
+# covers: tests/systems/roots.sh
 set -euo pipefail
-. "$ROOT/tools/lib/common.sh"
+. "$ROOT/tests/systems/roots.sh"
 # The suite needs root as well, and reports a skip without it.
-[ "$(id -u)" = 0 ] && unshare --mount --net true 2>/dev/null || exit 0
+can_make_roots || exit 0
 
-make_root() {
-  local file codename sources=()
+make_archive() {
   [ ! -f "$1" ] || return 0
-  codename=$(. /etc/os-release && printf '%s' "$VERSION_CODENAME")
-  for file in /etc/apt/sources.list /etc/apt/sources.list.d/debian.sources; do
-    grep -qs '^\(deb \|Types:\)' "$file" || continue
-    sources=("$TMPDIR/${file##*/}")
-    sed "s/$codename/trixie/g" "$file" >"${sources[0]}"
-  done
-  # A namespace of their own keeps the mounts from outliving a step that is killed.
-  unshare --mount mmdebstrap --variant=minbase --format=tar --dpkgopt=force-unsafe-io trixie \
-    "$1.partial" "${sources[@]}"
-  mv "$1.partial" "$1"
+  bootstrap trixie "$1.partial" --format=tar && mv "$1.partial" "$1"
 }
 archive="$(cache_folder containers)/debian-13-root-$(uname -m).tar"
-with_lock "$archive.lock" make_root "$archive"
+with_lock "$archive.lock" make_archive "$archive"
 mkdir -p "$ROOT/build"
 ln -sfn "$archive" "$ROOT/build/debian-13-root.tar"
