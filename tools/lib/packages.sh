@@ -40,7 +40,7 @@ _choose_offered() {
       fi
     done
     [[ $entry = *'?' ]] || die "$(_system_name) does not offer the package ${entry//|/ or }." \
-      "Muster is built and tested only on Debian 12"
+      "Muster is known to build only on Debian 12 and 13"
   done
   entries=("${chosen[@]}")
 }
@@ -130,7 +130,7 @@ ensure_packages() {
   local -a missing=()
   local entry package version command has_listed_versions=no
   command -v dpkg-query >/dev/null ||
-    die "$(_system_name) has no apt; use Debian 12, or the container image"
+    die "$(_system_name) has no apt; use Debian 12 or 13, or the container image"
   [ "$(debian_codename)" != bookworm ] || has_listed_versions=yes
   while read -r package version; do have[$package]=$version; done \
     < <(_installed_packages)
