@@ -21,9 +21,13 @@ class Authority:
         request, out = self._folder / f"{name}.csr", self._folder / f"{name}.pem"
         _openssl("req", *self._new(name), "-addext", f"subjectAltName={alternative_name}",
                  "-out", request)
+        validity: list[object] = ["-days", days]
+        # OpenSSL 3.4 has replaced negative days with these options.
+        if days < 0 and "-not_after" in subprocess.getoutput("openssl x509 -help"):
+            validity = ["-not_before", "20200101000000Z", "-not_after", "20200102000000Z"]
         _openssl("x509", "-req", "-in", request, "-CA", self.file,
                  "-CAkey", self.file.with_suffix(".key"), "-CAcreateserial",
-                 "-copy_extensions", "copy", "-days", days, "-out", out)
+                 "-copy_extensions", "copy", *validity, "-out", out)
         return out
 
     def _new(self, name: str) -> list[object]:

@@ -17,7 +17,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 from ldap.bad_servers import Cutting, Dripping, Silent
 from ldap.certificates import Authority
 from ldap.nodes import Nodes
-from ldap.slapd import BASE, MAX_WAIT_S, SERVICE, SERVICE_PASSWORD, Slapd
+from ldap.slapd import BASE, MAX_WAIT_S, SERVICE, SERVICE_PASSWORD, Slapd, uses_gnutls
 
 PEOPLE = f"ou=people,{BASE}"
 ANN = f"uid=ann,{PEOPLE}"
@@ -92,9 +92,9 @@ class Suite:
         return log_in(*users, url=self.directory.plain, **settings)
 
     def _with_certificate(self, name: str, alternative_name: str = "IP:127.0.0.1",
-                          days: int = 2, tls_versions: str = "NORMAL") -> Slapd:
+                          days: int = 2, only_tls_1_1: bool = False) -> Slapd:
         certificate = self.authority.signs(name, alternative_name, days)
-        out = Slapd(self.folder / f"with-{name}", certificate, tls_versions)
+        out = Slapd(self.folder / f"with-{name}", certificate, only_tls_1_1)
         self.at_the_end.callback(out.stop)
         return out
 
@@ -150,8 +150,10 @@ class Suite:
             no_answer("certificate", url=server.plain, ca=ca, start_tls="true")
 
     def old_tls(self) -> None:
-        old = self._with_certificate("old", tls_versions="NORMAL:-VERS-ALL:+VERS-TLS1.1")
-        no_answer("does not support TLS 1.2", url=old.secure, ca=self.authority.file)
+        old = self._with_certificate("old", only_tls_1_1=True)
+        # OpenSSL does not offer the old versions, so its handshake already fails.
+        no_answer("does not support TLS 1.2" if uses_gnutls() else "protocol version",
+                  url=old.secure, ca=self.authority.file)
 
     def no_way_back(self) -> None:
         """A server without TLS is not sent a password."""

@@ -33,18 +33,41 @@ overlay memberof
 overlay ppolicy
 ppolicy_default "cn=policy,{base}"
 """
+ONLY_TLS_1_1_IN_OPENSSL = """
+openssl_conf = start
+[start]
+ssl_conf = ssl
+[ssl]
+system_default = old
+[old]
+MinProtocol = TLSv1.1
+MaxProtocol = TLSv1.1
+CipherString = DEFAULT@SECLEVEL=0
+"""
+
+
+def uses_gnutls() -> bool:
+    """Debian 12 links OpenLDAP with GnuTLS, and Debian 13 with OpenSSL."""
+    return "libgnutls" in subprocess.run(
+        ["ldd", UNPACKED / "usr/sbin/slapd"], capture_output=True, text=True, check=True,
+        env={**os.environ, "LD_LIBRARY_PATH": LIBRARIES}).stdout
 
 
 class Slapd:
     """With a certificate (its key lies beside it) it also speaks TLS. Empty at first."""
 
     def __init__(self, folder: Path, certificate: Path | None = None,
-                 tls_versions: str = "NORMAL") -> None:
+                 only_tls_1_1: bool = False) -> None:
         folder.mkdir()
+        self._environment = {**os.environ, "LD_LIBRARY_PATH": LIBRARIES}
         tls = "" if certificate is None else (
             f"TLSCertificateFile {certificate}\n"
-            f"TLSCertificateKeyFile {certificate.with_suffix('.key')}\n"
-            f"TLSCipherSuite {tls_versions}")
+            f"TLSCertificateKeyFile {certificate.with_suffix('.key')}\n")
+        if only_tls_1_1 and uses_gnutls():
+            tls += "TLSCipherSuite NORMAL:-VERS-ALL:+VERS-TLS1.1"
+        elif only_tls_1_1:
+            (folder / "openssl.cnf").write_text(ONLY_TLS_1_1_IN_OPENSSL)
+            self._environment["OPENSSL_CONF"] = str(folder / "openssl.cnf")
         settings = folder / "slapd.conf"
         settings.write_text(CONFIGURATION.format(
             unpacked=UNPACKED, tls=tls, base=BASE, service=SERVICE, password=SERVICE_PASSWORD,
@@ -63,7 +86,7 @@ class Slapd:
         with self._log.open("ab") as log:
             self._process = subprocess.Popen(
                 self._command, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                env={**os.environ, "LD_LIBRARY_PATH": LIBRARIES})
+                env=self._environment)
         try:
             wait_until(self._answers, MAX_WAIT_S, "slapd answers")
         except AssertionError as problem:

@@ -257,7 +257,8 @@ result<void> connection::secure() {
   char* version = nullptr;
   ldap_get_option(handle_, LDAP_OPT_X_TLS_VERSION, &version);
   const std::string_view spoken = version != nullptr ? version : "none";
-  const bool is_safe = spoken == "TLS1.2" || spoken == "TLS1.3";
+  // GnuTLS writes TLS1.2, and OpenSSL writes TLSv1.2.
+  const bool is_safe = spoken.ends_with("1.2") || spoken.ends_with("1.3");
   ldap_memfree(version);
   if (!is_safe)
     return fail(errc::unavailable,
