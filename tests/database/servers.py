@@ -151,6 +151,7 @@ class MysqlFamily(Daemon):
 
     def client(self, database: str) -> list[str]:
         return [str(UNPACKED / "usr/bin/mariadb"), "--no-defaults", "-Nn", "-u", "root",
+                "--skip-ssl-verify-server-cert",
                 f"--socket={self.folder}/socket", "--default-character-set=utf8mb4",
                 database or "mysql"]
 
@@ -162,6 +163,9 @@ class MariaDb(MysqlFamily):
     def __init__(self, *server_options: str) -> None:
         usr = UNPACKED / "usr"
         own = [f"--basedir={usr}", "--innodb-log-file-size=8M"]
+        # Since version 11.4, it makes itself a certificate if it has none.
+        if not any(option.startswith("--ssl-cert") for option in server_options):
+            own.append("--skip-ssl")
         super().__init__(usr / "sbin/mariadbd", *own, *server_options)
         self.run(usr / "bin/mariadb-install-db", *self.options, *own, "--force", "--skip-test-db",
                  "--auth-root-authentication-method=normal")

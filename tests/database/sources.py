@@ -1,5 +1,6 @@
 """What differs between installations: upgraded tables, Nacos 3.2, time zones and MySQL's TLS."""
 
+import re
 import shutil
 import subprocess
 import tempfile
@@ -114,27 +115,34 @@ def mysql_tls_modes_match_those_of_its_clients() -> None:
     with tempfile.TemporaryDirectory() as folder, node_with({}) as node:
         own, other = (_certificate(Path(folder), name) for name in ("own", "other"))
         server = MariaDb(f"--ssl-cert={own}", f"--ssl-key={own.with_suffix('.key')}",
-                         "--require-secure-transport=ON")
-        url = Database(server, NACOS.replace("timestamp", "datetime")).url
+                         "--require-secure-transport=ON", "--bind-address=127.0.0.1,127.0.0.2")
+        # Connector/C 3.4 verifies less for 127.0.0.1, and cannot leave out the host name.
+        url = Database(server, NACOS.replace("timestamp", "datetime")).url.replace(
+            "127.0.0.1", "127.0.0.2")
+        connector = subprocess.check_output(["mariadb_config", "--cc_version"], text=True)
+        wrong_name = "" if connector.startswith("3.3.") else "TLS/SSL error"
+        # With 3.4, MariaDB 11.4 and later sign their certificate with the user's password.
+        no_ca = "TLS/SSL error" if connector.startswith("3.3.") else ""
+        plain_text = "Access denied|insecure transport"
         for query, flags, error in (
                 ("", (), ""), ("sslMode=PREFERRED", (), ""), ("sslMode=required", (), ""),
-                (f"sslMode=VERIFY_CA&sslrootcert={own}", (), ""),
-                ("sslMode=VERIFY_CA", ("--from-ca", str(own)), ""),
+                (f"sslMode=VERIFY_CA&sslrootcert={own}", (), wrong_name),
+                ("sslMode=VERIFY_CA", ("--from-ca", str(own)), wrong_name),
                 ("useSSL=false&sslMode=REQUIRED", (), ""),
-                ("sslMode=DISABLED", (), "Access denied"),
-                ("useSSL=false", (), "Access denied"),
+                ("sslMode=DISABLED", (), plain_text),
+                ("useSSL=false", (), plain_text),
                 # A failed handshake falls back to plain text only if TLS is optional.
-                (f"sslcert={folder}/missing", (), "Access denied"),
+                (f"sslcert={folder}/missing", (), plain_text),
                 (f"sslcert={folder}/missing&sslMode=REQUIRED", (), "TLS/SSL error"),
-                ("sslMode=VERIFY_CA", (), "TLS/SSL error"),
+                ("sslMode=VERIFY_CA", (), no_ca),
                 (f"sslMode=VERIFY_CA&sslrootcert={other}", (), "TLS/SSL error"),
                 (f"sslrootcert={other}", (), "TLS/SSL error"),
                 (f"sslMode=VERIFY_IDENTITY&sslrootcert={own}", (), "TLS/SSL error"),
                 ("", ("--from-ca", str(own)), "TLS/SSL error"),
-                ("useSSL=true&verifyServerCertificate=true", (), "TLS/SSL error"),
+                ("useSSL=true&verifyServerCertificate=true", (), no_ca),
                 ("sslMode=REQUIERD", (), 'invalid sslMode "REQUIERD"')):
             done = Migration(node, f"{url}&{query}", "--dry-run", *flags, code=1 if error else 0)
-            assert error in done.errors, (query, done.errors)
+            assert re.search(error, done.errors), (query, done.errors)
         without_tls = Database(mariadb()).url
         assert "no TLS" in Migration(node, without_tls + "&requireSSL=true", code=1).errors
 
