@@ -54,6 +54,10 @@ class Client:
             self._connection.close()
             self._connection = None
 
+    def is_connected(self):
+        """False after a request that got no response."""
+        return self._connection is not None
+
     def set_patience(self, seconds):
         """How long an answer is waited for from the next request on."""
         self._timeout_s = seconds

@@ -24,6 +24,7 @@ import threading
 import time
 import traceback
 import urllib.error
+import urllib.parse
 import urllib.request
 from pathlib import Path
 
@@ -284,22 +285,36 @@ class Replay:
         if "half-clos" in note:
             streams[-1].half_close()
         elif "cancels the stream" in note:
-            streams[-1].call.cancel()
-            self.await_gone(self.connection(step["connection"]))
+            self.end(self.connection(step["connection"]), streams[-1].call.cancel)
 
     def on_close(self, step, _):
         connection = self.connections.pop(step["connection"])
-        connection.close()
-        self.await_gone(connection)
+        self.end(connection, connection.close)
 
-    def await_gone(self, connection):
+    def admin_data(self, path, **query):
+        """Empty if the server does not know the client or the service."""
+        url = f"http://{self.http}/nacos/v3/admin/{path}?{urllib.parse.urlencode(query)}"
+        try:
+            with urllib.request.urlopen(url, timeout=CALL_DEADLINE_S) as answer:
+                return json.load(answer)["data"] or []
+        except urllib.error.HTTPError as refusal:
+            if refusal.code != 404:
+                raise
+            return []
+
+    def end(self, connection, how):
+        """Returns when the server has dropped the connection and its instances."""
+        services = [{key: each[key] for key in ("namespaceId", "groupName", "serviceName")}
+                    for each in self.admin_data("ns/client/publish/list",
+                                                clientId=connection.id or "none")]
+        how()
+
         def is_gone():
-            with urllib.request.urlopen(f"http://{self.http}/nacos/v3/admin/core/loader/current",
-                                        timeout=CALL_DEADLINE_S) as answer:
-                return connection.id not in json.load(answer)["data"]
+            return connection.id not in self.admin_data("core/loader/current") and all(
+                publisher["clientId"] != connection.id for service in services
+                for publisher in self.admin_data("ns/client/service/publisher/list", **service))
 
         wait_until(is_gone, CALL_DEADLINE_S, "the server has dropped the connection", 0.05)
-        time.sleep(0.2)    # what the client owned goes next, and nothing reports that
 
     def payload(self, step):
         text = step["bodyText"] if "bodyText" in step else json.dumps(

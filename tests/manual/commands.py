@@ -101,7 +101,7 @@ class Terminal(contextlib.ExitStack):
         super().__init__()
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory()))
         self.server: subprocess.Popen[bytes] | None = None
-        self.is_told_to_wait = False
+        self.follows_sleep = False
         self.callback(self.stop_server)
         logs = Path(os.environ.get("MUSTER_TEST_LOGS", ROOT / "build/test-logs"))
         logs.mkdir(parents=True, exist_ok=True)
@@ -170,11 +170,11 @@ class Terminal(contextlib.ExitStack):
             self.start_server(command.text)
             return
         if WAIT.fullmatch(command.text):
-            self.is_told_to_wait = True
+            self.follows_sleep = True
             return
         if not self.server:
             self.start_server(START)
-        patience_s, self.is_told_to_wait = TIMEOUT_S if self.is_told_to_wait else 0, False
+        timeout_s, self.follows_sleep = TIMEOUT_S if self.follows_sleep else 0, False
         problem = ""
 
         def succeeds() -> bool:
@@ -182,5 +182,5 @@ class Terminal(contextlib.ExitStack):
             problem = self._problem_with(command)
             return not problem
         with contextlib.suppress(AssertionError):
-            wait_until(succeeds, patience_s, "success", 0.1)
+            wait_until(succeeds, timeout_s, "success", 0.1)
         assert not problem, f"line {command.line}: {command.text}: {problem}"

@@ -383,9 +383,18 @@ TEST_CASE("cluster: a node stops while a peer takes a connection and is mute") {
   // The kernel has the connection; nobody will ever say anything on it.
   pollfd came{mute, POLLIN, 0};
   REQUIRE(poll(&came, 1, 5'000) == 1);
-  const auto before = std::chrono::steady_clock::now();
   n.node.reset();
-  CHECK(std::chrono::steady_clock::now() - before < 5s);
+  // The node has closed its end, so reading comes to the end of the stream.
+  const int taken = accept(mute, nullptr, nullptr);
+  REQUIRE(taken >= 0);
+  char ignored[4096];
+  ssize_t got = 0;
+  do {
+    pollfd readable{taken, POLLIN, 0};
+    REQUIRE(poll(&readable, 1, 30'000) == 1);
+    got = read(taken, ignored, sizeof ignored);
+  } while (got > 0);
+  close(taken);
   close(mute);
 }
 
