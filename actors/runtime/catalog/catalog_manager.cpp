@@ -40,8 +40,7 @@ struct service_view_event {
   bool has_view = false;
   trace_context cause = {};
 };
-/// A client waits for the merge. Without `until_merged`, the message comes from
-/// this actor, and starts one merge for all that have arrived before it.
+/// A client waits for the next `merge_views`, which serves all such clients.
 struct merge_request {
   deferred_ptr until_merged;
 };
@@ -150,7 +149,7 @@ public:
     exchange();
   }
   void on_merge_request(const merge_request& m);
-  void merge_unseen();
+  api::done on_merge_views();
   /// Calls `work`, on any thread, when the services show the current catalog.
   void when_services_show(std::function<void()> work);
   void tick();
@@ -158,6 +157,7 @@ public:
 private:
   void show(const catalog::table_snapshot& now, const pb::Rows* changed);
   void merge(const pb::Rows& changed);
+  void merge_unseen();
   void merge_spaces();
   catalog::merger& merger_of(const std::string& space);
   void wake(const pb::Rows* changed);
@@ -333,14 +333,17 @@ void catalog_manager::merge_unseen() {
 }
 
 void catalog_manager::on_merge_request(const merge_request& m) {
-  if (!m.until_merged) {
-    merge_unseen();
-    until_merged_.clear();
-  } else if (!unseen_.empty()) {
-    if (until_merged_.empty())
-      self_->send(self_, merge_request{});
-    until_merged_.push_back(m.until_merged);
-  }
+  if (unseen_.empty())
+    return;
+  if (until_merged_.empty())
+    caf::anon_send(manager_actor{self_}, merge_views{});
+  until_merged_.push_back(m.until_merged);
+}
+
+api::done catalog_manager::on_merge_views() {
+  merge_unseen();
+  until_merged_.clear();
+  return {};
 }
 
 void catalog_manager::when_services_show(std::function<void()> work) {
@@ -457,10 +460,7 @@ manager_actor::behavior_type run_catalog_manager(
       [&s](const service_view_event& m) { s.on_service_update(m); },
       [&s](exchange_instances) { s.end_pause(); },
       [&s](const merge_request& m) { s.on_merge_request(m); },
-      [&s](merge_views) {
-        s.merge_unseen();
-        return api::done{};
-      },
+      [&s](merge_views) { return s.on_merge_views(); },
       [&s](look_at_sessions) { s.tick(); },
   };
 }

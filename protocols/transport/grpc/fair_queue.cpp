@@ -43,7 +43,7 @@ bool fair_queue::push(const std::shared_ptr<flow>& of, std::weak_ptr<void> call,
     of->backlog_since_ = elapsed_;
     of->is_overloaded_ = false;
   }
-  // A call that is refused after a long wait costs twice as much.
+  // Refuse at once, so that the client does not first wait for the refusal.
   if (of->is_overloaded_ && of->waiting_.size() >= rules_.connection_calls
       && elapsed_ - of->waiting_.front().since >= rules_.max_wait / 4)
     return false;
