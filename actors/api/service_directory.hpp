@@ -1,7 +1,6 @@
 #pragma once
 
 #include <array>
-#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -10,6 +9,7 @@
 
 #include "actors/api/actors.hpp"
 #include "actors/api/handle_cell.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/naming/view.hpp"
 
 /// Where front-ends find a service: its current view and its actor.
@@ -25,11 +25,11 @@ public:
 
   /// The newest view; never null after the slot was handed out. Any thread.
   naming::service_view_ptr view() const noexcept {
-    return view_.load(std::memory_order_acquire);
+    return view_.load();
   }
   /// By the owning actor only.
   void publish(naming::service_view_ptr view) noexcept {
-    view_.store(std::move(view), std::memory_order_release);
+    view_.store(std::move(view));
   }
 
   /// The actor that serves this slot now; changes when it is restarted. Null
@@ -39,7 +39,7 @@ public:
 
 private:
   const service_key key_;
-  std::atomic<naming::service_view_ptr> view_;
+  atomic_ptr<naming::service_view_ptr> view_;
   handle_cell<service_actor> actor_;
 };
 

@@ -17,6 +17,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/breakers/breaker.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/cluster/members.hpp"
@@ -438,7 +439,7 @@ struct application::parts {
   settings chosen;
   std::shared_ptr<prometheus::Collectable> tracing; ///< null: off
   std::atomic<bool> stores_lost{false}, is_started{false};
-  std::atomic<std::shared_ptr<const error>> too_old;
+  atomic_ptr<std::shared_ptr<const error>> too_old;
   std::unique_ptr<storage::engine> engine;
   std::shared_ptr<prometheus::Collectable> key_figures; ///< null: no keys
   std::unique_ptr<storage::generations> journal;

@@ -1,7 +1,6 @@
 #include "protocols/console/files.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <memory>
 #include <string>
 #include <utility>
@@ -9,6 +8,7 @@
 
 #include <zlib.h>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/invariant.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/console/embedded.hpp"
@@ -88,8 +88,7 @@ std::shared_ptr<const file> find_file(std::string_view name) {
   const auto found = std::ranges::find(all, name, &embedded_file::name);
   if (found == all.end())
     return nullptr;
-  static std::vector<std::atomic<std::shared_ptr<const file>>> cache(
-      all.size());
+  static std::vector<atomic_ptr<std::shared_ptr<const file>>> cache(all.size());
   auto& entry = cache[static_cast<std::size_t>(found - all.begin())];
   // Two threads may both prepare it, with the same result.
   if (!entry.load()) {

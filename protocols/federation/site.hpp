@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/federation/homes.hpp"
 #include "protocols/common/calls/datacenters.hpp"
 #include "protocols/federation/module.hpp"
@@ -50,7 +51,7 @@ struct site {
   std::stop_source stopping;
 
   /// What this node has applied, a moment ago. Never null.
-  std::atomic<std::shared_ptr<const wire::State>> state;
+  atomic_ptr<std::shared_ptr<const wire::State>> state;
   /// Counted by the leader, and 0 on other nodes.
   std::atomic<std::size_t> conflicts{0};
   /// Selects the address that is tried first. It rises when one fails.

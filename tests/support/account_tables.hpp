@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -12,6 +11,7 @@
 #include "actors/accounts/tokens.hpp"
 #include "actors/api/accounts.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/model/answer.hpp"
 #include "actors/core/model/apply.hpp"
 #include "muster/query.pb.h"
@@ -81,7 +81,7 @@ public:
 private:
   map_state state_;
   std::uint64_t index_ = 0;
-  std::atomic<api::account_snapshot_ptr> table_snapshot_{
+  atomic_ptr<api::account_snapshot_ptr> table_snapshot_{
       std::make_shared<const accounts::table_snapshot>()};
 };
 

@@ -1,10 +1,11 @@
 #pragma once
 
 #include <array>
-#include <atomic>
 #include <cstddef>
 #include <memory>
 #include <string>
+
+#include "actors/core/base/atomic_ptr.hpp"
 
 /// Answers made from an immutable snapshot, kept beside it.
 namespace muster {
@@ -24,18 +25,18 @@ public:
 
   /// The kept rendering, or nullptr.
   bytes find(std::size_t slot) const noexcept {
-    return slots_[slot].load(std::memory_order_acquire);
+    return slots_[slot].load();
   }
 
   /// Keeps `value` and returns it.
   bytes keep(std::size_t slot, std::string value) const {
     auto kept = std::make_shared<const std::string>(std::move(value));
-    slots_[slot].store(kept, std::memory_order_release);
+    slots_[slot].store(kept);
     return kept;
   }
 
 private:
-  mutable std::array<std::atomic<bytes>, slots> slots_;
+  mutable std::array<atomic_ptr<bytes>, slots> slots_;
 };
 
 } // namespace muster

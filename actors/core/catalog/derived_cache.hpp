@@ -6,11 +6,13 @@
 #include <memory>
 #include <utility>
 
+#include "actors/core/base/atomic_ptr.hpp"
+
 namespace muster::catalog {
 
 /// Holds what a front end has computed from an immutable row, such as the
 /// permissions of an ACL token. It goes away with the row. Any thread.
-using derived_slot = std::atomic<std::shared_ptr<const void>>;
+using derived_slot = atomic_ptr<std::shared_ptr<const void>>;
 
 /// Limits how many rows hold such a value: the slot that was filled first is
 /// emptied first. Shared by successive snapshots. Any thread.
@@ -29,7 +31,7 @@ public:
   }
 
 private:
-  std::array<std::atomic<std::weak_ptr<derived_slot>>, slots_max> filled_;
+  std::array<atomic_ptr<std::weak_ptr<derived_slot>>, slots_max> filled_;
   std::atomic<std::size_t> next_{0};
 };
 

@@ -1,10 +1,10 @@
 #include "actors/node/join/join_setup.hpp"
 
-#include <atomic>
 #include <chrono>
 #include <optional>
 #include <utility>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/node/own_data.hpp"
@@ -34,7 +34,7 @@ struct stored_authority {
   std::string host;
   std::optional<tls::join_key> token;
   std::shared_ptr<runtime::tls_credentials> credentials{};
-  std::atomic<std::shared_ptr<const std::string>> text{};
+  atomic_ptr<std::shared_ptr<const std::string>> text{};
 
   result<void> store(const std::string& authority) {
     if (*text.load() == authority)

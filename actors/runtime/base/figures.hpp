@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/ids.hpp"
 
 /// What the node's own actors count, for metrics.
@@ -40,7 +41,7 @@ struct partition_figures {
   figure rebuilding; ///< 1 from when it is not read until it learned anew
   figure leader;     ///< its id; 0: none is known
   figure leader_heard; ///< steady time in ms
-  std::atomic<std::shared_ptr<const std::vector<node_id>>> voters;
+  atomic_ptr<std::shared_ptr<const std::vector<node_id>>> voters;
 };
 
 /// Lives as long as the node; counts go on when an actor is replaced.

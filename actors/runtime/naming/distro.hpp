@@ -9,6 +9,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/typed_actor.hpp>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/distro/journal.hpp"
 #include "actors/core/distro/ring.hpp"
 #include "actors/core/distro/types.hpp"
@@ -62,7 +63,7 @@ struct distro_share {
   /// Null while distro is restarting.
   std::function<distro_actor()> actor;
   /// Null until the members are known.
-  std::atomic<distro::ring_ptr> ring;
+  atomic_ptr<distro::ring_ptr> ring;
   /// Whether the node has had all of its partitions. It is then a member, and
   /// has reached its peers.
   std::atomic<bool> has_joined{false};

@@ -14,6 +14,7 @@
 #include "actors/api/members.hpp"
 #include "actors/api/message_code.hpp"
 #include "actors/api/service_directory.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/cluster/member_warnings.hpp"
 #include "actors/core/raft/types.hpp"
@@ -52,35 +53,35 @@ struct node_context {
   std::function<void()> accounts_ready{};
   /// The users and their permissions, or null until they are loaded. Written by
   /// the account actor.
-  std::atomic<api::account_snapshot_ptr> account_snapshot{};
+  atomic_ptr<api::account_snapshot_ptr> account_snapshot{};
   /// The hosts, sessions and keys, or null until they are loaded. Written by
   /// the catalog actor, as are the next two snapshots.
-  std::atomic<api::catalog_ptr> catalog{};
+  atomic_ptr<api::catalog_ptr> catalog{};
   /// See `api::node::merged_catalog`. Null if it is the same as `catalog`.
-  std::atomic<api::catalog_ptr> merged_catalog{};
+  atomic_ptr<api::catalog_ptr> merged_catalog{};
   /// See `api::node::catalog_of`. Contains the namespaces that have instances.
   using catalog_map = std::map<std::string, api::catalog_ptr, std::less<>>;
-  std::atomic<std::shared_ptr<const catalog_map>> space_catalogs{};
+  atomic_ptr<std::shared_ptr<const catalog_map>> space_catalogs{};
   /// Optional. Called whenever the catalog snapshots are replaced.
   std::function<void()> catalog_ready{};
   /// Optional. Returns a null handle while the catalog actor is restarting.
   std::function<api::catalog_manager_actor()> catalog_manager{};
   /// The current cluster members; a standalone node is its own only member.
   /// Written by the membership actor.
-  std::atomic<api::member_list_ptr> members{};
+  atomic_ptr<api::member_list_ptr> members{};
   /// See `api::node::applied_by`; may be null. Written by the membership actor.
-  std::atomic<std::shared_ptr<const std::map<node_id, log_index>>> applied_by{};
+  atomic_ptr<std::shared_ptr<const std::map<node_id, log_index>>> applied_by{};
   /// The members' data directories as far as this node knows them, or null
   /// until it knows any. Written by the membership actor.
-  std::atomic<std::shared_ptr<const pb::MembershipRecord>> cluster{};
+  atomic_ptr<std::shared_ptr<const pb::MembershipRecord>> cluster{};
 
   /// The initial members of Raft groups whose logs specify none, or null until
   /// they are known. Written by the membership actor.
-  std::atomic<std::shared_ptr<const raft::configuration>> first_members{};
+  atomic_ptr<std::shared_ptr<const raft::configuration>> first_members{};
   /// The ages of this node's data directory (core/cluster/directory_age.hpp)
   /// and of the other nodes'; null if unknown. Written by the membership actor.
-  std::atomic<std::shared_ptr<const pb::DirectoryAge>> directory_age{};
-  std::atomic<std::shared_ptr<const pb::KnownDirectories>> directories{};
+  atomic_ptr<std::shared_ptr<const pb::DirectoryAge>> directory_age{};
+  atomic_ptr<std::shared_ptr<const pb::KnownDirectories>> directories{};
   /// True if a cluster exists and this node is not a member of it. Written by
   /// the membership actor.
   std::atomic<bool> outsider{false};
@@ -88,18 +89,18 @@ struct node_context {
   /// node is added again. Written by the membership actor.
   std::atomic<bool> was_removed{false};
   /// Why the node is not a member and how to fix that. Set before `outsider`.
-  std::atomic<std::shared_ptr<const std::string>> outsider_reason{};
+  atomic_ptr<std::shared_ptr<const std::string>> outsider_reason{};
   /// The nodes that have agreed to found a cluster with this one, and what this
   /// node waits for in order to join one. Null if none. Written by the joiner.
-  std::atomic<std::shared_ptr<const pb::MembershipRecord>> founders{};
-  std::atomic<std::shared_ptr<const std::string>> join_reason{};
+  atomic_ptr<std::shared_ptr<const pb::MembershipRecord>> founders{};
+  atomic_ptr<std::shared_ptr<const std::string>> join_reason{};
   /// This process makes no further attempt to join a cluster.
   std::atomic<bool> has_joined{false};
   /// No partition waits for this node's vote. The placement actor sets it, and
   /// the membership actor resets it when the node is not a member.
   std::atomic<bool> has_its_votes{false};
   /// May be null. Written by the membership actor.
-  std::atomic<std::shared_ptr<const std::vector<cluster::member_warning>>>
+  atomic_ptr<std::shared_ptr<const std::vector<cluster::member_warning>>>
       member_warnings{};
   /// Called, if set, once the cluster record is known and no write has to wait
   /// for a member to report its version.

@@ -15,6 +15,7 @@
 #include "actors/api/handle_cell.hpp"
 #include "actors/api/message_code.hpp"
 #include "actors/api/node.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/runtime/base/figures.hpp"
 #include "actors/runtime/cluster/messages.hpp"
 #include "actors/runtime/naming/distro.hpp"
@@ -63,11 +64,11 @@ struct node_handles {
   api::handle_cell<api::catalog_manager_actor> catalog_manager;
   /// The clients with streams to this node, or null while it accepts none. The
   /// wiring writes this.
-  std::atomic<std::shared_ptr<api::client_streams>> clients{};
-  std::atomic<std::shared_ptr<const api::question_handler>> questions{};
+  atomic_ptr<std::shared_ptr<api::client_streams>> clients{};
+  atomic_ptr<std::shared_ptr<const api::question_handler>> questions{};
   /// The process (`member::boot`) of each member to which this node has a
   /// connection; may be null. The peer sender writes this.
-  std::atomic<std::shared_ptr<const std::map<node_id, std::uint64_t>>>
+  atomic_ptr<std::shared_ptr<const std::map<node_id, std::uint64_t>>>
       connected_boots{};
   /// Why a member refuses this node, if one does. The peer sender writes this.
   std::atomic<cluster::refusal_cause> refused_as{cluster::refusal_cause::none};

@@ -18,6 +18,7 @@
 
 #include "actors/api/tallies.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/runtime/catalog/catalog_manager.hpp"
@@ -113,7 +114,7 @@ struct node::impl {
   }
 
   /// Null until the settings are reloaded.
-  std::atomic<std::shared_ptr<const cluster::placement_wishes>> wishes;
+  atomic_ptr<std::shared_ptr<const cluster::placement_wishes>> wishes;
 
   cluster::member_facts own_facts() const {
     const auto now = current_state();

@@ -1,12 +1,12 @@
 #pragma once
 
-#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
 
 #include <openssl/types.h>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/tls/join_token.hpp"
 
@@ -59,7 +59,7 @@ private:
   explicit tls_credentials(context_ptr context);
   static context_ptr make_context();
 
-  std::atomic<context_ptr> context_;
+  atomic_ptr<context_ptr> context_;
   bool verifies_host_ = true;
 };
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <memory>
 #include <mutex>
@@ -17,6 +16,7 @@
 #include "actors/accounts/tokens.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "protocols/common/access/company_directory.hpp"
 #include "protocols/common/access/credentials.hpp"
 #include "protocols/common/access/directory_log_ins.hpp"
@@ -152,7 +152,7 @@ private:
   const std::string server_secret_;
   /// Tokens signed with the configured key, or null if there is no such key.
   std::shared_ptr<const accounts::tokens> configured_;
-  mutable std::atomic<std::shared_ptr<const drawn_tokens>> drawn_;
+  mutable atomic_ptr<std::shared_ptr<const drawn_tokens>> drawn_;
   accounts::password_checker checker_;
   std::unique_ptr<directory_log_ins> directory_; ///< null: there is none
   /// An attempt is checked and counted for its user and its address in one

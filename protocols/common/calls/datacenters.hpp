@@ -1,6 +1,5 @@
 #pragma once
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <stop_token>
@@ -10,6 +9,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/catalog/remote.hpp"
@@ -34,7 +34,7 @@ struct datacenters {
       std::string datacenter, forwarded_message request, std::stop_token stop)>;
 
   /// Null until there is a link.
-  std::atomic<std::shared_ptr<const catalog::remote_list>> linked;
+  atomic_ptr<std::shared_ptr<const catalog::remote_list>> linked;
   /// Sends a request to that datacenter.
   call forward;
   /// Responds to a request from that datacenter.

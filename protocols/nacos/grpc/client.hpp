@@ -9,6 +9,7 @@
 #include <unordered_set>
 
 #include "actors/api/connection.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/clock.hpp"
 #include "protocols/common/access/authorizer.hpp"
 #include "protocols/nacos/codec/client_caches.hpp"
@@ -90,7 +91,7 @@ private:
   const bool naming_;
   api::connection_actor actor_;
   const common::authorizer auth_; ///< its own: it may outlive the server
-  std::atomic<std::shared_ptr<const common::admitted>> caller_;
+  atomic_ptr<std::shared_ptr<const common::admitted>> caller_;
   const wall_time since_;
   std::atomic<steady_time> asked_to_move_{};
   std::atomic<std::int64_t> told_active_ms_;

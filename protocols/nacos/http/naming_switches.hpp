@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "actors/api/naming_pauses.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/naming/check_schedule.hpp"
 #include "protocols/nacos/codec/heartbeat.hpp"
 
@@ -38,7 +39,7 @@ public:
     do {
       if (stored.changes <= latest->changes)
         return;
-    } while (!values_.compare_exchange_weak(latest, next));
+    } while (!values_.compare_exchange(latest, next));
     is_changed_ = true;
     // Repeats if another thread has stored newer switches meanwhile.
     do {
@@ -50,7 +51,7 @@ public:
 
 private:
   std::atomic<bool> is_changed_{false};
-  std::atomic<std::shared_ptr<const switch_values>> values_{
+  atomic_ptr<std::shared_ptr<const switch_values>> values_{
       std::make_shared<const switch_values>()};
 };
 

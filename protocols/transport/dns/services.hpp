@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/text.hpp"
@@ -48,7 +49,7 @@ public:
 private:
   static constexpr milliseconds claim_time{60'000};
 
-  std::atomic<std::shared_ptr<const Table>> table_;
+  atomic_ptr<std::shared_ptr<const Table>> table_;
   std::atomic<steady_time> next_{};
 };
 

@@ -1,12 +1,12 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
 
 #include <openssl/types.h>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/tls/pem.hpp"
 
@@ -50,7 +50,7 @@ private:
 
   explicit tls_context(context_ptr context) : context_(std::move(context)) {}
 
-  std::atomic<context_ptr> context_;
+  atomic_ptr<context_ptr> context_;
 };
 
 } // namespace muster::net

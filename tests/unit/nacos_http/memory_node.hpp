@@ -11,6 +11,7 @@
 
 #include "actors/api/message_code.hpp"
 #include "actors/api/node.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/requests/route.hpp"
 #include "protocols/nacos/http/parts.hpp"
@@ -31,7 +32,7 @@ struct memory_state {
   api::config_index configs{1 << 20};
   api::service_directory services;
   /// As of the last change of an account.
-  std::atomic<api::account_snapshot_ptr> accounts{
+  atomic_ptr<api::account_snapshot_ptr> accounts{
       std::make_shared<const accounts::table_snapshot>()};
   api::config_group_actor group;
   std::vector<caf::actor> spawned; ///< services

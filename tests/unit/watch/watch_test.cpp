@@ -14,6 +14,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/api/row_events.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
@@ -66,7 +67,7 @@ struct spied_watches final : api::row_watches {
   void report(const model::row_changed& row) override { real.report(row); }
 
   api::row_watches& real;
-  std::atomic<api::row_subscriber_ptr> subscriber;
+  atomic_ptr<api::row_subscriber_ptr> subscriber;
   std::atomic<int> selectors{0};
 };
 

@@ -1,11 +1,11 @@
 #pragma once
 
-#include <atomic>
 #include <functional>
 #include <map>
 #include <memory>
 #include <string>
 
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/catalog/remote.hpp"
@@ -41,7 +41,7 @@ struct api_context {
   bool has_accounts = false;
   std::string management_token, recovery_token;
   /// Used for requests without a token. May be null, or replaced at run time.
-  mutable std::atomic<std::shared_ptr<const std::string>> default_token,
+  mutable atomic_ptr<std::shared_ptr<const std::string>> default_token,
       dns_token;
 
   /// Resolves a name to its first IP address. The call blocks.
