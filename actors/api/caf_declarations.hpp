@@ -18,6 +18,8 @@ class actor_cast_access;
 template <class>
 struct allowed_unsafe_message_type;
 template <class...>
+class mailbox_element_vals;
+template <class...>
 struct output_tuple;
 template <class, class>
 class stateful_actor;
@@ -32,7 +34,24 @@ struct typed_mpi;
 
 namespace detail {
 template <class...>
+class tuple_vals;
+template <class...>
 struct type_list;
 } // namespace detail
 
 } // namespace caf
+
+namespace muster::api {
+
+/// A type that CAF sends only within this process.
+template <class Value>
+concept local_message = caf::allowed_unsafe_message_type<Value>::value;
+
+} // namespace muster::api
+
+// These are defined in local_message.hpp. A unit that sends a local message
+// without that file fails to compile, instead of using CAF's classes.
+template <muster::api::local_message Value>
+class caf::detail::tuple_vals<Value>;
+template <muster::api::local_message Value>
+class caf::mailbox_element_vals<Value>;

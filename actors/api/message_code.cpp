@@ -11,7 +11,7 @@
 #include "actors/api/connection.hpp"
 #include "actors/api/fenced_proposal.hpp"
 
-MUSTER_COMMON_MESSAGES(template);
+MUSTER_MESSAGE_CODE(template, caf::error);
 
 namespace muster::api {
 

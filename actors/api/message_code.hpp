@@ -11,13 +11,14 @@
 
 #include "actors/api/actors.hpp"
 #include "actors/api/errors.hpp"
+#include "actors/api/local_message.hpp"
 
 // The part of the interfaces that needs CAF. Code that implements an actor or
 // calls CAF with a handle includes this file. Front ends do not.
 
-/// CAF generates five classes with virtual functions for each message type, in
-/// every unit that sends it. For the types that many units send, they are
-/// declared `extern` here, and message_code.cpp compiles them once.
+/// CAF generates five classes with virtual functions for each message type that
+/// is not local, in every unit that sends it. Those of errors are declared
+/// `extern` here, and message_code.cpp compiles them once.
 /// CAF's unused `dispose` does not compile, so it is declared as specialized.
 #define MUSTER_MESSAGE_CODE(prefix, type)                                      \
   template <>                                                                  \
@@ -28,18 +29,7 @@
   prefix class caf::detail::tuple_vals<type>;                                  \
   prefix class caf::mailbox_element_vals<type>
 
-#define MUSTER_COMMON_MESSAGES(prefix)                                         \
-  MUSTER_MESSAGE_CODE(prefix, caf::error);                                     \
-  MUSTER_MESSAGE_CODE(prefix, muster::api::done);                              \
-  MUSTER_MESSAGE_CODE(prefix, muster::api::list_services);                     \
-  MUSTER_MESSAGE_CODE(prefix, muster::api::open_config_group);                 \
-  MUSTER_MESSAGE_CODE(prefix, muster::api::open_service);                      \
-  MUSTER_MESSAGE_CODE(prefix, muster::api::propose);                           \
-  MUSTER_MESSAGE_CODE(prefix, muster::api::query);                             \
-  MUSTER_MESSAGE_CODE(prefix, muster::api::read_barrier);                      \
-  MUSTER_MESSAGE_CODE(prefix, muster::model::outcome)
-
-MUSTER_COMMON_MESSAGES(extern template);
+MUSTER_MESSAGE_CODE(extern template, caf::error);
 
 namespace muster::api {
 
