@@ -1,4 +1,4 @@
-# Generated code lives in the build tree only.
+# Generated code lives in the build tree only. Further arguments go to muster_unity.
 function(add_proto_library name folder)
   set(out "${CMAKE_CURRENT_BINARY_DIR}")
   file(GLOB protos CONFIGURE_DEPENDS ${folder}/*.proto)
@@ -8,16 +8,19 @@ function(add_proto_library name folder)
   list(FILTER headers INCLUDE REGEX "\\.h$")
   list(FILTER generated INCLUDE REGEX "\\.cc$")
   add_library(${name} STATIC ${headers})
-  muster_unity(${name} SOURCES ${generated} NUMBERED schemas file_default_instances)
+  muster_unity(${name} SOURCES ${generated} NUMBERED schemas file_default_instances ${ARGN})
   target_compile_options(${name} PRIVATE ${MUSTER_COVERAGE})
   target_include_directories(${name} SYSTEM PUBLIC ${out})
   target_link_libraries(${name} PUBLIC protobuf::libprotobuf)
 endfunction()
 
 # Included as `muster/x.pb.h`.
-add_proto_library(muster_proto muster)
+add_proto_library(muster_proto muster COLD
+  "muster/apollo_(access|items|migration|nacos|releases|structure)"
+  "muster/(ai|checks|config_admin|conflux|consul|federation|import|join|lock|quota)"
+  "muster/(suspension|sync|watchers)")
 # The definitions that other products' clients are generated from: `doors/x.pb.h`.
 add_proto_library(muster_door_proto doors)
 # The parts of Envoy's and Istio's APIs that Muster uses: `xds/x.pb.h`.
 add_proto_library(muster_xds_proto xds)
-target_compile_options(muster_xds_proto PRIVATE $<$<CONFIG:Release>:-O1>)
+target_compile_options(muster_xds_proto PRIVATE "$<$<CONFIG:Release>:${MUSTER_O1}>")

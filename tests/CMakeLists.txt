@@ -10,6 +10,7 @@ add_custom_target(unit_tests)
 find_package(doctest REQUIRED)
 add_library(muster_test_main STATIC support/main.cpp)
 target_link_libraries(muster_test_main PUBLIC doctest::doctest)
+target_compile_options(muster_test_main PRIVATE "$<$<CONFIG:Release>:${MUSTER_OG}>")
 # Only this one line is compiled again in another clone.
 file(CONFIGURE OUTPUT source_folder.cpp @ONLY CONTENT [[
 namespace muster::test { extern const char* const source_folder = "@CMAKE_SOURCE_DIR@"; }

@@ -110,6 +110,7 @@ jobs:
         env:
           BUILDAH_ISOLATION: chroot
           HELM: /opt/helm/bin/helm
+          MUSTER_LINE_TABLES: "1"
       - uses: actions/upload-artifact@v4
         with:
           name: release

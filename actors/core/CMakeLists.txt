@@ -2,7 +2,12 @@
 muster_check_closely()
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS "*.cpp")
 list(FILTER sources EXCLUDE REGEX "/core/(consul_acl|model/ai|permissions)/")
-muster_library(muster_core SOURCES ${sources} DEPS muster_proto PCH model BATCH 26)
+muster_library(muster_core SOURCES ${sources} DEPS muster_proto PCH model BATCH 30
+  COLD accounts/ cluster/ federation/ kafka/ mirror/
+  "model/apollo/(access|editing|items|migration|nacos|releasing|structure)"
+  "model/(accounts|checks|cluster|federation|import|suspension|sync)/"
+  "model/config/(admin|differences)" "model/releases/(mirror|plans|proposals)"
+  model/catalog/restore)
 add_subdirectory(consul_acl)
 add_subdirectory(model/ai)
 add_subdirectory(permissions)

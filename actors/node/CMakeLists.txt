@@ -11,8 +11,8 @@ set(MUSTER_MODULES
   protocols/federation)
 set(MUSTER_MODULES ${MUSTER_MODULES} PARENT_SCOPE)
 muster_module_list(specs entries ${MUSTER_MODULES})
-muster_library(muster_module_specs SOURCES ${specs} DEPS muster_setting_rows)
-muster_library(muster_module_entries SOURCES ${entries} DEPS muster_setting_rows)
+muster_library(muster_module_specs SOURCES ${specs} COLD . DEPS muster_setting_rows)
+muster_library(muster_module_entries SOURCES ${entries} COLD . DEPS muster_setting_rows)
 target_link_libraries(muster_module_entries PRIVATE ${entries_libraries})
 
 add_subdirectory(version)
@@ -22,7 +22,11 @@ add_subdirectory(security)
 
 # Everything but main() is a library, so that a test can run a whole server on
 # a faulty file system.
-muster_library(muster_application PCH node BATCH 10 SOURCES accounts.cpp address_server.cpp
+muster_library(muster_application PCH node BATCH 16
+  COLD address_server certificates descriptors encryption host_check interfaces join/
+  ldap_users monitoring/ oidc own_data recovery/ reload resources run startup_signals
+  front_ends/backup_parts front_ends/console_parts
+  SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
   certificates.cpp front_ends/main_port.cpp
   front_ends/console_parts.cpp front_ends/side_port.cpp
@@ -56,6 +60,8 @@ endif()
 # The sample server in the tests has the same main().
 add_library(muster_main OBJECT main.cpp)
 target_link_libraries(muster_main PRIVATE muster_options)
+# The test of the Debian package checks with this file that line tables reach muster-dbgsym.
+target_compile_options(muster_main PRIVATE -g1)
 add_executable(musterd $<TARGET_OBJECTS:muster_main>)
 target_link_libraries(musterd PRIVATE muster_application muster_options)
 set_target_properties(musterd PROPERTIES

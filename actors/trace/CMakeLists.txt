@@ -1,1 +1,1 @@
-muster_library(muster_trace DEPS muster_core)
+muster_library(muster_trace DEPS muster_core PCH model)

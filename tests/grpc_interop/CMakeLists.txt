@@ -1,3 +1,4 @@
+muster_optimize_less()
 # Apart, since generated code does not pass our warnings.
 add_library(grpc_interop_proto STATIC test_service.proto health.proto)
 set(out "${CMAKE_CURRENT_BINARY_DIR}/proto")
@@ -12,3 +13,4 @@ target_link_libraries(grpc-interop-server PRIVATE muster_protocols_grpc
   grpc_interop_proto muster_options)
 set_target_properties(grpc-interop-server PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+muster_use_pch(grpc-interop-server net)

@@ -75,7 +75,7 @@ def check(files: list[Path]) -> list[str]:
     missing = {file for file in files if file.suffix == ".cpp"
                and ROOT / "tests/fuzz" not in file.parents} - built
     with tempfile.TemporaryDirectory() as name, ThreadPoolExecutor(os.cpu_count()) as pool:
-        headers = Headers(Path(name))
+        headers = Headers(Path(name), with_own=True)
         found = list(pool.map(lambda group: findings(group, set(files), headers, Path(name)),
                               sorted(groups.values(), key=len, reverse=True)))
     return ([f"{file.relative_to(ROOT)}: is not built" for file in sorted(missing)]

@@ -24,6 +24,7 @@ FLAGS = ("-std=c++23", "-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wshad
 # dtl 1.20 has an error in a template that we do not use.
 TARGET_FLAGS = {"muster_ctl": ["-fdelayed-template-parsing"]}
 BATCH = re.compile(r"_batch_\d+\.cpp$")
+OWN_INCLUDE = re.compile(r"^#include <(?:actors|muster|protocols)/.*$", re.M)
 
 
 @dataclass
@@ -74,9 +75,12 @@ def _all_units() -> list[Unit]:
         pch = re.search(r"(muster_pch_\w+)\.dir/cmake_pch", entry["command"])
         target = output.partition(".dir/")[0].rpartition("/")[2]
         flags += TARGET_FLAGS.get(target, [])
+        read = inputs.get(output, [])
+        if read and pch:
+            read = read + inputs.get(f"CMakeFiles/{pch[1]}.dir/cmake_pch.hxx.gch", [])
         found.append(Unit(target, Path(entry["file"]),
                           [flag for flag in flags if "_FORTIFY_SOURCE" not in flag],
-                          pch[1] if pch else None, inputs.get(output, [])))
+                          pch[1] if pch else None, read))
     return found
 
 
@@ -86,10 +90,11 @@ def units() -> list[Unit]:
 
 
 class Headers:
-    """Precompiles the build's third-party headers for clang, each on first use."""
+    """Precompiles the build's headers for clang, each on first use."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, with_own: bool) -> None:
         self._folder = folder
+        self._with_own = with_own
         self._lock = threading.Lock()
 
     def flags(self, unit: Unit) -> list[str]:
@@ -99,9 +104,11 @@ class Headers:
         with self._lock:
             if not made.exists():
                 owner = next(each for each in _all_units() if each.target == unit.pch)
+                text = (BUILD / f"CMakeFiles/{unit.pch}.dir/cmake_pch.hxx").read_text()
+                header = made.with_suffix(".hxx")
+                header.write_text(text if self._with_own else OWN_INCLUDE.sub("", text))
                 subprocess.run([CLANG, *FLAGS, *owner.flags, "-w", "-fpch-instantiate-templates",
-                                "-x", "c++-header", "-o", made,
-                                BUILD / f"CMakeFiles/{unit.pch}.dir/cmake_pch.hxx"], check=True)
+                                "-x", "c++-header", "-o", made, header], check=True)
         return ["-include-pch", str(made)]
 
 

@@ -39,7 +39,7 @@ def main() -> int:
              for source in unit.sources() if str(source.relative_to(ROOT)).startswith(prefixes)]
     failed = 0
     with tempfile.TemporaryDirectory() as name, ThreadPoolExecutor(os.cpu_count()) as pool:
-        headers = Headers(Path(name))
+        headers = Headers(Path(name), with_own=False)
         for error in pool.map(lambda file: first_error(file[0], file[1], headers), files):
             if error:
                 failed += 1

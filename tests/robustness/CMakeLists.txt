@@ -1,3 +1,4 @@
+muster_optimize_less()
 add_executable(musterd-fault musterd_fault.cpp)
 target_link_libraries(musterd-fault PRIVATE muster_application
   muster_storage_fault muster_options)
@@ -9,3 +10,5 @@ target_link_libraries(musterd-change-row PRIVATE muster_storage_rocksdb
   muster_options)
 set_target_properties(musterd-change-row PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+muster_use_pch(musterd-fault plain)
+muster_use_pch(musterd-change-row model)

@@ -133,7 +133,7 @@ def unit_of(name, folder):
     """What to compile for a patched file. A file of the libraries takes its whole batch,
     because the files beside it there may have inlined the unpatched code."""
     if not name.startswith(BUILT):
-        for joined in (RELEASE / "actors/core").glob("muster_core_batch_*.cpp"):
+        for joined in (RELEASE / "actors/core").glob("muster_core*_batch_*.cpp"):
             if f'"{name}"' in joined.read_text():
                 return joined
     return folder / name

@@ -1,2 +1,4 @@
+muster_optimize_less()
 add_executable(stored_rows stored_rows.cpp)
 target_link_libraries(stored_rows PRIVATE muster_storage_rocksdb muster_options)
+muster_use_pch(stored_rows model)

@@ -46,27 +46,43 @@ target_include_directories(muster_instances PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(muster_instances PRIVATE Boost::headers OpenSSL::SSL fmt::fmt)
 target_link_libraries(muster_options INTERFACE muster_instances)
 
-# Precompiled headers hold third-party code only: a header of ours in one of them would
-# recompile every user of that kind whenever it changes.
-set(standard <algorithm> <array> <atomic> <charconv> <chrono> <compare> <deque>
-  <expected> <functional> <map> <memory> <mutex> <optional> <set> <span> <string>
-  <string_view> <unordered_map> <variant> <vector> <tools/cmake/instances/fmt.hpp>)
+# A precompiled header has one of our own headers only if about half of its users include
+# that anyway, because a change to it recompiles all of them. CMake's prologue would make
+# them system headers, which hides their warnings.
+set(CMAKE_PCH_PROLOGUE "")
+set(standard <algorithm> <array> <atomic> <bitset> <charconv> <chrono> <compare>
+  <condition_variable> <deque> <expected> <filesystem> <functional> <future> <list> <map>
+  <memory> <mutex> <numeric> <optional> <random> <ranges> <set> <span> <sstream> <string>
+  <string_view> <thread> <unordered_map> <unordered_set> <variant> <vector>
+  <tools/cmake/instances/fmt.hpp>)
 set(protobuf <google/protobuf/generated_message_bases.h>
   <google/protobuf/generated_message_reflection.h> <google/protobuf/extension_set.h>
   <google/protobuf/map_field_inl.h> <google/protobuf/message.h>)
 set(caf <caf/actor_system.hpp> <caf/send.hpp> <caf/typed_actor.hpp>)
 set(asio <boost/asio/awaitable.hpp> <boost/asio/io_context.hpp> <boost/asio/post.hpp>
   <boost/asio/steady_timer.hpp> <boost/asio/use_awaitable.hpp>)
+set(own_base <actors/core/base/ascii.hpp> <actors/core/base/clock.hpp>
+  <actors/core/base/result.hpp> <actors/core/base/text.hpp> <actors/core/naming/view.hpp>)
+set(own_model <actors/core/model/domain_list.hpp> <actors/core/model/table.hpp>
+  <muster/query.pb.h>)
+set(own_front_end <actors/api/node.hpp> <protocols/common/access/authorizer.hpp>
+  <protocols/common/calls/node_calls.hpp> <protocols/common/metrics.hpp>
+  <protocols/common/requests/route.hpp> <protocols/common/text/json.hpp>
+  <protocols/common/text/json_out.hpp> <protocols/common/text/words.hpp>
+  <protocols/frontend/jobs/job.hpp> <protocols/frontend/store/store.hpp>)
 muster_add_pch(plain HEADERS ${standard})
-muster_add_pch(model DEPS protobuf::libprotobuf HEADERS ${standard} ${protobuf})
+muster_add_pch(model DEPS muster_proto HEADERS ${standard} ${protobuf}
+  OWN ${own_base} ${own_model} <muster/catalog.pb.h>)
 muster_add_pch(json DEPS Boost::headers Boost::json protobuf::libprotobuf
-  HEADERS ${standard} ${protobuf} <boost/json.hpp>)
-muster_add_pch(actors DEPS CAF::core protobuf::libprotobuf spdlog::spdlog
+  HEADERS ${standard} ${protobuf} <boost/json.hpp> OWN ${own_base})
+muster_add_pch(actors DEPS CAF::core muster_proto spdlog::spdlog
   HEADERS ${standard} ${protobuf} ${caf} <caf/event_based_actor.hpp>
-  <caf/stateful_actor.hpp> <caf/typed_event_based_actor.hpp> <spdlog/spdlog.h>)
+  <caf/stateful_actor.hpp> <caf/typed_event_based_actor.hpp> <spdlog/spdlog.h>
+  OWN ${own_base} <actors/api/message_code.hpp> <actors/api/node.hpp> <muster/peer.pb.h>)
 # Front ends do not see CAF. The node and the tests that start actors see both sides.
-muster_add_pch(net DEPS Boost::headers Boost::json protobuf::libprotobuf spdlog::spdlog
-  HEADERS ${standard} ${protobuf} ${asio} <boost/json.hpp> <spdlog/spdlog.h>)
-muster_add_pch(node DEPS CAF::core Boost::headers Boost::json protobuf::libprotobuf
-  spdlog::spdlog
-  HEADERS ${standard} ${protobuf} ${caf} ${asio} <boost/json.hpp> <spdlog/spdlog.h>)
+muster_add_pch(net DEPS Boost::headers Boost::json muster_proto spdlog::spdlog
+  HEADERS ${standard} ${protobuf} ${asio} <boost/json.hpp> <spdlog/spdlog.h>
+  OWN ${own_base} ${own_model} ${own_front_end})
+muster_add_pch(node DEPS CAF::core Boost::headers Boost::json muster_proto spdlog::spdlog
+  HEADERS ${standard} ${protobuf} ${caf} ${asio} <boost/json.hpp> <spdlog/spdlog.h>
+  OWN ${own_base} ${own_front_end} <actors/api/message_code.hpp> <muster/peer.pb.h>)

@@ -7,15 +7,17 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(MUSTER_SANITIZE "" CACHE STRING "address (with undefined), thread or empty")
 # A newer compiler's warnings must not stop a user's build.
 option(MUSTER_WERROR "Treat warnings as errors, as sanitizer builds always do" OFF)
+option(MUSTER_LINE_TABLES "Let debuggers show source lines in the release build" OFF)
 
 find_program(MUSTER_CCACHE ccache)
 if(MUSTER_CCACHE)
-  # Sloppiness is what GCC's precompiled headers need to be cached at all.
+  # Sloppiness is what GCC's precompiled headers need to be cached at all. In depend
+  # mode, a miss does not run the preprocessor a second time.
   set(CMAKE_CXX_COMPILER_LAUNCHER
     ${CMAKE_COMMAND} -E env
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
     CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1
-    CCACHE_PCH_EXTSUM=1
+    CCACHE_PCH_EXTSUM=1 CCACHE_DEPEND=1
     ${MUSTER_CCACHE})
 endif()
 
@@ -45,13 +47,23 @@ endif()
 # GCC 13 and later implies two options that must be the same in a header and its users.
 set(MUSTER_O1 -O1)
 set(MUSTER_OG -Og)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # These passes are a fifth of the time at -O1. Without them, the warnings that rely on the
+  # optimizer report faults in std::string and std::optional that do not exist.
+  list(APPEND MUSTER_O1 -fno-inline-functions-called-once -fno-tree-pta -fno-ipa-modref
+    -fno-tree-dominator-opts -fno-tree-dse -fno-dse
+    -Wno-array-bounds -Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-stringop-overread)
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13
     AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   list(APPEND MUSTER_O1 -munroll-only-small-loops -mvzeroupper)
   list(APPEND MUSTER_OG -munroll-only-small-loops -mvzeroupper)
 endif()
 
-set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")
+set(CMAKE_CXX_FLAGS_RELEASE -O2)
+if(MUSTER_LINE_TABLES)
+  string(APPEND CMAKE_CXX_FLAGS_RELEASE " -g1")
+endif()
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   add_compile_options(-fstack-protector-strong -D_FORTIFY_SOURCE=2)
@@ -72,12 +84,14 @@ if(MUSTER_SANITIZE STREQUAL "address")
   add_compile_options(-fsanitize=address,undefined -fno-omit-frame-pointer
     -fno-sanitize-recover=all -fno-sanitize=vptr,null,function
     -fno-sanitize=alignment,object-size,pointer-overflow)
+  # A call for each check compiles faster than the check itself, and runs more slowly.
+  add_compile_options(-fsanitize-address-outline-instrumentation)
   add_link_options(-fsanitize=address,undefined)
   set(MUSTER_BYTE_CHECKS "SHELL:-fsanitize=alignment,pointer-overflow")
   # The fuzz targets link these libraries, so one build serves them and the tests.
   set(MUSTER_COVERAGE -fsanitize=fuzzer-no-link)
-  set(MUSTER_CLOSE_CHECKS
-    "SHELL:-O1 -fsanitize=alignment,object-size,pointer-overflow ${MUSTER_COVERAGE}")
+  string(JOIN " " MUSTER_CLOSE_CHECKS SHELL:-O1 -fsanitize=alignment,object-size,pointer-overflow
+    -fno-sanitize-address-outline-instrumentation ${MUSTER_COVERAGE})
 elseif(MUSTER_SANITIZE STREQUAL "thread")
   # With this macro, protobuf's maps have another layout than in Debian's library.
   add_compile_options(-fsanitize=thread -U__SANITIZE_THREAD__)
@@ -92,9 +106,9 @@ macro(muster_check_closely)
 endmacro()
 
 # muster_optimize_less(): the release build compiles the calling folder and its subfolders
-# at -O1, which takes a quarter less time. This is for code that runs at startup, for an
-# operator, or while it waits for another server. It does not suit actors/node: the glue
-# there is on request paths, and the linker prefers its copies of inline functions.
+# at -O1, which takes a third less time. This is for code that runs at startup, for an
+# operator, or while it waits for another server. For a part of a library, see COLD in
+# muster_unity.
 macro(muster_optimize_less)
   add_compile_options("$<$<CONFIG:Release>:${MUSTER_O1}>")
 endmacro()

@@ -20,11 +20,11 @@ function(muster_link_statically pattern)
   endforeach()
 endfunction()
 
-# muster_library(name DEPS … [PCH kind] [ROOMS] [BATCH n] [ALONE file…] [SOURCES file…]):
-# a static library of the .cpp files of the calling folder, with ROOMS also of its
-# subfolders, or of SOURCES. BATCH and ALONE: see muster_unity.
+# muster_library(name DEPS … [PCH kind] [ROOMS] [BATCH n] [COLD regex…] [ALONE file…]
+# [SOURCES file…]): a static library of the .cpp files of the calling folder, with ROOMS
+# also of its subfolders, or of SOURCES. BATCH, COLD and ALONE: see muster_unity.
 function(muster_library name)
-  cmake_parse_arguments(ARG "ROOMS" "PCH;BATCH" "DEPS;ALONE;SOURCES" ${ARGN})
+  cmake_parse_arguments(ARG "ROOMS" "PCH;BATCH" "DEPS;COLD;ALONE;SOURCES" ${ARGN})
   set(sources ${ARG_SOURCES})
   if(NOT sources)
     file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
@@ -39,7 +39,7 @@ function(muster_library name)
     return()
   endif()
   add_library(${name} STATIC)
-  muster_unity(${name} SOURCES ${sources} BATCH ${ARG_BATCH} ALONE ${ARG_ALONE})
+  muster_unity(${name} SOURCES ${sources} BATCH ${ARG_BATCH} COLD ${ARG_COLD} ALONE ${ARG_ALONE})
   target_link_libraries(${name} PUBLIC ${ARG_DEPS} PRIVATE muster_options)
   muster_use_pch(${name} "${ARG_PCH}")
 endfunction()
@@ -67,8 +67,13 @@ function(muster_use_pch name kind)
   target_precompile_headers(${name} REUSE_FROM ${pch})
 endfunction()
 
+# muster_add_pch(kind DEPS … HEADERS header… [OWN header…]): OWN are our own headers. A build
+# without unity batches leaves them out, so that an editor shows a missing include.
 function(muster_add_pch kind)
-  cmake_parse_arguments(ARG "" "" "DEPS;HEADERS" ${ARGN})
+  cmake_parse_arguments(ARG "" "" "DEPS;HEADERS;OWN" ${ARGN})
+  if(MUSTER_UNITY)
+    list(APPEND ARG_HEADERS ${ARG_OWN})
+  endif()
   set(stub "${CMAKE_BINARY_DIR}/pch/${kind}.cpp")
   if(NOT EXISTS "${stub}")
     file(WRITE "${stub}" "// Precompiles the headers named in CMake.\n")
@@ -103,7 +108,7 @@ function(muster_test name)
   set_source_files_properties(${units} PROPERTIES
     COMPILE_OPTIONS $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
   # Test code takes longer to optimize than to run. The code under test stays optimized.
-  target_compile_options(${name} PRIVATE "$<$<CONFIG:Release>:${MUSTER_OG};-g0>")
+  target_compile_options(${name} PRIVATE "$<$<CONFIG:Release>:${MUSTER_OG}>")
   if(MUSTER_COMPUTES)
     target_compile_options(${name} PRIVATE ${MUSTER_BYTE_CHECKS})
     set(MUSTER_COMPUTES OFF)

@@ -3,10 +3,13 @@
 # files by absolute paths, which keeps the compiler cache from serving another clone.
 option(MUSTER_UNITY "Compile several source files as one unit" ON)
 
-# muster_unity(target SOURCES file… [BATCH n] [ALONE file…] [ISOLATED] [NUMBERED name…]):
-# adds the files to the target in batches of equal size.
-#   BATCH     the most files in a batch (default 16). A batch should compile within 30
-#             seconds, because an edit of one file recompiles all of it.
+# muster_unity(target SOURCES file… [BATCH n] [COLD regex…] [ALONE file…] [ISOLATED]
+#              [NUMBERED name…]): adds the files to the target in batches of equal size.
+#   BATCH     the most files in a batch (default 16). A batch should compile within a
+#             minute, because an edit of one file recompiles all of it.
+#   COLD      the start of the paths, relative to the calling folder, of files that are on
+#             no frequent request's path. They are optimized as by muster_optimize_less,
+#             in batches that are half as large again.
 #   ALONE     files that stay out of the batches and use no precompiled header. Behind one,
 #             GCC 12 reports an out-of-bounds copy in some string concatenations that
 #             have none; this way the warning can stay on.
@@ -14,40 +17,63 @@ option(MUSTER_UNITY "Compile several source files as one unit" ON)
 #             using-directives cannot reach the others
 #   NUMBERED  file-local names of generated code, which get a number in each file
 function(muster_unity target)
-  cmake_parse_arguments(ARG "ISOLATED" "BATCH" "SOURCES;ALONE;NUMBERED" ${ARGN})
+  cmake_parse_arguments(ARG "ISOLATED" "BATCH" "SOURCES;COLD;ALONE;NUMBERED" ${ARGN})
   if(NOT ARG_BATCH)
     set(ARG_BATCH 16)
   endif()
   set_source_files_properties(${ARG_ALONE} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-  set(batched "")
+  set(hot "")
+  set(cold "")
+  list(JOIN ARG_COLD "|" cold_paths)
   foreach(source IN LISTS ARG_SOURCES)
     cmake_path(ABSOLUTE_PATH source)
     cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE relative)
-    if(MUSTER_UNITY AND NOT relative IN_LIST ARG_ALONE)
-      list(APPEND batched "${source}")
-    else()
+    cmake_path(IS_PREFIX CMAKE_CURRENT_BINARY_DIR "${source}" is_generated)
+    if(is_generated)
+      cmake_path(RELATIVE_PATH source BASE_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}"
+        OUTPUT_VARIABLE relative)
+    endif()
+    if(NOT MUSTER_UNITY OR relative IN_LIST ARG_ALONE)
       target_sources(${target} PRIVATE "${source}")
+    elseif(ARG_COLD AND relative MATCHES "^(${cold_paths})")
+      list(APPEND cold "${source}")
+    else()
+      list(APPEND hot "${source}")
     endif()
   endforeach()
-  list(SORT batched)
-  list(LENGTH batched count)
-  if(count LESS 2)
-    target_sources(${target} PRIVATE ${batched})
-    return()
-  endif()
-  math(EXPR batches "(${count} + ${ARG_BATCH} - 1) / ${ARG_BATCH}")
-  foreach(number RANGE 1 ${batches})
-    math(EXPR first "(${number} - 1) * ${count} / ${batches}")
-    math(EXPR length "${number} * ${count} / ${batches} - ${first}")
-    list(SUBLIST batched ${first} ${length} files)
-    _muster_add_batch(${target} ${number} "${files}" ${ARG_ISOLATED} "${ARG_NUMBERED}")
-  endforeach()
-  # This warning takes every included file for a header.
-  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+  # The linker keeps the first copy of an inline function, so the optimized ones go first.
+  _muster_add_batches(units ${target} ${target} "${hot}" ${ARG_BATCH})
+  math(EXPR size "${ARG_BATCH} * 3 / 2")
+  _muster_add_batches(units ${target} ${target}_cold "${cold}" ${size})
+  set_source_files_properties(${units} PROPERTIES
+    COMPILE_OPTIONS "$<$<CONFIG:Release>:${MUSTER_O1}>")
 endfunction()
 
-function(_muster_add_batch target number files isolated numbered)
-  set(batch "${CMAKE_CURRENT_BINARY_DIR}/${target}_batch_${number}.cpp")
+# Adds `sources` in batches of at most `size` files, and lists the added units in `out`.
+# It reads the ARG_ variables of muster_unity.
+function(_muster_add_batches out target name sources size)
+  list(SORT sources)
+  list(LENGTH sources count)
+  set(units ${sources})
+  if(count GREATER 1)
+    set(units "")
+    math(EXPR batches "(${count} + ${size} - 1) / ${size}")
+    foreach(number RANGE 1 ${batches})
+      math(EXPR first "(${number} - 1) * ${count} / ${batches}")
+      math(EXPR length "${number} * ${count} / ${batches} - ${first}")
+      list(SUBLIST sources ${first} ${length} files)
+      set(batch "${CMAKE_CURRENT_BINARY_DIR}/${name}_batch_${number}.cpp")
+      _muster_write_batch("${batch}" "${files}" ${ARG_ISOLATED} "${ARG_NUMBERED}")
+      list(APPEND units "${batch}")
+    endforeach()
+    # This warning takes every included file for a header.
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+  endif()
+  target_sources(${target} PRIVATE ${units})
+  set(${out} ${units} PARENT_SCOPE)
+endfunction()
+
+function(_muster_write_batch batch files isolated numbered)
   set(names "")
   foreach(file IN LISTS files)
     cmake_path(IS_PREFIX CMAKE_CURRENT_BINARY_DIR "${file}" is_generated)
@@ -76,5 +102,4 @@ function(_muster_add_batch target number files isolated numbered)
     endforeach()
     file(CONFIGURE OUTPUT "${batch}" CONTENT "${text}")
   endif()
-  target_sources(${target} PRIVATE "${batch}")
 endfunction()

@@ -11,18 +11,22 @@ build() {
 }
 
 _configure_and_build() {
-  local preset=$1 folder="$ROOT/build/$1"
+  local preset=$1 folder="$ROOT/build/$1" name
   local -a options=()
   shift
-  [ "${MUSTER_WERROR:-}" != 1 ] || options=(-DMUSTER_WERROR=ON)
+  # A folder keeps an option once it is on, because switching compiles everything again.
+  for name in MUSTER_WERROR MUSTER_LINE_TABLES; do
+    [ "${!name:-}" != 1 ] || options+=("-D$name:BOOL=ON")
+  done
   # CMake cannot switch a folder to the compiler of a changed preset.
   if ! cmp -s "$ROOT/CMakePresets.json" "$folder/presets.json"; then
     say "configuring build/$preset"
     (cd "$ROOT" && cmake --fresh --preset "$preset" "${options[@]}") || return
     cp "$ROOT/CMakePresets.json" "$folder/presets.json"
-  elif [ ${#options[@]} != 0 ] && ! grep -qx MUSTER_WERROR:BOOL=ON "$folder/CMakeCache.txt"; then
-    cmake "${options[@]}" "$folder" || return
   fi
+  for name in "${options[@]}"; do
+    grep -qx "${name#-D}" "$folder/CMakeCache.txt" || cmake "$name" "$folder" || return
+  done
   ninja -C "$folder" -j "$(nproc)" "$@"
 }
 

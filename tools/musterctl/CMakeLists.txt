@@ -2,7 +2,7 @@
 find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp" "*/*.cpp" "migrate/apollo/*.cpp")
 list(FILTER sources EXCLUDE REGEX "/tool/main\\.cpp$")
-muster_library(muster_ctl SOURCES ${sources} PCH json BATCH 24
+muster_library(muster_ctl SOURCES ${sources} PCH json BATCH 36
   DEPS muster_core muster_accounts muster_outbound muster_k8s_client muster_version
   CLI11::CLI11 OpenSSL::Crypto Boost::headers Boost::json)
 target_link_libraries(muster_ctl PRIVATE muster_storage_postgres
@@ -14,6 +14,8 @@ add_subdirectory(operator/run)
 target_link_libraries(muster_ctl PRIVATE muster_operator)
 add_executable(musterctl tool/main.cpp)
 target_link_libraries(musterctl PRIVATE muster_ctl muster_options)
+# The test of the Debian package checks with this file that line tables reach muster-dbgsym.
+target_compile_options(musterctl PRIVATE -g1)
 set_target_properties(musterctl PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 # The commands wait for a server or a disk, so optimizing them would only cost build time.

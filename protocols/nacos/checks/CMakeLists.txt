@@ -1,2 +1,3 @@
+muster_optimize_less()
 muster_library(muster_protocols_nacos_checks DEPS muster_outbound_probes muster_protocols_probing
   PCH net)

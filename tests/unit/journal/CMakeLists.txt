@@ -1,1 +1,1 @@
-muster_test(journal_test DEPS muster_storage_journal LABELS fast)
+muster_test(journal_test PCH model DEPS muster_storage_journal LABELS fast)

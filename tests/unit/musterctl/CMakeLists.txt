@@ -1,1 +1,1 @@
-muster_test(musterctl_test DEPS muster_ctl LABELS fast)
+muster_test(musterctl_test PCH model DEPS muster_ctl LABELS fast)

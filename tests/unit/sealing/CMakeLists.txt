@@ -1,2 +1,2 @@
-muster_test(sealing_test DEPS muster_storage_rocksdb muster_storage_fault
+muster_test(sealing_test PCH model DEPS muster_storage_rocksdb muster_storage_fault
   LABELS fast)

@@ -1,4 +1,5 @@
 # A library of its own, so that the rest of the core compiles without Boost.JSON.
+muster_optimize_less()
 muster_library(muster_core_ai DEPS muster_core PCH json)
 target_link_libraries(muster_core_ai PRIVATE Boost::headers Boost::json)
 # `apply` calls this library, which writes configs through the core.

@@ -15,12 +15,20 @@ std::string name_of(const pb::ServiceKey& key) {
   return key.group() + "@@" + key.service();
 }
 
+// GCC 12 takes the variant's other alternatives for uninitialized.
+#ifndef __clang__
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
 applied service_applied(const apply_step& step, const pb::ServiceKey& key,
                         bool existed, bool removed = false) {
   auto out = step.done(0, existed);
   step.tell(out, service_changed{to_service_key(key), removed});
   return out;
 }
+#ifndef __clang__
+#pragma GCC diagnostic pop
+#endif
 
 applied delta_applied(const apply_step& step, const pb::ServiceKey& key,
                       bool existed, service_delta delta) {
