@@ -128,9 +128,10 @@ def dns_shows_metadata_only_as_its_api_would() -> None:
     with started(settings) as (node, ports):
         admin, manager = first_administrator(node), manager_of(ports)
         for name in ("open", "closed"):
+            # The port must be open, or the health check soon removes the instance from DNS.
             nacos_http.ask(node, "POST", "/v1/ns/instance", {
-                "serviceName": name, "ip": "127.0.0.2", "port": "1", "ephemeral": "false",
-                "metadata": '{"by":"nacos"}'}, admin)
+                "serviceName": name, "ip": "127.0.0.1", "port": str(node.server.port),
+                "ephemeral": "false", "metadata": '{"by":"nacos"}'}, admin)
             manager.put("/v1/catalog/register", {"Node": "n", "Address": "127.0.0.3", "Service": {
                 "Service": name, "Port": 1, "Meta": {"by": "consul"}}})
         wait_until(lambda: all(len(dig(ports, name, "A").split()) == 2
