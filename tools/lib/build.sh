@@ -39,7 +39,7 @@ build_sanitized() {
 
 # announce_first_build: says how long to wait, unless the server has been built.
 announce_first_build() {
-  local cpu_minutes=44 cores minutes
+  local cpu_minutes=38 cores minutes
   [ ! -x "$ROOT/build/release/musterd" ] || return 0
   cores=$(nproc)
   # The longest chain of compiler runs takes about three minutes.
