@@ -78,7 +78,7 @@ constexpr std::size_t publish_bytes_max =
 /// 10,000 items with long names, encoded twice.
 constexpr std::size_t listen_bytes_max = 16U << 20;
 
-constexpr route rows[] = {
+constexpr route route_table[] = {
     // config, v1
     {method::get, "/v1/cs/configs", config_read, compat_switch::client,
      &config_get_v1},
@@ -388,7 +388,7 @@ constexpr std::string_view v1_bulk_params[] = {
 
 /// The rows, each with its point.
 constexpr auto table = [] {
-  auto all = std::to_array(rows);
+  auto all = std::to_array(route_table);
   for (auto& row : all) {
     for (const auto& one : counted_calls)
       if (one.call == row.call) {
