@@ -103,8 +103,7 @@ def crash_cycles(stage):
 
 def expect_refusals(stage, node, groups):
     """A node without a majority takes no write, and says so in time."""
-    client = stage.client(node, "minority")
-    client.set_patience(REFUSAL_S_MAX)
+    client = stage.client(node, "minority", timeout_s=REFUSAL_S_MAX)
     try:
         for group in groups:
             begun = time.monotonic()

@@ -110,8 +110,8 @@ class Stage:
     def others(self, node):
         return [each for each in self.nodes if each is not node]
 
-    def client(self, node, name):
-        return HttpClient(node, self.history.recorder(f"{name}-{time.monotonic_ns()}"))
+    def client(self, node, name, **options):
+        return HttpClient(node, self.history.recorder(f"{name}-{time.monotonic_ns()}"), **options)
 
     def wait_for_progress(self, since_ns, what):
         """Until every group took a write that was asked for since then."""
