@@ -1,4 +1,5 @@
 # about: the simulation's worlds with more seeds than the unit tests; new ones each day with --long
+# check: yes
 # needs: unit-tests
 # background: yes
 # cpu: 1
