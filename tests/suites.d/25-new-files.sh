@@ -6,4 +6,5 @@
 # seconds: 400
 # minutes: 45
 # covers: *
+export GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1} # See tools/lib/build.sh.
 exec "$ROOT/build/lint-venv/bin/python" "$ROOT/tests/lint/new_files.py"

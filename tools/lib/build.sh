@@ -27,7 +27,8 @@ _configure_and_build() {
   for name in "${options[@]}"; do
     grep -qx "${name#-D}" "$folder/CMakeCache.txt" || cmake "$name" "$folder" || return
   done
-  ninja -C "$folder" -j "$(nproc)" "$@"
+  # Huge pages save clang 6% of its time on systems that use them only on request.
+  GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1} ninja -C "$folder" -j "$(nproc)" "$@"
 }
 
 # build_sanitized PRESET: builds that preset's musterd. Suites look for musterctl

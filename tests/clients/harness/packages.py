@@ -79,7 +79,8 @@ def go_build(cwd: Path, *arguments: str | Path) -> None:
     gRPC already compiled in Go's cache."""
     with _locked("go-build"):
         run([golang.program(), "build", "-buildvcs=false", "-gcflags=all=-dwarf=false",
-             "-ldflags=-s -w", *arguments], cwd, {**os.environ, "CGO_ENABLED": "0"})
+             "-ldflags=-s -w", *arguments], cwd,
+            {**os.environ, "CGO_ENABLED": "0", "GOGC": "400"})
 
 
 def go_program(name: str, sources: Path, package: str = ".") -> Path:
