@@ -2,6 +2,10 @@
 cmake_minimum_required(VERSION 3.21)
 project(MusterClient VERSION 1.0.0 LANGUAGES CXX)
 
+if(POLICY CMP0167)
+  cmake_policy(SET CMP0167 NEW) # Boost is found by its own CMake package.
+endif()
+
 find_package(CURL 7.68 REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
