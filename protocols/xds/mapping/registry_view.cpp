@@ -49,6 +49,14 @@ bool has_same_clusters(const service_resources& a, const service_resources& b,
       });
 }
 
+/// The routes of one listener, which serve every host name.
+encoded_ptr route_table_of(std::string_view service, std::string_view routes) {
+  const std::string any_domain = "*";
+  std::string table;
+  append_virtual_host(table, service, {&any_domain, 1}, routes);
+  return make_encoded(std::move(table));
+}
+
 } // namespace
 
 std::uint64_t client_scope::hash() const {
@@ -137,6 +145,21 @@ registry_view::by_listener_name(std::string_view name) const {
   return readable(canonical_name(parse_name(name, home())));
 }
 
+const service_resources*
+registry_view::by_route_name(std::string_view name) const {
+  if (!name.ends_with(route_suffix))
+    return nullptr;
+  name.remove_suffix(route_suffix.size());
+  return by_listener_name(name);
+}
+
+const cluster_resources*
+registry_view::find_cluster(std::string_view name) const {
+  const auto [service_name, subset_name] = split_cluster_name(name);
+  const auto* service = by_cluster_name(service_name);
+  return service != nullptr ? service->find_cluster(subset_name) : nullptr;
+}
+
 // -- resources ----------------------------------------------------------------
 
 encoded_ptr registry_view::cluster_of(const cluster_resources& one) const {
@@ -195,17 +218,40 @@ encoded_ptr registry_view::outbound_routes() const {
 encoded_ptr registry_view::find_routes(std::string_view name) const {
   if (name == outbound_name)
     return outbound_routes();
-  if (!name.ends_with(route_suffix))
-    return nullptr;
-  name.remove_suffix(route_suffix.size());
-  const auto* service = by_listener_name(name);
+  const auto* service = by_route_name(name);
   if (service == nullptr)
     return nullptr;
-  const std::string any_domain = "*";
-  std::string table;
-  append_virtual_host(table, service->name, {&any_domain, 1},
-                      service->routes[std::to_underlying(scope_->kind)]->bytes);
-  return make_encoded(std::move(table));
+  return route_table_of(
+      service->name, service->routes[std::to_underlying(scope_->kind)]->bytes);
+}
+
+std::optional<route_preview>
+registry_view::preview_routes(const resource_view& earlier,
+                              std::string_view name) const {
+  if (scope_->kind != client_kind::grpc)
+    return std::nullopt;
+  const auto* was =
+      static_cast<const registry_view&>(earlier).by_route_name(name);
+  const auto* is = by_route_name(name);
+  if (was == nullptr || is == nullptr)
+    return std::nullopt;
+  const auto client = std::to_underlying(scope_->kind);
+  auto routes = was->routes[client]->bytes;
+  const auto known = clusters_of_routes(routes);
+  route_preview out;
+  for (const auto& added : clusters_of_routes(is->routes[client]->bytes)) {
+    const auto* found = find_cluster(added);
+    if (found == nullptr || known.contains(added))
+      continue;
+    append_unreachable_route(routes, added);
+    out.clusters.push_back(added);
+    if (!found->uses_dns[client])
+      out.endpoints.push_back(added);
+  }
+  if (out.clusters.empty())
+    return std::nullopt;
+  out.body = route_table_of(was->name, routes);
+  return out;
 }
 
 encoded_ptr registry_view::find(resource_type type,
@@ -213,10 +259,7 @@ encoded_ptr registry_view::find(resource_type type,
   switch (type) {
   case resource_type::cluster:
   case resource_type::endpoints: {
-    const auto [service_name, subset_name] = split_cluster_name(name);
-    const auto* service = by_cluster_name(service_name);
-    const auto* found =
-        service != nullptr ? service->find_cluster(subset_name) : nullptr;
+    const auto* found = find_cluster(name);
     if (found == nullptr)
       return nullptr;
     return type == resource_type::cluster ? cluster_of(*found)

@@ -70,6 +70,9 @@ public:
   /// `earlier` must be a `registry_view`.
   const view_changes& changes_since(const resource_view& earlier,
                                     resource_type type) const override;
+  std::optional<route_preview>
+  preview_routes(const resource_view& earlier,
+                 std::string_view name) const override;
 
   bool shows(const snapshot_ptr& snapshot, const scope_ptr& scope) const {
     return snapshot_ == snapshot && (scope_ == scope || *scope_ == *scope);
@@ -85,6 +88,8 @@ private:
   const service_resources* by_full_host(std::string_view host) const;
   const service_resources* by_cluster_name(std::string_view name) const;
   const service_resources* by_listener_name(std::string_view name) const;
+  const service_resources* by_route_name(std::string_view name) const;
+  const cluster_resources* find_cluster(std::string_view name) const;
   encoded_ptr cluster_of(const cluster_resources& one) const;
   encoded_ptr find_routes(std::string_view name) const;
   encoded_ptr outbound_listener() const;

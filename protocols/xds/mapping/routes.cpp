@@ -195,6 +195,28 @@ std::string encode_routes(client_kind client, const service_key& service,
   return out.SerializeAsString();
 }
 
+std::set<std::string> clusters_of_routes(const std::string& encoded_routes) {
+  wire::VirtualHost host;
+  host.ParseFromString(encoded_routes);
+  std::set<std::string> out;
+  for (const auto& one : host.routes()) {
+    if (!one.route().cluster().empty())
+      out.insert(one.route().cluster());
+    for (const auto& weighted : one.route().weighted_clusters().clusters())
+      out.insert(weighted.name());
+  }
+  return out;
+}
+
+void append_unreachable_route(std::string& encoded_routes,
+                              const std::string& cluster) {
+  wire::VirtualHost host;
+  auto& made = *host.add_routes();
+  made.mutable_match()->set_prefix("");
+  made.mutable_route()->set_cluster(cluster);
+  host.AppendToString(&encoded_routes);
+}
+
 /// Joining two serialized messages merges them.
 void append_virtual_host(std::string& table, std::string_view name,
                          std::span<const std::string> domains,

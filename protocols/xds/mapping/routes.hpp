@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -18,6 +19,12 @@ struct config_source; // wire_values.hpp
 std::string encode_routes(client_kind client, const service_key& service,
                           std::span<const route> routes,
                           const traffic_policy& own);
+
+/// The clusters that a result of `encode_routes` names.
+std::set<std::string> clusters_of_routes(const std::string& encoded_routes);
+/// For gRPC's routes, whose last one matches every call.
+void append_unreachable_route(std::string& encoded_routes,
+                              const std::string& cluster);
 
 /// Appends a virtual host to a RouteConfiguration.
 void append_virtual_host(std::string& table, std::string_view name,

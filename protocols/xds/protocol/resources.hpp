@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -69,6 +70,15 @@ struct view_changes {
   std::vector<std::string> listed;
 };
 
+/// Routes that work like the current ones, and also name the clusters that the
+/// next ones add, where no request reaches them.
+struct route_preview {
+  encoded_ptr body;
+  /// What a client subscribes to because of it.
+  std::vector<std::string> clusters;
+  std::vector<std::string> endpoints;
+};
+
 /// The resources that one kind of client may see at one moment. Its content
 /// never changes. The streams of one event loop share it, on that loop's
 /// thread.
@@ -86,6 +96,11 @@ public:
   virtual const std::vector<resource>& listed(resource_type type) const = 0;
   virtual const view_changes& changes_since(const resource_view& earlier,
                                             resource_type type) const = 0;
+
+  /// The step between the routes `name` of `earlier` and those of this view, if
+  /// the client needs one.
+  virtual std::optional<route_preview>
+  preview_routes(const resource_view& earlier, std::string_view name) const = 0;
 };
 using view_ptr = std::shared_ptr<const resource_view>;
 

@@ -29,7 +29,13 @@ void stream_state::set_view(view_ptr latest) {
 
 void stream_state::replace_view(const view_ptr& latest) {
   settled_ = target_ = latest_ = latest;
-  has_target_clusters_ = true;
+  subscriptions_[std::to_underlying(resource_type::routes)].end_previews();
+  begin_steps();
+}
+
+void stream_state::begin_steps() {
+  has_target_clusters_ = may_switch_routes_ = settled_ == target_;
+  previews_since_.reset();
   old_clusters_since_.reset();
 }
 
@@ -41,8 +47,7 @@ result<void> stream_state::advance(steady_time now, const response_sink& send) {
     return {};
   while (take_step(now, send)) {
     settled_ = std::exchange(target_, latest_);
-    has_target_clusters_ = settled_ == target_;
-    old_clusters_since_.reset();
+    begin_steps();
   }
   return {};
 }
@@ -62,21 +67,56 @@ bool stream_state::take_step(steady_time now, const response_sink& send) {
   sync(endpoints, {latest_, target_, settled_});
   sync(entries, {latest_});
   are_clusters_partial_ = are_clusters_partial_ || clusters.has_backlog();
-  if (!clusters.waiting_since() && can_send_endpoints
-      && !endpoints.has_backlog()) {
+  const bool are_clusters_sent = !clusters.waiting_since() && can_send_endpoints
+                                 && !endpoints.has_backlog();
+  if (are_clusters_sent) {
     has_target_clusters_ = true;
     are_clusters_partial_ = false;
   }
   if (are_clusters_partial_)
     return false;
-  const auto routing = has_target_clusters_ ? view_layers{target_}
-                                            : view_layers{settled_, target_};
+  if (has_target_clusters_ && !may_switch_routes_
+      && has_followed_previews(are_clusters_sent, now, send)) {
+    may_switch_routes_ = true;
+    routes.end_previews();
+  }
+  const auto routing = may_switch_routes_ ? view_layers{target_}
+                                          : view_layers{settled_, target_};
   sync(listeners, routing);
   sync(routes, routing);
-  return has_target_clusters_ && !listeners.waiting_since()
+  return may_switch_routes_ && !listeners.waiting_since()
          && !routes.waiting_since()
          && (settled_ != latest_ || target_ != latest_)
          && !still_uses_old_clusters(now);
+}
+
+/// gRPC for Go routes calls by new routes before its balancer has their
+/// clusters, and fails those calls. A preview gives it the clusters first.
+bool stream_state::has_followed_previews(bool are_clusters_sent,
+                                         steady_time now,
+                                         const response_sink& send) {
+  auto& [clusters, endpoints, listeners, routes, entries] = subscriptions_;
+  if (!clusters.is_active() || clusters.is_wildcard())
+    return true;
+  std::vector<resource> previews;
+  bool is_subscribed = true;
+  for (const auto name : routes.sent_names_changed(settled_, target_, *latest_))
+    if (const auto preview = target_->preview_routes(*settled_, name)) {
+      previews.push_back({name, preview->body});
+      for (const auto& one : preview->clusters)
+        is_subscribed = is_subscribed && clusters.includes(one);
+      for (const auto& one : preview->endpoints)
+        is_subscribed = is_subscribed && endpoints.includes(one);
+    }
+  if (previews.empty())
+    return true;
+  routes.send_previews(
+      std::move(previews),
+      {{}, *latest_, response_bytes_max_, last_nonce_, now, send, nullptr});
+  if (!previews_since_)
+    previews_since_ = now;
+  return (is_subscribed && are_clusters_sent && !routes.waiting_since())
+         || now - *previews_since_ >= subscribe_timeout;
 }
 
 /// gRPC acknowledges routes before it has their clusters, and keeps using the

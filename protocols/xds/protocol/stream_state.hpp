@@ -17,12 +17,16 @@ namespace muster::xds {
 ///
 /// 1. New and changed clusters, with their endpoints.
 /// 2. Listeners and routes, once the client has acknowledged the clusters.
+///    gRPC asks for a cluster only when a route names it, so it first gets a
+///    `route_preview`.
 /// 3. Removal of the old clusters, once it has acknowledged the routes. A
 ///    client that names its clusters must also have unsubscribed from them.
 ///
 /// Endpoint changes do not wait for these steps.
 class stream_state {
 public:
+  /// How long step 2 waits for a client to follow a preview.
+  static constexpr milliseconds subscribe_timeout{5'000};
   /// How long step 3 waits for a client to unsubscribe. A long call, or a route
   /// to a service that was deleted, can keep it subscribed.
   static constexpr milliseconds unsubscribe_timeout{5'000};
@@ -53,6 +57,9 @@ public:
 
 private:
   bool take_step(steady_time now, const response_sink& send);
+  bool has_followed_previews(bool are_clusters_sent, steady_time now,
+                             const response_sink& send);
+  void begin_steps();
   bool still_uses_old_clusters(steady_time now);
 
   name_pool& names_;
@@ -65,9 +72,13 @@ private:
   view_ptr latest_;  ///< all three are null until there is a view
   /// The client can use the clusters of `target_`.
   bool has_target_clusters_ = true;
+  /// It has also subscribed to those that the routes of `target_` add.
+  bool may_switch_routes_ = true;
   /// The clusters take several responses. Envoy asks for its listeners after
   /// the first one, and must wait for the others.
   bool are_clusters_partial_ = false;
+  /// When step 2 began to wait for the client to subscribe.
+  std::optional<steady_time> previews_since_;
   /// When step 3 began to wait for the client to unsubscribe.
   std::optional<steady_time> old_clusters_since_;
 };

@@ -192,7 +192,7 @@ std::size_t subscription::name_count() const noexcept {
 // -- responses ----------------------------------------------------------------
 
 bool subscription::includes(std::string_view name) const noexcept {
-  return is_wildcard_ || names_->contains(name);
+  return is_wildcard_ || (is_active() && names_->contains(name));
 }
 
 encoded_ptr subscription::look_up(const view_layers& in,
@@ -241,6 +241,36 @@ bool subscription::names_removed(const view_ptr& before, const view_ptr& after,
   return std::ranges::any_of(names, [&](std::string_view name) {
     return look_up({before}, name) && !look_up({after}, name);
   });
+}
+
+std::vector<std::string_view>
+subscription::sent_names_changed(const view_ptr& before, const view_ptr& after,
+                                 const resource_view& latest) const {
+  std::vector<std::string_view> names;
+  if (!is_active() || forces_all_ || before == after)
+    return names;
+  add_candidates({before, after}, latest, names);
+  sort_unique(names);
+  std::erase_if(names, [this](auto name) { return forced_.contains(name); });
+  return names;
+}
+
+void subscription::send_previews(std::vector<resource> previews,
+                                 const sync_input& in) {
+  std::erase_if(previews, [this](const resource& one) {
+    return previewed_.contains(one.name);
+  });
+  if (previews.empty() || sent_at_)
+    return;
+  for (const auto& one : previews)
+    previewed_.emplace(one.name);
+  send({.type = type_, .resources = std::move(previews)}, in);
+}
+
+void subscription::end_previews() {
+  for (const auto& name : std::exchange(previewed_, {}))
+    if (includes(name))
+      force(name);
 }
 
 std::vector<resource> subscription::everything(const sync_input& in) const {
@@ -367,8 +397,11 @@ void subscription::sync(const sync_input& in) {
     if (is_due)
       out.resources = is_all ? std::move(found.changed) : everything(in);
   }
-  if (!is_due)
-    return;
+  if (is_due)
+    send(std::move(out), in);
+}
+
+void subscription::send(response out, const sync_input& in) {
   for (const auto& one : out.resources)
     out.version += one.version();
   out.nonce = nonce_ = ++in.last_nonce;

@@ -103,6 +103,17 @@ public:
   bool names_removed(const view_ptr& before, const view_ptr& after,
                      const resource_view& latest) const;
 
+  /// The names that the client has been sent, and that may differ between the
+  /// two views.
+  std::vector<std::string_view>
+  sent_names_changed(const view_ptr& before, const view_ptr& after,
+                     const resource_view& latest) const;
+  /// Sends resources that are in no view, each once and only if no response is
+  /// unacknowledged. They stand until `end_previews`.
+  void send_previews(std::vector<resource> previews, const sync_input& in);
+  void end_previews();
+
+  bool includes(std::string_view name) const noexcept;
   bool is_active() const noexcept { return names_ != nullptr; }
   bool is_wildcard() const noexcept { return is_wildcard_; }
   std::size_t name_count() const noexcept;
@@ -124,7 +135,6 @@ private:
   result<void> edit_names(const request& from, name_pool& pool);
   void force(std::string_view name);
   void force_all();
-  bool includes(std::string_view name) const noexcept;
   encoded_ptr look_up(const view_layers& in, std::string_view name) const;
   void add_candidates(const view_layers& of, const resource_view& latest,
                       std::vector<std::string_view>& out) const;
@@ -133,6 +143,7 @@ private:
   difference compare_with_client(const sync_input& in,
                                  const name_list& forced) const;
   response partial_response(difference found, std::size_t bytes_max);
+  void send(response out, const sync_input& in);
 
   const resource_type type_;
   const stream_mode mode_;
@@ -147,6 +158,7 @@ private:
   /// These are sent even if they have not changed.
   name_list forced_;
   bool forces_all_ = false;
+  name_list previewed_;
   /// What a delta client had when it connected, until the first `sync`.
   std::map<std::string, std::string, std::less<>> initial_versions_;
 

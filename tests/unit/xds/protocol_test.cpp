@@ -39,8 +39,11 @@ struct question {
 
 /// A registry and one stream.
 struct server {
-  explicit server(stream_mode mode, std::size_t response_bytes = 1U << 20U)
-      : state(mode, pool, response_bytes) {
+  explicit server(stream_mode mode, std::size_t response_bytes = 1U << 20U,
+                  client_kind kind = client_kind::envoy)
+      : scope(std::make_shared<const client_scope>(client_scope{
+          .caller = access::anybody(), .kind = kind, .listener_port = 15001})),
+        state(mode, pool, response_bytes) {
     next.settings = std::make_shared<const mapping_settings>();
     publish();
   }
@@ -92,8 +95,7 @@ struct server {
 
   name_pool pool{&key_of_name, 1U << 20U};
   service_entry_cache entries;
-  scope_ptr scope = std::make_shared<const client_scope>(
-      client_scope{.caller = access::anybody(), .listener_port = 15001});
+  scope_ptr scope;
   registry_snapshot next;
   view_ptr view;
   steady_time now;
@@ -355,6 +357,55 @@ TEST_CASE("a named cluster stays until the client has left it") {
     last = muster.replies().at(0);
     CHECK(last.resources.size() == 1);
     CHECK(last.resources.contains(whole));
+  }
+}
+
+TEST_CASE("gRPC gets the new clusters before a route leads to them") {
+  server muster(stream_mode::state_of_the_world, 1U << 20U, client_kind::grpc);
+  muster.put("a", {xds_test::at("10.0.0.1")});
+  CHECK(muster.replies().empty());
+  const auto name = "a" + std::string(route_suffix);
+  std::map<resource_type, std::string> nonces;
+  const auto subscribe = [&](resource_type type, const name_list& names) {
+    nonces[type] = muster.ask({type, nonces[type], names}).at(0).nonce;
+    return muster.ask({type, nonces[type], names});
+  };
+  CHECK(subscribe(routes, {name}).empty());
+  CHECK(subscribe(cluster, {"a"}).empty());
+  CHECK(subscribe(endpoints, {"a"}).empty());
+  const auto before = muster.view;
+
+  service_routing routing;
+  routing.subsets["v1"] = {};
+  routing.routes.push_back({.targets = {{xds_test::key_named("a"), "v1"}}});
+  muster.put("a", {xds_test::at("10.0.0.1")}, &routing);
+  const auto after = muster.view->find(routes, name)->bytes;
+  const auto subset = *clusters_in(after).begin();
+  const auto preview = muster.replies().at(0);
+  wire::RouteConfiguration table;
+  wire::VirtualHost host;
+  REQUIRE(table.ParseFromString(preview.resources.at(name)));
+  REQUIRE(host.ParseFromString(table.virtual_hosts(0)));
+  REQUIRE(host.routes_size() == 2);
+  CHECK(host.routes(0).route().cluster() == "a");
+  CHECK(host.routes(1).route().cluster() == subset);
+  CHECK(muster.ask({routes, preview.nonce, {name}}).empty());
+
+  SUBCASE("the routes follow the endpoints") {
+    CHECK(subscribe(cluster, {"a", subset}).empty());
+    const auto last = muster.ask({endpoints, nonces[endpoints], {"a", subset}});
+    REQUIRE(last.size() == 2);
+    CHECK(last[0].resources.contains(subset));
+    CHECK(last[1].resources == resource_map{{name, after}});
+  }
+  SUBCASE("a client that does not subscribe gets the routes later") {
+    muster.now += stream_state::subscribe_timeout;
+    CHECK(muster.replies().at(0).resources == resource_map{{name, after}});
+  }
+  SUBCASE("the preview ends when the view is replaced") {
+    muster.state.replace_view(before);
+    CHECK(muster.replies().at(0).resources
+          == resource_map{{name, before->find(routes, name)->bytes}});
   }
 }
 
