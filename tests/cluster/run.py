@@ -24,6 +24,7 @@ from cluster.network import (  # noqa: E402
     Loopback, enter_own_network, missing_for_namespaces)
 from cluster.scenarios import FORMER_NAMES, SCENARIOS, SUITES  # noqa: E402
 from cluster.stage import Stage  # noqa: E402
+from support.checks import SkipError  # noqa: E402
 
 LONG_MINUTES = 5
 
@@ -134,6 +135,9 @@ def main():
             print(f"ok: {scenario.name} ({time.monotonic() - begun:.0f} s, "
                   f"{cpu_seconds() - used:.1f} s of CPU)")
             passed += 1
+        except SkipError as reason:
+            print(f"SKIP: {scenario.name}: {reason}")
+            skipped += 1
         except Exception as problem:  # the other scenarios are played all the same
             failed += 1
             print(f"FAIL: {scenario.name}: {problem}\n  again: {again(scenario, options)}")

@@ -6,6 +6,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from support.checks import SkipError
+
 MOUNT = 'mount -t tmpfs -o size="$1"m small "$0" && echo mounted && exec cat'
 
 
@@ -24,6 +26,8 @@ class SmallVolume:
     by `inside` see it; it is gone with this object, or with this process."""
 
     def __init__(self, directory: Path, mib: int) -> None:
+        if reason := missing_for_volumes():
+            raise SkipError(reason)
         self._directory = directory
         self._holder = subprocess.Popen(
             ["unshare", "--mount", "sh", "-c", MOUNT, str(directory), str(mib)],
