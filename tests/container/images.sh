@@ -11,11 +11,14 @@ export CONTAINERS_CONF=$TMPDIR/containers.conf CONTAINERS_STORAGE_CONF=$TMPDIR/s
 # does nothing, and the suites report a skip.
 in_store() {
   [ "$(id -u)" = 0 ] && unshare --mount --net true 2>/dev/null || return 0
-  local driver
+  local driver processes
+  processes=$(ulimit -Hu | sed s/unlimited/-1/)
   driver=$(python3 "$ROOT/tests/container/storage.py" "${STORE%/*}")
   printf '%s\n' '[storage]' "driver = '$driver'" "graphroot = '$STORE'" "runroot = '$TMPDIR/run'" \
     >"$CONTAINERS_STORAGE_CONF"
-  printf '%s\n' '[network]' "network_backend = 'netavark'" \
+  # Newer versions of buildah would raise these limits, which root in a container may not do.
+  printf '%s\n' '[containers]' "default_ulimits = ['nofile=$(ulimit -Hn)', 'nproc=$processes']" \
+    '[network]' "network_backend = 'netavark'" \
     "network_config_dir = '$TMPDIR/networks'" >"$CONTAINERS_CONF"
   # A namespace of their own keeps buildah's mounts from outliving a step that is killed.
   flock "$STORE.lock" unshare --mount bash -euo pipefail -c \

@@ -14,7 +14,9 @@ class Authority:
     def __init__(self, folder: Path, name: str) -> None:
         self._folder = folder
         self.file = folder / f"{name}.pem"
-        _openssl("req", "-x509", *self._new(name), "-days", 2, "-out", self.file)
+        # Python 3.13 rejects a CA that does not state its key usage.
+        _openssl("req", "-x509", *self._new(name), "-addext", "keyUsage=critical,keyCertSign",
+                 "-days", 2, "-out", self.file)
 
     def signs(self, name: str, alternative_name: str, days: int = 2) -> Path:
         """Days below zero: it is expired."""

@@ -46,7 +46,7 @@ class Programs:
         own = {"apollo.meta": meta, "apollo.cache-dir": work,
                "apollo.path.server.properties": self._work / "server.properties",
                "jdk.net.hosts.file": self._work / "hosts", "file.encoding": "UTF-8",
-               **TIMEOUTS, **properties}
+               "stdout.encoding": "UTF-8", **TIMEOUTS, **properties}
         return self._start(name, meta, *jvm.command(home, f"apollo.{main}", work, own))
 
     def go(self, name: str, address: str) -> Adapter:
