@@ -49,7 +49,8 @@ set(MUSTER_O1 -O1)
 set(MUSTER_OG -Og)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # These passes are a fifth of the time at -O1. Without them, the warnings that rely on the
-  # optimizer report faults in std::string and std::optional that do not exist.
+  # optimizer report faults in std::string and std::optional that do not exist. The suite
+  # optimizer-warnings compiles these files with all passes and warnings.
   list(APPEND MUSTER_O1 -fno-inline-functions-called-once -fno-tree-pta -fno-ipa-modref
     -fno-tree-dominator-opts -fno-tree-dse -fno-dse
     -Wno-array-bounds -Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-stringop-overread)
