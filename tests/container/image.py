@@ -97,7 +97,7 @@ def files_needed_at_run_time() -> None:
         ls /usr/lib/*/libmariadb3/plugin/caching_sha2_password.so
         ls /usr/share/doc/muster/LICENSE /usr/share/doc/libssl3*/copyright
         grep -q '^rocksdb=' /usr/share/doc/muster/THIRD-PARTY-LICENSES.txt
-        grep -q '^Version: ' /var/lib/dpkg/status.d/libssl3
+        grep -q '^Version: ' /var/lib/dpkg/status.d/libssl3*
         test -z "$(find /etc /usr -perm -4000)"
         """)
 
@@ -144,6 +144,8 @@ def secret_files_seeding_and_any_user_id() -> None:
           folder_with({"public/DEFAULT_GROUP/app.yml": "a: 1\n"}) as seed,
           serving("seeded", "--user=1000650000:0", f"--volume={secret}:/run/secrets:ro",
                   f"--volume={seed}:/etc/muster/seed:ro",
+                  # RUN makes this read-only in Podman 5. Docker and Kubernetes never do.
+                  "--tmpfs=/dev/shm:mode=1777",
                   *variables(MUSTER_SECURITY_MODE="strict",
                              MUSTER_SECURITY_INITIAL_ADMIN_PASSWORD_FILE="/run/secrets/password"),
                   ) as node):
