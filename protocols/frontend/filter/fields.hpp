@@ -157,12 +157,12 @@ struct fields_of {
   /// `Read` points to a member, or to a function that takes the struct.
   template <auto Read>
   static constexpr member field(std::string_view name) {
-    using result = std::invoke_result_t<decltype(Read), const Struct&>;
-    return {name, &type_of<std::remove_cvref_t<result>>,
-            [](const void* owner, visitor see) {
-              const auto& value =
-                  std::invoke(Read, *static_cast<const Struct*>(owner));
-              return see(&value);
+    using result = std::remove_cvref_t<
+        std::invoke_result_t<decltype(Read), const Struct&>>;
+    return {name, &type_of<result>, [](const void* owner, visitor see) {
+              // GCC 14 takes a named reference to the value for a dangling one.
+              return see(&static_cast<const result&>(
+                  std::invoke(Read, *static_cast<const Struct*>(owner))));
             }};
   }
 };
