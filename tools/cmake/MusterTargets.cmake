@@ -109,6 +109,8 @@ function(muster_test name)
     COMPILE_OPTIONS $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
   # Test code takes longer to optimize than to run. The code under test stays optimized.
   target_compile_options(${name} PRIVATE "$<$<CONFIG:Release>:${MUSTER_OG}>")
+  # Assertions compile faster without a try block of their own. An exception ends the case.
+  target_compile_definitions(${name} PRIVATE $<$<CONFIG:Release>:DOCTEST_CONFIG_SUPER_FAST_ASSERTS>)
   if(MUSTER_COMPUTES)
     target_compile_options(${name} PRIVATE ${MUSTER_BYTE_CHECKS})
     set(MUSTER_COMPUTES OFF)
