@@ -16,7 +16,7 @@
 /// Storage for messages that never leave the process. CAF's own classes add
 /// dozens of functions to each message type, to serialize and print tuples of
 /// any length. These specializations share all that does not depend on the
-/// type, which saves a third of the time to compile an actor.
+/// type, which saves a sixth of the time to compile an actor.
 namespace muster::api {
 
 /// CAF's view of a tuple, for one value that the derived class holds.
