@@ -69,6 +69,16 @@ bool is_overridden(const naming::hosted_instance& one) {
   return one.is_from_catalog() && one.shown != one.registered;
 }
 
+/// If two clients register the same instance, the healthy one wins, and then
+/// the newest connection. IDs of connections, which order the hosts, start with
+/// their time.
+bool replaces(const naming::hosted_instance& later,
+              const naming::instance& earlier) {
+  return later.shown->healthy != earlier.healthy
+             ? later.shown->healthy
+             : !naming::lives_by_beats(later.client_id);
+}
+
 /// Returns a checksum of the host's data that affects its instances.
 std::uint64_t sum_of(const host& one) {
   auto sum = one.record->modify_index();
@@ -276,8 +286,7 @@ merger::added_map merger::wanted(const same_name& of,
       } else if (is_for_catalog(*each)) {
         const place at{host_for_address(one.ip, *stored_, registered_),
                        id_in_catalog(spelled, one)};
-        // If two clients register the same instance, the healthy one wins.
-        if (auto& slot = out[at]; !slot.from || !slot.from->healthy)
+        if (auto& slot = out[at]; !slot.from || replaces(*each, *slot.from))
           slot = {each->shown, spelled};
       }
     }

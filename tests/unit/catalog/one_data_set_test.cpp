@@ -207,6 +207,36 @@ TEST_CASE_FIXTURE(
   CHECK(listed.front()->client_id == "c");
 }
 
+TEST_CASE_FIXTURE(
+    test::logged_catalog,
+    "merger: of clients at one address, the newest healthy connection wins") {
+  const auto winner = [&](const std::map<std::string, bool>& health_by_client) {
+    std::vector<naming::hosted_ptr> hosts;
+    for (const auto& [client, healthy] : health_by_client) {
+      auto one =
+          std::make_shared<naming::instance>(*instance_at("10.0.0.1", healthy));
+      one->metadata["client"] = client;
+      hosts.push_back(std::make_shared<naming::hosted_instance>(
+          naming::hosted_instance{one, one, client}));
+    }
+    auto view = std::make_shared<naming::service_view>();
+    view->key = key_of("web");
+    view->hosts = naming::host_list(hosts.begin(), hosts.end());
+    catalog::merger merger({});
+    merger.see(view->key, view);
+    merger.merge(*table_snapshot, {}, now);
+    const auto web = merger.merged()->find_service("web");
+    REQUIRE(web->instances.size() == 1);
+    return web->instances.begin()->what->meta().at("client");
+  };
+  CHECK(winner({{"1700_a", true}, {"1800_a", true}}) == "1800_a");
+  CHECK(winner({{"1700_a", true}, {"1800_a", false}}) == "1700_a");
+  CHECK(winner({{"10.0.0.1:80#true", true}, {"1700_a", true}}) == "1700_a");
+  CHECK(winner({{"1700_a", true}, {"192.0.2.1:80#true", true}}) == "1700_a");
+  CHECK(winner({{"1700_a", false}, {"192.0.2.1:80#true", true}})
+        == "192.0.2.1:80#true");
+}
+
 TEST_CASE("tags survive as one text") {
   using tags = std::vector<std::string>;
   for (const auto& each :
