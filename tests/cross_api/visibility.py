@@ -2,13 +2,15 @@
 
 import contextlib
 import subprocess
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from urllib.parse import quote
 
 from support.api_nodes import MAX_WAIT_S
 from support.cluster import Cluster
-from support.consul_api import Api, ConsulPorts, consul_node
-from support.server import Server, wait_until
+from support.consul_api import Api, ConsulPorts, consul_node, receive
+from support.server import CLUSTER_OFFSET, Server, wait_until
 
 ROUNDS = 6
 INSTANCE = "/nacos/v1/ns/instance"
@@ -67,14 +69,71 @@ def a_standalone_node_shows_registrations_at_once() -> None:
         use_all_kinds(server, ports)
 
 
-def each_member_shows_its_registrations_at_once() -> None:
+@contextlib.contextmanager
+def three_members() -> Iterator[tuple[Cluster, dict[Server, ConsulPorts]]]:
     with contextlib.ExitStack() as stack:
         ports = [stack.enter_context(contextlib.closing(ConsulPorts())) for _ in range(3)]
         servers = [Server(name="visibility", settings=each.settings) for each in ports]
-        stack.enter_context(Cluster(servers)).wait_all_up()
-        for server, own in zip(servers, ports, strict=True):
+        cluster = stack.enter_context(Cluster(servers))
+        cluster.wait_all_up()
+        yield cluster, dict(zip(servers, ports, strict=True))
+
+
+def each_member_shows_its_registrations_at_once() -> None:
+    with three_members() as (_, ports):
+        for server, own in ports.items():
             use_all_kinds(server, own)
 
 
+def a_member_that_lags_hides_what_it_has_deregistered() -> None:
+    """The member learns of the service and of the deregistration at nearly the same time."""
+    with three_members() as (cluster, ports):
+        first = ports[cluster.nodes[0]].api
+        wait_until(first.has_leader, MAX_WAIT_S, "a leader")
+        leader = first.get("/v1/status/leader")
+        other, lagging = (each for each in cluster.nodes
+                          if leader != f"{each.host}:{each.port + CLUSTER_OFFSET}")
+        for number in range(20):
+            service = f"lagging-{number}"
+            query = f"?serviceName={service}&ip=127.0.0.2&port=9000&ephemeral=false"
+            cluster.pause(lagging)
+            try:
+                Api(other.port).ok("POST", INSTANCE + query)
+                connection = Api(lagging.port).send("DELETE", INSTANCE + query)
+            finally:
+                cluster.resume(lagging)
+            assert receive(connection).status == 200
+            assert Api(lagging.port).get(f"{INSTANCE}/list{query}")["hosts"] == [], service
+
+
+def a_stalled_member_does_not_repeat_a_registration() -> None:
+    """The forwarded registration times out, and reaches the member when it runs again."""
+    place = "ip=127.0.0.2&port=9000"
+    lasting = quote('{"preserved.ip.delete.timeout":"3600000"}')
+
+    def is_listed(server: Server, service: str) -> bool:
+        return bool(Api(server.port).get(f"{INSTANCE}/list?serviceName={service}")["hosts"])
+
+    with three_members() as (cluster, _):
+        responsible = Api(cluster.nodes[0].port).get(
+            f"/nacos/v1/ns/operator/distro/client?{place}")["responsibleServer"]
+        stalled = next(each for each in cluster.nodes if each.address == responsible)
+        asked = Api(next(each for each in cluster.nodes if each is not stalled).port)
+        cluster.pause(stalled)
+        try:
+            asked.ok("POST", f"{INSTANCE}?serviceName=gone&{place}&metadata={lasting}")
+            asked.ok("DELETE", f"{INSTANCE}?serviceName=gone&{place}")
+        finally:
+            cluster.resume(stalled)
+        # This one travels behind the others.
+        asked.ok("POST", f"{INSTANCE}?serviceName=marker&{place}")
+        for server in cluster.nodes:
+            wait_until(partial(is_listed, server, "marker"), MAX_WAIT_S, "the marker is listed")
+        wait_until(lambda: not any(is_listed(each, "gone") for each in cluster.nodes),
+                   MAX_WAIT_S, "no member lists the deregistered instance")
+
+
 CHECKS = [a_standalone_node_shows_registrations_at_once,
-          each_member_shows_its_registrations_at_once]
+          each_member_shows_its_registrations_at_once,
+          a_member_that_lags_hides_what_it_has_deregistered,
+          a_stalled_member_does_not_repeat_a_registration]

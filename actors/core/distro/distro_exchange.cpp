@@ -402,7 +402,8 @@ void distro_core::answer(const output::incoming& call,
   const auto now_is = table_.find({c.service.view(), c.client_id});
   if (now_is && now_is->from.revision > c.revision) {
     to_wire(*now_is, *out.mutable_publication());
-  } else if (!now_is && c.kind == client_call::what::retract) {
+  } else if (!now_is && c.kind == client_call::what::retract
+             && answer.failure.code == errc::ok) {
     publication removal;
     removal.service = std::make_shared<const service_key>(c.service);
     removal.client_id = c.client_id;

@@ -1,6 +1,7 @@
 #include "actors/runtime/naming/distro.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -63,14 +64,17 @@ public:
 
 private:
   using orders_by_service = std::map<service_key, std::vector<distro::order>>;
+  using service_job = std::function<void(const result<caf::actor>&)>;
 
   steady_time now() const { return parts_.context.serving.now(); }
+  void note_stall();
   void find_shown();
   void follow_members();
   void later();
-  /// Runs `job(actor)` with a service's actor, which is made if need be.
-  template <class Job, class Failed>
-  void with_service(const service_key& key, Job job, Failed failed);
+  /// Runs `job` with a service's actor, which is made if need be. The jobs of
+  /// one service run in order.
+  void with_service(const service_key& key, service_job job);
+  void run_jobs(const service_key& key, const result<caf::actor>& service);
   void give(const service_key& key, std::vector<distro::order> orders);
   void serve(distro::output::incoming in);
   template <class Answer, class M>
@@ -93,6 +97,11 @@ private:
   std::size_t unshown_ = 0;
   /// Services that missed a batch of the load. The next tick sends it again.
   std::set<service_key> to_repeat_;
+  /// What waits for services that are being opened.
+  std::map<service_key, std::vector<service_job>> jobs_;
+  /// These two are by the clock that keeps running while the process stalls.
+  steady_time ran_at_ = parts_.context.time.steady();
+  steady_time calls_late_until_ = ran_at_;
   bool carry_sent_ = false;
   bool tell_armed_ = false;
   bool load_checked_ = false;
@@ -151,6 +160,7 @@ caf::result<distro::call_answer> distro_state::call(const call_elsewhere& m) {
 }
 
 void distro_state::receive(const distro_in& m) {
+  note_stall();
   heard_.add_from(m.body);
   core_.receive(m.from, m.body, now());
   later();
@@ -161,7 +171,15 @@ void distro_state::unsent(const distro_unsent& m) {
   later();
 }
 
+void distro_state::note_stall() {
+  const auto at = parts_.context.time.steady();
+  const auto timeout = parts_.share.settings.call_timeout;
+  if (at - std::exchange(ran_at_, at) >= timeout)
+    calls_late_until_ = at + timeout;
+}
+
 void distro_state::tick() {
+  note_stall();
   parts_.share.revisions.observe(to_unix_ms(parts_.context.time.wall()));
   follow_members();
   if (load_checked_ && parts_.context.outsider) {
@@ -221,9 +239,11 @@ void distro_state::carry_out_now() {
   check_ready();
 }
 
-template <class Job, class Failed>
-void distro_state::with_service(const service_key& key, Job job,
-                                Failed failed) {
+void distro_state::with_service(const service_key& key, service_job job) {
+  if (const auto waiting = jobs_.find(key); waiting != jobs_.end()) {
+    waiting->second.push_back(std::move(job));
+    return;
+  }
   if (const auto slot = parts_.context.services.find(key.view()))
     if (const auto actor = slot->actor()) {
       job(caf::actor_cast<caf::actor>(actor));
@@ -231,20 +251,31 @@ void distro_state::with_service(const service_key& key, Job job,
     }
   const auto root = parts_.context.namespaces();
   if (!root) {
-    failed(error{errc::unavailable, "the namespaces actor is restarting"});
+    job(fail(errc::unavailable, "the namespaces actor is restarting"));
     return;
   }
+  jobs_[key].push_back(std::move(job));
   self_
       ->request(root, parts_.context.naming.request_timeout,
                 api::open_service{{}, key})
       .then(
-          [job, failed](const api::service_opened& opened) {
+          [this, key](const api::service_opened& opened) {
             if (const auto actor = opened.slot->actor())
-              job(caf::actor_cast<caf::actor>(actor));
+              run_jobs(key, caf::actor_cast<caf::actor>(actor));
             else
-              failed(error{errc::unavailable, "the service is restarting"});
+              run_jobs(key,
+                       fail(errc::unavailable, "the service is restarting"));
           },
-          [failed](const caf::error& e) { failed(api::from_caf(e)); });
+          [this, key](const caf::error& e) {
+            run_jobs(key, std::unexpected(api::from_caf(e)));
+          });
+}
+
+void distro_state::run_jobs(const service_key& key,
+                            const result<caf::actor>& service) {
+  const auto waiting = jobs_.extract(key);
+  for (const auto& job : waiting.mapped())
+    job(service);
 }
 
 /// What a service does not acknowledge is given to its successor.
@@ -271,14 +302,14 @@ void distro_state::give(const service_key& key,
       to_repeat_.insert(key);
   };
   with_service(
-      key,
-      [this, shown, failed,
-       m = distro_orders{std::move(orders), cause}](const caf::actor& service) {
-        self_->request(service, parts_.context.naming.request_timeout, m)
+      key, [this, shown, failed, m = distro_orders{std::move(orders), cause}](
+               const result<caf::actor>& service) {
+        if (!service)
+          return failed(service.error());
+        self_->request(*service, parts_.context.naming.request_timeout, m)
             .then(shown,
                   [failed](const caf::error& e) { failed(api::from_caf(e)); });
-      },
-      failed);
+      });
 }
 
 /// Whether the other members would respond to this node now.
@@ -339,7 +370,15 @@ void distro_state::serve(distro::output::incoming in) {
   using what = distro::client_call::what;
   const auto& c = in.call;
   const bool registers = !c.instances.empty();
-  if (!registers && !parts_.context.services.find(c.service.view())) {
+  // A node that got no response has done the change itself, and the client may
+  // have undone it since. One that still waits does it after this refusal.
+  if ((registers || c.kind == what::retract)
+      && parts_.context.time.steady() < calls_late_until_) {
+    answered(in, {{errc::unavailable, "the responsible node has stalled"}});
+    return;
+  }
+  if (!registers && !jobs_.contains(c.service)
+      && !parts_.context.services.find(c.service.view())) {
     answered(in, {});
     return;
   }
@@ -354,8 +393,7 @@ void distro_state::serve(distro::output::incoming in) {
     return;
   case what::beat:
     ask_service<api::beat_answer>(
-        in, api::beat_instance{meta,
-                               c.client_id,
+        in, api::beat_instance{meta, c.client_id,
                                registers ? c.instances.front()
                                          : naming::instance_ptr{},
                                true});
@@ -366,22 +404,22 @@ void distro_state::serve(distro::output::incoming in) {
 template <class Answer, class M>
 void distro_state::ask_service(const distro::output::incoming& in, M message) {
   const auto failed = [this, in](const error& e) { answered(in, {e}); };
-  with_service(
-      in.call.service,
-      [this, in, failed, m = std::move(message)](const caf::actor& service) {
-        self_->request(service, parts_.context.naming.request_timeout, m)
-            .then(
-                [this, in](const Answer& a) {
-                  distro::call_answer out;
-                  if constexpr (std::is_same_v<Answer, api::beat_answer>) {
-                    out.known = a.known;
-                    out.interval = a.interval;
-                  }
-                  answered(in, out);
-                },
-                [failed](const caf::error& e) { failed(api::from_caf(e)); });
-      },
-      failed);
+  with_service(in.call.service, [this, in, failed, m = std::move(message)](
+                                    const result<caf::actor>& service) {
+    if (!service)
+      return failed(service.error());
+    self_->request(*service, parts_.context.naming.request_timeout, m)
+        .then(
+            [this, in](const Answer& a) {
+              distro::call_answer out;
+              if constexpr (std::is_same_v<Answer, api::beat_answer>) {
+                out.known = a.known;
+                out.interval = a.interval;
+              }
+              answered(in, out);
+            },
+            [failed](const caf::error& e) { failed(api::from_caf(e)); });
+  });
 }
 
 void distro_state::answered(const distro::output::incoming& in,

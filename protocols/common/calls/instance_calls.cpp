@@ -65,11 +65,12 @@ awaitable<result<void>> register_instance(asker by, service_key key,
 
 awaitable<result<void>> remove_instance(asker by, service_key key,
                                         std::string client, instance_at where) {
-  const bool shown = by.node.services().find(key.view()) != nullptr;
+  // Do not create a service just to remove nothing from it. In a cluster,
+  // other members may have services that this node has not received yet.
+  const bool may_exist = !by.node.facts().standalone
+                         || by.node.services().find(key.view()) != nullptr;
   if (where.ephemeral) {
-    // Do not create a service just to remove nothing from it. In a cluster,
-    // other members may have services that this node has not received yet.
-    if (!shown && by.node.facts().standalone)
+    if (!may_exist)
       co_return result<void>{};
     const auto make = [&] { return api::retract_instances{by.meta, client}; };
     const auto done = co_await ask_service(by, key, make);
@@ -83,8 +84,8 @@ awaitable<result<void>> remove_instance(asker by, service_key key,
   remove.set_ip(std::string{where.ip});
   remove.set_port(where.port);
   // The service's actor, if any, responds once readers see the removal.
-  auto changing = shown ? change_service(by, key, command)
-                        : propose(by, partition_id{0}, command);
+  auto changing = may_exist ? change_service(by, key, command)
+                            : propose(by, partition_id{0}, command);
   const auto done = co_await std::move(changing);
   if (!done && done.error().code != errc::not_found)
     co_return std::unexpected(done.error());
