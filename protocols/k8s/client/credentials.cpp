@@ -40,7 +40,7 @@ std::string read(const fs::path& path) {
 std::string without_blanks(std::string text) {
   if (text.starts_with("\xEF\xBB\xBF"))
     text.erase(0, 3);
-  std::erase_if(text, [](char c) { return c >= 0 && c <= ' '; });
+  std::erase_if(text, [](unsigned char c) { return c <= ' '; });
   return text;
 }
 

@@ -175,7 +175,8 @@ public:
     const auto token =
         row_of(data_in(answer, "the login request"))["accessToken"];
     if (token.empty()
-        || !std::ranges::all_of(token, [](char c) { return c > ' '; }))
+        || !std::ranges::all_of(token,
+                                [](char c) { return c > ' ' && c < 127; }))
       failed("the login request", "no token");
     base_.request.headers.emplace_back("Authorization", "Bearer " + token);
   }
