@@ -87,15 +87,14 @@ int try_to_bind(const std::string& address, std::uint16_t port) {
   const runtime::owned_socket s{
       ::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   const int yes = 1;
-  // With this option, port 0 tests only the address. A busy host may have no
-  // free port at the moment, which is not a fault of the settings.
-  if (!s || setsockopt(s.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0
-      || setsockopt(s.get(), IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes,
-                    sizeof yes)
-             != 0
-      || ::bind(s.get(), found->ai_addr, found->ai_addrlen) != 0)
+  if (!s
+      || setsockopt(s.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0)
     return errno;
-  return 0;
+  // With this option, port 0 tests only the address. A busy host may have no
+  // free port at the moment, which is not a fault of the settings. Emulators
+  // such as QEMU lack the option.
+  setsockopt(s.get(), IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes, sizeof yes);
+  return ::bind(s.get(), found->ai_addr, found->ai_addrlen) == 0 ? 0 : errno;
 }
 
 bool overlap(const std::string& one, const std::string& other) {
