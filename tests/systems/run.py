@@ -26,6 +26,8 @@ FOLDER = (ROOT / "build/systems" / SYSTEM).resolve()
 PROGRAMS = FOLDER / "home/user/muster/build/release"
 LOGS = Path(os.environ.get("MUSTER_TEST_LOGS", ROOT / "build/test-logs"))
 CONFIG = "/nacos/v1/cs/configs?dataId=d&group="
+# It has only the instructions of the first ARM64 processors.
+ARM_CPU = "cortex-a72"
 
 README_EXAMPLE = """
 tools/run --bind 127.0.0.1 --data "$(mktemp -d)" &
@@ -111,12 +113,14 @@ def nodes_move_between_the_systems() -> None:
 
 
 def unit_tests_pass() -> None:
-    run_inside("unit", "user", "python3 tests/support/ctest_counts.py build/release/tests")
+    run_inside("unit", "user",
+               f"QEMU_CPU={ARM_CPU} python3 tests/support/ctest_counts.py build/release/tests")
 
 
 def nacos_sdks_work() -> None:
     with tempfile.TemporaryDirectory() as folder:
-        musterd = launcher(folder, FOLDER / "usr/bin/qemu-aarch64-static", "-L", FOLDER)
+        musterd = launcher(folder, FOLDER / "usr/bin/qemu-aarch64-static", "-cpu", ARM_CPU,
+                           "-L", FOLDER)
         run_logged("clients", [sys.executable, ROOT / "tests/clients/run.py"], MUSTERD=str(musterd))
 
 

@@ -189,7 +189,15 @@ std::string reached(caf::actor_system& system, std::uint16_t port,
 
 TEST_CASE("tls: a cluster elects, writes, and takes a node back") {
   const tls_papers papers;
-  auto c = cluster_with(papers);
+  whole_cluster c([&](whole_node& n) {
+    auto& options = *n.options.cluster;
+    options.tls = papers.node();
+    // An emulated processor needs this long to encrypt the big value below.
+    options.probe_every = 1s;
+    options.times.election_after = 2s;
+    options.times.answer_wait = 5s;
+    options.times.leader_wait = 6s;
+  });
   for (std::size_t n = 0; n < 6; ++n)
     CHECK(c.publish(n % 3, key_of(n), "value")->code == errc::ok);
   c.stop(2);

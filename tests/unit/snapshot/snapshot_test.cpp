@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <map>
@@ -195,7 +196,9 @@ TEST_CASE("snapshot: tables larger than the memory that is taken for them") {
   MESSAGE("tables of ", large / mib, " MiB made twice and sent in ", ms,
           " ms, peak memory ", grown / mib, " MiB more");
   // Freed memory stays with a sanitized process, as much as these tables have.
-  CHECK((test::is_sanitized || grown < large / 2));
+  // The memory of an emulator and its translated code counts as the process's.
+  const bool is_emulated = std::getenv("QEMU_CPU") != nullptr;
+  CHECK((test::is_sanitized || is_emulated || grown < large / 2));
 }
 
 TEST_CASE("snapshot: a node that was away too long comes back as the others") {
