@@ -239,8 +239,8 @@ verdict check_xml(std::string_view text) {
     return std::nullopt;
   if (bounds.cause.empty())
     bounds.cause = XML_ErrorString(XML_GetErrorCode(parser));
-  // Debian 13 deprecates this function, and Debian 12 lacks its successor.
 #pragma GCC diagnostic push
+// Debian 13 deprecates this function, and Debian 12 lacks its successor.
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
   return syntax_fault{XML_GetCurrentLineNumber(parser), bounds.cause};
 #pragma GCC diagnostic pop

@@ -174,9 +174,9 @@ public:
         answer = std::move(older);
     const auto token =
         row_of(data_in(answer, "the login request"))["accessToken"];
-    if (token.empty()
-        || !std::ranges::all_of(token,
-                                [](char c) { return c > ' ' && c < 127; }))
+    if (token.empty() || !std::ranges::all_of(token, [](char c) {
+          return c > ' ' && c < 127;
+        }))
       failed("the login request", "no token");
     base_.request.headers.emplace_back("Authorization", "Bearer " + token);
   }
