@@ -86,7 +86,11 @@ awaitable<result<void>> remove_instance(asker by, service_key key,
   // The service's actor, if any, responds once readers see the removal.
   auto changing = may_exist ? change_service(by, key, command)
                             : propose(by, partition_id{0}, command);
-  const auto done = co_await std::move(changing);
+  auto done = co_await std::move(changing);
+  // A namespace at its limit cannot open the service, but allows removals.
+  if (may_exist && !done && done.error().code == errc::resource_exhausted
+      && !by.node.services().find(key.view()))
+    done = co_await propose(by, partition_id{0}, command);
   if (!done && done.error().code != errc::not_found)
     co_return std::unexpected(done.error());
   co_return result<void>{};
