@@ -13,7 +13,8 @@ in_store() {
   [ "$(id -u)" = 0 ] && unshare --mount --net true 2>/dev/null || return 0
   local driver processes
   # Older versions of buildah lower their own limit to pid_max.
-  processes=$({ ulimit -Hu && cat /proc/sys/kernel/pid_max; } | grep -v unlimited | sort -n | sed -n 1p)
+  processes=$({ ulimit -Hu && cat /proc/sys/kernel/pid_max; } |
+     grep -v unlimited | sort -n | sed -n 1p)
   driver=$(python3 "$ROOT/tests/container/storage.py" "${STORE%/*}")
   printf '%s\n' '[storage]' "driver = '$driver'" "graphroot = '$STORE'" "runroot = '$TMPDIR/run'" \
     >"$CONTAINERS_STORAGE_CONF"

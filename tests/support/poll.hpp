@@ -1,6 +1,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdlib>
 #include <thread>
 
 namespace muster::test {
@@ -14,6 +15,11 @@ inline constexpr bool is_sanitized =
 #else
 inline constexpr bool is_sanitized = false;
 #endif
+
+/// The ARM64 suite sets this variable for qemu-user.
+inline bool is_emulated() {
+  return std::getenv("QEMU_CPU") != nullptr;
+}
 
 /// By how much the times of tests on real threads are stretched: a sanitized
 /// program does the same work several times slower.

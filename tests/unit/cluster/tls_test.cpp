@@ -192,6 +192,8 @@ TEST_CASE("tls: a cluster elects, writes, and takes a node back") {
   whole_cluster c([&](whole_node& n) {
     auto& options = *n.options.cluster;
     options.tls = papers.node();
+    if (!test::is_emulated())
+      return;
     // An emulated processor needs this long to encrypt the big value below.
     options.probe_every = 1s;
     options.times.election_after = 2s;

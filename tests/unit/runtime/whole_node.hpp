@@ -95,7 +95,7 @@ struct whole_node {
   wait(F&& condition,
        std::source_location by = std::source_location::current()) {
     REQUIRE_MESSAGE(poll_until(std::forward<F>(condition), deadline),
-                    by.file_name(), ":", by.line(), " waited in vain");
+                    std::string(by.file_name()), ":", by.line(), " waited in vain");
   }
 
   partition_id holder(const config_key& key) const {

@@ -197,8 +197,7 @@ TEST_CASE("snapshot: tables larger than the memory that is taken for them") {
           " ms, peak memory ", grown / mib, " MiB more");
   // Freed memory stays with a sanitized process, as much as these tables have.
   // The memory of an emulator and its translated code counts as the process's.
-  const bool is_emulated = std::getenv("QEMU_CPU") != nullptr;
-  CHECK((test::is_sanitized || is_emulated || grown < large / 2));
+  CHECK((test::is_sanitized || test::is_emulated() || grown < large / 2));
 }
 
 TEST_CASE("snapshot: a node that was away too long comes back as the others") {
