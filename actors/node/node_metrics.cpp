@@ -33,7 +33,7 @@ struct row {
   figure Owner::*value;
 };
 
-constexpr std::array<row<runtime::node_figures>, 19> of_node{{
+constexpr std::array<row<runtime::node_figures>, 20> of_node{{
     {{"muster_log_syncs_total", "Synced writes to the Raft log",
       MetricType::Counter},
      &runtime::node_figures::log_syncs},
@@ -50,6 +50,11 @@ constexpr std::array<row<runtime::node_figures>, 19> of_node{{
       "Batches dropped because a node was unreachable or too slow",
       MetricType::Counter},
      &runtime::node_figures::peer_messages_dropped},
+    {{"muster_peer_calls_refused_total",
+      "Forwarded reads, writes and responses that waited too long for the link "
+      "to another node",
+      MetricType::Counter},
+     &runtime::node_figures::peer_calls_refused},
     {{"muster_peer_messages_received_total", "Batches from other nodes",
       MetricType::Counter},
      &runtime::node_figures::peer_messages_received},
@@ -176,6 +181,7 @@ public:
       }
       all.push_back(std::move(family));
     }
+    all.push_back(remote_config_reads());
     all.push_back(members());
     all.push_back(leaderless());
     all.push_back(zone_dependent());
@@ -192,6 +198,16 @@ private:
     return {"muster_serving",
             "0 while the node is starting, is stopping or cannot write to disk",
             MetricType::Gauge,
+            {std::move(one)}};
+  }
+
+  MetricFamily remote_config_reads() const {
+    ClientMetric one;
+    for (const auto& each : node_.figures().partitions)
+      one.counter.value += static_cast<double>(each.remote_config_reads.get());
+    return {"muster_config_remote_reads_total",
+            "Configs that were not cached and were read from another node",
+            MetricType::Counter,
             {std::move(one)}};
   }
 

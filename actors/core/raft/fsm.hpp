@@ -119,6 +119,9 @@ public:
     std::size_t append_bytes_max = 1U << 20U;
     /// Appends on their way to one follower.
     std::size_t in_flight_max = 64;
+    /// An append counts once more for each so many bytes, which keeps large
+    /// entries from filling the link to a follower.
+    std::size_t in_flight_unit_bytes = 32U << 10U;
     /// Entries kept for followers that lag behind; those further behind get
     /// theirs from the log store.
     std::size_t memory_bytes_max = 4U << 20U;

@@ -212,7 +212,12 @@ void fsm::send_entries(node_id to, progress& p, std::vector<entry> entries) {
     p.asked = true;
   } else if (!entries.empty()) {
     p.next = end.next();
-    p.in_flight.push_back(end);
+    std::size_t bytes = 0;
+    for (const auto& each : entries)
+      bytes += each.payload ? each.payload->size() : 0;
+    const auto count =
+        p.in_flight.size() + 1 + bytes / settings_.in_flight_unit_bytes;
+    p.in_flight.resize(std::min(count, settings_.in_flight_max), end);
   }
   p.told_commit = std::max(p.told_commit, std::min(commit_, end));
   send(to, append_request{

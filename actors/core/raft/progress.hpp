@@ -39,7 +39,8 @@ struct progress {
   bool asked = false;
   /// The shell is reading entries for it.
   bool fetching = false;
-  /// Last indexes of the appends on their way, while replicating.
+  /// Last indexes of the appends on their way, while replicating. A large
+  /// append is listed several times.
   std::deque<log_index> in_flight;
 
   void probe_from(log_index index) {

@@ -41,6 +41,7 @@ struct partition_figures {
   figure rebuilding; ///< 1 from when it is not read until it learned anew
   figure leader;     ///< its id; 0: none is known
   figure leader_heard; ///< steady time in ms
+  figure remote_config_reads; ///< by the partition's proxy
   atomic_ptr<std::shared_ptr<const std::vector<node_id>>> voters;
 };
 
@@ -52,10 +53,12 @@ struct node_figures {
   figure log_syncs;
   figure log_entries;
   /// Of the peer sender: batches for other nodes, and their bytes. `dropped`
-  /// counts batches there was no way or no room for.
+  /// counts batches that lost Raft messages for lack of room, and `refused` the
+  /// calls and responses of clients that found none.
   figure peer_messages_sent;
   figure peer_bytes_sent;
   figure peer_messages_dropped;
+  figure peer_calls_refused;
   figure peer_messages_received;
   figure peer_bytes_received;
   figure snapshot_bytes_sent;

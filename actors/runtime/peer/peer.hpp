@@ -117,7 +117,7 @@ struct peer_parts {
   milliseconds probe_every{2'000};
   /// How often replicas are told that time passes.
   milliseconds tick_every{100};
-  /// Unread traffic of one peer; what comes on top is dropped, Raft repeats it.
+  /// See `peer_outbox::limits`.
   std::size_t unread_bytes_max = 64U << 20U;
 };
 

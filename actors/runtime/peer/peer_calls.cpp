@@ -6,11 +6,11 @@
 
 namespace muster::runtime {
 
-pb::PeerCall& peer_calls::begin(node_id to, kind what, reply owed,
-                                steady_time until, pb::RaftTraffic& due) {
+pb::PeerCall peer_calls::begin(node_id to, kind what, reply owed,
+                               steady_time until) {
   const auto id = next_++;
   calls_.emplace(id, call{to, what, std::move(owed), until});
-  auto& out = *due.add_calls();
+  pb::PeerCall out;
   out.set_id(id);
   return out;
 }
@@ -32,16 +32,11 @@ void peer_calls::answered(node_id by, const pb::PeerAnswer& answer) {
     c.owed.deliver(std::string(answer.read()));
 }
 
-void peer_calls::not_sent(const pb::RaftTraffic& traffic) {
-  for (const auto& each : traffic.calls()) {
-    const auto found = calls_.find(each.id());
-    if (found == calls_.end())
-      continue;
-    found->second.owed.fail(
+void peer_calls::not_sent(std::uint64_t id) {
+  if (const auto found = calls_.extract(id))
+    found.mapped().owed.fail(
         {errc::unavailable,
          "too much data is queued for the other member; try again"});
-    calls_.erase(found);
-  }
 }
 
 void peer_calls::lost(node_id to) {

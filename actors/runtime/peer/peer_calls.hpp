@@ -29,12 +29,11 @@ public:
   enum class kind : std::uint8_t { write, barrier, read };
 
   /// A call for that node; the caller fills in what it is about.
-  pb::PeerCall& begin(node_id to, kind what, reply owed, steady_time until,
-                      pb::RaftTraffic& due);
+  pb::PeerCall begin(node_id to, kind what, reply owed, steady_time until);
   /// Others are ignored: their time was over, or it was another node's turn.
   void answered(node_id by, const pb::PeerAnswer& answer);
-  /// This traffic did not go out: nothing of it has happened.
-  void not_sent(const pb::RaftTraffic& traffic);
+  /// This call did not go out: nothing of it has happened.
+  void not_sent(std::uint64_t id);
   /// There will be no answers from there any more.
   void lost(node_id to);
   void expire(steady_time now);

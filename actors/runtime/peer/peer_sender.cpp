@@ -16,6 +16,7 @@
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_calls.hpp"
+#include "actors/runtime/peer/peer_outbox.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
 #include "actors/scheduler/scheduler.hpp"
 #include "muster/peer.pb.h"
@@ -116,8 +117,7 @@ private:
     bool replaced = false; ///< another node answered there last
     std::string trouble;   ///< why it was not reached last
     backoff delay{reconnect_longest};
-    pb::RaftTraffic due;
-    std::uint64_t unread = 0; ///< bytes sent and not reported as received
+    peer_outbox outbox; ///< empty while there is no connection
     /// Guards forwarded writes and reads only. Failed connections and probes
     /// open it; slow calls do not, because their cause may be a partition
     /// without a leader. Present while the peer is a member.
@@ -136,7 +136,13 @@ private:
   peer_hello own_hello(const link& l) const;
   void on_down(const caf::down_msg& m);
   error no_way(node_id to) const;
-  pb::PeerCall& begin_call(link& l, peer_calls::kind what);
+  pb::PeerCall begin_call(link& l, peer_calls::kind what,
+                          partition_id partition);
+  template <class Item>
+  void send_for_client(link& l, Item item) {
+    l.outbox.add(std::move(item), parts_->time.steady());
+    flush_later();
+  }
   template <class Message>
   void tell_membership(Message m) {
     if (const auto to = parts_->handles.membership.load())
@@ -152,8 +158,9 @@ private:
   link* forwarding_to(node_id to) {
     auto* l = linked(to);
     // The breaker is closed while probes succeed, so its lock is not needed.
-    return l != nullptr && (l->probes_lost == 0 || l->breaker->admit()) ? l
-                                                                        : nullptr;
+    return l != nullptr && (l->probes_lost == 0 || l->breaker->admit())
+               ? l
+               : nullptr;
   }
 
   gate_impl::pointer self_;
@@ -220,7 +227,7 @@ void peer_sender_state::leave(link& l) {
     return;
   self_->demonitor(l.peer_receiver);
   l.peer_receiver = nullptr;
-  l.due.Clear();
+  l.outbox = {};
 }
 
 void peer_sender_state::connect(node_id to) {
@@ -263,7 +270,7 @@ peer_hello peer_sender_state::own_hello(const link& l) const {
 
 /// If all is well, membership has heard of that node.
 result<void> peer_sender_state::read_hello(link& l, const peer_hello& m,
- wall_time asked) {
+                                           wall_time asked) {
   const auto said = std::make_shared<pb::PeerHello>();
   auto& in = *said;
   if (!in.ParseFromString(m.bytes))
@@ -325,7 +332,7 @@ void peer_sender_state::connected(link& l, const caf::actor& peer_receiver) {
   spdlog::info("member {} is connected", l.peer.address());
   l.trouble.clear();
   l.peer_receiver = peer_receiver;
-  l.unread = 0;
+  l.outbox = peer_outbox({.unread_bytes = parts_->unread_bytes_max});
   l.probes_lost = 0;
   l.breaker->reset();
   self_->monitor(peer_receiver);
@@ -349,7 +356,7 @@ void peer_sender_state::lost(link& l, const std::string& why) {
   spdlog::warn("lost connection to member {}: {}", l.peer.address(), why);
   l.trouble = why;
   l.peer_receiver = nullptr;
-  l.due.Clear();
+  l.outbox = {};
   calls_.lost(l.peer.id);
   failed(l, why);
 }
@@ -411,11 +418,10 @@ void peer_sender_state::silent(link& l, const caf::actor_addr& asked,
 void peer_sender_state::collect(const raft_out& m) {
   for (const auto& each : m.messages)
     if (auto* l = linked(each.to))
-      raft::to_wire(m.partition, each, *l->due.add_messages());
+      raft::to_wire(m.partition, each, l->outbox.add_raft());
   flush_later();
 }
 
-/// Distro leaves half of what may be unread to Raft.
 void peer_sender_state::collect(const distro_out& m) {
   auto* l = linked(m.to);
   if (!l) {
@@ -423,18 +429,18 @@ void peer_sender_state::collect(const distro_out& m) {
       self_->send(distro, distro_unsent{m.to});
     return;
   }
-  if (l->unread + m.body->size() > parts_->unread_bytes_max / 2)
+  auto* out = l->outbox.add_distro(m.body->size());
+  if (out == nullptr)
     return;
-  auto& out = *l->due.add_distro();
-  out.set_from(parts_->self.value);
-  out.set_to(m.to.value);
-  out.set_message(*m.body);
+  out->set_from(parts_->self.value);
+  out->set_to(m.to.value);
+  out->set_message(*m.body);
   flush_later();
 }
 
 void peer_sender_state::collect(const sum_out& m) {
   if (auto* l = linked(m.to)) {
-    *l->due.add_sums() = *m.sum;
+    l->outbox.add(*m.sum);
     flush_later();
   }
 }
@@ -446,23 +452,17 @@ void peer_sender_state::flush_later() {
 
 void peer_sender_state::flush() {
   flush_due_ = false;
+  const auto now = parts_->time.steady();
+  auto& figures = parts_->handles.figures;
   for (auto& [_, l] : links_) {
-    if (l.due.messages().empty() && l.due.distro().empty()
-        && l.due.calls().empty() && l.due.answers().empty()
-        && l.due.sums().empty())
+    auto [bytes, has_dropped, refused_calls, refused_responses] =
+        l.outbox.take(parts_->self, now);
+    for (const auto id : refused_calls)
+      calls_.not_sent(id);
+    figures.peer_calls_refused.add(refused_calls.size() + refused_responses);
+    figures.peer_messages_dropped.add(has_dropped ? 1 : 0);
+    if (bytes.empty())
       continue;
-    l.due.set_from(parts_->self.value);
-    auto bytes = l.due.SerializeAsString();
-    auto& figures = parts_->handles.figures;
-    if (!l.peer_receiver
-        || l.unread + bytes.size() > parts_->unread_bytes_max) {
-      figures.peer_messages_dropped.add();
-      calls_.not_sent(l.due);
-      l.due.Clear();
-      continue;
-    }
-    l.due.Clear();
-    l.unread += bytes.size();
     figures.peer_messages_sent.add();
     figures.peer_bytes_sent.add(bytes.size());
     // A typed actor has no other way to be the sender towards an untyped one.
@@ -475,9 +475,14 @@ void peer_sender_state::flush() {
 
 void peer_sender_state::received(const peer_received& m) {
   const auto& from = self_->current_sender();
-  for (auto& [_, l] : links_)
-    if (l.peer_receiver && from && l.peer_receiver.address() == from->address())
-      l.unread -= std::min(l.unread, m.bytes);
+  for (auto& [_, l] : links_) {
+    if (!l.peer_receiver || !from
+        || l.peer_receiver.address() != from->address())
+      continue;
+    l.outbox.received(m.bytes);
+    if (l.outbox.has_queued())
+      flush_later();
+  }
 }
 
 void peer_sender_state::tick() {
@@ -485,6 +490,9 @@ void peer_sender_state::tick() {
     if (const auto replica = cell.load())
       self_->send(replica, raft_tick{});
   calls_.expire(parts_->time.steady());
+  for (const auto& [_, l] : links_)
+    if (l.outbox.has_queued())
+      flush_later();
   self_->delayed_send(self_, parts_->tick_every, pass_time{});
 }
 
@@ -494,9 +502,9 @@ caf::result<model::outcome> peer_sender_state::propose(const propose_at& m) {
   auto* l = forwarding_to(m.to);
   if (!l)
     return api::to_caf(no_way(m.to));
-  auto& out = begin_call(*l, peer_calls::kind::write);
-  out.set_group(m.partition.value);
-  out.set_command(m.command->SerializeAsString());
+  auto call = begin_call(*l, peer_calls::kind::write, m.partition);
+  call.set_command(m.command->SerializeAsString());
+  send_for_client(*l, std::move(call));
   return caf::delegated<model::outcome>{};
 }
 
@@ -504,9 +512,9 @@ caf::result<log_index> peer_sender_state::read(const read_at& m) {
   auto* l = forwarding_to(m.to);
   if (!l)
     return api::to_caf(no_way(m.to));
-  auto& out = begin_call(*l, peer_calls::kind::barrier);
-  out.set_group(m.partition.value);
-  out.set_by_several(m.by_several);
+  auto call = begin_call(*l, peer_calls::kind::barrier, m.partition);
+  call.set_by_several(m.by_several);
+  send_for_client(*l, std::move(call));
   return caf::delegated<log_index>{};
 }
 
@@ -514,23 +522,23 @@ caf::result<std::string> peer_sender_state::read(const read_partition_at& m) {
   auto* l = forwarding_to(m.to);
   if (!l)
     return api::to_caf(no_way(m.to));
-  auto& out = begin_call(*l, peer_calls::kind::read);
-  out.set_group(m.partition.value);
-  out.set_read(m.read);
+  auto call = begin_call(*l, peer_calls::kind::read, m.partition);
+  call.set_read(m.read);
+  send_for_client(*l, std::move(call));
   return caf::delegated<std::string>{};
 }
 
-pb::PeerCall& peer_sender_state::begin_call(link& l, peer_calls::kind what) {
-  flush_later();
-  return calls_.begin(l.peer.id, what, reply{self_},
-                      parts_->time.steady() + peer_answer_timeout, l.due);
+pb::PeerCall peer_sender_state::begin_call(link& l, peer_calls::kind what,
+                                           partition_id partition) {
+  auto call = calls_.begin(l.peer.id, what, reply{self_},
+                           parts_->time.steady() + peer_answer_timeout);
+  call.set_group(partition.value);
+  return call;
 }
 
 void peer_sender_state::answer(const answer_call& m) {
-  if (auto* l = linked(m.to)) {
-    *l->due.add_answers() = *m.answer;
-    flush_later();
-  }
+  if (auto* l = linked(m.to))
+    send_for_client(*l, m.answer);
 }
 
 template <class Answer, class M>
