@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "actors/core/cluster/feed_position.hpp"
 #include "actors/core/model/cached_key_hash.hpp"
 
 namespace muster::api {
@@ -28,6 +29,10 @@ std::size_t cost(const config_key& key, const config_snapshot_ptr& s) {
 
 struct entry {
   config_snapshot_ptr snapshot;
+  /// Null unless the snapshot is a copy from another node.
+  std::shared_ptr<const cluster::feed_position> position;
+  log_index read_at;
+  std::list<const config_key*>::iterator in_ring;
   std::size_t bytes = 0;
   /// Set by readers, cleared by the evicting writer (second chance), so that a
   /// read takes the shared lock only.
@@ -45,6 +50,20 @@ struct config_index::shard {
   std::list<const config_key*> ring;
   std::size_t bytes = 0;
 
+  void erase(map_type::iterator it) {
+    bytes -= it->second.bytes;
+    ring.erase(it->second.in_ring);
+    map.erase(it);
+  }
+
+  template <class Predicate>
+  void erase_if(const Predicate& is_gone) {
+    const std::unique_lock lock(mutex);
+    for (auto it = map.begin(); it != map.end();)
+      if (const auto one = it++; is_gone(one->first, one->second))
+        erase(one);
+  }
+
   void evict(std::size_t bytes_max) {
     auto chances = ring.size() * 2;
     while (bytes > bytes_max && ring.size() > 1 && chances-- > 0) {
@@ -54,9 +73,7 @@ struct config_index::shard {
         ring.splice(ring.end(), ring, ring.begin());
         continue;
       }
-      bytes -= it->second.bytes;
-      ring.pop_front();
-      map.erase(it);
+      erase(it);
     }
   }
 
@@ -96,6 +113,9 @@ config_index::find(const key_view& key) const {
   const auto it = s.map.find(key);
   if (it == s.map.end())
     return std::nullopt;
+  if (const auto& position = it->second.position;
+      position && !position->is_current(it->second.read_at))
+    return std::nullopt;
   auto& used = const_cast<std::atomic<bool>&>(it->second.used);
   if (!used.load(std::memory_order_relaxed))
     used.store(true, std::memory_order_relaxed);
@@ -104,17 +124,55 @@ config_index::find(const key_view& key) const {
 
 void config_index::publish(const config_key& key,
                            config_snapshot_ptr snapshot) {
+  publish_copy(key, {std::move(snapshot), {}}, nullptr);
+}
+
+std::optional<config_index::copy>
+config_index::find_copy(const key_view& key,
+                        const cluster::feed_position& position) const {
+  const auto& s = shard_of(key);
+  const std::shared_lock lock(s.mutex);
+  const auto it = s.map.find(key);
+  if (it == s.map.end() || it->second.position.get() != &position)
+    return std::nullopt;
+  return copy{it->second.snapshot, it->second.read_at};
+}
+
+void config_index::evict_copy(const key_view& key, log_index changed_at) {
+  auto& s = shard_of(key);
+  config_snapshot_ptr old; // destroyed after the lock is gone
+  const std::unique_lock lock(s.mutex);
+  const auto it = s.map.find(key);
+  if (it == s.map.end() || !it->second.position
+      || it->second.read_at >= changed_at)
+    return;
+  old = std::move(it->second.snapshot);
+  s.erase(it);
+}
+
+void config_index::drop_copies(const cluster::feed_position& position) {
+  for (auto& s : *shards_)
+    s.erase_if([&](const config_key&, const entry& one) {
+      return one.position.get() == &position;
+    });
+}
+
+void config_index::publish_copy(
+    const config_key& key, copy what,
+    std::shared_ptr<const cluster::feed_position> position) {
   auto& s = shard_of(key.view());
-  const auto bytes = cost(key, snapshot);
+  const auto bytes = cost(key, what.snapshot);
   // The replaced snapshot is destroyed after the lock is gone.
   config_snapshot_ptr old;
   std::unique_lock lock(s.mutex);
   const auto [it, fresh] = s.map.try_emplace(key);
   if (fresh)
-    s.ring.push_back(&it->first);
+    it->second.in_ring = s.ring.insert(s.ring.end(), &it->first);
   s.bytes += bytes - it->second.bytes;
   it->second.bytes = bytes;
-  old = std::exchange(it->second.snapshot, std::move(snapshot));
+  old = std::exchange(it->second.snapshot, std::move(what.snapshot));
+  it->second.position = std::move(position);
+  it->second.read_at = what.read_at;
   s.evict(shard_bytes_max_);
   lock.unlock();
   if (bytes <= shard_bytes_max_)
@@ -144,19 +202,9 @@ void config_index::clear() {
 
 void config_index::drop(
     const std::function<bool(const config_key&)>& is_gone) {
-  for (auto& s : *shards_) {
-    const std::unique_lock lock(s.mutex);
-    for (auto at = s.ring.begin(); at != s.ring.end();) {
-      if (!is_gone(**at)) {
-        ++at;
-        continue;
-      }
-      const auto found = s.map.find(**at);
-      s.bytes -= found->second.bytes;
-      at = s.ring.erase(at);
-      s.map.erase(found);
-    }
-  }
+  for (auto& s : *shards_)
+    s.erase_if(
+        [&](const config_key& key, const entry&) { return is_gone(key); });
 }
 
 std::size_t config_index::bytes() const noexcept {

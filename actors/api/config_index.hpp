@@ -7,7 +7,12 @@
 #include <memory>
 #include <optional>
 
+#include "actors/core/base/ids.hpp"
 #include "actors/core/model/snapshot.hpp"
+
+namespace muster::cluster {
+class feed_position;
+} // namespace muster::cluster
 
 /// Where front-ends read configs without asking an actor.
 namespace muster::api {
@@ -16,8 +21,10 @@ namespace muster::api {
 ///
 /// One writer per key: the state worker of the key's partition, which publishes
 /// what it has just applied or loaded; so a reader never sees an older snapshot
-/// after a newer one. Any thread reads. A key that is not here says nothing
-/// about the config: ask `load_config`. A null snapshot says "no such config".
+/// after a newer one. Without a local replica, the partition's proxy publishes
+/// copies instead, which are found only while their feed position is current.
+/// Any thread reads. A key that is not here says nothing about the config: ask
+/// `load_config`. A null snapshot says "no such config".
 /// Bound: bytes of all kept snapshots; the least recently used of a shard go
 /// first. Lives as long as the node.
 class config_index {
@@ -31,6 +38,20 @@ public:
 
   /// Sets the key's snapshot; null = known to be absent.
   void publish(const config_key& key, config_snapshot_ptr snapshot);
+
+  /// A snapshot that was read on another node, at that index of its log.
+  struct copy {
+    config_snapshot_ptr snapshot;
+    log_index read_at;
+  };
+  void publish_copy(const config_key& key, copy what,
+                    std::shared_ptr<const cluster::feed_position> position);
+  /// Returns the copy with that position, even if the position is not current.
+  std::optional<copy> find_copy(const key_view& key,
+                                const cluster::feed_position& position) const;
+  /// Drops the key's copy, unless it already has the change at that index.
+  void evict_copy(const key_view& key, log_index changed_at);
+  void drop_copies(const cluster::feed_position& position);
 
   /// Drops everything (a state worker was restarted).
   void clear();

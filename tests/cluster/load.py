@@ -187,6 +187,7 @@ class Listener(Party):
         super().__init__(name, nodes, history, seed, gate)
         self.known = dict.fromkeys(keys)
         self.told = 0
+        self._read_at = {}
 
     def act(self):
         changed = self._client.poll(self.known, POLL_HOLD_S)
@@ -196,6 +197,12 @@ class Listener(Party):
             done = self._client.get(key)
             if done is None or done[0] != OK:
                 return False
+            # Each content is published once, and this node had it before the poll.
+            assert not (done[1] is not None and done[1] == self.known[key]
+                        and self._read_at.get(key) is self._client.node), (
+                f"{self._client.node.name} announced a change of {key} and then returned "
+                f"the old content {done[1]}")
+            self._read_at[key] = self._client.node
             self.told += 1
             self.known[key] = done[1]
         return True

@@ -8,6 +8,7 @@ from cluster.deaths import deaths
 from cluster.full_disk import full_disk
 from cluster import clocks, disks
 from cluster.history import OK
+from cluster.large_configs import large_configs
 from cluster.lives import living, returning
 from cluster.members import (
     grows_and_shrinks, joins_with_cuts, leaders_move, members_change)
@@ -255,6 +256,8 @@ OF_CLIENTS = [
              load={"workers": 4}),
     Scenario("pushes-five", "the same with five nodes, three of which have each group",
              Loopback, told_by_push, load={"workers": 4}, nodes=5),
+    Scenario("large-configs", "bursts of large configs through nodes without a replica",
+             Loopback, large_configs, nodes=5, load={"workers": 4}, big_tables=True),
     Scenario("spread-clients", "clients of one node are spread over all",
              Loopback, spread_clients),
     Scenario("stop-in-turn", "each node is stopped, its clients go elsewhere first", Loopback,

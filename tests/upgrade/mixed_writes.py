@@ -58,6 +58,14 @@ def version_of(name: str) -> str:
     return f"1.0.{zlib.crc32(name.encode())}"
 
 
+def expect_change_everywhere(writer: Server, nodes: list[Server], content: str) -> None:
+    """The node without a replica has cached the previous content."""
+    key = {"namespaceId": "followed", "groupName": "g", "dataId": "a"}
+    assert post(writer, CONFIG, content=content, **key).json["code"] == 0
+    for node in nodes:
+        api(node).wait_for(f'"content":"{content}"', "/client/cs/config", **key)
+
+
 def write_through(nodes: list[Server], step: str) -> list[str]:
     names = [f"{step}-{api(node).node}" for node in nodes]
     for node, name in zip(nodes, names, strict=True):
@@ -68,6 +76,7 @@ def write_through(nodes: list[Server], step: str) -> list[str]:
         assert publish(node, "full", name) == OVER_NAMESPACE_QUOTA
         assert publish(node, "full", "only") == 0
         mixed_consul.write(api(node).node, name)
+        expect_change_everywhere(node, nodes, name)
     return names
 
 

@@ -1,8 +1,8 @@
 #include "actors/runtime/partition/partition_proxy.hpp"
 
 #include <algorithm>
-#include <map>
 #include <functional>
+#include <map>
 #include <optional>
 #include <random>
 #include <utility>
@@ -20,6 +20,7 @@
 #include "actors/core/model/describe.hpp"
 #include "actors/core/watch/feed_follower.hpp"
 #include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/partition/config_cache.hpp"
 #include "actors/runtime/partition/partition_wire.hpp"
 #include "actors/runtime/raft/leader_forwarder.hpp"
 #include "actors/trace/commands.hpp"
@@ -74,7 +75,9 @@ public:
   partition_proxy_state(proxy_impl::pointer self, partition_proxy_parts parts)
       : self_(self), parts_(std::move(parts)),
         forwarder_(self, forwarder_parts()), began_(now()),
-        follower_(told_wait) {
+        follower_(told_wait),
+        cache_(parts_.context.configs, view(),
+               [this](const config_cache::reader& first) { fetch(first); }) {
     // Since when, a predecessor knew.
     if (view().is_here())
       own_tables_tell({});
@@ -88,10 +91,9 @@ public:
     return parts_.handles.worker_of(parts_.partition);
   }
 
-  /// Answers the message that is being handled, as the worker would here.
-  template <class Answer, class M>
-  caf::result<Answer> read(const M& m, pb::Query what,
-                           std::function<Answer(pb::Answer)> take);
+  /// These answer the message that is being handled, as the worker would here.
+  caf::result<api::config_loaded> load(const api::load_config& m);
+  caf::result<api::answer> query(const api::query& m);
   caf::result<model::outcome> propose(const api::propose& m);
   caf::result<log_index> barrier(const api::read_barrier& m);
   void replica_is_ready();
@@ -105,7 +107,7 @@ private:
     std::function<void(pb::Answer)> done;
     /// Reads the own tables instead, once they are shown.
     std::function<void()> here;
-    owed_reply to;
+    std::function<void(const error&)> failed;
     trace::span traced;
   };
   using remote_read_ptr = std::shared_ptr<remote_read>;
@@ -117,6 +119,13 @@ private:
   template <class Done, class Failed>
   void ask(node_id to, const pb::Query& what, milliseconds at_most, Done done,
            Failed failed);
+  template <class M>
+  void read_locally(const M& m, reply& to);
+  bool has_room_for_read() const {
+    return reads_ + cache_.readers() < parts_.reads_max;
+  }
+  void fetch(const config_cache::reader& first);
+  void begin_read(const remote_read_ptr& r, const trace_context& cause);
   void start_read(const remote_read_ptr& r);
   void follow();
   bool take_part(std::optional<log_index> asked, const pb::FeedPart& part);
@@ -148,6 +157,7 @@ private:
   node_id left_;   ///< who did not answer last
   node_id leader_;
   watch::feed_follower follower_;
+  config_cache cache_;
   bool following_ = false;
   std::vector<remote_read_ptr> parked_;
   std::size_t reads_ = 0;
@@ -236,40 +246,85 @@ void partition_proxy_state::ask(node_id to, const pb::Query& what,
 
 // -- reads --------------------------------------------------------------------
 
-template <class Answer, class M>
-caf::result<Answer>
-partition_proxy_state::read(const M& m, pb::Query what,
-                            std::function<Answer(pb::Answer)> take) {
-  if (const auto to = worker(); to && view().is_here()) {
-    reply{self_}.pass_on(to, m);
-    return caf::delegated<Answer>{};
+error too_many_reads() {
+  return {errc::resource_exhausted, "too many reads in progress"};
+}
+
+template <class M>
+void partition_proxy_state::read_locally(const M& m, reply& to) {
+  if (const auto own = worker())
+    to.pass_on(own, m);
+  else
+    to.fail({errc::unavailable, "the storage worker is restarting; try again"});
+}
+
+caf::result<api::config_loaded>
+partition_proxy_state::load(const api::load_config& m) {
+  reply to{self_};
+  if (view().is_here())
+    read_locally(m, to);
+  else if (!has_room_for_read())
+    to.fail(too_many_reads());
+  else
+    cache_.load({m, share(std::move(to)), now(),
+                 now() + parts_.times.leader_wait, view().floor()});
+  if (cache_.awaits_feed())
+    hurry();
+  return caf::delegated<api::config_loaded>{};
+}
+
+void partition_proxy_state::fetch(const config_cache::reader& first) {
+  const auto& key = first.request.key;
+  const auto r = std::make_shared<remote_read>();
+  model::to_wire(key, *r->what.mutable_config());
+  r->until = first.deadline;
+  r->done = [this, key](pb::Answer a) {
+    cache_.fetched(key, log_index{a.read_at()},
+                   from_wire(key, std::move(*a.mutable_config())));
+    if (cache_.awaits_feed())
+      hurry();
+  };
+  r->here = [this, key] {
+    for (const auto& one : cache_.cancel(key))
+      read_locally(one.request, *one.to);
+  };
+  r->failed = [this, key](const error& why) {
+    cache_.failed(key, why, now());
+    hurry();
+  };
+  parts_.handles.figures.partitions[parts_.partition.value]
+      .remote_config_reads.add();
+  begin_read(r, first.request.meta.trace);
+}
+
+caf::result<api::answer> partition_proxy_state::query(const api::query& m) {
+  const auto to = share(reply{self_});
+  if (view().is_here()) {
+    read_locally(m, *to);
+  } else if (!has_room_for_read()) {
+    to->fail(too_many_reads());
+  } else {
+    const auto r = std::make_shared<remote_read>();
+    r->what = m.what;
+    r->until = now() + parts_.times.leader_wait;
+    r->done = [to](pb::Answer a) {
+      to->deliver(
+          api::answer{std::make_shared<const pb::Answer>(std::move(a))});
+    };
+    r->here = [this, m, to] { read_locally(m, *to); };
+    r->failed = [to](const error& why) { to->fail(why); };
+    begin_read(r, m.meta.trace);
   }
-  if (reads_ >= parts_.reads_max)
-    return api::to_caf(
-        {errc::resource_exhausted, "too many reads in progress"});
+  return caf::delegated<api::answer>{};
+}
+
+void partition_proxy_state::begin_read(const remote_read_ptr& r,
+                                       const trace_context& cause) {
   ++reads_;
-  auto r = std::make_shared<remote_read>();
-  r->what = std::move(what);
-  r->traced = {m.meta.trace, "read at replica", trace::kind::client};
+  r->traced = {cause, "read at replica", trace::kind::client};
   if (r->traced)
     r->what.set_traceparent(trace::format_traceparent(r->traced.context()));
-  r->until = now() + parts_.times.leader_wait;
-  r->to = share(reply{self_});
-  r->done = [to = r->to, take = std::move(take)](pb::Answer a) {
-    to->deliver(take(std::move(a)));
-  };
-  r->here = [this, m, to = r->to] {
-    const auto own = worker();
-    if (!own) {
-      to->fail(
-          {errc::unavailable, "the storage worker is restarting; try again"});
-      return;
-    }
-    self_->request(own, worker_timeout, m)
-        .then([to](const Answer& a) { to->deliver(a); }, fail_with(to));
-  };
   start_read(r);
-  return caf::delegated<Answer>{};
 }
 
 void partition_proxy_state::start_read(const remote_read_ptr& r) {
@@ -292,15 +347,18 @@ void partition_proxy_state::start_read(const remote_read_ptr& r) {
         r->done(std::move(answer));
       },
       [this, r, to](const error& why) {
-        left(to);
-        behind_floor();
+        // Leaving a member that is only busy could cost the feed and the cache.
+        if (why.code != errc::resource_exhausted) {
+          left(to);
+          behind_floor();
+        }
         if (now() < r->until) {
           park(r);
           return;
         }
         --reads_;
         r->traced.fail(errc::unavailable);
-        r->to->fail({errc::unavailable, why.message});
+        r->failed({errc::unavailable, why.message});
       });
 }
 
@@ -355,6 +413,7 @@ void partition_proxy_state::begin_watches_anew() {
 }
 
 void partition_proxy_state::own_tables_tell(log_index from) {
+  cache_.reset();
   if (follower_.shown(from, now()))
     begin_watches_anew();
 }
@@ -363,20 +422,26 @@ void partition_proxy_state::own_tables_tell(log_index from) {
 bool partition_proxy_state::take_part(std::optional<log_index> asked,
                                       const pb::FeedPart& part) {
   const log_index upto{part.upto()};
+  std::vector<watch::fed_change> changes;
+  for (const auto& each : part.changes()) {
+    auto& change = changes.emplace_back(from_wire(each));
+    change.trace =
+        trace::parse_traceparent(each.traceparent()).value_or(trace_context{});
+  }
+  // This comes before the floor rises, so that unchanged configs stay hits.
+  if (!follower_.is_here())
+    cache_.follow(part.gap() ? std::nullopt : asked, upto, changes);
   // Whoever is woken reads what it was woken for.
   if (!view().admit(upto) && !follower_.is_here())
     return false;
   const auto order = follower_.take(asked, upto, part.gap());
   if (order.anew)
     begin_watches_anew();
-  for (const auto& each : part.changes()) {
-    auto change = from_wire(each);
+  for (auto& change : changes) {
     if (change.at > order.upto)
       break;
-    const auto cause = trace::parse_traceparent(each.traceparent());
-    route_event(parts_.context,
-                {parts_.partition, change.at, std::move(change.what),
-                 cause.value_or(trace_context{})});
+    route_event(parts_.context, {parts_.partition, change.at,
+                                 std::move(change.what), change.trace});
   }
   led_by(node_id{part.leader()});
   announce();
@@ -518,6 +583,7 @@ void partition_proxy_state::correct_floor(log_index wrong,
       "partition {}: earlier reads on this node returned data that no majority "
       "has committed, because a member was once run on its own",
       parts_.partition.value);
+  cache_.reset();
   follower_ = watch::feed_follower{told_wait};
   applied_here_ = {};
   begin_watches_anew();
@@ -536,6 +602,7 @@ caf::result<api::done> partition_proxy_state::stand_in(bool disowned) {
       .then(
           [this, owed, disowned](log_index upto) {
             owed->deliver(api::done{});
+            cache_.reset();
             if (!disowned) {
               follower_.hidden(upto);
             } else if (follower_.is_here()) {
@@ -590,7 +657,7 @@ void partition_proxy_state::park(const remote_read_ptr& r) {
 /// Nothing waits for another try.
 bool partition_proxy_state::is_settled() const {
   return announced_ && !wants_show_ && parked_.empty() && !forwarder_.is_busy()
-         && (following_ || !follower_.wants_part());
+         && !cache_.awaits_feed() && (following_ || !follower_.wants_part());
 }
 
 void partition_proxy_state::arm(milliseconds wait) {
@@ -611,8 +678,8 @@ void partition_proxy_state::retry_parked() {
       start_read(r);
     } else {
       --reads_;
-      r->to->fail({errc::unavailable,
-                   "no member with a replica of the partition is reachable"});
+      r->failed({errc::unavailable,
+                 "no member with a replica of the partition is reachable"});
     }
 }
 
@@ -625,6 +692,7 @@ void partition_proxy_state::tick(const proxy_tick& m) {
     begin_watches_anew();
   follow();
   retry_parked();
+  cache_.tick(now());
   if (!view().is_here() && forwarder_.has_parked())
     ask_leader();
   forwarder_.tick();
@@ -641,25 +709,13 @@ proxy_impl::behavior_type partition_proxy(
   auto& s = self->state.it.emplace(self, parts);
   drop_unexpected(self);
   return {
-      [&s](const api::load_config& m) {
-        pb::Query what;
-        model::to_wire(m.key, *what.mutable_config());
-        return s.read<api::config_loaded>(
-            m, std::move(what), [key = m.key](pb::Answer a) {
-              return api::config_loaded{
-                  from_wire(key, std::move(*a.mutable_config()))};
-            });
-      },
+      [&s](const api::load_config& m) { return s.load(m); },
       [](const api::load_service&) -> caf::result<api::service_state> {
         return api::to_caf(
             {errc::internal,
              "this query is not supported by a config partition"});
       },
-      [&s](const api::query& m) {
-        return s.read<api::answer>(m, m.what, [](pb::Answer a) {
-          return api::answer{std::make_shared<const pb::Answer>(std::move(a))};
-        });
-      },
+      [&s](const api::query& m) { return s.query(m); },
       [&s](const api::propose& m) { return s.propose(m); },
       [&s](const api::read_barrier& m) { return s.barrier(m); },
       [&s](const replica_ready&) { s.replica_is_ready(); },

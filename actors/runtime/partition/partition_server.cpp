@@ -187,7 +187,8 @@ bool partition_server_state::serve(partition_id partition, const served& s,
   const auto after =
       feed.has_after() ? log_index{feed.after()} : s.feed.reached();
   const auto found = s.feed.since(after, parts_.part_changes_max);
-  const bool is_news = !feed.has_after() || !found || !found->changes.empty();
+  // Progress without a change counts too: the follower's cache may wait for it.
+  const bool is_news = !feed.has_after() || !found || found->upto > after;
   if (!is_news && !at_once)
     return false;
   give_part(partition, s, r, found);

@@ -33,15 +33,7 @@ awaitable<result<config_wait::items>> config_wait::compare_in_worker() {
 }
 
 awaitable<result<config_wait::items>> config_wait::compare_here() {
-  items changed;
-  for (std::size_t i = 0; i < keys_.size(); ++i) {
-    const auto other = co_await differs(i);
-    if (!other)
-      co_return std::unexpected(other.error());
-    if (*other)
-      changed.push_back(i);
-  }
-  co_return changed;
+  return filter_configs(by_, keys_, differs_);
 }
 
 awaitable<result<void>> config_wait::watch() {

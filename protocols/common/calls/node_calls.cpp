@@ -1,5 +1,6 @@
 #include "protocols/common/calls/node_calls.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -14,6 +15,12 @@ partition_id partition_of(const asker& by, key_view key) {
                                  by.node.facts().partitions);
 }
 
+api::load_config request_for(const asker& by, key_view key) {
+  return {
+      by.meta,
+      {std::string{key.space}, std::string{key.group}, std::string{key.name}}};
+}
+
 /// A refusal by `apply` is an error to who asked.
 result<model::outcome> checked(result<model::outcome> answer) {
   if (answer && answer->code != errc::ok)
@@ -26,14 +33,47 @@ result<model::outcome> checked(result<model::outcome> answer) {
 awaitable<result<config_snapshot_ptr>> load_config(asker by, key_view key) {
   if (auto known = by.node.configs().find(key))
     co_return std::move(*known);
-  api::load_config wanted{
-      by.meta,
-      {std::string{key.space}, std::string{key.group}, std::string{key.name}}};
+  auto wanted = request_for(by, key);
   auto loaded =
       co_await ask(by.node.tables(partition_of(by, key)), std::move(wanted));
   if (!loaded)
     co_return std::unexpected(std::move(loaded.error()));
   co_return std::move(loaded->snapshot);
+}
+
+awaitable<result<std::vector<std::size_t>>> filter_configs(
+    asker by, std::span<const key_view> keys,
+    const std::function<bool(std::size_t, const config_snapshot*)>& matches) {
+  // This limits the contents that one request holds in memory.
+  constexpr std::size_t concurrent_loads_max = 16;
+  std::vector<std::size_t> out;
+  for (std::size_t next = 0; next < keys.size();) {
+    std::vector<std::size_t> misses;
+    std::vector<api::state_actor> tables;
+    for (; next < keys.size() && misses.size() < concurrent_loads_max; ++next) {
+      const auto known = by.node.configs().find(keys[next]);
+      if (!known) {
+        misses.push_back(next);
+        tables.push_back(by.node.tables(partition_of(by, keys[next])));
+      } else if (matches(next, known->get())) {
+        out.push_back(next);
+      }
+    }
+    if (misses.empty())
+      break;
+    const auto make = [&](std::size_t i) {
+      return request_for(by, keys[misses[i]]);
+    };
+    const auto loaded = co_await ask_each(std::move(tables), make);
+    for (std::size_t i = 0; i < misses.size(); ++i) {
+      if (!loaded[i])
+        co_return std::unexpected(loaded[i].error());
+      if (matches(misses[i], loaded[i]->snapshot.get()))
+        out.push_back(misses[i]);
+    }
+  }
+  std::ranges::sort(out);
+  co_return out;
 }
 
 awaitable<result<std::vector<api::answer>>> ask_partitions(asker by,

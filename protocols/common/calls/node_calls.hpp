@@ -1,6 +1,9 @@
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include <boost/asio/awaitable.hpp>
@@ -26,6 +29,13 @@ struct asker {
 
 /// The config as this node has it applied; null if there is none.
 awaitable<result<config_snapshot_ptr>> load_config(asker by, key_view key);
+
+/// Returns, in order, the indexes of the keys whose configs `matches` accepts.
+/// It gets null for a missing config. Configs that are not cached are loaded
+/// concurrently. The arguments must outlive the coroutine.
+awaitable<result<std::vector<std::size_t>>> filter_configs(
+    asker by, std::span<const key_view> keys,
+    const std::function<bool(std::size_t, const config_snapshot*)>& matches);
 
 /// Proposes to a partition. An outcome that is not `ok` comes back as error.
 awaitable<result<model::outcome>>

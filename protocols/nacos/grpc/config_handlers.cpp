@@ -353,20 +353,24 @@ awaitable<reply> listen_configs(request& r) {
   if (!all.empty())
     if (const auto done = co_await register_watches(r, all, listen); !done)
       co_return bad(r, done.error());
+  const auto labels =
+      labels_of(r.from.info(), {}, r.wire.header("Vipserver-Tag"));
+  std::vector<key_view> keys;
+  if (listen)
+    for (const auto& one : all)
+      keys.push_back(one.key.view());
+  const std::function<bool(std::size_t, const config_snapshot*)> differs =
+      [&](std::size_t i, const config_snapshot* now) {
+        return !all[i].md5 || *all[i].md5 != md5_for(now, labels);
+      };
+  const auto stale = co_await common::filter_configs(asker_of(r), keys, differs);
+  if (!stale)
+    co_return bad(r, stale.error());
   std::string changed;
   common::json_out json(changed);
   json.key("changedConfigs").array();
-  const auto labels =
-      labels_of(r.from.info(), {}, r.wire.header("Vipserver-Tag"));
-  for (const auto& one : all) {
-    if (!listen)
-      break;
-    const auto now = co_await common::load_config(asker_of(r), one.key.view());
-    if (!now)
-      co_return bad(r, now.error());
-    if (!one.md5 || *one.md5 != md5_for(now->get(), labels))
-      write_changed(json, one);
-  }
+  for (const auto i : *stale)
+    write_changed(json, all[i]);
   json.end();
   co_return good(r, changed);
 }

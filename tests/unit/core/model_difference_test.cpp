@@ -17,11 +17,11 @@ std::vector<std::string> told(const state_reader& before,
         CHECK(e.partition == partition_id{3});
         CHECK(e.index == log_index{77});
         if (const auto* c = std::get_if<model::config_changed>(&e.what)) {
-          CHECK(c->content_changed);
           check_same(c->now, model::load_config(after, c->key));
-          lines.push_back((c->created   ? "new "
-                           : c->removed ? "gone "
-                                        : "changed ")
+          lines.push_back((!c->content_changed ? "touched "
+                           : c->created        ? "new "
+                           : c->removed        ? "gone "
+                                               : "changed ")
                           + c->key.space + '/' + c->key.group + '/'
                           + c->key.data_id);
         } else if (const auto* n = std::get_if<model::row_changed>(&e.what)) {
@@ -86,10 +86,13 @@ TEST_CASE_FIXTURE(two_states, "difference: configs that came, changed, went") {
   *remove_c.mutable_config_remove()->mutable_key() = config("c");
   apply(remove_c);
   publish_at("d", "comes");
+  // Caches need the new modification time of "a", but its watchers do not.
   CHECK(told(before, state)
-        == lines{"changed public/g/b", "gone public/g/c", "new public/g/d"});
+        == lines{"touched public/g/a", "changed public/g/b", "gone public/g/c",
+                 "new public/g/d"});
   CHECK(told(state, before)
-        == lines{"changed public/g/b", "new public/g/c", "gone public/g/d"});
+        == lines{"touched public/g/a", "changed public/g/b", "new public/g/c",
+                 "gone public/g/d"});
 }
 
 TEST_CASE_FIXTURE(two_states, "difference: grays that came, changed, went") {
@@ -106,7 +109,7 @@ TEST_CASE_FIXTURE(two_states, "difference: grays that came, changed, went") {
   before = state;
   now = 2'000;
   apply(gray("tag_y", "33"));
-  CHECK(told(before, state).empty());
+  CHECK(told(before, state) == lines{"touched public/g/d"});
 }
 
 TEST_CASE_FIXTURE(two_states, "difference: more rows than are held at once") {

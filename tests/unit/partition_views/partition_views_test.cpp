@@ -16,6 +16,7 @@ TEST_CASE("partition views: no seed shows what is older, or wakes nobody") {
   std::size_t shows = 0;
   std::size_t reads = 0;
   std::size_t wakes = 0;
+  std::size_t hits = 0;
   for (auto seed = first; seed < first + count; ++seed) {
     test::view_world world(seed);
     const auto fault = world.run();
@@ -25,9 +26,12 @@ TEST_CASE("partition views: no seed shows what is older, or wakes nobody") {
     shows += world.shows();
     reads += world.reads();
     wakes += world.wakes();
+    hits += world.hits();
   }
   MESSAGE("board: views_seeds=", count, " views_shown=", shows,
-          " views_reads=", reads, " views_wakes=", wakes);
+          " views_reads=", reads, " views_wakes=", wakes,
+          " views_cache_hits=", hits);
   CHECK(shows > count);
   CHECK(wakes > count);
+  CHECK(hits > 100 * count);
 }

@@ -41,10 +41,6 @@ const std::vector<std::string> names{"a", "b", "c", "d"};
 
 config_key key_of(const std::string& name) { return {"public", "g", name}; }
 
-std::uint64_t revision(const config_snapshot_ptr& s) {
-  return s ? s->revision : 0;
-}
-
 /// Promises are kept by who made them.
 template <class Promise, class Answer>
 void deliver(const caf::actor& by, const Promise& to, const Answer& answer) {
@@ -426,14 +422,26 @@ log_index view_world::commit(const pb::Command& command) {
   const log_index index{log_.size()};
   if (command.sequence() != 0)
     done_.emplace(called, index);
-  changes_[command.config_publish().key().data_id()].push_back(index.value);
+  if (command.has_config_publish()) {
+    changes_[command.config_publish().key().data_id()].push_back(index.value);
+    return index;
+  }
+  const auto& what = command.config_remove().key().data_id();
+  if (const auto last = last_change(what, index);
+      last != 0 && !removals_[what].contains(last)) {
+    changes_[what].push_back(index.value);
+    removals_[what].insert(index.value);
+  }
   return index;
 }
 
 /// Who takes in a snapshot tells of its changes with its own index.
 std::uint64_t view_world::last_change(const name& what, log_index upto) const {
+  if (!changes_.contains(what))
+    return 0;
   const auto& all = changes_.at(what);
-  return *std::prev(std::ranges::upper_bound(all, upto.value));
+  const auto later = std::ranges::upper_bound(all, upto.value);
+  return later == all.begin() ? 0 : *std::prev(later);
 }
 
 void view_world::late(node& n, log_index index, action tell) {
@@ -569,23 +577,31 @@ void view_world::drop_tables(node& n) {
 
 // -- clients ------------------------------------------------------------------
 
-void view_world::has_read(node& n, const name& what, std::uint64_t begun_with,
-                          std::uint64_t found) {
+/// Returns the revision. That of an absent config is its earliest removal that
+/// the reader may see.
+std::uint64_t view_world::has_read(node& n, const name& what,
+                                   std::uint64_t begun_with,
+                                   const config_snapshot_ptr& snapshot) {
   ++reads_;
+  std::uint64_t found = snapshot ? snapshot->revision : 0;
+  if (const auto removal = removals_[what].lower_bound(begun_with);
+      !snapshot && begun_with != 0 && removal != removals_[what].end())
+    found = *removal;
   if (found < begun_with)
     fault("node " + std::to_string(n.id.value) + " shows " + what + " of "
           + std::to_string(found) + ", and had shown that of "
           + std::to_string(begun_with));
   auto& promised = n.promised[what];
   promised = std::max(promised, found);
+  return found;
 }
 
 /// As front-ends do it.
 void view_world::read(node& n, const name& what, on_read done) {
   const auto begun_with = n.promised[what];
   if (const auto found = n.configs.find(key_of(what).view())) {
-    has_read(n, what, begun_with, revision(*found));
-    done(revision(*found));
+    hits_ += n.handles.views[1].is_here() ? 0U : 1U;
+    done(has_read(n, what, begun_with, *found));
     return;
   }
   const auto tables = n.context.tables(group);
@@ -597,32 +613,41 @@ void view_world::read(node& n, const name& what, on_read done) {
     self->request(tables, 2 * local_wait, api::load_config{{}, key_of(what)})
         .then(
             [=, this, &n](const api::config_loaded& found) {
-              has_read(n, what, begun_with, revision(found.snapshot));
-              done(revision(found.snapshot));
+              done(has_read(n, what, begun_with, found.snapshot));
             },
             [done](const caf::error&) { done({}); });
   });
+}
+
+pb::Command view_world::change_of(const name& what, bool removes) {
+  pb::Command command;
+  command.set_time_ms(1);
+  auto& key = removes ? *command.mutable_config_remove()->mutable_key()
+                      : *command.mutable_config_publish()->mutable_key();
+  key.set_namespace_id("public");
+  key.set_group("g");
+  key.set_data_id(what);
+  if (removes)
+    return command;
+  auto& body = *command.mutable_config_publish();
+  body.set_content(std::to_string(++values_));
+  body.set_md5(body.content());
+  body.set_type("text");
+  return command;
 }
 
 void view_world::write(node& n, const name& what) {
   const auto to = n.context.replica(group);
   if (!to)
     return;
-  auto command = std::make_shared<pb::Command>();
-  command->set_time_ms(1);
-  auto& body = *command->mutable_config_publish();
-  body.mutable_key()->set_namespace_id("public");
-  body.mutable_key()->set_group("g");
-  body.mutable_key()->set_data_id(what);
-  body.set_content(std::to_string(++values_));
-  body.set_md5(body.content());
-  body.set_type("text");
-  inside(n.peer_sender, [=, &n](caf::event_based_actor* self) {
+  const auto command =
+      std::make_shared<pb::Command>(change_of(what, chance_.chance(200'000)));
+  inside(n.peer_sender, [=, this, &n](caf::event_based_actor* self) {
     self->request(to, 2 * local_wait, api::propose{{}, command})
         .then(
-            [what, &n](const model::outcome& o) {
+            [this, what, &n](const model::outcome& o) {
               auto& promised = n.promised[what];
-              promised = std::max(promised, o.index.value);
+              promised = std::max(promised, last_change(what, o.index));
             },
             [](const caf::error&) {});
   });
@@ -674,25 +699,67 @@ void view_world::trouble() {
 }
 
 void view_world::check_end() {
+  const auto is_absent = [this](const name& what, std::uint64_t revision) {
+    return revision == 0 || removals_[what].contains(revision);
+  };
   for (const auto& n : nodes_)
     for (const auto& [what, indexes] : changes_)
-      if (n->known[what] != indexes.back())
+      if (n->known[what] != indexes.back()
+          && !(is_absent(what, n->known[what])
+               && is_absent(what, indexes.back())))
         fault("watchers on node " + std::to_string(n->id.value) + " know "
               + what + " of " + std::to_string(n->known[what]) + ", not of "
               + std::to_string(indexes.back()));
 }
 
-std::string view_world::run() {
-  milliseconds members_at{0};
-  const auto go_on = [&] {
-    step();
-    if (time_.gone < members_at)
-      return;
-    members_at = time_.gone + milliseconds{chance_.between(50, 500)};
-    tell_members();
+void view_world::check_cache() {
+  const auto remote_reads = [](const node& n) {
+    return n.handles.figures.partitions[1].remote_config_reads.get();
   };
+  std::vector<std::pair<node*, std::uint64_t>> proxies;
+  for (const auto& n : nodes_)
+    if (n->now == stage::none)
+      proxies.emplace_back(n.get(), 0);
+  for (const auto& [n, _] : proxies)
+    read(*n, "a", [](auto) {});
+  run_for(milliseconds{2'000});
+  for (auto& [n, before] : proxies)
+    before = remote_reads(*n);
+  const auto changed = commit(change_of("a", false));
+  for (int round = 0; round < 60; ++round) {
+    for (const auto& [n, _] : proxies)
+      read(*n, "a", [](auto) {});
+    run_for(milliseconds{50});
+  }
+  for (const auto& [n, before] : proxies) {
+    if (const auto count = remote_reads(*n) - before; count != 1)
+      fault("one change cost " + std::to_string(count) + " remote reads");
+    n->cut_off = true;
+    read(*n, "unknown", [this](auto found) {
+      if (found)
+        fault("a node that is cut off reports an unknown config as absent");
+    });
+  }
+  run_for(2 * local_wait);
+  for (const auto& [n, _] : proxies)
+    if (const auto found = n->configs.find(key_of("a").view());
+        !found || !*found || (*found)->revision != changed.value)
+      fault("a node that is cut off does not serve its cached config");
+}
+
+void view_world::run_for(milliseconds span) {
+  for (const auto end = time_.gone + span; time_.gone < end && fault_.empty();) {
+    step();
+    if (time_.gone < members_at_)
+      continue;
+    members_at_ = time_.gone + milliseconds{chance_.between(50, 500)};
+    tell_members();
+  }
+}
+
+std::string view_world::run() {
   while (time_.gone < trouble_for && fault_.empty()) {
-    go_on();
+    run_for(milliseconds{1});
     trouble();
     for (auto n = chance_.between(0, 2); n > 0; --n)
       read(*chance_.pick(nodes_), chance_.pick(names), [](auto) {});
@@ -704,10 +771,11 @@ std::string view_world::run() {
   stalled_.clear();
   for (const auto& n : nodes_)
     n->cut_off = false;
-  while (time_.gone < trouble_for + calm_for && fault_.empty())
-    go_on();
+  run_for(calm_for);
   if (fault_.empty())
     check_end();
+  if (fault_.empty())
+    check_cache();
   return fault_;
 }
 

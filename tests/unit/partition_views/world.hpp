@@ -35,9 +35,10 @@ struct view_faults {
 };
 
 /// Checked at every answer: nobody reads on a node what is older than what was
-/// read or written through it before the read began. At the end, with everything
-/// healed: each watcher was woken for the newest change, or began anew after it,
-/// and all nodes show the same.
+/// read, written or announced there before the read began, cached or not. At the
+/// end, with everything healed: each watcher was woken for the newest change, or
+/// began anew after it, and all nodes show the same. A change then costs a node
+/// one remote read, and a node that is cut off serves what it has cached.
 class view_world {
 public:
   explicit view_world(std::uint64_t seed);
@@ -51,6 +52,8 @@ public:
   std::size_t shows() const { return shows_; }
   std::size_t reads() const { return reads_; }
   std::size_t wakes() const { return wakes_; }
+  /// Reads that a node without a replica served from its cache.
+  std::size_t hits() const { return hits_; }
 
 private:
   enum class stage : std::uint8_t { none, coming, held, leaving };
@@ -88,13 +91,16 @@ private:
   void hand_over(node& n);
   void drop_tables(node& n);
   void read(node& n, const name& what, on_read done);
-  void has_read(node& n, const name& what, std::uint64_t begun_with,
-                std::uint64_t found);
+  std::uint64_t has_read(node& n, const name& what, std::uint64_t begun_with,
+                         const config_snapshot_ptr& snapshot);
+  pb::Command change_of(const name& what, bool removes);
   void write(node& n, const name& what);
   void wake(node& n, const name& what);
   void tell_members();
   void trouble();
   void check_end();
+  void check_cache();
+  void run_for(milliseconds span);
   void fault(std::string what);
 
   sim::random chance_;
@@ -108,11 +114,14 @@ private:
   std::vector<pb::Command> log_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, log_index> done_;
   std::map<name, std::vector<std::uint64_t>> changes_; ///< their indexes
+  std::map<name, std::set<std::uint64_t>> removals_;   ///< among those
+  milliseconds members_at_{0};
   std::map<caf::actor_addr, milliseconds> stalled_;
   bool healed_ = false;
   std::size_t shows_ = 0;
   std::size_t reads_ = 0;
   std::size_t wakes_ = 0;
+  std::size_t hits_ = 0;
   std::size_t values_ = 0;
   std::string fault_;
 };

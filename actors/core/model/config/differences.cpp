@@ -39,21 +39,25 @@ void config_domain::differences(const state_reader& before,
   visit_row_differences(
       before, after, table_id::config,
       [&](std::string_view key, const auto* was, const auto* is) {
-        if (!was || !is || !same_formal(*was, *is))
-          tell(config_event(after, config_of(key), !was, !is));
+        auto change = config_event(after, config_of(key), !was, !is);
+        // Caches on other nodes also need to know of a new type or time.
+        change.content_changed = !was || !is || !same_formal(*was, *is);
+        tell(std::move(change));
       });
   std::optional<config_key> told;
   visit_row_differences(
       before, after, table_id::gray,
       [&](std::string_view key, const auto* was, const auto* is) {
         const auto config = config_of(key);
-        if (told == config
-            || (was && is
-                && same_delivery(gray_table::parse(*was),
-                                 gray_table::parse(*is))))
+        if (told == config)
           return;
-        tell(config_event(after, config));
-        told = config;
+        auto change = config_event(after, config);
+        change.content_changed =
+            !was || !is
+            || !same_delivery(gray_table::parse(*was), gray_table::parse(*is));
+        if (change.content_changed)
+          told = config;
+        tell(std::move(change));
       });
 }
 
