@@ -529,6 +529,11 @@
 # uses 500.
 #naming.push.pushTaskDelay: 50
 
+# How much one service may push to the subscribers of this node in a second. A
+# higher value spreads changes of very large services sooner, and leaves less of
+# the network to other clients.
+#naming.push.bytes-per-second: 300MB
+
 # Run health checks on persistent instances. Use the same value on all nodes.
 #naming.healthcheck.enabled: true
 

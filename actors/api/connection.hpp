@@ -81,6 +81,8 @@ public:
   /// `push_answered{request_id}`. False: the stream is over or its send queue is
   /// full (the actor counts it as a failed push).
   virtual bool push(const push_item& item, std::uint64_t request_id) = 0;
+  /// The size of the last push that was queued.
+  virtual std::size_t last_push_bytes() const { return 0; }
   /// Ends the stream with a non-OK status. Idempotent.
   virtual void close(std::string_view reason) = 0;
 };

@@ -19,6 +19,10 @@
 #include "actors/trace/span.hpp"
 #include "muster/query.pb.h"
 
+namespace muster::watch {
+class push_budget;
+} // namespace muster::watch
+
 /// Messages of the actor interfaces in actors.hpp. They stay inside the
 /// process (bulk data by shared pointer); what crosses nodes has its own,
 /// serialisable forms behind the gate.
@@ -164,6 +168,8 @@ struct config_fired {
 /// the merge window (setting naming.push.pushTaskDelay).
 struct watch_service {
   watcher who;
+  /// As in `naming::selection`. It only decides who is notified first.
+  std::string clusters = {};
 };
 struct unwatch_service {
   watcher who;
@@ -172,6 +178,9 @@ struct service_fired {
   std::vector<std::uint64_t> tokens;
   naming::service_view_ptr view;
   trace::shared_span traced = {};
+  /// The service's budget (may be null), and what it reserved for this target.
+  std::shared_ptr<watch::push_budget> budget = {};
+  std::size_t reserved = 0;
 };
 
 /// Watches which names exist in a namespace (fuzzy watch). -> done

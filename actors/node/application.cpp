@@ -134,6 +134,7 @@ runtime::node_options node_of(const settings& s, node_id self,
   o.facts.partitions = s.storage.partitions;
   o.self = self;
   o.naming.push_merge = s.naming.push_delay;
+  o.naming.push_bytes_per_second = s.naming.push_bytes_per_second;
   for (const auto* spec : module_specs()) {
     if (spec->share_catalog == nullptr)
       continue;

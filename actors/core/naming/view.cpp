@@ -20,19 +20,6 @@ std::string_view trimmed(std::string_view text) {
   return text;
 }
 
-/// Whether a comma list names `cluster`; blank names all.
-bool names_cluster(std::string_view list, std::string_view cluster) {
-  while (!list.empty()) {
-    const auto comma = list.find(',');
-    if (trimmed(list.substr(0, comma)) == cluster)
-      return true;
-    if (comma == std::string_view::npos)
-      break;
-    list.remove_prefix(comma + 1);
-  }
-  return false;
-}
-
 /// Doubles stand side by side: hosts are sorted by address.
 bool is_double(const std::vector<hosted_ptr>& taken, const hosted_ptr& host) {
   for (auto i = taken.rbegin(); i != taken.rend(); ++i) {
@@ -47,6 +34,22 @@ bool is_double(const std::vector<hosted_ptr>& taken, const hosted_ptr& host) {
 }
 
 } // namespace
+
+bool selects_all(std::string_view clusters) {
+  return trimmed(clusters).empty();
+}
+
+bool names_cluster(std::string_view list, std::string_view cluster) {
+  while (!list.empty()) {
+    const auto comma = list.find(',');
+    if (trimmed(list.substr(0, comma)) == cluster)
+      return true;
+    if (comma == std::string_view::npos)
+      break;
+    list.remove_prefix(comma + 1);
+  }
+  return false;
+}
 
 std::vector<hosted_ptr> hosts_at(const host_list& hosts, std::string_view ip,
                                  std::uint32_t port) {
@@ -73,7 +76,7 @@ std::vector<hosted_ptr> hosts_at(const host_list& hosts, std::string_view ip,
 selected select(const service_view& view, const selection& wanted) {
   selected out;
   out.hosts.reserve(view.hosts.size());
-  const bool all = trimmed(wanted.clusters).empty();
+  const bool all = selects_all(wanted.clusters);
   std::size_t healthy = 0;
   for (const auto& host : view.hosts) {
     const auto& shown = *host->shown;
@@ -106,7 +109,7 @@ selected select_with_remote(const service_view& view, const selection& wanted) {
   std::set<std::pair<std::string_view, std::uint16_t>> taken;
   for (const auto& host : out.hosts)
     taken.emplace(host->shown->ip, host->shown->port);
-  const bool all = trimmed(wanted.clusters).empty();
+  const bool all = selects_all(wanted.clusters);
   for (const auto& host : view.remote) {
     const auto& shown = *host->shown;
     if ((!all && !names_cluster(wanted.clusters, shown.cluster))

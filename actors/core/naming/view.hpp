@@ -143,6 +143,10 @@ struct selection {
   bool with_disabled = false;
 };
 
+/// Whether a comma list of clusters is blank, and whether it has this one.
+bool selects_all(std::string_view clusters);
+bool names_cluster(std::string_view list, std::string_view cluster);
+
 /// The hosts that a selection shows.
 struct selected {
   std::vector<hosted_ptr> hosts;

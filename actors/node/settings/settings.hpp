@@ -169,6 +169,7 @@ struct settings : keys::setting_groups {
     /// Changes of one service are merged for this long before they are pushed.
     /// Nacos' 500; Muster's own default is 50.
     milliseconds push_delay{50};
+    std::uint64_t push_bytes_per_second = std::uint64_t{300} << 20U;
     /// When clients get other datacenters' instances: failover, merge or off.
     std::string remote_use = "failover";
     bool empty_service_auto_clean = true; ///< false: existing services stay

@@ -223,6 +223,8 @@ constexpr row rows[] = {
   flag<&s::naming, &s::naming_group::expire_instances>("naming.expireInstance"),
   number<&s::naming, &s::naming_group::push_delay>(
     "naming.push.pushTaskDelay", 0, 60000),
+  size<&s::naming, &s::naming_group::push_bytes_per_second>(
+    "naming.push.bytes-per-second", mib, bytes_max),
   choice<&s::naming, &s::naming_group::remote_use>(
     "federation.naming", "failover|merge|off"),
   flag<&s::naming, &s::naming_group::empty_service_auto_clean>(

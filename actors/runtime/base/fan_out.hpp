@@ -1,7 +1,9 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <list>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -44,15 +46,38 @@ public:
 
   bool empty() const noexcept { return jobs_.empty(); }
 
-  /// Sends at most `chunk` messages.
-  void step(std::size_t chunk) {
-    while (!jobs_.empty() && chunk > 0) {
+  /// These targets get the current event next, even if they have had it. Among
+  /// them, those that were still waiting come first. Requires `!empty()`.
+  void put_first(targets first) {
+    auto& j = jobs_.front();
+    std::set<caf::actor> urgent;
+    for (const auto& each : first)
+      urgent.insert(each.target);
+    j.to.erase(j.to.begin(),
+               j.to.begin() + static_cast<std::ptrdiff_t>(j.next));
+    j.next = 0;
+    const auto others =
+        std::stable_partition(j.to.begin(), j.to.end(), [&](const auto& each) {
+          return urgent.contains(each.target);
+        });
+    for (auto each = j.to.begin(); each != others; ++each)
+      urgent.erase(each->target);
+    std::erase_if(
+        first, [&](const auto& each) { return !urgent.contains(each.target); });
+    j.to.insert(others, first.begin(), first.end());
+  }
+
+  /// Sends at most `chunk` messages, and returns how many it sent.
+  std::size_t step(std::size_t chunk) {
+    std::size_t sent = 0;
+    while (!jobs_.empty() && sent < chunk) {
       auto& j = jobs_.front();
-      for (; j.next < j.to.size() && chunk > 0; ++j.next, --chunk)
+      for (; j.next < j.to.size() && sent < chunk; ++j.next, ++sent)
         send(j);
       if (j.next == j.to.size())
         jobs_.pop_front();
     }
+    return sent;
   }
 
 private:

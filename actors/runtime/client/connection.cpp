@@ -197,7 +197,7 @@ connection::subscribe(const api::client_subscribe& m) {
     return too_many_services();
   auto to = share(reply{self_});
   ask_service<naming::service_view_ptr>(
-      m.key, to, api::watch_service{me()},
+      m.key, to, api::watch_service{me(), m.clusters},
       [to, clusters = m.clusters](service_use& use,
                                   const naming::service_view_ptr& view) {
         if (!use.subscribed)
@@ -228,7 +228,12 @@ caf::result<api::done> connection::unsubscribe(const api::client_unsubscribe& m)
 }
 
 void connection::fired(const api::service_fired& m) {
+  if (auto* const to = subscription_to(m.view->key);
+      to != nullptr && to->budget != m.budget)
+    to->budget = m.budget;
   service_seen(m.view->key, m.view);
+  if (m.budget)
+    m.budget->release(m.reserved);
 }
 
 /// Also what it was answered when it subscribed, but for once.
@@ -600,6 +605,7 @@ bool connection::send(const std::string& key, std::uint64_t request_id) {
   if (found == items_.end())
     return false;
   auto& item = found->second;
+  watch::push_budget* budget = nullptr;
   if (item.kind == api::push_item::what::service) {
     auto* const to = subscription_to(item.service->key);
     if (to == nullptr || !to->view)
@@ -607,12 +613,16 @@ bool connection::send(const std::string& key, std::uint64_t request_id) {
     to->held_back = false;
     item.service = to->view;
     item.clusters = to->clusters;
+    budget = to->budget.get();
     if (item.service->hosts.empty())
       api::tallies().empty_pushes.add();
   }
   item.meter.sent();
   spdlog::debug("client {} is notified of {}", id_, key);
-  return sink_->push(item, request_id);
+  const bool is_queued = sink_->push(item, request_id);
+  if (is_queued && budget != nullptr)
+    budget->pay(sink_->last_push_bytes());
+  return is_queued;
 }
 
 void connection::carry_out(watch::push_core::output out) {

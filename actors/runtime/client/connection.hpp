@@ -104,7 +104,8 @@ private:
     /// `view` is pushed when the client has acknowledged the previous one.
     bool held_back = false;
     std::string clusters;
-    naming::service_view_ptr view; ///< the newest one seen
+    naming::service_view_ptr view;              ///< the newest one seen
+    std::shared_ptr<watch::push_budget> budget; ///< the service's; may be null
   };
   /// What this client has to do with one service. A node holds millions.
   struct service_use {

@@ -96,7 +96,9 @@ void connection::redo_service(const service_key& key,
     caf::anon_send(actor,
                    api::publish_instances{{}, id_, me().target, use.instances});
   if (use.subscribed)
-    self_->request(actor, rules_.request_timeout, api::watch_service{me()})
+    self_
+        ->request(actor, rules_.request_timeout,
+                  api::watch_service{me(), use.subscribed->clusters})
         .then(
             [this, key](const naming::service_view_ptr& view) {
               service_seen(key, view);

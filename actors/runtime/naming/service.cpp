@@ -219,7 +219,7 @@ service::service(impl_actor::pointer self, service_parts parts)
              && parts_.node.shown->open_since() == shown_services::not_yet),
       core_(parts_.slot->key(), rules_.service, now(),
             share_ ? &share_->sharing : nullptr),
-      monitored_(self), watchers_(rules_.watches_max) {
+      monitored_(self), watchers_(rules_) {
   core_.take_over(*parts_.slot->view(), now());
   load();
 }
@@ -305,7 +305,7 @@ void service::handle(const api::change_service& m, reply to) {
 }
 
 void service::handle(const api::watch_service& m, reply to) {
-  if (const auto ok = watchers_.add(m.who); !ok) {
+  if (const auto ok = watchers_.add(m, parts_.node.time.steady()); !ok) {
     to.fail(ok.error());
     return;
   }
@@ -398,12 +398,12 @@ void service::push() {
   api::service_fired event{{}, parts_.slot->view()};
   event.traced = trace::push_span(std::exchange(push_cause_, {}),
                                   "push service", watchers_.size());
-  if (watchers_.push(std::move(event)))
+  if (watchers_.push(std::move(event), parts_.node.time.steady()))
     push_more_now();
 }
 
 void service::push_more_now() {
-  const auto pause = watchers_.step(rules_.fan_out_chunk);
+  const auto pause = watchers_.step(parts_.node.time.steady());
   if (!pause)
     arm_push();
   else if (*pause == milliseconds{0})

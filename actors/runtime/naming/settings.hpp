@@ -14,6 +14,8 @@ namespace muster::runtime {
 struct naming_settings {
   /// The delay from a service's first change to the push. Changes are merged.
   milliseconds push_merge{50};
+  /// The limit on what one service pushes to this node's subscribers.
+  std::uint64_t push_bytes_per_second = std::uint64_t{300} << 20U;
   /// Heartbeats, expiry and batch size.
   naming::service_rules service{};
   /// How long a config group without watchers is kept.

@@ -109,8 +109,10 @@ bool client::push(const api::push_item& item, std::uint64_t request_id) {
   }
   const auto blank = item.kind == api::push_item::what::config
                      && left_tenant_blank(item.config);
-  return stream_->write(
-    render_push(item, request_id, {server_ip_, info_.connection_id, blank}));
+  auto rendered =
+    render_push(item, request_id, {server_ip_, info_.connection_id, blank});
+  last_push_bytes_ = rendered.size();
+  return stream_->write(std::move(rendered));
 }
 
 void client::close(std::string_view reason) {

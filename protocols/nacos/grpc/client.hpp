@@ -66,6 +66,7 @@ public:
   bool ended() const { return ended_.load(); }
 
   bool push(const api::push_item& item, std::uint64_t request_id) override;
+  std::size_t last_push_bytes() const override { return last_push_bytes_; }
   void close(std::string_view reason) override;
 
   /// Asks what it has of a config, beside the actor's pushes and only once.
@@ -97,6 +98,7 @@ private:
   std::atomic<std::int64_t> told_active_ms_;
   std::atomic<bool> closed_{false};
   std::atomic<bool> ended_{false};
+  std::size_t last_push_bytes_ = 0; ///< only the actor uses it
 
   /// Requests write the members below on the connection's thread, while the
   /// actor renders pushes and surveys ask for caches on theirs. It is private to

@@ -716,7 +716,7 @@ TEST_CASE("connection: a move of a client to another node is not pushed") {
 }
 
 TEST_CASE("service: paced pushes reach everybody despite constant changes") {
-  fixture f;
+  fixture f({.push_bytes_per_second = 30'000'000});
   REQUIRE(f.publish(many_instances(1000)));
   const auto slot = f.services.find(key.view());
   std::vector<told> watchers(100);
