@@ -79,6 +79,7 @@ struct clients_balanced {
 struct ask_front_ends {
   request_meta meta;
   std::string question;
+  node_id only = {}; ///< the one member to ask; 0: all
 };
 struct front_end_answers {
   std::vector<std::string> answers;

@@ -141,6 +141,7 @@ runtime::node_options node_of(const settings& s, node_id self,
     const auto sharing = spec->share_catalog(s);
     o.naming.services_show_catalog = sharing.services_show_catalog;
     o.naming.catalog_shows_services = sharing.catalog_shows_services;
+    o.runs_catalog_checks = sharing.runs_checks;
     o.naming.catalog_tags = sharing.tags;
     o.naming.catalog_spaces = catalog::read_tags(sharing.namespaces);
   }

@@ -14,6 +14,7 @@
 #include "actors/core/catalog/names.hpp"
 #include "actors/resolver/look_up.hpp"
 #include "protocols/common/calls/io_pool.hpp"
+#include "protocols/consul/checks/heartbeat_channel.hpp"
 #include "protocols/consul/checks/runner.hpp"
 #include "protocols/consul/dns/registered.hpp"
 #include "protocols/consul/dns/servers.hpp"
@@ -102,7 +103,9 @@ dns_settings zone_settings(const api_settings& own) {
 }
 
 result<std::shared_ptr<frontend::check_runner>>
-start_checks(frontend::job_context jobs, std::string networks) {
+start_checks(const module_context& context,
+             std::shared_ptr<checks::heartbeat_channel> heartbeats) {
+  const auto& jobs = context.jobs;
   auto& node = jobs.node;
   return checks::start_runner(
       {.jobs = jobs,
@@ -117,13 +120,34 @@ start_checks(frontend::job_context jobs, std::string networks) {
            },
        .members = [&node] { return node.members(); },
        .propose =
-           [&node,
-            &pool = jobs.pool](const std::vector<pb::CatalogChange>& changes) {
-             pool.spawn([&node, changes] {
-               return propose_check_results(node, changes);
+           [jobs](const std::vector<pb::CatalogChange>& changes,
+                  checks::leadership led) {
+             jobs.pool.spawn([jobs, changes, led] {
+               return propose_check_results(jobs, changes, led);
              });
            },
-       .networks = std::move(networks)});
+       .networks = context.settings.of<api_settings>().check_networks,
+       .heartbeats = std::move(heartbeats),
+       .catch_up = [&node] { return catch_up_for_heartbeats(node); },
+       .send_heartbeats =
+           [&node, balancer = context.main_port.balancer](
+               node_id to, std::string serialized) {
+             return send_heartbeats(node, balancer(), to,
+                                    std::move(serialized));
+           }});
+}
+
+api::question_handler
+heartbeat_handler(std::shared_ptr<checks::heartbeat_channel> channel) {
+  return [channel = std::move(channel)](
+             const std::string& question,
+             const std::function<void(result<std::string>)>& respond) {
+    pb::CatalogBatch heartbeats;
+    if (heartbeats.ParseFromString(question))
+      channel->submit({std::move(heartbeats), true, respond});
+    else
+      respond(fail(errc::invalid_argument, "cannot parse the heartbeats"));
+  };
 }
 
 /// What Consul requires for saving a snapshot. The default token does not
@@ -245,6 +269,14 @@ public:
     parts_->api_context = shared_context(context);
     parts_->requires_token = context.is_strict;
     parts_->listen_to_log = context.process.listen_to_log;
+    parts_->heartbeats = std::make_shared<checks::heartbeat_channel>();
+    questions_.emplace(heartbeat_topic, heartbeat_handler(parts_->heartbeats));
+    context.metrics->add_value(
+        "muster_consul_unlogged_heartbeats_total",
+        "TTL heartbeats to this node that needed no write", "counter",
+        [channel = parts_->heartbeats] {
+          return static_cast<double>(channel->confirmed_count.load());
+        });
     auto proxies = probing::networks::parse(own.trusted_proxies);
     if (!proxies)
       return std::unexpected(proxies.error());
@@ -267,14 +299,14 @@ public:
 
   frontend::api_tables tables() const override {
     return {.http = {parts_ ? http_product(parts_) : listed_product()},
+            .questions = questions_,
             .secret_paths = paths_with_secrets,
             .list_routes = &list_routes};
   }
 
   result<void> on_listening(const module_context& context) override {
     catalog_jobs_ = start_catalog_jobs(context.jobs, parts_);
-    auto started = start_checks(
-        context.jobs, context.settings.of<api_settings>().check_networks);
+    auto started = start_checks(context, parts_->heartbeats);
     if (!started)
       return std::unexpected(started.error());
     checks_ = std::move(*started);
@@ -284,6 +316,7 @@ public:
   void stop() override {
     catalog_jobs_.reset();
     parts_->stops = true;
+    parts_->heartbeats->close();
     if (parts_->watchers)
       parts_->watchers->stop();
     parts_->downloads.request_stop();
@@ -407,6 +440,7 @@ private:
 
   std::shared_ptr<const v1::api_context> context_;
   std::shared_ptr<http_parts> parts_; ///< null before `start`
+  common::topic_handlers questions_;
   std::shared_ptr<const void> catalog_jobs_;
   std::shared_ptr<frontend::check_runner> checks_;
 };

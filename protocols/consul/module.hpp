@@ -204,7 +204,7 @@ inline frontend::catalog_sharing
 share_catalog(const keys::setting_groups& all) {
   const auto& own = all.of<api_settings>();
   return {own.share_services, own.enabled && own.share_services, own.nacos_tags,
-          own.namespaces};
+          own.namespaces, own.enabled};
 }
 
 inline void describe_exposure(const frontend::settings_context& node,

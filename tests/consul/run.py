@@ -15,6 +15,7 @@ from consul import (
     data_set,
     details,
     faults,
+    heartbeats,
     matrix,
     namespaces,
     own_node,
@@ -43,9 +44,10 @@ def calm(tally: Tally) -> None:
 
 
 def dying_leaders(tally: Tally) -> None:
-    if tally.chosen(faults.OF_LEADERS):
+    checks = [*heartbeats.CHECKS, *faults.OF_LEADERS]
+    if tally.chosen(checks):
         with three_nodes("leaders", {}) as cluster:
-            tally.in_turn(faults.OF_LEADERS, cluster)
+            tally.in_turn(checks, cluster)
 
 
 def dying_nodes(tally: Tally) -> None:

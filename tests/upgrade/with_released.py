@@ -7,7 +7,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from upgrade import RELEASES, fixtures, integrations, mixed_links, mixed_writes
+from upgrade import RELEASES, fixtures, integrations, mixed_heartbeats, mixed_links, mixed_writes
 from upgrade.fixtures import TODAY, Fixture
 from upgrade.open_released import Check, run_on_fixtures
 
@@ -46,6 +46,10 @@ def mixed_versions_accept_writes(fixture: Fixture) -> None:
     mixed_writes.upgrade_while_writing(released(fixture.release))
 
 
+def heartbeats_keep_checks_passing(fixture: Fixture) -> None:
+    mixed_heartbeats.upgrade_and_go_back(released(fixture.release))
+
+
 def links_work_between_versions(fixture: Fixture) -> None:
     mixed_links.upgrade_one_datacenter(released(fixture.release))
 
@@ -73,4 +77,5 @@ if __name__ == "__main__":
     CHECKS += [(mixed_versions_accept_writes, Fixture(release, 3)) for release in RELEASES[1:]]
     CHECKS.append((first_release_refuses_encrypted_data, Fixture(RELEASES[1], 1, True)))
     CHECKS.append((links_work_between_versions, Fixture("d838a99e", 1)))
+    CHECKS.append((heartbeats_keep_checks_passing, Fixture("d838a99e", 3)))
     sys.exit(run_on_fixtures(CHECKS))

@@ -34,6 +34,16 @@ struct placement_wishes {
   bool operator==(const placement_wishes&) const = default;
 };
 
+/// How a member runs the health checks of the catalog. The numbers are sent to
+/// other members.
+enum class check_support : std::uint8_t {
+  /// Version 0.3.0 or older: it runs its share of all checks, TTLs included.
+  shared = 0,
+  none = 1,
+  /// It leaves all TTL checks to a leader of partition 0 that has this value.
+  ttls_on_leader = 2,
+};
+
 struct member {
   node_id id;
   std::string host{};
@@ -52,6 +62,7 @@ struct member {
   std::vector<std::uint64_t> shows{};
   /// It takes part in comparisons of tables.
   bool compares = false;
+  check_support checks = check_support::shared;
   /// The newest model::command_set that it applies; presumed while boot is 0.
   std::uint32_t command_set = 0;
   /// Tries to reach it that failed since the last one that did not.

@@ -82,6 +82,7 @@ void membership_core::heard(node_id from, const member_facts& facts,
   put(m->wishes, facts.wishes);
   put(m->shows, facts.shows);
   put(m->compares, facts.compares);
+  put(m->checks, facts.checks);
   put(m->command_set, facts.command_set);
   put(m->failures, 0U);
   enter(*m, state_said(facts), now);

@@ -24,6 +24,7 @@ struct member_facts {
   std::vector<std::uint64_t> shows{};
   /// It takes part in comparisons of tables.
   bool compares = false;
+  check_support checks = check_support::shared;
   /// The newest set of commands that it applies (model::command_set).
   std::uint32_t command_set = 0;
   log_index applied{}; ///< of partition 0

@@ -62,7 +62,7 @@ public:
   }
 
   caf::result<api::load_survey> survey();
-  caf::result<api::front_end_answers> ask_others(const std::string& question);
+  caf::result<api::front_end_answers> ask_others(const api::ask_front_ends& m);
   caf::result<api::clients_balanced> balance(double factor);
   void look();
 
@@ -139,7 +139,7 @@ caf::result<api::load_survey> balancer_state::survey() {
 }
 
 caf::result<api::front_end_answers>
-balancer_state::ask_others(const std::string& question) {
+balancer_state::ask_others(const api::ask_front_ends& m) {
   struct asking {
     reply to;
     api::front_end_answers found = {};
@@ -151,12 +151,12 @@ balancer_state::ask_others(const std::string& question) {
   };
   const auto job = std::make_shared<asking>(asking{reply{self_}});
   pb::ClientsCall what;
-  what.set_question(question);
+  what.set_question(m.question);
   const auto members = parts_.context.members.load();
   for (const auto& each : members->all) {
     // A member that has never responded may not even be running.
     if (each.id == members->self || each.state == cluster::member_state::down
-        || each.boot == 0)
+        || each.boot == 0 || (m.only.value != 0 && each.id != m.only))
       continue;
     ++job->missing;
     const auto take = [job,
@@ -251,7 +251,7 @@ balancer_impl::behavior_type balancer(balancer_ptr self,
   drop_unexpected(self);
   return {
       [&s](const api::survey_loads&) { return s.survey(); },
-      [&s](const api::ask_front_ends& m) { return s.ask_others(m.question); },
+      [&s](const api::ask_front_ends& m) { return s.ask_others(m); },
       [&s](const api::balance_clients& m) { return s.balance(m.factor); },
       [&s](look_at_drain) { s.look(); },
   };

@@ -135,6 +135,9 @@ struct node::impl {
             .shows = handles.stores_work ? handles.shown_partitions()
                                          : std::vector<std::uint64_t>{},
             .compares = true,
+            .checks = options.runs_catalog_checks
+                          ? cluster::check_support::ttls_on_leader
+                          : cluster::check_support::none,
             .command_set = model::newest_commands,
             .applied = log_index{handles.figures.partitions[0].applied.get()}};
   }

@@ -35,6 +35,8 @@ struct node_options {
   naming_settings naming;
   housekeeper_settings housekeeping;
   journal_settings journal;
+  /// Whether a front end runs the health checks of the catalog.
+  bool runs_catalog_checks = false;
   /// Bytes of config snapshots kept in memory.
   std::size_t config_cache_bytes = 128U << 20;
   /// Threads that apply and read tables.

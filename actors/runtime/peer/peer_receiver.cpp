@@ -414,6 +414,7 @@ cluster::member_facts facts_of(const pb::PeerHello& hello) {
           .draining = hello.draining(),
           .shows = {hello.shows().begin(), hello.shows().end()},
           .compares = hello.compares(),
+          .checks = static_cast<cluster::check_support>(hello.check_support()),
           .command_set = hello.command_set(),
           .applied = log_index{hello.applied()}};
 }
@@ -515,6 +516,7 @@ peer_parts peers_of(const supervisor_parts& parts) {
       *out.mutable_age() = *age;
     *out.mutable_address() = address;
     out.set_compares(now.compares);
+    out.set_check_support(std::to_underlying(now.checks));
     out.set_command_set(now.command_set);
     out.set_active_command_set(tables.active_command_set());
     out.set_applied(now.applied.value);

@@ -1,6 +1,8 @@
 #include "protocols/consul/checks/runner.hpp"
 
 #include <algorithm>
+#include <deque>
+#include <exception>
 #include <optional>
 #include <utility>
 
@@ -8,6 +10,7 @@
 #include "actors/core/model/catalog/tables.hpp"
 #include "actors/trace/propagation.hpp"
 #include "actors/trace/span.hpp"
+#include "protocols/consul/checks/heartbeat_channel.hpp"
 #include "protocols/consul/checks/probe.hpp"
 #include "protocols/consul/checks/schedule.hpp"
 
@@ -17,6 +20,12 @@ namespace {
 
 /// The catalog snapshot lags slightly behind its rows.
 constexpr milliseconds snapshot_delay{50};
+/// Further requests wait for the next batch, or are not confirmed at all.
+constexpr std::size_t batch_requests_max = 256;
+constexpr std::size_t waiting_requests_max = 16'384;
+
+using heartbeat_request = heartbeat_channel::request;
+using verdicts = heartbeat_channel::verdicts;
 
 muster::catalog::check_ptr with_traceparent(const pb::CheckRecord& check,
                                             const trace_context& context) {
@@ -36,6 +45,14 @@ public:
                      {model::catalog::index_table::id}),
         with_(std::move(with)), allowed_(std::move(allowed)) {}
 
+  void open_heartbeats() {
+    if (!with_.heartbeats)
+      return;
+    with_.heartbeats->open([this, post = poster()](heartbeat_request one) {
+      post([this, own = std::move(one)]() mutable { enqueue(std::move(own)); });
+    });
+  }
+
 private:
   step_result step(step_input input) override {
     // Read before the time, so that no renewal is dated too early. Without a
@@ -44,9 +61,9 @@ private:
     const bool awaits_snapshot = input.rows_changed || !table_snapshot;
     const auto at = now();
     auto due = schedule_.step(std::move(table_snapshot), with_.members(), at,
-                              node().time().wall());
+                              node().time().wall(), leadership_of(node()));
     if (!due.changes.empty())
-      with_.propose(due.changes);
+      with_.propose(due.changes, schedule_.led());
     for (auto& order : due.probes)
       spawn([this, own = std::move(order)] { return run(own); });
     return {std::min(schedule_.next_due(), awaits_snapshot
@@ -79,13 +96,93 @@ private:
     schedule_.found(order.ticket, std::move(found), now());
   }
 
+  void enqueue(heartbeat_request one) {
+    // A member's heartbeats are not forwarded again.
+    if (waiting_.size() >= waiting_requests_max
+        || (one.is_from_member && !schedule_.owns_heartbeats())) {
+      one.done({});
+      return;
+    }
+    waiting_.push_back(std::move(one));
+    if (!std::exchange(is_serving_, true))
+      spawn([this] { return serve_heartbeats(); });
+  }
+
+  /// One batch is in progress at a time, so batches grow with the load.
+  boost::asio::awaitable<void> serve_heartbeats() {
+    try {
+      while (!waiting_.empty())
+        co_await serve_batch(std::min(waiting_.size(), batch_requests_max));
+    } catch (const std::exception&) {
+      is_serving_ = false;
+      for (const auto& one : std::exchange(waiting_, {}))
+        one.done({});
+      throw;
+    }
+    is_serving_ = false;
+  }
+
+  boost::asio::awaitable<void> serve_batch(std::size_t requests) {
+    pb::CatalogBatch all;
+    for (std::size_t i = 0; i < requests; ++i)
+      all.MergeFrom(waiting_[i].heartbeats);
+    verdicts found;
+    if (schedule_.owns_heartbeats())
+      found = co_await confirm(all);
+    else if (const auto owner = schedule_.heartbeat_owner(); owner.value != 0)
+      found = co_await with_.send_heartbeats(owner, all.SerializeAsString());
+    found.resize(static_cast<std::size_t>(all.changes_size()),
+                 heartbeat_channel::unconfirmed);
+    for (std::size_t next = 0; requests > 0; --requests) {
+      const auto one = std::move(waiting_.front());
+      waiting_.pop_front();
+      const auto count =
+          static_cast<std::size_t>(one.heartbeats.changes_size());
+      one.done(found.substr(next, count));
+      next += count;
+    }
+  }
+
+  /// The barrier proves that this node still leads, and that its catalog has
+  /// every change that was acknowledged before the heartbeats were sent.
+  boost::asio::awaitable<verdicts> confirm(const pb::CatalogBatch& all) {
+    const auto led = schedule_.led();
+    if (!node().facts().standalone) {
+      // The checks must not expire while their heartbeats wait here.
+      for (const auto at = now(); const auto& each : all.changes())
+        schedule_.renew(each.check_update(), at);
+      const bool is_current = co_await with_.catch_up();
+      if (!is_current)
+        co_return verdicts{};
+    }
+    const auto current = with_.table_snapshot();
+    if (!current || is_stopped() || leadership_of(node()) != led)
+      co_return verdicts{};
+    verdicts out;
+    for (const auto at = now(); const auto& each : all.changes())
+      out += changes_nothing(*current, each.check_update())
+                     && schedule_.renew(each.check_update(), at)
+                 ? heartbeat_channel::confirmed
+                 : heartbeat_channel::unconfirmed;
+    co_return out;
+  }
+
   const runner_dependencies with_;
   const probing::networks allowed_;
   probing::name_cache names_{nullptr};
   schedule schedule_;
+  std::deque<heartbeat_request> waiting_; ///< the first ones are in progress
+  bool is_serving_ = false;
 };
 
 } // namespace
+
+leadership leadership_of(const api::node& node) {
+  if (node.facts().standalone)
+    return {node.members()->self, 0};
+  const auto group = node.group(partition_id{0});
+  return {group.leader, group.term};
+}
 
 result<std::shared_ptr<frontend::check_runner>>
 start_runner(runner_dependencies with) {
@@ -97,6 +194,7 @@ start_runner(runner_dependencies with) {
   auto out = std::make_shared<catalog_check_runner>(std::move(with),
                                                     std::move(*allowed));
   out->start();
+  out->open_heartbeats();
   return out;
 }
 

@@ -20,6 +20,8 @@ using muster::checks::verdict;
 
 constexpr milliseconds repeat_after{1'000};
 constexpr milliseconds output_every{300'000};
+/// A deposed leader can confirm heartbeats until it notices its successor.
+constexpr milliseconds takeover_grace{1'000};
 /// Space in an output for the text that precedes the target's response.
 constexpr std::size_t preface_max = 512;
 
@@ -96,15 +98,45 @@ finding expiry(const std::string& output) {
           expired + " (last output before timeout follows): " + output};
 }
 
+/// A leader that has not introduced itself yet may be running them.
+bool leader_runs_ttls(const cluster::member_list& members, node_id leader) {
+  const auto* known = members.find(leader);
+  return known != nullptr
+         && (leader == members.self || known->boot == 0
+             || known->checks == cluster::check_support::ttls_on_leader);
+}
+
+/// An older member would let checks expire, because it sees only the log. One
+/// that the leader has never met cannot propose anything.
+bool has_older_member(const cluster::member_list& members) {
+  return std::ranges::any_of(members.all, [&](const cluster::member& one) {
+    return one.id != members.self && one.boot != 0
+           && one.checks == cluster::check_support::shared;
+  });
+}
+
 } // namespace
+
+bool changes_nothing(const muster::catalog::table_snapshot& in,
+                     const pb::CheckUpdate& heartbeat) {
+  const auto on = in.find_host(heartbeat.host());
+  if (!on)
+    return false;
+  const auto found = on->checks.find(heartbeat.id());
+  return found != on->checks.end() && is_ttl(*found->second)
+         && found->second->status() == heartbeat.status()
+         && muster::catalog::latest_output(in, *found->second)
+                == heartbeat.output();
+}
 
 schedule::effects schedule::step(table_snapshot_ptr table_snapshot,
                                  const cluster::member_list_ptr& members,
-                                 steady_time now, wall_time wall) {
+                                 steady_time now, wall_time wall,
+                                 const leadership& led) {
   now_ = now;
   wall_ = wall;
   if (members)
-    follow(*members);
+    follow(*members, led);
   follow(members ? std::move(table_snapshot) : nullptr);
 
   effects out;
@@ -147,31 +179,79 @@ void schedule::found(std::uint64_t ticket, std::optional<finding> what,
   wake(one, now);
 }
 
-void schedule::follow(const cluster::member_list& members) {
+bool schedule::renew(const pb::CheckUpdate& heartbeat, steady_time now) {
+  const auto on = table_snapshot_ && owns_heartbeats()
+                      ? table_snapshot_->find_host(heartbeat.host())
+                      : nullptr;
+  const auto known =
+      on ? tickets_.find({on->name, heartbeat.id()}) : tickets_.end();
+  if (known == tickets_.end())
+    return false;
+  auto& one = entries_.at(known->second);
+  if (!is_ttl(*one.record) || one.wanted || one.needs_logged_renewal)
+    return false;
+  // The timer stays. When it fires, it is set again for what is due then.
+  one.runs_at =
+      std::max(one.runs_at, now + span_of(one.record->probe().ttl_ms()));
+  return true;
+}
+
+void schedule::follow(const cluster::member_list& members,
+                      const leadership& led) {
   std::vector<node_id> live;
   for (const auto& each : members.all)
-    if (each.state == cluster::member_state::up)
+    if (each.state == cluster::member_state::up
+        && each.checks != cluster::check_support::none)
       live.push_back(each.id);
   if (live.empty())
     live.push_back(members.self);
-  if (live == live_ && members.self == self_)
+  const auto ttl_owner =
+      leader_runs_ttls(members, led.leader) ? led.leader : node_id{};
+  heartbeat_owner_ = has_older_member(members) ? node_id{} : ttl_owner;
+  const bool is_new_term = std::exchange(led_, led) != led;
+  if (live == live_ && members.self == self_ && ttl_owner == ttl_owner_
+      && !is_new_term)
     return;
   live_ = std::move(live);
   self_ = members.self;
-  for (auto& [ticket, one] : entries_)
+  ttl_owner_ = ttl_owner;
+  if (is_new_term && led.term != 0)
+    ttls_start_at_ = now_ + takeover_grace;
+  for (auto& [ticket, one] : entries_) {
+    if (is_new_term && is_ttl(*one.record)) {
+      one.needs_logged_renewal |= one.wanted.has_value();
+      restart_ttl(one);
+      wake(one, now_);
+    }
     assign(one);
+  }
+}
+
+void schedule::restart_ttl(entry& one) const {
+  one.runs_at =
+      std::max(now_, ttls_start_at_) + span_of(one.record->probe().ttl_ms());
+  one.wanted.reset();
 }
 
 /// Visits only the hosts and checks that have changed.
 void schedule::follow(table_snapshot_ptr table_snapshot) {
   if (table_snapshot == table_snapshot_)
     return;
+  if (!table_snapshot)
+    for (const auto& [where, ticket] : tickets_)
+      if (const auto& one = entries_.at(ticket);
+          is_ttl(*one.record) && (one.wanted || one.needs_logged_renewal))
+        expiring_.push_back(where);
   const named_set<host> none;
   (table_snapshot ? table_snapshot->hosts() : none)
       .compare_with(
           table_snapshot_ ? table_snapshot_->hosts() : none,
           [this](const host* was, const host* is) { compare(was, is); });
   table_snapshot_ = std::move(table_snapshot);
+  if (table_snapshot_)
+    for (const auto& where : std::exchange(expiring_, {}))
+      if (const auto known = tickets_.find(where); known != tickets_.end())
+        entries_.at(known->second).needs_logged_renewal = true;
 }
 
 void schedule::compare(const host* was, const host* is) {
@@ -223,8 +303,8 @@ void schedule::note(const place& where, const check_ptr& record) {
   if (!shows_alike(*was, *record))
     one.output_at = now_ + output_every;
   if (is_ttl(*record) && was->renewals() != record->renewals()) {
-    one.runs_at = now_ + span_of(record->probe().ttl_ms());
-    one.wanted.reset();
+    restart_ttl(one);
+    one.needs_logged_renewal = false;
   }
   // Checks without a TTL are renewed only by a registration.
   if (!is_ttl(*record) && was->renewals() != record->renewals() && one.is_mine)
@@ -243,7 +323,7 @@ schedule::entry& schedule::add(const place& where, const check_ptr& record) {
   one.record = record;
   one.output_at = now_ + output_every;
   if (is_ttl(*record))
-    one.runs_at = now_ + span_of(record->probe().ttl_ms());
+    restart_ttl(one);
   if (is_alias(*record))
     aliases_.emplace(mirrored_host(*record), one.ticket);
   plan_removal(one);
@@ -266,7 +346,10 @@ void schedule::remove(const place& where) {
 /// Uses rendezvous hashing, so only a joining or leaving node's checks move.
 void schedule::assign(entry& one) {
   const auto weight = [&](node_id id) { return mix(one.hash ^ mix(id.value)); };
-  const bool is_mine = *std::ranges::max_element(live_, {}, weight) == self_;
+  const auto owner = is_ttl(*one.record) && ttl_owner_.value != 0
+                         ? ttl_owner_
+                         : *std::ranges::max_element(live_, {}, weight);
+  const bool is_mine = owner == self_;
   if (std::exchange(one.is_mine, is_mine) == is_mine)
     return;
   wake(one, now_);

@@ -1,6 +1,7 @@
 #include "protocols/consul/http/effects.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <string>
 
 #include <boost/asio/post.hpp>
@@ -11,7 +12,10 @@
 #include "actors/core/model/consul/domain.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/leadership.hpp"
+#include "protocols/common/calls/questions.hpp"
 #include "protocols/common/calls/wait_for.hpp"
+#include "protocols/consul/checks/heartbeat_channel.hpp"
+#include "protocols/consul/checks/runner.hpp"
 #include "protocols/consul/v1/acl/tokens.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
@@ -216,6 +220,22 @@ effects::change(const pb::CatalogChange& what) const {
       api::change_catalog{one_ask(node, trace), command_of(node, what)});
 }
 
+awaitable<bool> effects::confirm(const pb::CheckUpdate& heartbeat) const {
+  using checks::heartbeat_channel;
+  if (!parts.heartbeats)
+    co_return false;
+  const auto start = [this, &heartbeat](auto done) {
+    heartbeat_channel::request one{.heartbeats = {}, .done = std::move(done)};
+    *one.heartbeats.add_changes()->mutable_check_update() = heartbeat;
+    parts.heartbeats->submit(std::move(one));
+  };
+  const auto verdict = co_await common::wait_for<std::string>(start);
+  if (!verdict || !verdict->starts_with(heartbeat_channel::confirmed))
+    co_return false;
+  ++parts.heartbeats->confirmed_count;
+  co_return true;
+}
+
 awaitable<result<model::outcome>>
 effects::write(const v1::record_write& what) const {
   if (applies_rules(node)) {
@@ -320,8 +340,10 @@ start_catalog_jobs(frontend::job_context context,
   return out;
 }
 
-awaitable<void> propose_check_results(api::node& node,
-                                      std::vector<pb::CatalogChange> changes) {
+awaitable<void> propose_check_results(frontend::job_context jobs,
+                                      std::vector<pb::CatalogChange> changes,
+                                      checks::leadership decided_under) {
+  auto& node = jobs.node;
   const auto propose = [&node](const pb::CatalogChange& change) {
     frontend::propose_and_forget(node, catalog_partition,
                                  command_of(node, change));
@@ -329,16 +351,46 @@ awaitable<void> propose_check_results(api::node& node,
   for (const auto& each : changes)
     if (!is_expired_timer(each))
       propose(each);
-  if (std::ranges::none_of(changes, is_expired_timer))
+  std::erase_if(changes, std::not_fn(is_expired_timer));
+  if (changes.empty())
     co_return;
   const auto meta = frontend::with_timeout(node, majority_wait);
   const frontend::store catalog(node, meta, catalog_partition);
   const auto confirmed = co_await catalog.barrier();
-  if (!confirmed || node.time().steady() > meta.deadline)
+  if (!confirmed || node.time().steady() > meta.deadline
+      || checks::leadership_of(node) != decided_under)
     co_return; // the schedule repeats what is still due
+  if (node.facts().standalone || decided_under.leader != node.members()->self) {
+    std::ranges::for_each(changes, propose);
+    co_return;
+  }
+  // The next leader confirms heartbeats that this one knows nothing about.
+  const frontend::job_round in_term(jobs, catalog_partition,
+                                    {.term = decided_under.term}, {});
+  std::vector<frontend::proposal> all;
+  all.reserve(changes.size());
   for (const auto& each : changes)
-    if (is_expired_timer(each))
-      propose(each);
+    all.push_back({catalog_partition, command_of(node, each)});
+  co_await in_term.propose_each(std::move(all));
+}
+
+awaitable<bool> catch_up_for_heartbeats(api::node& node) {
+  const api::catch_up_catalog barrier{
+      frontend::with_timeout(node, majority_wait)};
+  const auto done = co_await common::ask(node.catalog_manager(), barrier);
+  co_return done.has_value();
+}
+
+awaitable<std::string> send_heartbeats(api::node& node,
+                                       api::balancer_actor through, node_id to,
+                                       std::string heartbeats) {
+  api::ask_front_ends question{
+      frontend::with_timeout(node, majority_wait),
+      common::question_about(heartbeat_topic, heartbeats), to};
+  auto got = co_await common::ask(through, std::move(question));
+  if (!got || got->answers.empty())
+    co_return std::string();
+  co_return std::move(got->answers.front());
 }
 
 v1::reply unanswered(const error& why) {

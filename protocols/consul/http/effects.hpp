@@ -1,11 +1,15 @@
 #pragma once
 
 #include <memory>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/api/clients.hpp"
 #include "actors/api/messages.hpp"
+#include "protocols/consul/checks/leadership.hpp"
 #include "protocols/consul/http/parts.hpp"
 #include "protocols/consul/v1/base/call.hpp"
 #include "protocols/frontend/jobs/job.hpp"
@@ -33,6 +37,8 @@ struct effects {
   /// Waits until this node has applied every write acknowledged by any node.
   awaitable<result<api::done>> catch_up() const;
   awaitable<result<model::outcome>> change(const pb::CatalogChange& what) const;
+  /// Returns true if the check's TTL has restarted without a write.
+  awaitable<bool> confirm(const pb::CheckUpdate& heartbeat) const;
   /// Proposes the form of the write that all members apply.
   awaitable<result<model::outcome>> write(const v1::record_write& what) const;
   awaitable<v1::outcome> order(const v1::member_order& what) const;
@@ -52,8 +58,20 @@ start_catalog_jobs(frontend::job_context context,
 
 /// Proposes what the health checks found. Expired timers are proposed only if a
 /// majority responds now, because otherwise heartbeats may be waiting for it.
-awaitable<void> propose_check_results(api::node& node,
-                                      std::vector<pb::CatalogChange> changes);
+/// They are void once the term in which they were decided is over.
+awaitable<void> propose_check_results(frontend::job_context jobs,
+                                      std::vector<pb::CatalogChange> changes,
+                                      checks::leadership decided_under);
+
+/// The topic under which members send heartbeats to the one that runs TTLs.
+inline constexpr std::string_view heartbeat_topic = "consul-heartbeats";
+
+/// The dependencies of the check runner that confirm heartbeats. They give up
+/// after a second, and the heartbeats are then logged.
+awaitable<bool> catch_up_for_heartbeats(api::node& node);
+awaitable<std::string> send_heartbeats(api::node& node,
+                                       api::balancer_actor through, node_id to,
+                                       std::string heartbeats);
 
 /// Returns the response for a request that the cluster did not complete.
 v1::reply unanswered(const error& why);

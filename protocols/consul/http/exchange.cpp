@@ -397,6 +397,11 @@ reply exchange::after_change(const reply& said, result<model::outcome> done,
 
 awaitable<void> exchange::settle(reply& said) {
   const auto deadline = now() + conflict_timeout;
+  if (said.unchanged_heartbeat) {
+    const bool is_done = co_await by_.confirm(*said.unchanged_heartbeat);
+    if (is_done)
+      said = go_on(said, {.existed = true});
+  }
   while (said.effect.index() != 0) {
     if (const auto* change = std::get_if<pb::CatalogChange>(&said.effect)) {
       auto done = co_await by_.change(*change);

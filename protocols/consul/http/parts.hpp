@@ -18,6 +18,10 @@ namespace muster::frontend {
 class watch_group;
 } // namespace muster::frontend
 
+namespace muster::consul::checks {
+class heartbeat_channel;
+} // namespace muster::consul::checks
+
 namespace muster::consul {
 
 using log_listener =
@@ -37,6 +41,9 @@ struct http_parts : common::product_parts {
   /// These two are null without federation.
   std::shared_ptr<const common::datacenters> datacenters;
   std::shared_ptr<frontend::watch_group> watchers;
+
+  /// Null: all heartbeats are logged.
+  std::shared_ptr<checks::heartbeat_channel> heartbeats;
 
   /// The pool for blocking work. Work is rejected when no permit is left.
   mutable boost::asio::thread_pool workers{4};

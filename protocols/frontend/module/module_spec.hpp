@@ -67,6 +67,7 @@ struct catalog_sharing {
   bool catalog_shows_services = false;
   std::string tags;       ///< of those services' instances, comma-separated
   std::string namespaces; ///< with a catalog of their own, comma-separated
+  bool runs_checks = false;
 };
 
 /// A constant, read by any thread. Programs that only load the node's settings

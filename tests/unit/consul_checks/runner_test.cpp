@@ -37,7 +37,7 @@ struct running_checks : test::whole_node {
               return rows.table_snapshot();
             },
             [this] { return node->members(); },
-            [this](const std::vector<pb::CatalogChange>& all) {
+            [this](const std::vector<pb::CatalogChange>& all, leadership) {
               const std::lock_guard lock(mutex);
               for (const auto& each : all)
                 proposed[each.check_update().status()].insert(

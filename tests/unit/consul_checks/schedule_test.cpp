@@ -13,24 +13,38 @@ using test::check_of;
 
 namespace {
 
-cluster::member_list_ptr one_of_two(std::uint64_t self, member_state other) {
+using cluster::check_support;
+
+cluster::member_list_ptr
+one_of_two(std::uint64_t self, member_state other,
+           check_support others_checks = check_support::shared) {
   return std::make_shared<cluster::member_list>(cluster::member_list{
       .self = node_id{self},
       .all = {{.id = node_id{self}, .state = member_state::up},
-              {.id = node_id{3 - self}, .state = other}}});
+              {.id = node_id{3 - self},
+               .state = other,
+               .boot = 1,
+               .checks = others_checks}}});
 }
 
 struct node : test::table_snapshots {
   schedule core;
   cluster::member_list_ptr members = one_of_two(1, member_state::down);
   milliseconds now{1'000'000};
+  leadership led;
 
   node() { put_host("H"); }
 
   schedule::effects after(int ms) {
     now += milliseconds(ms);
     return core.step(table_snapshot(), members, steady_time{now},
-                     wall_time{now});
+                     wall_time{now}, led);
+  }
+  bool renews() {
+    pb::CheckUpdate heartbeat;
+    heartbeat.set_host("h");
+    heartbeat.set_id("ttl");
+    return core.renew(heartbeat, steady_time{now});
   }
   /// Empty: nothing is proposed.
   std::string proposed_after(int ms) {
@@ -119,6 +133,99 @@ TEST_CASE("each check has one owner, and a take-over loses no time") {
   CHECK(expired.size() == 200);
   nodes[0].members = one_of_two(1, member_state::suspicious);
   CHECK(nodes[0].after(0).changes.size() == share);
+}
+
+TEST_CASE_FIXTURE(node, "the leader renews a TTL until it may have expired") {
+  members = one_of_two(1, member_state::up, check_support::ttls_on_leader);
+  led = {node_id{1}, 1};
+  auto check = ttl_check();
+  shows(check, passing, "");
+  for (int beat = 0; beat < 5; ++beat) {
+    CHECK(proposed_after(1'999) == "");
+    CHECK(renews());
+  }
+  CHECK(proposed_after(1'999) == "");
+  CHECK(proposed_after(1) == "CRITICAL TTL expired");
+  SUBCASE("with the expiry in flight") {}
+  SUBCASE("after an outage") {
+    core.step(nullptr, members, steady_time{now}, {}, led);
+    after(0);
+  }
+  SUBCASE("in a later term") {
+    led.term = 3;
+    after(0);
+  }
+  CHECK_FALSE(renews());
+  check.set_renewals(1);
+  shows(check, passing, "");
+  CHECK(renews());
+}
+
+TEST_CASE_FIXTURE(node, "a new leader restarts the TTLs") {
+  members = one_of_two(1, member_state::up, check_support::ttls_on_leader);
+  led = {node_id{2}, 1};
+  put_many(ttl_check(), 50);
+  put(ttl_check());
+  after(0);
+  CHECK(proposed_after(600'000) == "");
+  CHECK(core.heartbeat_owner() == node_id{2});
+  CHECK_FALSE(renews());
+  // Only the log decides who leads, whatever this node thinks of the leader.
+  members = one_of_two(1, member_state::down, check_support::ttls_on_leader);
+  CHECK(proposed_after(600'000) == "");
+  led = {node_id{1}, 2};
+  after(0);
+  CHECK(proposed_after(2'999) == "");
+  CHECK(after(1).changes.size() == 51);
+}
+
+TEST_CASE_FIXTURE(node, "heartbeats are logged while a member is older") {
+  members = one_of_two(1, member_state::up);
+  put_many(ttl_check(), 200);
+  put(ttl_check());
+  std::size_t least = 201;
+  SUBCASE("this node leads") {
+    led = {node_id{1}, 1};
+  }
+  SUBCASE("the older one leads, and runs only its share") {
+    led = {node_id{2}, 1};
+    least = 70;
+  }
+  after(0);
+  CHECK(core.heartbeat_owner() == node_id{});
+  CHECK_FALSE(renews());
+  CHECK(after(3'000).changes.size() >= least);
+}
+
+TEST_CASE_FIXTURE(node, "a member without the Consul API gets no checks") {
+  members = one_of_two(1, member_state::up, check_support::none);
+  led = {node_id{2}, 1};
+  put_many(ttl_check(), 200);
+  after(0);
+  CHECK(core.heartbeat_owner() == node_id{});
+  CHECK(after(3'000).changes.size() == 200);
+}
+
+TEST_CASE_FIXTURE(node,
+                  "a heartbeat with another status or output is a change") {
+  auto check = ttl_check();
+  shows(check, passing, "fine");
+  pb::CheckUpdate heartbeat;
+  heartbeat.set_host("H");
+  heartbeat.set_id("ttl");
+  heartbeat.set_status(passing);
+  heartbeat.set_output("fine");
+  CHECK(changes_nothing(*table_snapshot(), heartbeat));
+  SUBCASE("status") {
+    heartbeat.set_status(warning);
+  }
+  SUBCASE("output") {
+    heartbeat.set_output("better");
+  }
+  SUBCASE("the check is gone") {
+    drop(check);
+  }
+  CHECK_FALSE(changes_nothing(*table_snapshot(), heartbeat));
 }
 
 TEST_CASE_FIXTURE(node, "thresholds count runs in a row, but for the first") {

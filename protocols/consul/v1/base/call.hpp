@@ -181,6 +181,9 @@ struct reply {
                slow_work, download, handed_over>
       effect = {};
   std::function<reply(call&, const outcome&)> then = {};
+  /// Set if the effect would only restart a TTL. It is skipped if the member
+  /// that runs the check confirms this heartbeat.
+  std::shared_ptr<const pb::CheckUpdate> unchanged_heartbeat = {};
 
   /// Declares that the reply also depends on this group of rows.
   reply&& of(const catalog::table_snapshot& in, std::string_view group) &&;

@@ -156,14 +156,23 @@ reply renew(call& c, status now, std::string output) {
     output = to_utf8(output.substr(0, most)) + " ... (captured "
              + std::to_string(most) + " of " + std::to_string(output.size())
              + " bytes)";
-  return {.effect = heartbeat_change(c, *one, now, std::move(output)),
-          .then = [](call& next, const outcome& done) {
-            if (done.code != errc::ok)
-              refuse(500, done.message);
-            if (!done.existed)
-              unknown(next, "check");
-            return text_reply();
-          }};
+  auto change = heartbeat_change(c, *one, now, output);
+  std::shared_ptr<pb::CheckUpdate> unchanged;
+  if (change.has_check_update() && now == one->status()
+      && change.check_update().output() == one->output()) {
+    unchanged = std::make_shared<pb::CheckUpdate>(change.check_update());
+    unchanged->set_output(std::move(output));
+  }
+  const auto then = [](call& next, const outcome& done) {
+    if (done.code != errc::ok)
+      refuse(500, done.message);
+    if (!done.existed)
+      unknown(next, "check");
+    return text_reply();
+  };
+  return {.effect = std::move(change),
+          .then = then,
+          .unchanged_heartbeat = std::move(unchanged)};
 }
 
 template <status Now>

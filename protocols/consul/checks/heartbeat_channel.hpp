@@ -1,0 +1,52 @@
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "actors/core/base/atomic_ptr.hpp"
+#include "muster/catalog.pb.h"
+
+namespace muster::consul::checks {
+
+/// Passes heartbeats that seem to change nothing to the check runner, which
+/// starts after the ports have opened. Thread-safe.
+class heartbeat_channel {
+public:
+  /// One character for each heartbeat. Missing ones are not confirmed.
+  using verdicts = std::string;
+  static constexpr char confirmed = '1';
+  /// The heartbeat has to be written to the log.
+  static constexpr char unconfirmed = '0';
+
+  struct request {
+    /// Each change is a `check_update` with the client's status and output.
+    pb::CatalogBatch heartbeats;
+    bool is_from_member = false;
+    std::function<void(verdicts)> done; ///< called once, on any thread
+  };
+  using receiver = std::function<void(request)>;
+
+  void open(receiver to) {
+    receiver_ = std::make_shared<const receiver>(std::move(to));
+  }
+  void close() { receiver_ = nullptr; }
+
+  void submit(request one) const {
+    if (const auto to = receiver_.load())
+      (*to)(std::move(one));
+    else
+      one.done({});
+  }
+
+  /// Heartbeats of this node's clients that were confirmed.
+  std::atomic<std::uint64_t> confirmed_count{0};
+
+private:
+  atomic_ptr<std::shared_ptr<const receiver>> receiver_;
+};
+
+} // namespace muster::consul::checks
