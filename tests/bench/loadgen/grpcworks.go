@@ -52,6 +52,19 @@ func queryMessage(key, groups int) []byte {
 		fmt.Sprintf(`{"dataId":"%s","group":"%s","tenant":""}`, dataID(key), groupOf(key, groups)))
 }
 
+// listenMessage repeats the listens of a client that has ten filled configs.
+func listenMessage(first int, o options) []byte {
+	sum := md5.Sum([]byte(value(o.value)))
+	contexts := make([]string, 10)
+	for i := range contexts {
+		key := (first + i) % o.keys
+		contexts[i] = fmt.Sprintf(`{"dataId":"%s","group":"%s","tenant":"","md5":"%x"}`,
+			dataID(key), groupOf(key, o.groups), sum)
+	}
+	return payload("ConfigBatchListenRequest",
+		`{"listen":true,"configListenContexts":[`+strings.Join(contexts, ",")+`]}`)
+}
+
 func publishMessage(key, groups int, number uint64, size int) []byte {
 	return payload("ConfigPublishRequest", fmt.Sprintf(
 		`{"dataId":"%s","group":"%s","tenant":"","content":"%s","additionMap":{}}`,
@@ -71,6 +84,8 @@ func grpcMessages(o options) (module string, make1 func(key int, number uint64) 
 		}
 		return map[bool]string{true: "naming", false: "config"}[o.work == "grpc-register"],
 			func(key int, _ uint64) []byte { return messages[key] }, nil
+	case "grpc-listen":
+		return "config", nil, nil // each client has its own message
 	case "grpc-publish":
 		return "config", func(key int, number uint64) []byte { return publishMessage(key, o.groups, number, o.value) }, nil
 	}
@@ -89,6 +104,10 @@ func grpcCallers(o options) ([]caller, error) {
 	callers := make([]caller, len(conns))
 	for i, conn := range conns {
 		callers[i] = &grpcCaller{conn, message}
+		if message == nil {
+			own := listenMessage(10*i, o)
+			callers[i] = &grpcCaller{conn, func(int, uint64) []byte { return own }}
+		}
 	}
 	return callers, nil
 }

@@ -71,7 +71,7 @@ func run(o options) (result, error) {
 		return idleStreams(o)
 	case "hold-instances":
 		return holdInstances(o)
-	case "grpc-query", "grpc-publish", "grpc-register":
+	case "grpc-query", "grpc-listen", "grpc-publish", "grpc-register":
 		callers, err := grpcCallers(o)
 		if err != nil {
 			return result{}, err
@@ -100,7 +100,7 @@ func run(o options) (result, error) {
 func main() {
 	var o options
 	flag.StringVar(&o.work, "work", "", "http-get, http-list, http-register, http-beat, http-publish, "+
-		"log-in, etcd-put, grpc-query, grpc-publish, grpc-register, fanout, idle-polls, idle-grpc, "+
+		"log-in, etcd-put, grpc-query, grpc-listen, grpc-publish, grpc-register, fanout, idle-polls, idle-grpc, "+
 		"fill-configs, fill-instances, hold-instances, register-chunks, "+
 		"memory-get, memory-set, redis-get, redis-set, conflux-fetch, conflux-publish, conflux-watch, "+
 		"apollo-configs, apollo-polls, xds-fill, xds-delta, xds-sotw, "+
