@@ -151,6 +151,25 @@ def users_see_listeners_of_what_they_may_read() -> None:
         sdk.close()
 
 
+def a_poll_is_not_notified_after_a_revocation() -> None:
+    with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
+        admin, reading = Admin(node), ("public:*:*", "r")
+        admin.create()
+        ann = admin.add(User("ann"), reading)
+        headers = {"Long-Pulling-Timeout": "40000",
+                   "Authorization": f"Bearer {log_in(node, ann)['accessToken']}"}
+        with (ThreadPoolExecutor() as pool,
+              contextlib.closing(Connection(node.address, 60)) as link):
+            held = pool.submit(link.call, "POST", "/nacos/v1/cs/configs/listener", headers,
+                               **{"Listening-Configs": "a\2G\2\1"})
+            wait_until(lambda: get(node, "/v3/admin/cs/config/listener", token=admin.token(),
+                                   dataId="a", groupName="G")["listenersStatus"],
+                       MAX_WAIT_S, "the poll waits")
+            admin.revoke(ann, reading)
+            ask(node, "POST", "/v1/cs/configs", admin.token(), dataId="a", group="G", content="x")
+            assert held.result()[0] == 403, held.result()
+
+
 def side_ports_serve_only_their_routes() -> None:
     free = PortFamily()
     console = f"127.0.0.1:{free.port}"
@@ -174,4 +193,5 @@ def side_ports_serve_only_their_routes() -> None:
 if __name__ == "__main__":
     sys.exit(run_checks([one_node_shows_its_watchers, a_member_shows_those_of_the_others,
                          users_see_listeners_of_what_they_may_read,
+                         a_poll_is_not_notified_after_a_revocation,
                          side_ports_serve_only_their_routes]))

@@ -122,6 +122,10 @@ request_access::refusal(const common::context& with,
   const auto& row = *with.row;
   if (denied_)
     return refusal_of(*denied_, view_.row(), with.node);
+  // The change that ended the wait may be newer than a revocation.
+  if (is_held_ && view_.row().needs.what == common::action::read)
+    if (const auto& revoked = monitor_->check())
+      return refusal_of(*revoked, view_.row(), with.node);
   if (!row.needs.checked_in_handler || is_checked
       || http::status_of(made) >= first_error)
     return std::nullopt;
