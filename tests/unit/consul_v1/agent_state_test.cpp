@@ -89,6 +89,13 @@ TEST_CASE_FIXTURE(agent_fixture, "a new note alone moves no index") {
     change(page.value());
     CHECK(stored().status() == muster::pb::CheckRecord::CRITICAL);
   }
+  SUBCASE("a late heartbeat does not bring the previous note back") {
+    meanwhile = [this] { sync(); };
+    beat("c");
+    CHECK(at_agent("Output") == "c");
+    sync();
+    CHECK(stored().output() == "c");
+  }
   SUBCASE("without an interval it does") {
     api_context.check_update_interval = 0ms;
     for (const auto* note : {"a", "d"}) {

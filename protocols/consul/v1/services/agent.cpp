@@ -3,6 +3,7 @@
 #include <type_traits>
 
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/catalog/check_notes.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
@@ -156,12 +157,15 @@ reply renew(call& c, status now, std::string output) {
     output = to_utf8(output.substr(0, most)) + " ... (captured "
              + std::to_string(most) + " of " + std::to_string(output.size())
              + " bytes)";
-  auto change = heartbeat_change(c, *one, now, output);
   std::shared_ptr<pb::CheckUpdate> unchanged;
-  if (change.has_check_update() && now == one->status()
-      && change.check_update().output() == one->output()) {
-    unchanged = std::make_shared<pb::CheckUpdate>(change.check_update());
-    unchanged->set_output(std::move(output));
+  if (now == one->status() && output == catalog::latest_output(*c.stored, *one)
+      && (output == one->output()
+          || c.at.check_update_interval > milliseconds{0})) {
+    unchanged = std::make_shared<pb::CheckUpdate>();
+    unchanged->set_host(one->host());
+    unchanged->set_id(one->id());
+    unchanged->set_status(now);
+    unchanged->set_output(output);
   }
   const auto then = [](call& next, const outcome& done) {
     if (done.code != errc::ok)
@@ -170,7 +174,7 @@ reply renew(call& c, status now, std::string output) {
       unknown(next, "check");
     return text_reply();
   };
-  return {.effect = std::move(change),
+  return {.effect = heartbeat_change(c, *one, now, std::move(output)),
           .then = then,
           .unchanged_heartbeat = std::move(unchanged)};
 }

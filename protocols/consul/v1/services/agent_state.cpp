@@ -217,7 +217,9 @@ pb::CatalogChange heartbeat_change(const call& c, const pb::CheckRecord& check,
   pb::CatalogChange out;
   auto* renewal = &out;
   // Without deferring, a waiting note would hide an output that is unchanged.
-  if (output != latest && (defers || output == check.output())) {
+  // A repeated note is written again: it may be copied to the check before this
+  // change is applied, and the update below would then bring the old one back.
+  if (output == check.output() ? output != latest : defers) {
     auto& batch = *out.mutable_batch();
     const auto name = catalog::document_name_of(check.host(), check.id());
     // An outdated note with the same text would keep its old index.
