@@ -531,7 +531,7 @@
 
 # How much one service may push to the subscribers of this node in a second. A
 # higher value spreads changes of very large services sooner, and leaves less of
-# the network to other clients.
+# the network to other clients. The minimum is 1MB.
 #naming.push.bytes-per-second: 300MB
 
 # Run health checks on persistent instances. Use the same value on all nodes.
@@ -626,7 +626,8 @@
 # disconnected.
 #limits.unsent-responses: 512MB
 
-# Memory for caching configs, so that reads do not go to disk.
+# Memory for caching configs, so that reads go neither to disk nor to another
+# node. The config that was loaded last is kept even if it does not fit.
 #storage.config-cache-size: 128MB
 
 # Sizes of RocksDB's block cache and write buffer, in MiB.
