@@ -101,8 +101,10 @@ TEST_CASE_FIXTURE(two_states, "difference: grays that came, changed, went") {
   const auto one_gray = state;
   apply(gray("tag_y", "3"));
   apply(gray("tag_z", "4"));
-  CHECK(told(one_gray, state) == lines{"changed public/g/d"});
-  CHECK(told(state, one_gray) == lines{"changed public/g/d"});
+  // The config's own row counts its grays.
+  const lines one_change{"touched public/g/d", "changed public/g/d"};
+  CHECK(told(one_gray, state) == one_change);
+  CHECK(told(state, one_gray) == one_change);
   before = state;
   apply(gray("tag_y", "33"));
   CHECK(told(before, state) == lines{"changed public/g/d"});
