@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/base/result.hpp"
 #include "actors/runtime/peer/peer_outbox.hpp"
 
 using namespace muster;
