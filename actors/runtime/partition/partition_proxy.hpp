@@ -24,7 +24,7 @@ struct partition_proxy_parts {
 /// the leader do writes, and follows the changes, so that watchers here wake
 /// and cached configs stay current. If the other node no longer knows what
 /// changed, it ends the partition's config groups: their watchers watch and
-/// compare anew. Once the replica here is ready it has the state worker show
+/// compare again. Once the replica here is ready it has the state worker show
 /// the tables, and keeps out of the way. The caller monitors it.
 partition_proxy_actor spawn_partition_proxy(caf::actor_system& system,
                                             partition_proxy_parts parts);

@@ -50,7 +50,7 @@ public:
   void found(std::uint64_t ticket, std::optional<finding> what,
              steady_time now);
 
-  /// The member that takes heartbeats without the log; 0 if there is none.
+  /// The member that confirms heartbeats without the log; 0 if there is none.
   node_id heartbeat_owner() const noexcept { return heartbeat_owner_; }
   bool owns_heartbeats() const noexcept {
     return heartbeat_owner_.value != 0 && heartbeat_owner_ == self_;

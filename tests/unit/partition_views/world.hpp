@@ -18,8 +18,8 @@
 #include "tests/sim/raft/random.hpp"
 #include "tests/unit/runtime/naming_harness.hpp"
 
-/// One partition on some nodes, by seed: the real proxies, partition servers and
-/// state workers on CAF's test scheduler, in virtual time. Who runs next is
+/// One partition on some nodes, by seed: the real proxies, partition servers
+/// and state workers on CAF's test scheduler, in virtual time. Who runs next is
 /// drawn; the log, the network, replicas and clients are simulated.
 namespace muster::test {
 
@@ -35,10 +35,11 @@ struct view_faults {
 };
 
 /// Checked at every answer: nobody reads on a node what is older than what was
-/// read, written or announced there before the read began, cached or not. At the
-/// end, with everything healed: each watcher was woken for the newest change, or
-/// began anew after it, and all nodes show the same. A change then costs a node
-/// one remote read, and a node that is cut off serves what it has cached.
+/// read, written or announced there before the read began, cached or not. At
+/// the end, with everything healed: each watcher was woken for the newest
+/// change, or restarted after it, and all nodes show the same. A change then
+/// costs a node one remote read, and a node that is cut off serves what it has
+/// cached.
 class view_world {
 public:
   explicit view_world(std::uint64_t seed);
