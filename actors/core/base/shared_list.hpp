@@ -95,7 +95,11 @@ public:
     if (!root_)
       root_ = std::make_shared<node>();
     edit(index, [&](std::vector<T>& values, auto position) {
-      values.insert(position, std::move(value));
+      const auto at = position - values.begin();
+      // Doubling would leave up to half of every leaf unused.
+      if (values.size() == values.capacity())
+        values.reserve(values.size() + values.size() / 4 + 1);
+      values.insert(values.begin() + at, std::move(value));
     });
   }
   void replace(std::size_t index, T value) {
@@ -295,8 +299,15 @@ private:
   static node& writable(node_ptr& one) {
     // use_count() alone is a relaxed load. Releasing this reference orders the
     // following writes after the reads of threads that had the node before.
-    if (node_ptr(one).use_count() > 2)
-      one = std::make_shared<node>(*one);
+    if (node_ptr(one).use_count() > 2) {
+      auto copy = std::make_shared<node>();
+      copy->size = one->size;
+      if (!one->values.empty())
+        copy->values.reserve(one->values.size() + 1);
+      copy->values = one->values;
+      copy->children = one->children;
+      one = std::move(copy);
+    }
     return *one;
   }
 
@@ -320,6 +331,7 @@ private:
     to.assign(std::make_move_iterator(middle),
               std::make_move_iterator(from.end()));
     from.erase(middle, from.end());
+    from.shrink_to_fit();
   }
 
   /// Returns the second half of the node if it has grown too wide.

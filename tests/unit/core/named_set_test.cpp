@@ -104,6 +104,9 @@ struct counted_number {
 
   explicit counted_number(unsigned of) : value(of) {}
   counted_number(const counted_number& other) : value(other.value) { ++copies; }
+  counted_number& operator=(const counted_number& other) {
+    return *this = counted_number(other);
+  }
   counted_number(counted_number&&) noexcept = default;
   counted_number& operator=(counted_number&&) noexcept = default;
 };
