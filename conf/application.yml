@@ -626,6 +626,11 @@
 # disconnected.
 #limits.unsent-responses: 512MB
 
+# Memory for responses that are kept for the next client, in all APIs together,
+# and for the Consul records of services from other APIs. Those that were not
+# read recently are dropped first.
+#limits.response-cache-size: 128MB
+
 # Memory for caching configs, so that reads go neither to disk nor to another
 # node. The config that was loaded last is kept even if it does not fit.
 #storage.config-cache-size: 128MB

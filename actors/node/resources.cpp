@@ -7,6 +7,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/core/base/render_cache.hpp"
 #include "actors/node/huge_pages.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "actors/node/settings/memory_shares.hpp"
@@ -37,11 +38,13 @@ void fit_resources(loaded_settings& loaded) {
   // bear.
   if (!limit || *limit > (std::uint64_t{1} << 30U))
     use_huge_pages();
+  if (limit)
+    fit_to_memory(loaded, *limit);
+  render_cache::set_budget(s.memory.response_cache_bytes);
   if (!limit) {
     spdlog::info("resources: {} CPU(s), no memory limit", usable_cpus());
     return;
   }
-  fit_to_memory(loaded, *limit);
   const auto in_mib = [](std::uint64_t bytes) { return bytes >> 20U; };
   tune_allocator("tcmalloc.max_total_thread_cache_bytes",
                  "TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES",

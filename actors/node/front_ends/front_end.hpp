@@ -76,6 +76,7 @@ public:
 /// For `front_end_parts::send_budget`; also registers its metrics.
 std::shared_ptr<common::send_budget>
 make_send_budget(const front_end_parts& parts);
+void add_response_cache_metrics(const front_end_parts& parts);
 
 /// The main port: Muster's own routes, and those that modules add to them.
 std::unique_ptr<front_end> make_main_port(const front_end_parts& parts);

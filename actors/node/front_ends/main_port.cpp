@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/render_cache.hpp"
 #include "actors/node/front_ends/backup_parts.hpp"
 #include "actors/node/front_ends/console_parts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
@@ -172,6 +173,19 @@ make_send_budget(const front_end_parts& parts) {
       "Connections and streams ended because of limits.unsent-responses",
       "counter", [budget] { return static_cast<double>(budget->evictions()); });
   return budget;
+}
+
+void add_response_cache_metrics(const front_end_parts& parts) {
+  parts.metrics->add_value(
+      "muster_response_cache_bytes",
+      "Memory of what is kept under limits.response-cache-size", "gauge",
+      [] { return static_cast<double>(render_cache::total_usage().bytes); });
+  parts.metrics->add_value(
+      "muster_response_cache_evictions_total",
+      "Cache entries dropped because of limits.response-cache-size", "counter",
+      [] {
+        return static_cast<double>(render_cache::total_usage().evictions);
+      });
 }
 
 std::unique_ptr<front_end> make_main_port(const front_end_parts& parts) {

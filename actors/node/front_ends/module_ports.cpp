@@ -269,6 +269,7 @@ private:
 std::vector<std::unique_ptr<front_end>> make_front_ends(front_end_parts parts) {
   declare_secret_paths();
   parts.send_budget = make_send_budget(parts);
+  add_response_cache_metrics(parts);
   parts.modules = make_modules(parts);
   std::vector<enabled_module> sharing;
   std::ranges::copy_if(parts.modules->enabled, std::back_inserter(sharing),

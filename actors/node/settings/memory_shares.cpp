@@ -36,6 +36,8 @@ void fit_to_memory(loaded_settings& loaded, std::uint64_t limit) {
   }
   lower_default("limits.unsent-responses", s.memory.unsent_bytes,
                 std::max(spare / 4, 4 * s.config.content_bytes_max));
+  lower_default("limits.response-cache-size", s.memory.response_cache_bytes,
+                spare / 16);
   lower(s.memory.row_cache_bytes, spare / 32);
   lower(s.memory.thread_cache_bytes, spare / 16);
   // Small requests must still pass while the largest one arrives.

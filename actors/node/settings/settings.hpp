@@ -350,6 +350,7 @@ struct settings : keys::setting_groups {
     std::uint64_t grpc_receive_bytes = 1U << 30U;
     /// For all ports together: responses that wait for their clients.
     std::uint64_t unsent_bytes = 512U << 20U;
+    std::uint64_t response_cache_bytes = 128U << 20U;
     /// Lowers a port's own limit on requests in progress.
     std::uint64_t requests_max = UINT64_MAX;
   } memory;

@@ -208,6 +208,8 @@ constexpr row rows[] = {
     "limits.fit-request-sizes"),
   size<&s::memory, &s::memory_group::unsent_bytes>(
     "limits.unsent-responses", mib, 1024 * bytes_max),
+  size<&s::memory, &s::memory_group::response_cache_bytes>(
+    "limits.response-cache-size", mib, 1024 * bytes_max),
   // Its files of rules count wherever there are some.
   accepted("plugin.control.manager.type"),
 
