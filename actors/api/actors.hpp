@@ -41,7 +41,7 @@ using placement_actor =
 struct publish_instances {
   request_meta meta;
   /// `<ip>:<port>#true` or a connection id.
-  std::string client_id;
+  compact_string client_id;
   /// The connection whose end retracts this; null for heart-beat clients.
   any_actor owner;
   std::vector<std::shared_ptr<const naming::instance>> instances;

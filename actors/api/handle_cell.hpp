@@ -1,7 +1,8 @@
 #pragma once
 
-#include <mutex>
 #include <utility>
+
+#include "actors/core/base/atomic_ptr.hpp"
 
 namespace muster::api {
 
@@ -11,18 +12,17 @@ template <class Handle>
 class handle_cell {
 public:
   Handle load() const {
-    const std::lock_guard lock(mutex_);
+    const address_lock lock(this);
     return handle_;
   }
 
   void store(Handle handle) {
     // The old handle is released after the lock.
-    const std::lock_guard lock(mutex_);
+    const address_lock lock(this);
     std::swap(handle_, handle);
   }
 
 private:
-  mutable std::mutex mutex_;
   Handle handle_;
 };
 

@@ -43,6 +43,12 @@ private:
   handle_cell<service_actor> actor_;
 };
 
+/// The slot's key, without a copy of it.
+inline std::shared_ptr<const service_key>
+shared_key(const std::shared_ptr<service_slot>& slot) {
+  return {slot, &slot->key()};
+}
+
 /// Sharded map from service key to slot. Namespace actors insert and erase, any
 /// thread reads. Lives as long as the node.
 class service_directory {

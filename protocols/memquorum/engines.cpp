@@ -34,7 +34,7 @@ void name_as_registered(const naming::service_view& registered, engine& one) {
     const auto& is = *host->registered;
     const auto whose = is.metadata.find(member_key);
     if (whose != is.metadata.end() && whose->second == one.address) {
-      one.name = is.instance_id;
+      one.name = naming::id_of(is, registered.key.view());
       one.address = cluster::address_text(is.ip, is.port);
       return;
     }

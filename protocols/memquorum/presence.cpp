@@ -102,7 +102,7 @@ public:
     auto now = as_it_is();
     if (now != told_) {
       auto dated = now;
-      dated.metadata["lastUpdate"] = now_text();
+      dated.metadata.set("lastUpdate", now_text());
       const auto done = co_await common::register_instance(
           by, service_, client_, std::move(dated));
       told_ = done ? std::move(now) : naming::instance{};
@@ -157,7 +157,7 @@ private:
     naming::instance out;
     out.ip = node_.facts().advertised_ip;
     out.port = chosen_.grpc_port;
-    out.instance_id = chosen_.node_name;
+    out.custom_id = chosen_.node_name;
     // A gateway never tries a second engine, so a dead one must expire quickly.
     out.metadata = {{"nodeId", chosen_.node_name},
                     {"role", std::string(role_of(node_, members->self))},
@@ -170,7 +170,7 @@ private:
                     {"preserved.heart.beat.timeout", "5000"},
                     {"preserved.ip.delete.timeout", "8000"}};
     if (const auto shards = shards_of(node_, members->own()); !shards.empty())
-      out.metadata["shards"] = joined(shards);
+      out.metadata.set("shards", joined(shards));
     return out;
   }
 

@@ -32,15 +32,19 @@ bool can_be_asked_for(std::string_view name) {
 }
 
 naming::metadata_map metadata_of(const pb::HostedServiceRecord& one) {
-  naming::metadata_map out(one.meta().begin(), one.meta().end());
-  for (const auto& tag : one.tags())
+  // The last entry of a key counts: metadata, then the first tag, then this.
+  std::vector<naming::metadata_map::value_type> all{{source_key, "consul"}};
+  for (auto n = one.tags_size(); n-- > 0;) {
+    const std::string_view tag = one.tags(n);
     if (const auto at = tag.find('='); at != tag.npos && at != 0)
-      out.try_emplace(tag.substr(0, at), tag.substr(at + 1));
+      all.emplace_back(tag.substr(0, at), tag.substr(at + 1));
+  }
+  for (const auto& each : one.meta())
+    all.emplace_back(each.first, each.second);
+  const auto tags = write_tags({one.tags().begin(), one.tags().end()});
   if (!one.tags().empty())
-    out[std::string(tags_key)] =
-        write_tags({one.tags().begin(), one.tags().end()});
-  out.try_emplace(std::string(source_key), "consul");
-  return out;
+    all.emplace_back(tags_key, tags);
+  return naming::metadata_map::from(std::move(all));
 }
 
 naming::catalog_instance instance_for(const instance& one, wall_time wall,
@@ -129,8 +133,14 @@ naming::catalog_changes changes_for(const service_key& of,
 }
 
 std::string id_in_catalog(std::string_view name, const naming::instance& one) {
-  auto out = "nacos-" + std::string(name) + '-' + std::to_string(one.port);
+  auto out = std::string(derived_id_prefix).append(name) + '-'
+             + std::to_string(one.port);
   return one.cluster == default_cluster ? out : out + '-' + one.cluster;
+}
+
+std::uint32_t weight_in_catalog(const naming::instance& one) {
+  return static_cast<std::uint32_t>(
+      std::clamp(one.weight + 0.5, 1.0, catalog_weight_max));
 }
 
 pb::HostedServiceRecord service_record(std::string_view host,
@@ -141,7 +151,7 @@ pb::HostedServiceRecord service_record(std::string_view host,
   out.set_host(std::string(host));
   out.set_id(id_in_catalog(name, one));
   out.set_name(std::string(name));
-  out.set_address(one.ip);
+  out.set_address(std::string(one.ip));
   out.set_port(one.port);
   // The instance's own tags come last, because the later of two tags wins.
   out.mutable_tags()->Add(tags.begin(), tags.end());
@@ -149,14 +159,14 @@ pb::HostedServiceRecord service_record(std::string_view host,
     for (auto& tag : read_tags(own->second))
       out.add_tags(std::move(tag));
   auto& meta = *out.mutable_meta();
-  meta.insert(one.metadata.begin(), one.metadata.end());
+  for (const auto& [key, value] : one.metadata)
+    meta[std::string(key)] = value;
   // A synced instance names the system that it comes from.
   if (!one.metadata.contains("muster.source"))
     meta[std::string(source_key)] = "nacos";
   if (one.cluster != default_cluster)
     meta["nacos-cluster"] = one.cluster;
-  out.set_weight_passing(static_cast<std::uint32_t>(
-      std::clamp(one.weight + 0.5, 1.0, catalog_weight_max)));
+  out.set_weight_passing(weight_in_catalog(one));
   out.set_weight_warning(1);
   return out;
 }

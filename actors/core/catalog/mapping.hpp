@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -31,8 +32,10 @@ naming::catalog_changes changes_for(const service_key& of,
                                     const service* before, const service* after,
                                     wall_time wall, steady_time now);
 
+inline constexpr std::string_view derived_id_prefix = "nacos-";
 /// Returns the catalog ID of an instance. `name` is its service's catalog name.
 std::string id_in_catalog(std::string_view name, const naming::instance& one);
+std::uint32_t weight_in_catalog(const naming::instance& one);
 pb::HostedServiceRecord service_record(std::string_view host,
                                        std::string_view name,
                                        const naming::instance& one,

@@ -390,7 +390,7 @@ void merger::lay_over(const place& at, added& one) {
   for (const auto& [name, value] : is.metadata)
     if (const auto old = was.metadata.find(name);
         old == was.metadata.end() || old->second != value)
-      (*record.mutable_meta())[name] = value;
+      (*record.mutable_meta())[std::string(name)] = value;
   one.service_sum = put<tables::service_table>(out_, key, record);
 }
 

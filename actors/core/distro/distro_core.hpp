@@ -156,6 +156,7 @@ private:
   const distro_settings& settings_;
   naming::revision_clock& revisions_;
   table table_;
+  key_pool keys_;
   /// The newest claims of other nodes on publications of this node, until the
   /// service has decided on them.
   table claims_;

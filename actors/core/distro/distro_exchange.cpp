@@ -37,7 +37,7 @@ void distro_core::receive(node_id from, std::string_view bytes,
     return;
   peers_[from].unsent = false;
   for (const auto& each : m.changes())
-    if (const auto p = from_wire(each))
+    if (const auto p = from_wire(each, keys_))
       merge(*p, from);
   for (const auto& each : m.pulled())
     on_pulled(from, m.boot(), each, now);
@@ -180,7 +180,7 @@ void distro_core::on_pulled(node_id from, std::uint64_t boot,
   p.knows = m.remembered_ago() == 0;
   std::vector<publication_ptr> memories;
   for (const auto& each : m.newer()) {
-    const auto newer = from_wire(each);
+    const auto newer = from_wire(each, keys_);
     if (!newer)
       continue;
     if (p.knows || loaded_ || ring_->may_live((*newer)->from.owner))
@@ -357,7 +357,7 @@ std::uint64_t distro_core::call(node_id to, const client_call& call,
   out.set_revision(call.revision);
   out.set_kind(static_cast<pb::DistroCall::Kind>(call.kind));
   for (const auto& i : call.instances)
-    to_wire(*i, *out.add_instances());
+    to_wire(*i, call.service, *out.add_instances());
   *out_.direct(to, small + out.ByteSizeLong()).add_calls() = std::move(out);
   return id;
 }
@@ -385,7 +385,7 @@ void distro_core::on_call(node_id from, const pb::DistroCall& m) {
   in.call.client_id = m.client_id();
   in.call.revision = m.revision();
   for (const auto& i : m.instances())
-    in.call.instances.push_back(from_wire(i));
+    in.call.instances.push_back(from_wire(i, in.call.service));
   output_.calls.push_back(std::move(in));
 }
 
@@ -419,7 +419,7 @@ void distro_core::on_answer(node_id from, const pb::DistroAnswer& m) {
   if (calls_.erase(m.id()) == 0)
     return;
   if (m.has_publication())
-    if (const auto p = from_wire(m.publication()))
+    if (const auto p = from_wire(m.publication(), keys_))
       merge(*p, from);
   output_.answers.push_back(
       {m.id(),

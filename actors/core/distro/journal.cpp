@@ -69,8 +69,8 @@ struct service_history {
   /// Keeps the last record of each client, unless that is a removal.
   void compact() {
     std::ranges::reverse(all);
-    const auto client = [](const publication_ptr& p) -> const std::string& {
-      return p->client_id;
+    const auto client = [](const publication_ptr& p) {
+      return p->client_id.view();
     };
     std::ranges::stable_sort(all, {}, client);
     all.erase(std::ranges::unique(all, {}, client).begin(), all.end());
@@ -187,6 +187,7 @@ remembered read_journal(record_file& file) {
   // The keys are views into the values.
   std::unordered_map<key_view, service_history, cached_key_hash, key_equal>
       services;
+  key_pool keys;
   pb::JournalRecord record;
   file.read([&](std::string_view bytes) {
     if (!record.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
@@ -194,7 +195,7 @@ remembered read_journal(record_file& file) {
     out.until = std::max(out.until, record.time_ms());
     if (!record.has_publication())
       return;
-    auto read = from_wire(record.publication());
+    auto read = from_wire(record.publication(), keys);
     if (!read)
       return;
     auto& history = services[(*read)->service->view()];

@@ -16,14 +16,14 @@ std::uint64_t hash_of(const publication_name& name) noexcept {
 publication_ptr table::find(const publication_name& name) const {
   const auto& bucket = buckets_[bucket_of(name)];
   const auto found = bucket.find(name);
-  return found == bucket.end() ? nullptr : found->second;
+  return found == bucket.end() ? nullptr : *found;
 }
 
 void table::put(publication_ptr p) {
   const auto name = name_of(*p);
   erase(name);
   add(*p);
-  buckets_[bucket_of(name)].emplace(name, std::move(p));
+  buckets_[bucket_of(name)].insert(std::move(p));
   ++size_;
 }
 
@@ -32,7 +32,7 @@ void table::erase(const publication_name& name) {
   const auto found = bucket.find(name);
   if (found == bucket.end())
     return;
-  const auto last_use = found->second; // `name` may be a view into it
+  const auto last_use = *found; // `name` may be a view into it
   subtract(*last_use);
   bucket.erase(found);
   --size_;

@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "actors/core/naming/publication.hpp"
@@ -63,7 +63,7 @@ public:
 
   template <class F>
   void each_in(std::size_t bucket, F&& f) const {
-    for (const auto& [name, p] : buckets_[bucket])
+    for (const auto& p : buckets_[bucket])
       f(p);
   }
   template <class F>
@@ -74,9 +74,21 @@ public:
   std::size_t size() const noexcept { return size_; }
 
 private:
+  static publication_name named(const publication_name& name) { return name; }
+  static publication_name named(const publication_ptr& p) {
+    return name_of(*p);
+  }
+  /// It is not `noexcept`, so that each node stores its hash.
   struct name_hash {
-    std::size_t operator()(const publication_name& n) const noexcept {
-      return hash_of(n);
+    using is_transparent = void;
+    std::size_t operator()(const auto& one) const {
+      return hash_of(named(one));
+    }
+  };
+  struct same_name {
+    using is_transparent = void;
+    bool operator()(const auto& a, const auto& b) const {
+      return named(a) == named(b);
     }
   };
   struct owned {
@@ -87,8 +99,7 @@ private:
   void add(const publication& p);
   void subtract(const publication& p);
 
-  /// The keys are views into the values.
-  std::array<std::unordered_map<publication_name, publication_ptr, name_hash>,
+  std::array<std::unordered_set<publication_ptr, name_hash, same_name>,
              bucket_count>
       buckets_;
   std::map<node_life, owned> owners_;

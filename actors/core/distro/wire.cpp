@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <limits>
+#include <string>
+#include <vector>
 
 #include "muster/peer.pb.h"
 
@@ -15,20 +17,21 @@ constexpr std::uint64_t revision_max = std::uint64_t{1} << 62U;
 
 } // namespace
 
-void to_wire(const naming::instance& in, pb::DistroInstance& out) {
-  out.set_ip(in.ip);
+void to_wire(const naming::instance& in, const service_key& of,
+             pb::DistroInstance& out) {
+  out.set_ip(std::string(in.ip));
   out.set_port(in.port);
   out.set_weight(in.weight);
   out.set_healthy(in.healthy);
   out.set_enabled(in.enabled);
-  out.set_cluster(in.cluster);
-  out.set_instance_id(in.instance_id);
+  out.set_cluster(std::string(in.cluster));
+  out.set_instance_id(naming::id_of(in, of.view()));
   for (const auto& [name, value] : in.metadata) {
     auto& m = *out.add_metadata();
-    m.set_name(name);
-    m.set_value(value);
+    m.set_name(std::string(name));
+    m.set_value(std::string(value));
   }
-  out.set_app(in.app);
+  out.set_app(std::string(in.app));
 }
 
 void to_wire(const service_key& in, pb::DistroService& out) {
@@ -39,7 +42,7 @@ void to_wire(const service_key& in, pb::DistroService& out) {
 
 void to_wire(const naming::publication& in, pb::DistroPublication& out) {
   to_wire(*in.service, *out.mutable_service());
-  out.set_client_id(in.client_id);
+  out.set_client_id(std::string(in.client_id));
   out.set_revision(in.from.revision);
   out.set_owner(in.from.owner.node.value);
   out.set_boot(in.from.owner.boot);
@@ -48,27 +51,32 @@ void to_wire(const naming::publication& in, pb::DistroPublication& out) {
   out.set_health(static_cast<std::uint32_t>(in.health));
   out.set_asked(in.asked);
   for (const auto& i : in.instances)
-    to_wire(*i, *out.add_instances());
+    to_wire(*i, *in.service, *out.add_instances());
 }
 
 void to_wire(const naming::publication& in, pb::DistroName& out) {
   to_wire(*in.service, *out.mutable_service());
-  out.set_client_id(in.client_id);
+  out.set_client_id(std::string(in.client_id));
   out.set_revision(in.from.revision);
 }
 
-naming::instance_ptr from_wire(const pb::DistroInstance& in) {
+naming::instance_ptr from_wire(const pb::DistroInstance& in,
+                               const service_key& of) {
   auto out = std::make_shared<naming::instance>();
   out->ip = in.ip();
   out->port = static_cast<std::uint16_t>(in.port());
   out->weight = in.weight();
   out->healthy = in.healthy();
   out->enabled = in.enabled();
-  out->cluster = in.cluster();
-  out->instance_id = in.instance_id();
+  out->cluster = intern(in.cluster());
+  if (!naming::is_default_id(in.instance_id(), *out, of.view()))
+    out->custom_id = in.instance_id();
+  std::vector<naming::metadata_map::value_type> entries;
+  entries.reserve(static_cast<std::size_t>(in.metadata_size()));
   for (const auto& m : in.metadata())
-    out->metadata.insert_or_assign(m.name(), m.value());
-  out->app = in.app();
+    entries.emplace_back(m.name(), m.value());
+  out->metadata = naming::metadata_map::from(std::move(entries));
+  out->app = intern(in.app());
   return out;
 }
 
@@ -76,15 +84,17 @@ service_key from_wire(const pb::DistroService& in) {
   return {in.space(), in.group(), in.service()};
 }
 
-result<naming::publication_ptr> from_wire(const pb::DistroPublication& in) {
+result<naming::publication_ptr> from_wire(const pb::DistroPublication& in,
+                                          key_pool& keys) {
   if (in.client_id().empty() || in.service().service().empty()
       || in.service().space().empty() || in.revision() == 0
       || in.revision() > revision_max || in.owner() == 0
       || in.health() > static_cast<std::uint32_t>(naming::beat_health::healed))
     return fail(errc::invalid_argument, "malformed instance registration");
   auto out = std::make_shared<naming::publication>();
-  out->service = std::make_shared<const service_key>(from_wire(in.service()));
-  out->client_id = in.client_id();
+  out->service = keys.share(
+      {in.service().space(), in.service().group(), in.service().service()});
+  out->client_id = intern(in.client_id());
   out->from = {.revision = in.revision(),
                .owner = {node_id{in.owner()}, in.boot()},
                .taken = in.taken(),
@@ -95,7 +105,7 @@ result<naming::publication_ptr> from_wire(const pb::DistroPublication& in) {
     if (i.port() > std::numeric_limits<std::uint16_t>::max())
       return fail(errc::invalid_argument,
                   "an instance's port is greater than 65535");
-    out->instances.push_back(from_wire(i));
+    out->instances.push_back(from_wire(i, *out->service));
   }
   return out;
 }

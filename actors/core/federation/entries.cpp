@@ -36,14 +36,15 @@ void fill(wire::Entry& entry, const google::protobuf::MessageLite& body,
   }
 }
 
-void add_instance(const naming::instance& from, pb::InstanceRecord& to) {
+void add_instance(const naming::instance& from, const service_key& of,
+                  pb::InstanceRecord& to) {
   to.set_ip(to_utf8(from.ip));
   to.set_port(from.port);
   to.set_weight(from.weight);
   to.set_healthy(from.healthy);
   to.set_enabled(true);
   to.set_cluster(to_utf8(from.cluster));
-  to.set_instance_id(to_utf8(from.instance_id));
+  to.set_instance_id(to_utf8(naming::id_of(from, of.view())));
   to.set_app(to_utf8(from.app));
   for (const auto& [name, value] : from.metadata)
     (*to.mutable_metadata())[to_utf8(name)] = to_utf8(value);
@@ -101,7 +102,7 @@ wire::Entry service_entry(const service_key& key,
   }
   wire::Service body;
   for (const auto& [address, one] : by_address)
-    entry_parts::add_instance(*one, *body.add_instances());
+    entry_parts::add_instance(*one, key, *body.add_instances());
   entry_parts::fill(out, body, body.instances_size());
   return out;
 }

@@ -57,7 +57,7 @@ enum class beat_health : std::uint8_t { as_registered, sick, healed };
 /// Immutable; content is shared with the service's views.
 struct publication {
   std::shared_ptr<const service_key> service;
-  std::string client_id;
+  compact_string client_id;
   origin from;
   beat_health health = beat_health::as_registered;
   /// Of a removal: the client asked for it, so it counts whoever owned it.

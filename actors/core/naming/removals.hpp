@@ -32,7 +32,7 @@ inline cluster_names clusters_with_removals(const service_view& before,
                                  return other->shown->cluster == gone.cluster
                                         && takes_traffic(other);
                                }))
-        out.insert(gone.cluster);
+        out.emplace(gone.cluster.view());
     };
     (after.*list).compare_with(before.*list, stands_before, visit);
   }

@@ -48,20 +48,12 @@ milliseconds time_of(const metadata_map& metadata, std::string_view key,
                      milliseconds fallback) {
   if (metadata.empty())
     return fallback;
-  const auto found = metadata.find(key);
-  if (found == metadata.end())
-    return fallback;
-  const auto value = parse_number<std::uint32_t>(found->second);
+  const auto value = parse_number<std::uint32_t>(metadata.get(key));
   return value ? milliseconds(*value) : fallback;
 }
 
 bool is_unchecked(const metadata_map& metadata) {
-  const auto found = metadata.find(unchecked_key);
-  return found != metadata.end() && found->second == "true";
-}
-
-std::uint32_t to_ms(milliseconds t) {
-  return static_cast<std::uint32_t>(t.count());
+  return !metadata.empty() && metadata.get(unchecked_key) == "true";
 }
 
 } // namespace
@@ -81,15 +73,20 @@ std::string kind_refusal(const service_key& key, bool is_ephemeral) {
 
 service_core::service_core(service_key key, const service_rules& rules,
                            steady_time now, const sharing* shared)
+  : service_core(std::make_shared<const service_key>(std::move(key)), rules,
+                 now, shared) {}
+
+service_core::service_core(std::shared_ptr<const service_key> key,
+                           const service_rules& rules, steady_time now,
+                           const sharing* shared)
   : key_(std::move(key)), rules_(rules), shared_(shared) {
-  if (shared_)
-    shared_key_ = std::make_shared<const service_key>(key_);
   touched(now);
   dirty_ = false;
 }
 
 void service_core::take_over(const service_view& last, steady_time now) {
-  definition_ = last.definition;
+  if (last.definition != *definition_)
+    definition_.edit() = last.definition;
   kind_fixed_ = last.kind_fixed && !last.kind_is_open;
   hosts_ = last.hosts;
   for (auto n = hosts_.size(); n-- > 0;)
@@ -101,7 +98,7 @@ void service_core::take_over(const service_view& last, steady_time now) {
     if (!h->registered->ephemeral)
       continue;
     auto& c = clients_[h->client_id];
-    c.from = h->from;
+    c.hosts.push_back(h);
     if (!is_own(c))
       c.kind = client_kind::remote;
     else if (lives_by_beats(h->client_id))
@@ -111,7 +108,6 @@ void service_core::take_over(const service_view& last, steady_time now) {
     has_orphans_ |= c.kind == client_kind::orphan;
     if (h->shown->healthy != h->registered->healthy)
       c.state = h->shown->healthy ? health::healed : health::sick;
-    c.hosts.push_back(h);
     c.seen = now;
   }
   if (last.version == 0)
@@ -139,24 +135,26 @@ void service_core::load(stored_service stored, steady_time now) {
     if (!h->registered->ephemeral)
       old.push_back(h);
   erase(old);
-  const bool has_overrides = !overrides_.empty() || !stored.overrides.empty()
+  const bool has_overrides = !overrides_->by_place.empty()
+                             || !stored.overrides.empty()
                              || std::ranges::any_of(hosts_, differs);
-  overrides_.clear();
-  away_.clear();
+  overrides_.reset();
   for (auto& [place, values] : stored.overrides) {
-    moved_.push_back(place);
-    overrides_[std::move(place)].values = std::move(values);
+    overrides_.edit().moved.push_back(place);
+    overrides_.edit().by_place[std::move(place)].values = std::move(values);
   }
-  for (const auto& each : endpoints_)
-    outdated_.insert(each.first);
+  for (const auto& each : catalog_->endpoints)
+    catalog_.edit().outdated.insert(each.first);
 
   // A record fixes the kind. Without one it stays as registrations fixed it,
   // and a removed record leaves no empty service behind.
-  const bool by_registration = kind_fixed_ && definition_.ephemeral
+  const bool by_registration = kind_fixed_ && definition_->ephemeral
                                && !(has_record_ && hosts_.empty());
   has_record_ = stored.definition.has_value();
   kind_fixed_ = has_record_ || by_registration;
-  definition_ = std::move(stored.definition).value_or(service_definition{});
+  definition_.reset();
+  if (stored.definition)
+    definition_.edit() = std::move(*stored.definition);
 
   if (has_overrides)
     lay_overrides_anew();
@@ -173,14 +171,15 @@ void service_core::load(stored_service stored, steady_time now) {
 void service_core::add_persistent(const instance_ptr& one) {
   auto id = one->ip + ':' + std::to_string(one->port);
   id += persistent_suffix;
-  insert({host(filled_in(one), id, health::as_registered, nullptr)});
+  const auto made = host(filled_in(one), id, health::as_registered, nullptr);
+  insert({&made, 1});
 }
 
 void service_core::change_definition(service_definition definition) {
-  const bool was_unchecked = is_unchecked(definition_.metadata);
+  const bool was_unchecked = is_unchecked(definition_->metadata);
   has_record_ = kind_fixed_ = true;
-  definition_ = std::move(definition);
-  if (is_unchecked(definition_.metadata) == was_unchecked)
+  definition_.edit() = std::move(definition);
+  if (is_unchecked(definition_->metadata) == was_unchecked)
     return;
   next_expiry_.reset();
   for (const auto& [id, c] : clients_)
@@ -206,14 +205,16 @@ void service_core::change_stored(stored_change change, steady_time now) {
 
 void service_core::change_override(const instance_place& place,
                                    std::optional<instance_override> values) {
-  if (const auto was = overrides_.extract(place); was && was.mapped().away_since)
-    away_.erase({*was.mapped().away_since, place});
+  auto& all = overrides_.edit();
+  if (const auto was = all.by_place.extract(place);
+      was && was.mapped().away_since)
+    all.away.erase({*was.mapped().away_since, place});
   if (values) {
-    overrides_[place].values = std::move(*values);
-    moved_.push_back(place);
+    all.by_place[place].values = std::move(*values);
+    all.moved.push_back(place);
   }
-  if (endpoints_.contains({place.ip, place.port}))
-    outdated_.emplace(place.ip, place.port);
+  if (catalog_->endpoints.contains({place.ip, place.port}))
+    catalog_.edit().outdated.emplace(place.ip, place.port);
   for (auto n = first_at(place).index();
        n < hosts_.size() && is_at(hosts_[n], place); ++n) {
     const auto was = hosts_[n];
@@ -232,8 +233,8 @@ void service_core::change_override(const instance_place& place,
 
 result<void> service_core::check_publication(
   const std::vector<instance_ptr>& in) const {
-  if (kind_fixed_ && !definition_.ephemeral)
-    return fail(errc::failed_precondition, kind_refusal(key_, false));
+  if (kind_fixed_ && !definition_->ephemeral)
+    return fail(errc::failed_precondition, kind_refusal(*key_, false));
   if (in.size() > rules_.batch_max)
     return fail(errc::resource_exhausted,
                 "more than " + std::to_string(rules_.batch_max)
@@ -251,7 +252,7 @@ result<void> service_core::check_publication(
   return {};
 }
 
-result<void> service_core::publish(std::string_view client_id,
+result<void> service_core::publish(const compact_string& client_id,
                                    client_kind kind,
                                    const std::vector<instance_ptr>& instances,
                                    steady_time now) {
@@ -265,7 +266,8 @@ result<void> service_core::publish(std::string_view client_id,
   }
   place(client_id, kind, health::as_registered, own_origin(false), instances,
         now);
-  told(client_id, clients_.find(client_id)->second);
+  if (shared_)
+    told(clients_.find(client_id)->second);
   return {};
 }
 
@@ -291,23 +293,19 @@ void service_core::each_other_connection(const hosted_ptr& host, Visit visit) {
 }
 
 /// Puts a publication in the place of the client's earlier one.
-void service_core::place(std::string_view client_id, client_kind kind,
-                         health state, origin_ptr from,
+void service_core::place(const compact_string& client_id, client_kind kind,
+                         health state, const origin_ptr& from,
                          const std::vector<instance_ptr>& instances,
                          steady_time now) {
   kind_fixed_ = true;
-  auto found = clients_.find(client_id);
-  if (found == clients_.end())
-    found = clients_.try_emplace(std::string(client_id)).first;
+  const auto found = clients_.try_emplace(client_id).first;
   auto& c = found->second;
   const auto old = std::exchange(c.hosts, {});
   c.kind = kind;
   c.state = state;
-  c.from = std::move(from);
   c.seen = now;
-  c.hosts.reserve(instances.size());
   for (const auto& i : instances)
-    c.hosts.push_back(host(filled_in(i), client_id, c.state, c.from));
+    c.hosts.push_back(host(filled_in(i), found->first, c.state, from));
   set_times(c);
   if (old.size() == 1 && c.hosts.size() == 1
       && is_same_place(old.front(), c.hosts.front())) {
@@ -337,25 +335,26 @@ void service_core::replace_orphans(const client& c) {
   for (const auto& h : c.hosts)
     each_other_connection(h, [&](const hosted_ptr& other, const client& owner) {
       if (owner.kind == client_kind::orphan
-          && !(c.from && owner.from && *c.from < *owner.from))
+          && !(c.from() && owner.from() && *c.from() < *owner.from()))
         gone.insert(other);
     });
   for (const auto& h : gone) {
     const auto owner = clients_.find(h->client_id);
-    std::erase(owner->second.hosts, h);
-    if (owner->second.hosts.empty()) {
-      told_removed(owner->first, owner->second, false);
+    if (owner->second.hosts.size() > 1) {
+      owner->second.hosts.remove(h);
+    } else {
+      told_removed(owner->second, false);
       clients_.erase(owner);
     }
   }
-  erase({gone.begin(), gone.end()});
+  erase(std::vector<hosted_ptr>(gone.begin(), gone.end()));
 }
 
 bool service_core::retract(std::string_view client_id, steady_time now) {
   const auto found = clients_.find(client_id);
   if (found == clients_.end())
     return false;
-  told_removed(client_id, found->second, true);
+  told_removed(found->second, true);
   erase(found->second.hosts);
   clients_.erase(found);
   touched(now);
@@ -372,7 +371,7 @@ void service_core::disconnect(std::string_view client_id, steady_time now) {
     each_other_connection(c.hosts.front(), [&](const auto&, const client& other) {
       // It has already registered through its next connection.
       if (other.kind == client_kind::stream
-          || (c.from && other.from && *c.from < *other.from))
+          || (c.from() && other.from() && *c.from() < *other.from()))
         is_kept = false;
     });
   if (!is_kept) {
@@ -406,9 +405,9 @@ result<beat_result> service_core::beat(std::string_view client_id,
                        || (c.state == health::as_registered && !first.healthy);
     if (heals)
       set_health(c, health::healed);
-    if (shared_ && (heals || !is_own(c) || c.from->taken)) {
+    if (shared_ && (heals || !is_own(c) || c.from()->taken)) {
       c.kind = client_kind::heart_beat;
-      own(client_id, c, false);
+      own(c, false);
       note_deadline(c);
     }
     if (heals) {
@@ -418,7 +417,7 @@ result<beat_result> service_core::beat(std::string_view client_id,
     return beat_result{
       true, time_of(first.metadata, interval_key, rules_.beat_interval)};
   }
-  if (kind_fixed_ && !definition_.ephemeral
+  if (kind_fixed_ && !definition_->ephemeral
       && client_id.ends_with(heart_beat_suffix)) {
     const auto address
       = client_id.substr(0, client_id.size() - heart_beat_suffix.size());
@@ -452,14 +451,14 @@ void service_core::expire(steady_time now) {
     if (const auto due = deadline_of(c); due && *due <= now) {
       changed = true;
       if (const auto end = removal_of(c); end && *end <= now) {
-        told_removed(it->first, c, false);
+        told_removed(c, false);
         gone.insert(gone.end(), c.hosts.begin(), c.hosts.end());
         it = clients_.erase(it);
         continue;
       }
       set_health(c, health::sick);
       if (shared_)
-        own(it->first, c, c.from->taken);
+        own(c, c.from()->taken);
     }
     has_orphans_ |= c.kind == client_kind::orphan;
     note_deadline(c);
@@ -481,7 +480,7 @@ bool service_core::forget(steady_time now) {
   if (has_record_ || has_hosts())
     return false;
   kind_fixed_ = false;
-  definition_ = {};
+  definition_.reset();
   touched(now);
   return true;
 }
@@ -494,10 +493,10 @@ std::optional<steady_time> service_core::next_deadline() const noexcept {
   };
   if (const auto idle = idle_at())
     consider(*idle);
-  if (!lapses_.empty())
-    consider(lapses_.begin()->first);
-  if (!away_.empty())
-    consider(away_.begin()->first + rules_.override_kept);
+  if (const auto& lapses = catalog_->lapses; !lapses.empty())
+    consider(lapses.begin()->first);
+  if (const auto& away = overrides_->away; !away.empty())
+    consider(away.begin()->first + rules_.override_kept);
   return next;
 }
 
@@ -509,7 +508,7 @@ bool service_core::is_idle(steady_time now) const noexcept {
 std::vector<instance_place>
 service_core::stale_overrides(steady_time now) const {
   std::vector<instance_place> out;
-  for (const auto& [since, place] : away_) {
+  for (const auto& [since, place] : overrides_->away) {
     if (now - since < rules_.override_kept)
       break;
     out.push_back(place);
@@ -523,10 +522,10 @@ service_view_ptr service_core::publish_view(wall_time now) {
   // forgotten and comes again.
   version_ = version_ == 0 ? to_unix_ms(now) : version_ + 1;
   last_ref_ms_ = std::max(to_unix_ms(now), last_ref_ms_ + 1);
-  view->key = key_;
+  view->key = *key_;
   view->version = version_;
   view->last_ref_ms = last_ref_ms_;
-  view->definition = definition_;
+  view->definition = *definition_;
   view->kind_fixed = kind_fixed_;
   view->hosts = hosts_;
   add_catalog(*view);
@@ -537,26 +536,30 @@ service_view_ptr service_core::publish_view(wall_time now) {
 
 // -- hosts --------------------------------------------------------------------
 
+/// Equal instances must compare as equal, so the default ID has only one form.
 instance_ptr service_core::filled_in(const instance_ptr& in) const {
-  if (!in->instance_id.empty() && !in->cluster.empty())
+  const auto names_default_id = [this](const instance& one) {
+    return !one.custom_id.empty()
+           && is_default_id(one.custom_id, one, key_->view());
+  };
+  if (!in->cluster.empty() && !names_default_id(*in))
     return in;
   auto out = std::make_shared<instance>(*in);
   if (out->cluster.empty())
     out->cluster = default_cluster;
-  if (out->instance_id.empty())
-    out->instance_id = out->ip + '#' + std::to_string(out->port) + '#'
-                       + out->cluster + '#' + key_.group + "@@" + key_.service;
+  if (names_default_id(*out))
+    out->custom_id = {};
   return out;
 }
 
 hosted_ptr service_core::host(instance_ptr registered,
-                              std::string_view client_id, health state,
+                              const compact_string& client_id, health state,
                               const origin_ptr& from) const {
   const overlay* laid = nullptr;
-  if (!overrides_.empty()) {
-    const auto it = overrides_.find(
-      {registered->ip, registered->port, registered->cluster});
-    laid = it == overrides_.end() ? nullptr : &it->second;
+  if (const auto& all = overrides_->by_place; !all.empty()) {
+    const auto it
+      = all.find({registered->ip, registered->port, registered->cluster});
+    laid = it == all.end() ? nullptr : &it->second;
   }
   const bool healthy = state == health::as_registered ? registered->healthy
                                                       : state == health::healed;
@@ -569,8 +572,7 @@ hosted_ptr service_core::host(instance_ptr registered,
     if (laid) {
       shown->weight = laid->values.weight.value_or(shown->weight);
       shown->enabled = laid->values.enabled.value_or(shown->enabled);
-      for (const auto& [name, value] : laid->values.metadata)
-        shown->metadata.insert_or_assign(name, value);
+      shown->metadata.set_all(laid->values.metadata);
     }
     out->shown = std::move(shown);
   } else {
@@ -600,14 +602,14 @@ void service_core::insert_into(host_list& list, const hosted_ptr& host) {
   list.insert(behind.index(), host);
 }
 
-void service_core::insert(const std::vector<hosted_ptr>& hosts) {
+void service_core::insert(std::span<const hosted_ptr> hosts) {
   for (const auto& h : hosts) {
     insert_into(hosts_, h);
     note_moved(*h->registered);
   }
 }
 
-void service_core::erase(const std::vector<hosted_ptr>& hosts) {
+void service_core::erase(std::span<const hosted_ptr> hosts) {
   for (const auto& h : hosts) {
     hosts_.erase(locate(hosts_, h).index());
     note_moved(*h->registered);
@@ -618,13 +620,13 @@ void service_core::set_health(client& c, health state) {
   if (c.state == state)
     return;
   c.state = state;
-  host_anew(c);
+  host_anew(c, c.from());
 }
 
-void service_core::host_anew(client& c) {
+void service_core::host_anew(client& c, origin_ptr from) {
   for (auto& h : c.hosts) {
     const auto at = locate(hosts_, h).index();
-    h = host(h->registered, h->client_id, c.state, c.from);
+    h = host(h->registered, h->client_id, c.state, from);
     hosts_.replace(at, h);
   }
 }
@@ -632,14 +634,21 @@ void service_core::host_anew(client& c) {
 void service_core::set_times(client& c) const {
   const auto& metadata = c.hosts.front()->registered->metadata;
   c.checked = !is_unchecked(metadata);
-  c.unhealthy_after_ms
-    = to_ms(time_of(metadata, unhealthy_key, rules_.unhealthy_after));
-  c.delete_after_ms
-    = to_ms(time_of(metadata, delete_key, rules_.delete_after));
+  c.has_own_times
+    = !metadata.empty()
+      && (metadata.contains(unhealthy_key) || metadata.contains(delete_key));
+}
+
+/// Most clients have the default, and their metadata need not be read.
+milliseconds service_core::timeout_of(const client& c, std::string_view key,
+                                      milliseconds fallback) {
+  return c.has_own_times
+           ? time_of(c.hosts.front()->registered->metadata, key, fallback)
+           : fallback;
 }
 
 bool service_core::is_checked(const client& c) const {
-  return c.checked && !is_unchecked(definition_.metadata);
+  return c.checked && !is_unchecked(definition_->metadata);
 }
 
 /// When it goes, if nothing is heard of it; nothing: that is not for the clock.
@@ -649,8 +658,8 @@ std::optional<steady_time> service_core::removal_of(const client& c) const {
   if (c.kind == client_kind::orphan) {
     // A client that beats seldom needs its own time to be heard elsewhere.
     const bool beats = lives_by_beats(c.hosts.front()->client_id);
-    const auto own_time
-      = std::min(rules_.client_kept, milliseconds(c.delete_after_ms));
+    const auto own_time = std::min(
+      rules_.client_kept, timeout_of(c, delete_key, rules_.delete_after));
     return c.seen
            + (beats ? std::max(rules_.lost_owner_kept, own_time)
                     : rules_.lost_owner_kept);
@@ -660,7 +669,8 @@ std::optional<steady_time> service_core::removal_of(const client& c) const {
   const auto longest = c.seen + rules_.client_kept;
   if (!rules_.expire_instances || !is_checked(c))
     return longest;
-  return std::min(longest, c.seen + milliseconds(c.delete_after_ms));
+  return std::min(longest,
+                  c.seen + timeout_of(c, delete_key, rules_.delete_after));
 }
 
 std::optional<steady_time> service_core::deadline_of(const client& c) const {
@@ -668,7 +678,8 @@ std::optional<steady_time> service_core::deadline_of(const client& c) const {
   if (c.kind != client_kind::heart_beat || c.state == health::sick
       || !is_checked(c))
     return removed;
-  return std::min(*removed, c.seen + milliseconds(c.unhealthy_after_ms));
+  return std::min(
+    *removed, c.seen + timeout_of(c, unhealthy_key, rules_.unhealthy_after));
 }
 
 void service_core::note_deadline(const client& c) {
@@ -681,27 +692,28 @@ void service_core::note_deadline(const client& c) {
 
 host_list::iterator service_core::first_at(const instance_place& place) const {
   return hosts_.partition_point([&](const hosted_ptr& h) {
+    using place_view
+      = std::tuple<std::string_view, std::string_view, std::uint32_t>;
     const auto& i = *h->registered;
-    const std::uint32_t port = i.port;
-    return std::tie(i.cluster, i.ip, port)
-           < std::tie(place.cluster, place.ip, place.port);
+    return place_view(i.cluster.view(), i.ip.view(), i.port)
+           < place_view(place.cluster, place.ip, place.port);
   });
 }
 
 bool service_core::is_present(const instance_place& place) const {
   if (const auto it = first_at(place); it != hosts_.end() && is_at(*it, place))
     return true;
-  const auto found = endpoints_.find({place.ip, place.port});
-  return found != endpoints_.end()
+  const auto found = catalog_->endpoints.find({place.ip, place.port});
+  return found != catalog_->endpoints.end()
          && std::ranges::any_of(found->second.candidates, [&](const auto& one) {
-              return catalog_.at(one.second).registered->cluster
+              return catalog_->by_key.at(one.second).registered->cluster
                      == place.cluster;
             });
 }
 
 void service_core::note_moved(const instance& one) {
-  if (!overrides_.empty())
-    moved_.push_back({one.ip, one.port, one.cluster});
+  if (!overrides_->by_place.empty())
+    overrides_.edit().moved.push_back({one.ip, one.port, one.cluster});
 }
 
 void service_core::lay_overrides_anew() {
@@ -729,29 +741,37 @@ std::optional<steady_time> service_core::idle_at() const noexcept {
     return std::nullopt;
   // Overrides would go with it too early, or stay behind for ever.
   auto at = *idle_since_ + rules_.empty_kept;
-  if (!away_.empty())
-    at = std::max(at, away_.rbegin()->first + rules_.override_kept);
+  if (const auto& away = overrides_->away; !away.empty())
+    at = std::max(at, away.rbegin()->first + rules_.override_kept);
   return at;
 }
 
-void service_core::touched(steady_time now) {
-  dirty_ = true;
-  for (const auto& place : std::exchange(moved_, {})) {
-    const auto found = overrides_.find(place);
-    if (found == overrides_.end())
+void service_core::track_absent_overrides(steady_time now) {
+  auto& all = overrides_.edit();
+  for (const auto& place : std::exchange(all.moved, {})) {
+    const auto found = all.by_place.find(place);
+    if (found == all.by_place.end())
       continue;
     auto& since = found->second.away_since;
     const bool is_there = is_present(place);
     if (is_there && since) {
-      away_.erase({*since, place});
+      all.away.erase({*since, place});
       since.reset();
     } else if (!is_there && !since) {
-      away_.emplace(now, place);
+      all.away.emplace(now, place);
       since = now;
     }
   }
-  const bool by_hand = has_record_
-                       && (definition_.by_hand || !definition_.clusters.empty());
+  if (all.by_place.empty())
+    overrides_.reset();
+}
+
+void service_core::touched(steady_time now) {
+  dirty_ = true;
+  if (overrides_.is_allocated())
+    track_absent_overrides(now);
+  const bool by_hand
+    = has_record_ && (definition_->by_hand || !definition_->clusters.empty());
   const bool idle = !has_hosts() && !watched_ && !by_hand;
   if (!idle)
     idle_since_.reset();

@@ -3,14 +3,19 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
+#include "actors/core/base/on_demand.hpp"
+#include "actors/core/base/pointer_list.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/naming/publication.hpp"
@@ -134,6 +139,9 @@ class service_core {
 public:
   service_core(service_key key, const service_rules& rules, steady_time now,
                const sharing* shared = nullptr);
+  service_core(std::shared_ptr<const service_key> key,
+               const service_rules& rules, steady_time now,
+               const sharing* shared = nullptr);
 
   /// Starts from what the last core of this service published. Heart-beat
   /// clients get their full time anew, stream clients `orphan_kept`; or
@@ -159,7 +167,7 @@ public:
   /// with the same address, port and cluster; an empty list retracts.
   /// `failed_precondition`: the service is persistent; `invalid_argument`:
   /// time-outs below the interval; `resource_exhausted`: above `batch_max`.
-  result<void> publish(std::string_view client_id, client_kind kind,
+  result<void> publish(const compact_string& client_id, client_kind kind,
                        const std::vector<instance_ptr>& instances,
                        steady_time now);
 
@@ -231,32 +239,35 @@ public:
   /// Builds what readers see now and clears `dirty`.
   service_view_ptr publish_view(wall_time now);
 
-  const service_key& key() const noexcept { return key_; }
+  const service_key& key() const noexcept { return *key_; }
   bool has_hosts() const noexcept {
-    return !hosts_.empty() || !catalog_.empty() || !remote_.empty();
+    return !hosts_.empty() || !catalog_->by_key.empty()
+           || !remote_->by_key.empty();
   }
   bool has_record() const noexcept { return has_record_; }
   /// Whether a registration or a record has fixed the kind: the service exists.
   bool kind_fixed() const noexcept { return kind_fixed_; }
-  bool ephemeral() const noexcept { return definition_.ephemeral; }
+  bool ephemeral() const noexcept { return definition_->ephemeral; }
 
 private:
   using health = beat_health;
 
+  /// A node holds millions. Only a client that has hosts is in `clients_`.
   struct client {
-    std::vector<hosted_ptr> hosts;
+    pointer_list<hosted_ptr> hosts;
     steady_time seen{};
-    std::uint32_t unhealthy_after_ms = 0;
-    std::uint32_t delete_after_ms = 0;
-    client_kind kind = client_kind::stream;
-    health state = health::as_registered;
-    bool checked = true; ///< its own metadata does not take it out
-    bool untold = false; ///< stands in `untold_`
-    origin_ptr from;     ///< as in `hosted_instance`
     /// Until then, it has just come from another connection.
     steady_time switching_until{};
+    client_kind kind = client_kind::stream;
+    health state = health::as_registered;
+    bool has_own_times = false; ///< its metadata overrides a timeout
+    bool checked = true;        ///< its own metadata does not take it out
+    bool untold = false;        ///< stands in `untold_`
+
+    const origin_ptr& from() const noexcept { return hosts.front()->from; }
   };
-  using client_map = text_map<client>;
+  using client_map =
+      std::unordered_map<compact_string, client, text_hash, std::equal_to<>>;
   struct overlay {
     instance_override values;
     /// Since when its instance is missing; nullopt while it is there.
@@ -269,18 +280,44 @@ private:
     /// Whether it is unhealthy, and its key. The first is shown: a process that
     /// came back with another ID has left a critical instance behind.
     std::set<std::pair<bool, std::string>> candidates;
-    hosted_ptr shown; ///< in `merged_`, or null
+    hosted_ptr shown; ///< in `catalog_part::merged`, or null
+  };
+
+  struct override_part {
+    std::map<instance_place, overlay> by_place;
+    /// The overrides that have `away_since`, by that time.
+    std::set<std::pair<steady_time, instance_place>> away;
+    /// Overrides whose instance may have come or gone since `touched`.
+    std::vector<instance_place> moved;
+  };
+  struct catalog_part {
+    std::map<std::string, catalog_instance> by_key;
+    std::map<endpoint, catalog_endpoint> endpoints;
+    /// When the instances will lapse, and their keys.
+    std::set<std::pair<steady_time, std::string>> lapses;
+    /// Those that lapse until then are shown so.
+    steady_time lapsed_until{};
+    /// The hosts of the last view, the value of `hosts_` at that time, and the
+    /// endpoints that have changed since.
+    host_list merged;
+    host_list merged_own;
+    std::set<endpoint> outdated;
+  };
+  /// The instances of other datacenters, by key and as a view lists them.
+  struct remote_part {
+    std::map<std::string, hosted_ptr> by_key;
+    host_list hosts;
   };
 
   instance_ptr filled_in(const instance_ptr& in) const;
   result<void> check_publication(const std::vector<instance_ptr>& in) const;
-  void place(std::string_view client_id, client_kind kind, health state,
-             origin_ptr from, const std::vector<instance_ptr>& instances,
+  void place(const compact_string& client_id, client_kind kind, health state,
+             const origin_ptr& from, const std::vector<instance_ptr>& instances,
              steady_time now);
   template <class Visit>
   void each_other_connection(const hosted_ptr& host, Visit visit);
   void replace_orphans(const client& c);
-  hosted_ptr host(instance_ptr registered, std::string_view client_id,
+  hosted_ptr host(instance_ptr registered, const compact_string& client_id,
                   health state, const origin_ptr& from) const;
   static host_list::iterator locate(const host_list& in, const hosted_ptr& host);
   static void insert_into(host_list& list, const hosted_ptr& host);
@@ -290,18 +327,20 @@ private:
                        std::optional<instance_override> values);
   void note_moved(const instance& one);
   host_list::iterator first_at(const instance_place& place) const;
-  void insert(const std::vector<hosted_ptr>& hosts);
-  void erase(const std::vector<hosted_ptr>& hosts);
+  void insert(std::span<const hosted_ptr> hosts);
+  void erase(std::span<const hosted_ptr> hosts);
   void set_health(client& c, health state);
-  void host_anew(client& c);
-  void own(std::string_view client_id, client& c, bool taken);
+  void host_anew(client& c, origin_ptr from);
+  void own(client& c, bool taken);
   bool keeps(const client& c, const publication& p, bool responsible) const;
-  void told(std::string_view client_id, client& c);
-  void told_removed(std::string_view client_id, const client& c, bool asked);
+  void told(client& c);
+  void told_removed(const client& c, bool asked);
   /// Without `before`, it is the origin of a new registration.
   origin_ptr own_origin(bool taken, const origin* before = nullptr) const;
   bool is_own(const client& c) const;
   void set_times(client& c) const;
+  static milliseconds timeout_of(const client& c, std::string_view key,
+                                 milliseconds fallback);
   bool is_checked(const client& c) const;
   std::optional<steady_time> removal_of(const client& c) const;
   std::optional<steady_time> deadline_of(const client& c) const;
@@ -309,6 +348,7 @@ private:
   bool is_present(const instance_place& place) const;
   std::optional<steady_time> idle_at() const noexcept;
   void lay_overrides_anew();
+  void track_absent_overrides(steady_time now);
   bool has_lapsed(const catalog_instance& one) const noexcept;
   void load_synced(catalog_changes all, steady_time now);
   void change_synced(catalog_changes changes, steady_time now);
@@ -321,49 +361,32 @@ private:
   bool lapse_catalog(steady_time now);
   void touched(steady_time now);
 
-  const service_key key_;
+  const std::shared_ptr<const service_key> key_;
   const service_rules& rules_;
   const sharing* const shared_;
 
-  service_definition definition_;
-  bool has_record_ = false;
-  bool kind_fixed_ = false;
   client_map clients_;
-  /// False: no client is an orphan.
-  bool has_orphans_ = false;
   host_list hosts_; ///< sorted as service_view::hosts
-  std::map<instance_place, overlay> overrides_;
-  /// The overrides that have `away_since`, by that time.
-  std::set<std::pair<steady_time, instance_place>> away_;
-  /// Overrides whose instance may have come or gone since `touched`.
-  std::vector<instance_place> moved_;
+  on_demand<service_definition> definition_;
+  on_demand<override_part> overrides_;
+  on_demand<catalog_part> catalog_;
+  on_demand<remote_part> remote_;
 
-  std::map<std::string, catalog_instance> catalog_; ///< by key
-  std::map<endpoint, catalog_endpoint> endpoints_;
-  /// When the catalog's instances will lapse, and their keys.
-  std::set<std::pair<steady_time, std::string>> lapses_;
-  /// While the catalog has instances: the hosts of the last view, the value of
-  /// `hosts_` at that time, and the endpoints that have changed since.
-  host_list merged_;
-  host_list merged_own_;
-  std::set<endpoint> outdated_;
-  /// The instances of other datacenters, by key and as a view lists them.
-  std::map<std::string, hosted_ptr> remote_;
-  host_list remote_hosts_;
-  /// Those of the catalog that lapse until then are shown so.
-  steady_time lapsed_until_{};
   /// Clients that others have to hear of, removals among them.
-  std::vector<std::string> untold_;
+  std::vector<compact_string> untold_;
   std::vector<publication_ptr> removals_;
-  std::shared_ptr<const service_key> shared_key_;
 
   /// Lower bound of all clients' next deadlines.
   std::optional<steady_time> next_expiry_;
-  bool watched_ = false;
   std::optional<steady_time> idle_since_;
-  bool dirty_ = false;
   std::uint64_t version_ = 0;
   std::uint64_t last_ref_ms_ = 0;
+  bool has_record_ = false;
+  bool kind_fixed_ = false;
+  /// False: no client is an orphan.
+  bool has_orphans_ = false;
+  bool watched_ = false;
+  bool dirty_ = false;
 };
 
 } // namespace muster::naming

@@ -16,7 +16,7 @@ bool is_registered_later(const origin& a, const origin& b) {
 } // namespace
 
 bool service_core::is_own(const client& c) const {
-  return !shared_ || (c.from && c.from->owner == shared_->self);
+  return !shared_ || (c.from() && c.from()->owner == shared_->self);
 }
 
 origin_ptr service_core::own_origin(bool taken, const origin* before) const {
@@ -28,27 +28,25 @@ origin_ptr service_core::own_origin(bool taken, const origin* before) const {
 }
 
 /// From now on the client is this node's, by a newer revision than any.
-void service_core::own(std::string_view client_id, client& c, bool taken) {
-  c.from = own_origin(taken, c.from.get());
-  host_anew(c);
+void service_core::own(client& c, bool taken) {
+  host_anew(c, own_origin(taken, c.from().get()));
   dirty_ = true;
-  told(client_id, c);
+  told(c);
 }
 
-void service_core::told(std::string_view client_id, client& c) {
+void service_core::told(client& c) {
   if (!shared_ || std::exchange(c.untold, true))
     return;
-  untold_.emplace_back(client_id);
+  untold_.push_back(c.hosts.front()->client_id);
 }
 
-void service_core::told_removed(std::string_view client_id, const client& c,
-                                bool asked) {
+void service_core::told_removed(const client& c, bool asked) {
   if (!shared_)
     return;
   auto out = std::make_shared<publication>();
-  out->service = shared_key_;
-  out->client_id = client_id;
-  out->from = asked || is_own(c) ? *own_origin(false) : *c.from;
+  out->service = key_;
+  out->client_id = c.hosts.front()->client_id;
+  out->from = asked || is_own(c) ? *own_origin(false) : *c.from();
   out->asked = asked;
   removals_.push_back(std::move(out));
 }
@@ -62,9 +60,9 @@ std::vector<publication_ptr> service_core::take_changes() {
     auto& c = found->second;
     c.untold = false;
     auto p = std::make_shared<publication>();
-    p->service = shared_key_;
+    p->service = key_;
     p->client_id = id;
-    p->from = *c.from;
+    p->from = *c.from();
     p->health = c.state;
     p->instances.reserve(c.hosts.size());
     for (const auto& h : c.hosts)
@@ -100,9 +98,9 @@ std::vector<publication_ptr> publications_of(const service_view& view) {
 
 std::uint64_t service_core::revision_of(std::string_view client_id) const {
   const auto found = clients_.find(client_id);
-  return found == clients_.end() || !found->second.from
+  return found == clients_.end() || !found->second.from()
              ? 0
-             : found->second.from->revision;
+             : found->second.from()->revision;
 }
 
 /// Two nodes claim a client, for instance when a partition heals. Who heard it
@@ -114,21 +112,21 @@ bool service_core::keeps(const client& c, const publication& p,
     return false;
   if (c.kind == client_kind::stream)
     return true;
-  const bool beats = c.kind == client_kind::heart_beat && !c.from->taken
+  const bool beats = c.kind == client_kind::heart_beat && !c.from()->taken
                      && c.state != health::sick;
   return beats && (responsible || p.from.taken || p.health == health::sick);
 }
 
 void service_core::apply(const publication& p, bool responsible,
                          steady_time now) {
-  if (kind_fixed_ && !definition_.ephemeral)
+  if (kind_fixed_ && !definition_->ephemeral)
     return;
   bool lets_go = false;
   if (const auto found = clients_.find(p.client_id); found != clients_.end()) {
     auto& c = found->second;
-    if (p.from < *c.from)
+    if (p.from < *c.from())
       return;
-    if (p.from == *c.from) {
+    if (p.from == *c.from()) {
       if (c.kind == client_kind::orphan && !is_own(c))
         c.kind = client_kind::remote;
       return;
@@ -136,10 +134,10 @@ void service_core::apply(const publication& p, bool responsible,
     if (keeps(c, p, responsible)) {
       if (c.kind == client_kind::heart_beat) {
         // The owner stays, but the latest registration counts.
-        if (is_registered_later(p.from, *c.from))
+        if (is_registered_later(p.from, *c.from()))
           place(p.client_id, c.kind, health::as_registered,
                 std::make_shared<const origin>(p.from), p.instances, now);
-        own(p.client_id, c, false);
+        own(c, false);
       }
       // The other node heard it; that beat counts here, too.
       if (!p.from.taken && p.health != health::sick)
@@ -149,8 +147,8 @@ void service_core::apply(const publication& p, bool responsible,
     // The other node missed a registration. It takes the client over once it
     // has received that.
     if (c.kind == client_kind::heart_beat
-        && is_registered_later(*c.from, p.from)) {
-      own(p.client_id, c, c.from->taken);
+        && is_registered_later(*c.from(), p.from)) {
+      own(c, c.from()->taken);
       return;
     }
     lets_go = is_own(c);
@@ -158,7 +156,7 @@ void service_core::apply(const publication& p, bool responsible,
   place(p.client_id, client_kind::remote, p.health,
         std::make_shared<const origin>(p.from), p.instances, now);
   if (lets_go)
-    told(p.client_id, clients_.find(p.client_id)->second);
+    told(clients_.find(p.client_id)->second);
 }
 
 void service_core::apply_removal(const publication& p, steady_time now) {
@@ -166,9 +164,9 @@ void service_core::apply_removal(const publication& p, steady_time now) {
   if (found == clients_.end())
     return;
   const auto& c = found->second;
-  const bool may = p.asked || c.from->owner == p.from.owner;
+  const bool may = p.asked || c.from()->owner == p.from.owner;
   const bool connected = c.kind == client_kind::stream && is_own(c);
-  if (!may || connected || p.from < *c.from)
+  if (!may || connected || p.from < *c.from())
     return;
   erase(c.hosts);
   clients_.erase(found);
@@ -178,17 +176,17 @@ void service_core::apply_removal(const publication& p, steady_time now) {
 void service_core::adopt(std::string_view client_id, std::uint64_t revision,
                          steady_time now) {
   const auto found = clients_.find(client_id);
-  if (found == clients_.end() || found->second.from->revision != revision)
+  if (found == clients_.end() || found->second.from()->revision != revision)
     return;
   auto& c = found->second;
   if (is_own(c)) {
-    if (c.from->taken)
+    if (c.from()->taken)
       c.seen = now;
-    own(client_id, c, c.from->taken);
+    own(c, c.from()->taken);
   } else if (lives_by_beats(client_id)) {
     c.kind = client_kind::heart_beat;
     c.seen = now;
-    own(client_id, c, true);
+    own(c, true);
     note_deadline(c);
   }
 }
@@ -196,7 +194,7 @@ void service_core::adopt(std::string_view client_id, std::uint64_t revision,
 void service_core::abandon(std::string_view client_id, std::uint64_t revision,
                            steady_time now) {
   const auto found = clients_.find(client_id);
-  if (found == clients_.end() || found->second.from->revision != revision
+  if (found == clients_.end() || found->second.from()->revision != revision
       || found->second.kind != client_kind::remote)
     return;
   found->second.kind = client_kind::orphan;

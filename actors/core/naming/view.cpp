@@ -35,6 +35,36 @@ bool is_double(const std::vector<hosted_ptr>& taken, const hosted_ptr& host) {
 
 } // namespace
 
+void append_id_prefix(std::string& to, const instance& one) {
+  to.append(one.ip.view()).push_back('#');
+  to.append(std::to_string(one.port)).push_back('#');
+  to.append(one.cluster.view()).push_back('#');
+}
+
+std::string id_of(const instance& one, const key_view& service) {
+  std::string out = one.custom_id;
+  if (out.empty()) {
+    append_id_prefix(out, one);
+    out.append(service.group).append("@@").append(service.name);
+  }
+  return out;
+}
+
+bool is_default_id(std::string_view id, const instance& one,
+                   const key_view& service) {
+  const auto takes = [&id](auto... parts) {
+    const auto take = [&id](std::string_view part) {
+      const bool is_there = id.starts_with(part);
+      id.remove_prefix(is_there ? part.size() : 0);
+      return is_there;
+    };
+    return (take(parts) && ...);
+  };
+  return takes(one.ip.view(), "#", std::to_string(one.port), "#",
+               one.cluster.view(), "#", service.group, "@@", service.name)
+         && id.empty();
+}
+
 bool selects_all(std::string_view clusters) {
   return trimmed(clusters).empty();
 }

@@ -8,29 +8,40 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/base/compact_string.hpp"
 #include "actors/core/base/render_cache.hpp"
 #include "actors/core/base/shared_list.hpp"
 #include "actors/core/model/keys.hpp"
+#include "actors/core/naming/metadata_map.hpp"
 
 /// What readers see of a service: immutable, shared, never locked.
 namespace muster::naming {
 
-using metadata_map = std::map<std::string, std::string, std::less<>>;
-
-/// An instance as registered. Immutable once published.
+/// An instance as registered. Immutable once published. A node has one such
+/// record for each instance, which the client's connection, the service and
+/// distro all point at.
 struct instance {
-  std::string ip; ///< any text without blanks; host names pass
-  std::uint16_t port = 0;
+  compact_address ip; ///< any text without blanks; host names pass
+  compact_string cluster{default_cluster};
+  /// Empty for the default ID, which `id_of` derives.
+  compact_string custom_id;
+  compact_string app;
+  metadata_map metadata;
   double weight = 1.0; ///< passed on, never used by the server
+  std::uint16_t port = 0;
   bool healthy = true;
   bool enabled = true; ///< false: hidden from clients' lists
   bool ephemeral = true;
-  std::string cluster{default_cluster};
-  std::string instance_id; ///< never empty once published
-  metadata_map metadata;
-  std::string app;
   bool operator==(const instance&) const = default;
 };
+
+/// Returns the custom ID, or else `ip#port#cluster#group@@service`.
+std::string id_of(const instance& one, const key_view& service);
+/// Appends the default ID up to and including its last `#`.
+void append_id_prefix(std::string& to, const instance& one);
+/// Whether `id` is what `id_of` derives for an instance without a custom ID.
+bool is_default_id(std::string_view id, const instance& one,
+                   const key_view& service);
 
 using instance_ptr = std::shared_ptr<const instance>;
 
@@ -66,12 +77,12 @@ inline constexpr std::string_view remote_source_prefix = "dc/";
 struct hosted_instance {
   /// What readers get; the same object as `registered` where nothing differs.
   instance_ptr shown;
-  /// As registered (instance id and defaults filled in); overrides are laid
-  /// over it anew when they change.
+  /// As registered, with a cluster and without a default ID. Overrides are
+  /// applied to it again when they change.
   instance_ptr registered;
   /// `<ip>:<port>#true` for heart-beat clients, `…#false` for persistent ones,
   /// the connection id for stream clients.
-  std::string client_id;
+  compact_string client_id;
   /// Whose it is (publication.hpp); null for persistent instances. On a node
   /// that stands alone it is set only for what an earlier process published.
   origin_ptr from{};
@@ -100,8 +111,10 @@ struct service_definition {
     std::uint32_t check_port = 80;
     bool use_instance_port = true;
     metadata_map metadata;
+    bool operator==(const cluster&) const = default;
   };
   std::map<std::string, cluster, std::less<>> clusters;
+  bool operator==(const service_definition&) const = default;
 };
 
 /// A service as of one moment, complete: an actor that takes over after a crash

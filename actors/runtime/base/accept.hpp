@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include <caf/actor_clock.hpp>
 #include <caf/error.hpp>
 #include <caf/local_actor.hpp>
 #include <caf/scheduled_actor.hpp>
@@ -26,6 +27,12 @@ inline auto fail_with(owed_reply to) {
   return [to = std::move(to)](const caf::error& e) {
     to->fail(api::from_caf(e));
   };
+}
+
+/// Call it in the handler of a response. CAF would keep the request's timer
+/// until it expires, and then wake the actor for nothing.
+inline void cancel_request_timer(caf::local_actor* self) {
+  self->clock().cancel_request_timeout(self, self->current_message_id());
 }
 
 /// Logs and drops what an actor has no handler for.

@@ -77,10 +77,10 @@ connection::connection(connection_impl::pointer self, node_context& node,
   : self_(self),
     node_(node),
     rules_(node.naming),
-    id_(std::move(info.connection_id)),
+    id_(info.connection_id),
     sink_(std::move(sink)),
-    service_links_(self, service_hooks()),
-    group_links_(self, group_hooks()),
+    services_(self, service_hooks()),
+    groups_(self, group_hooks()),
     space_links_(self, space_hooks()),
     pushes_(push_limits(rules_), now() + settle_time),
     liveness_({rules_.idle_before_probe, rules_.probe_timeout}, now()) {
@@ -88,12 +88,12 @@ connection::connection(connection_impl::pointer self, node_context& node,
 }
 
 connection::~connection() {
-  spdlog::debug("client {} disconnected: {}", id_,
+  spdlog::debug("client {} disconnected: {}", id_.view(),
                 client_ended_ ? "closed by the client" : end_reason_.c_str());
   if (!client_ended_)
     sink_->close(end_reason_);
   if (node_.draining)
-    service_links_.abandon();
+    services_.abandon();
 }
 
 // -- services -----------------------------------------------------------------
@@ -101,61 +101,59 @@ connection::~connection() {
 template <class Answer, class M, class F>
 void connection::ask_service(const service_key& key, owed_reply to, M message,
                              F on_answer) {
-  ++use_of(key).in_progress;
+  begin_request(key);
   schedule();
   const auto failed = [this, key, to](const error& e) {
     to->fail(e);
-    --use_of(key).in_progress;
-    tidy_service(key);
+    end_request(key);
+    services_.tidy(key);
   };
   const auto ask = [this, key, failed, message = std::move(message),
                     on_answer](const api::service_actor& actor) {
     self_->request(actor, rules_.request_timeout, message)
         .then(
             [this, key, on_answer](const Answer& a) {
-              auto& use = use_of(key);
-              --use.in_progress;
+              auto& use = end_request(key);
               on_answer(use, a);
-              tidy_service(key);
+              services_.tidy(key);
             },
             [failed](const caf::error& e) { failed(api::from_caf(e)); });
   };
-  service_links_.with(key, ask, failed);
+  services_.with(key, ask, failed);
 }
 
 template <class M, class F>
 void connection::leave_to_service(const service_key& key, M message, F sent) {
-  ++use_of(key).in_progress;
+  begin_request(key);
   schedule();
   auto owed = share(reply{self_});
-  service_links_.with(
+  services_.with(
       key,
       [this, key, owed, message = std::move(message),
        sent](const api::service_actor& actor) {
-        auto& use = use_of(key);
-        --use.in_progress;
+        auto& use = end_request(key);
         sent(use);
         owed->pass_on(actor, message);
-        tidy_service(key);
+        services_.tidy(key);
       },
       [this, key, owed](const error& e) {
         owed->fail(e);
-        --use_of(key).in_progress;
-        tidy_service(key);
+        end_request(key);
+        services_.tidy(key);
       });
 }
 
 bool connection::has_room_for(const service_key& key) const {
   return services_.size() < rules_.per_connection_max
-         || services_.contains(key);
+         || services_.find_use(key) != nullptr;
 }
 
 caf::result<api::done> connection::publish(const api::client_publish& m) {
   alive();
   // This is the short form of what follows, for a service that is in use.
-  if (const auto actor = service_links_.find(m.key);
+  if (const auto [actor, use] = services_.find_open(m.key);
       actor && !m.instances.empty()) {
-    use_of(m.key).instances = m.instances;
+    use->instances = m.instances;
     reply{self_}.pass_on(
         actor, api::publish_instances{m.meta, id_, me().target, m.instances});
     return caf::delegated<api::done>{};
@@ -172,27 +170,27 @@ caf::result<api::done> connection::publish(const api::client_publish& m) {
 
 /// A later publication may be on its way already, and counts instead.
 void connection::refused(const api::publish_refused& m) {
-  const auto found = services_.find(m.key);
-  if (found == services_.end() || found->second.instances != m.refused)
+  auto* const use = services_.find_use(m.key);
+  if (use == nullptr || !std::ranges::equal(use->instances, m.refused))
     return;
-  found->second.instances = m.held;
-  tidy_service(m.key);
+  use->instances = m.held;
+  services_.tidy(m.key);
 }
 
 caf::result<api::done> connection::retract(const api::client_retract& m) {
   alive();
   // Without any use of this service there is nothing to retract.
-  if (!services_.contains(m.key))
+  if (services_.find_use(m.key) == nullptr)
     return api::done{};
   leave_to_service(m.key, api::retract_instances{m.meta, id_},
-                   [](service_use& use) { use.instances.clear(); });
+                   [](service_use& use) { use.instances = {}; });
   return caf::delegated<api::done>{};
 }
 
 caf::result<naming::service_view_ptr>
 connection::subscribe(const api::client_subscribe& m) {
   alive();
-  spdlog::debug("client {} subscribes to {}", id_, m.key);
+  spdlog::debug("client {} subscribes to {}", id_.view(), m.key);
   if (!has_room_for(m.key))
     return too_many_services();
   auto to = share(reply{self_});
@@ -213,8 +211,7 @@ connection::subscribe(const api::client_subscribe& m) {
 
 caf::result<api::done> connection::unsubscribe(const api::client_unsubscribe& m) {
   alive();
-  const auto found = services_.find(m.key);
-  if (found == services_.end())
+  if (services_.find_use(m.key) == nullptr)
     return api::done{};
   auto to = share(reply{self_});
   ask_service<api::done>(
@@ -283,28 +280,28 @@ template <class M, class F>
 void connection::ask_group(const config_key& group, std::shared_ptr<joint> job,
                            M message, F on_done) {
   ++job->left;
-  ++groups_[group].in_progress;
+  ++groups_.use_of(group).in_progress;
   schedule();
   const auto failed = [this, group, job](const error& e) {
     job->failure = e;
     job->settle();
-    --groups_[group].in_progress;
-    tidy_group(group);
+    --groups_.use_of(group).in_progress;
+    groups_.tidy(group);
   };
   const auto ask = [this, group, job, failed, message = std::move(message),
                     on_done](const api::config_group_actor& actor) {
     self_->request(actor, rules_.request_timeout, message)
       .then(
         [this, group, job, on_done](const api::done&) {
-          auto& use = groups_[group];
+          auto& use = groups_.use_of(group);
           --use.in_progress;
           on_done(use);
           job->settle();
-          tidy_group(group);
+          groups_.tidy(group);
         },
         [failed](const caf::error& e) { failed(api::from_caf(e)); });
   };
-  group_links_.with(group, ask, failed);
+  groups_.with(group, ask, failed);
 }
 
 caf::result<api::done> connection::listen(const api::client_listen& m) {
@@ -315,13 +312,13 @@ caf::result<api::done> connection::listen(const api::client_listen& m) {
          "this connection has reached its limit of config listeners"});
   listened_at_ = now();
   for (const auto& key : m.add)
-    spdlog::debug("client {} listens to {}", id_, key);
+    spdlog::debug("client {} listens to {}", id_.view(), key);
   std::map<config_key, std::pair<listened, std::vector<std::string>>> by_group;
   for (std::size_t i = 0; i < m.add.size(); ++i)
     by_group[group_of(m.add[i])].first[m.add[i].data_id] =
         i < m.md5s.size() ? m.md5s[i] : "";
   for (const auto& key : m.remove)
-    if (groups_.contains(group_of(key)))
+    if (groups_.find_use(group_of(key)) != nullptr)
       by_group[group_of(key)].second.push_back(key.data_id);
   auto job = std::make_shared<joint>(reply{self_});
   // Held by this function, so that an answer that is there at once is not the
@@ -340,19 +337,21 @@ caf::result<api::done> connection::listen(const api::client_listen& m) {
 api::client_watches connection::watches(const api::list_watches& m) const {
   api::client_watches out;
   if (m.config && *m.config == config_key{}) {
-    for (const auto& [group, use] : groups_)
+    groups_.each([&out](const config_key& group, const group_use& use) {
       for (const auto& [id, md5] : use.data_ids)
         out.md5s.emplace_back(config_key{group.space, group.group, id}, md5);
-  } else if (m.config && groups_.contains(group_of(*m.config))) {
-    const auto& ids = groups_.at(group_of(*m.config)).data_ids;
+    });
+  } else if (const auto* use
+             = m.config ? groups_.find_use(group_of(*m.config)) : nullptr) {
+    const auto& ids = use->data_ids;
     if (const auto found = ids.find(m.config->data_id); found != ids.end())
       out.md5s.emplace_back(*m.config, found->second);
   }
   if (m.service)
-    for (const auto& [key, use] : services_)
-      if (use.subscribed
-          && (*m.service == service_key{} || *m.service == *key.key))
-        out.clusters.emplace_back(*key.key, use.subscribed->clusters);
+    services_.each([&](const service_key& key, const service_use& use) {
+      if (use.subscribed && (*m.service == service_key{} || *m.service == key))
+        out.clusters.emplace_back(key, use.subscribed->clusters);
+    });
   return out;
 }
 
@@ -385,8 +384,8 @@ void connection::drop_listens(const config_key& group,
 
 void connection::fired(const api::config_fired& m) {
   const auto& key = m.change.key;
-  const auto found = groups_.find(group_of(key));
-  if (found == groups_.end() || !found->second.needed())
+  const auto* const use = groups_.find_use(group_of(key));
+  if (use == nullptr || !use->needed())
     return;
   if (const auto settled = listened_at_ + listen_settles; now() < settled)
     self_->delayed_send(self_, settled - now(), push_later{key});
@@ -395,9 +394,8 @@ void connection::fired(const api::config_fired& m) {
 }
 
 void connection::push_now(const push_later& m) {
-  const auto found = groups_.find(group_of(m.config));
-  if (found != groups_.end()
-      && found->second.data_ids.contains(m.config.data_id))
+  const auto* const use = groups_.find_use(group_of(m.config));
+  if (use != nullptr && use->data_ids.contains(m.config.data_id))
     push_config(m.config);
 }
 
@@ -618,7 +616,7 @@ bool connection::send(const std::string& key, std::uint64_t request_id) {
       api::tallies().empty_pushes.add();
   }
   item.meter.sent();
-  spdlog::debug("client {} is notified of {}", id_, key);
+  spdlog::debug("client {} is notified of {}", id_.view(), key);
   const bool is_queued = sink_->push(item, request_id);
   if (is_queued && budget != nullptr)
     budget->pay(sink_->last_push_bytes());

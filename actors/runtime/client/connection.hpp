@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -14,6 +15,8 @@
 
 #include "actors/api/connection.hpp"
 #include "actors/api/tallies.hpp"
+#include "actors/core/base/compact_string.hpp"
+#include "actors/core/base/pointer_list.hpp"
 #include "actors/core/watch/liveness.hpp"
 #include "actors/core/watch/push_core.hpp"
 #include "actors/runtime/base/accept.hpp"
@@ -110,12 +113,9 @@ private:
   /// What this client has to do with one service. A node holds millions.
   struct service_use {
     /// What a successor of the service's actor is told; empty = none.
-    std::vector<naming::instance_ptr> instances;
+    pointer_list<naming::instance_ptr> instances;
     std::unique_ptr<subscription> subscribed;
-    std::size_t in_progress = 0; ///< requests without an answer yet
-    bool needed() const {
-      return !instances.empty() || subscribed || in_progress > 0;
-    }
+    bool needed() const { return !instances.empty() || subscribed; }
   };
   /// Data ids, each with the md5 that the client has.
   using listened = std::map<std::string, std::string>;
@@ -150,10 +150,14 @@ private:
   struct open_push : api::push_item {
     api::push_meter meter;
   };
+  /// What a connection uses of a namespace is in `name_watches_`.
+  struct space_use {
+    static bool needed() { return false; }
+  };
   using service_links =
-      links<service_key, api::service_actor, shared_service_key>;
-  using group_links = links<config_key, api::config_group_actor>;
-  using space_links = links<std::string, caf::actor, std::string,
+      links<service_key, api::service_actor, service_use, shared_service_key>;
+  using group_links = links<config_key, api::config_group_actor, group_use>;
+  using space_links = links<std::string, caf::actor, space_use, std::string,
                             std::hash<std::string>, std::equal_to<>>;
 
   service_links::hooks service_hooks();
@@ -172,9 +176,9 @@ private:
   /// this one was asked by. `sent(use)` comes just before.
   template <class M, class F>
   void leave_to_service(const service_key& key, M message, F sent);
+  void begin_request(const service_key& key);
+  service_use& end_request(const service_key& key);
   shared_service_key share_key(const service_key& key) const;
-  /// Creates it if necessary.
-  service_use& use_of(const service_key& key);
   /// Returns null if the client does not subscribe.
   subscription* subscription_to(const service_key& key);
   bool has_room_for(const service_key& key) const;
@@ -189,8 +193,6 @@ private:
   void count_listens() {
     listens_counted_ = api::tally_share(api::tallies().listens, listens_);
   }
-  void tidy_service(const service_key& key);
-  void tidy_group(const config_key& group);
   void service_seen(const service_key& key, naming::service_view_ptr view);
 
   name_watch* find_watch(api::name_kind kind, std::string_view space,
@@ -237,13 +239,9 @@ private:
   connection_impl::pointer self_;
   node_context& node_;
   const naming_settings& rules_;
-  const std::string id_;
+  const compact_string id_;
   const std::shared_ptr<api::push_sink> sink_;
 
-  std::unordered_map<shared_service_key, service_use, cached_key_hash,
-                     key_equal>
-      services_;
-  std::unordered_map<config_key, group_use, key_hash> groups_;
   /// Includes those that the namespace actor has not confirmed yet.
   std::vector<name_watch> name_watches_;
   std::uint64_t name_requests_ = 0;
@@ -251,8 +249,10 @@ private:
   steady_time listened_at_{};
   std::size_t listens_ = 0;
   api::tally_share listens_counted_;
-  service_links service_links_;
-  group_links group_links_;
+  service_links services_;
+  /// A use is here once for each of its requests that has no answer yet.
+  std::unordered_multiset<const service_use*> in_progress_;
+  group_links groups_;
   space_links space_links_;
 
   watch::push_core pushes_;

@@ -25,49 +25,53 @@ constexpr std::uint64_t unused_token = 1;
 
 connection::shared_service_key
 connection::share_key(const service_key& key) const {
-  if (const auto used = services_.find(key); used != services_.end())
-    return used->first;
   if (const auto slot = node_.services.find(key.view()))
-    return {{slot, &slot->key()}};
+    return {api::shared_key(slot)};
   return {std::make_shared<const service_key>(key)};
 }
 
-connection::service_use& connection::use_of(const service_key& key) {
-  const auto found = services_.find(key);
-  return found != services_.end() ? found->second : services_[share_key(key)];
+void connection::begin_request(const service_key& key) {
+  in_progress_.insert(&services_.use_of(key));
+}
+
+connection::service_use& connection::end_request(const service_key& key) {
+  auto& use = services_.use_of(key);
+  in_progress_.erase(in_progress_.find(&use));
+  return use;
 }
 
 connection::subscription* connection::subscription_to(const service_key& key) {
-  const auto found = services_.find(key);
-  return found == services_.end() ? nullptr : found->second.subscribed.get();
+  const auto* const use = services_.find_use(key);
+  return use == nullptr ? nullptr : use->subscribed.get();
 }
 
 connection::service_links::hooks connection::service_hooks() {
   const auto open = [this](const service_key& key) {
     if (const auto slot = node_.services.find(key.view()))
       if (const auto actor = slot->actor()) {
-        service_links_.opened(key, actor);
+        services_.opened(key, actor);
         return;
       }
     const auto root = node_.namespaces();
     if (!root) {
-      service_links_.failed(key, root_gone);
+      services_.failed(key, root_gone);
       return;
     }
     self_->request(root, rules_.request_timeout, api::open_service{{}, key})
         .then(
             [this, key](const api::service_opened& o) {
-              service_links_.opened(key, o.slot->actor());
+              cancel_request_timer(self_);
+              services_.replace_key({api::shared_key(o.slot)});
+              services_.opened(key, o.slot->actor());
             },
             [this, key](const caf::error& e) {
-              service_links_.failed(key, api::from_caf(e));
+              services_.failed(key, api::from_caf(e));
             });
   };
   return {.open = open,
           .wanted =
               [this](const service_key& key) {
-                const auto found = services_.find(key);
-                return found != services_.end() && found->second.needed();
+                return in_progress_.contains(services_.find_use(key));
               },
           .redo =
               [this](const service_key& key, const api::service_actor& actor) {
@@ -83,18 +87,21 @@ connection::service_links::hooks connection::service_hooks() {
 
 void connection::redo_service(const service_key& key,
                               const api::service_actor& actor) {
-  const auto& use = use_of(key);
+  const auto& use = services_.use_of(key);
   const auto again = [this, key](const caf::error& e) {
     const auto why = api::from_caf(e);
     spdlog::warn(
-        "connection {}: cannot restore its state in service {}@@{}: {}", id_,
-        key.group, key.service, why.message);
-    service_links_.redo_failed(key);
+        "connection {}: cannot restore its state in service {}@@{}: {}",
+        id_.view(), key.group, key.service, why.message);
+    services_.redo_failed(key);
   };
   // What it refuses comes back as `publish_refused`.
   if (!use.instances.empty())
-    caf::anon_send(actor,
-                   api::publish_instances{{}, id_, me().target, use.instances});
+    caf::anon_send(actor, api::publish_instances{
+                              {},
+                              id_,
+                              me().target,
+                              {use.instances.begin(), use.instances.end()}});
   if (use.subscribed)
     self_
         ->request(actor, rules_.request_timeout,
@@ -106,21 +113,13 @@ void connection::redo_service(const service_key& key,
             again);
 }
 
-void connection::tidy_service(const service_key& key) {
-  const auto found = services_.find(key);
-  if (found == services_.end() || found->second.needed())
-    return;
-  services_.erase(found);
-  service_links_.tidy(key);
-}
-
 // -- config groups ------------------------------------------------------------
 
 connection::group_links::hooks connection::group_hooks() {
   const auto open = [this](const config_key& group) {
     const auto root = node_.namespaces();
     if (!root) {
-      group_links_.failed(group, root_gone);
+      groups_.failed(group, root_gone);
       return;
     }
     self_
@@ -128,18 +127,13 @@ connection::group_links::hooks connection::group_hooks() {
                   api::open_config_group{{}, group.space, group.group})
         .then(
             [this, group](const api::config_group_actor& actor) {
-              group_links_.opened(group, actor);
+              groups_.opened(group, actor);
             },
             [this, group](const caf::error& e) {
-              group_links_.failed(group, api::from_caf(e));
+              groups_.failed(group, api::from_caf(e));
             });
   };
   return {.open = open,
-          .wanted =
-              [this](const config_key& group) {
-                const auto found = groups_.find(group);
-                return found != groups_.end() && found->second.needed();
-              },
           .redo =
               [this](const config_key& group,
                      const api::config_group_actor& actor) {
@@ -158,7 +152,7 @@ connection::group_links::hooks connection::group_hooks() {
 void connection::redo_group(const config_key& group,
                             const api::config_group_actor& actor) {
   std::vector<std::string> ids;
-  for (const auto& each : groups_[group].data_ids)
+  for (const auto& each : groups_.use_of(group).data_ids)
     ids.push_back(each.first);
   if (ids.empty())
     return;
@@ -167,20 +161,10 @@ void connection::redo_group(const config_key& group,
                 api::watch_configs{me(), std::move(ids)})
       .then(
           [this, group](const api::done&) {
-            for (const auto& [id, md5] : groups_[group].data_ids)
+            for (const auto& [id, md5] : groups_.use_of(group).data_ids)
               push_config({group.space, group.group, id});
           },
-          [this, group](const caf::error&) {
-            group_links_.redo_failed(group);
-          });
-}
-
-void connection::tidy_group(const config_key& group) {
-  const auto found = groups_.find(group);
-  if (found == groups_.end() || found->second.needed())
-    return;
-  groups_.erase(found);
-  group_links_.tidy(group);
+          [this, group](const caf::error&) { groups_.redo_failed(group); });
 }
 
 // -- namespaces ---------------------------------------------------------------
@@ -238,15 +222,15 @@ void connection::redo_space(const std::string& space, const caf::actor& actor) {
 
 void connection::retry(const retry_link& m) {
   if (m.service)
-    service_links_.retry(*m.service);
+    services_.retry(*m.service);
   if (m.group)
-    group_links_.retry(*m.group);
+    groups_.retry(*m.group);
   if (m.space)
     space_links_.retry(*m.space);
 }
 
 void connection::on_down(const caf::down_msg& m) {
-  if (!service_links_.on_down(m.source) && !group_links_.on_down(m.source))
+  if (!services_.on_down(m.source) && !groups_.on_down(m.source))
     space_links_.on_down(m.source);
 }
 

@@ -72,20 +72,19 @@ bool connection::outlive_stream() {
     return true;
   }
   std::vector<service_key> kept;
-  for (auto& [key, use] : services_) {
+  services_.each([&kept](const service_key& key, service_use& use) {
     use.subscribed = nullptr;
     if (use.instances.empty())
-      continue;
+      return;
     use.subscribed = std::make_unique<subscription>();
-    kept.push_back(*key.key);
-  }
+    kept.push_back(key);
+  });
   if (!may_be_elsewhere() || kept.empty())
     return false;
   outlived_ = true;
-  self_->delayed_send(self_, moved_kept,
-                      connection_tick{++tick_generation_});
+  self_->delayed_send(self_, moved_kept, connection_tick{++tick_generation_});
   for (const auto& key : kept)
-    service_links_.with(
+    services_.with(
         key,
         [this](const api::service_actor& actor) {
           self_
@@ -102,23 +101,21 @@ bool connection::outlive_stream() {
 }
 
 void connection::seen_elsewhere(const naming::service_view& view) {
-  const auto found = services_.find(view.key);
-  if (found == services_.end() || found->second.instances.empty()
-      || !is_doubled(view, id_))
+  auto* const use = services_.find_use(view.key);
+  if (use == nullptr || use->instances.empty() || !is_doubled(view, id_))
     return;
-  found->second.instances.clear();
-  found->second.subscribed = nullptr;
-  service_links_.with(
+  use->instances = {};
+  use->subscribed = nullptr;
+  services_.with(
       view.key,
       [this](const api::service_actor& actor) {
         caf::anon_send(actor, api::retract_instances{{}, id_});
         caf::anon_send(actor, api::unwatch_service{me()});
       },
       [](const error&) {});
-  tidy_service(view.key);
-  if (std::ranges::none_of(services_, [](const auto& each) {
-        return !each.second.instances.empty();
-      }))
+  services_.tidy(view.key);
+  if (!services_.any_use(
+          [](const service_use& each) { return !each.instances.empty(); }))
     self_->quit();
 }
 

@@ -17,11 +17,14 @@
 namespace muster::runtime {
 
 /// The actors a connection leans on, by what they serve. Work for one whose
-/// handle is not known yet waits, in order, until it is opened; one that dies is
-/// opened anew as long as something is wanted of it, and told all of that first.
+/// handle is not known yet waits, in order, until it is opened; one that dies
+/// is opened anew as long as something is wanted of it, and told all of that
+/// first.
 ///
-/// Owned by one actor. `Stored` is how keys are kept, and converts to `Key`.
-template <class Key, class Handle, class Stored = Key,
+/// Owned by one actor. `Use` is what the owner keeps for each key; its `needed`
+/// says whether something is to be redone after a loss. `Stored` is how keys
+/// are kept, and converts to `Key`.
+template <class Key, class Handle, class Use, class Stored = Key,
           class Hash = cached_key_hash, class Equal = key_equal>
 class links {
 public:
@@ -29,8 +32,8 @@ public:
   struct hooks {
     /// Finds the actor; calls `opened` or `failed`, now or later.
     std::function<void(const Key&)> open;
-    /// Whether something is to be redone after a loss.
-    std::function<bool(const Key&)> wanted;
+    /// Optional. Whether something is needed that the `Use` does not show.
+    std::function<bool(const Key&)> wanted = {};
     /// Tells a new actor what the old one knew.
     std::function<void(const Key&, const Handle&)> redo;
     /// Calls `retry` after a while.
@@ -44,25 +47,67 @@ public:
   links(caf::local_actor* self, hooks h) : self_(self), hooks_(std::move(h)) {}
   links(const links&) = delete;
   ~links() {
-    for (const auto& [address, key] : by_address_)
-      self_->demonitor(address);
+    for (const auto& [key, l] : links_)
+      if (l.actor)
+        self_->demonitor(l.actor.address());
   }
 
   /// Leaves the monitors in place, because their targets are about to end too.
-  void abandon() { by_address_.clear(); }
+  void abandon() { links_.clear(); }
 
-  /// Returns null if the actor is not known yet.
-  Handle find(const Key& key) const {
+  bool empty() const noexcept { return links_.empty(); }
+  std::size_t size() const noexcept { return links_.size(); }
+
+  /// Returns null if there is none. A use stays in place until it is tidied.
+  Use* find_use(const Key& key) {
     const auto found = links_.find(key);
-    return found == links_.end() ? Handle{} : found->second.actor;
+    return found == links_.end() ? nullptr : &found->second.use;
+  }
+  const Use* find_use(const Key& key) const {
+    const auto found = links_.find(key);
+    return found == links_.end() ? nullptr : &found->second.use;
+  }
+  /// Creates it if necessary.
+  Use& use_of(const Key& key) { return entry_of(key)->second.use; }
+
+  /// Returns nulls if the actor is not known yet.
+  std::pair<Handle, Use*> find_open(const Key& key) {
+    const auto found = links_.find(key);
+    if (found == links_.end() || !found->second.actor)
+      return {};
+    return {found->second.actor, &found->second.use};
+  }
+
+  /// Calls `visit(key, use)`, which must not add or tidy any.
+  template <class Visit>
+  void each(const Visit& visit) {
+    for (auto& [key, l] : links_)
+      visit(static_cast<const Key&>(key), l.use);
+  }
+  template <class Visit>
+  void each(const Visit& visit) const {
+    for (const auto& [key, l] : links_)
+      visit(static_cast<const Key&>(key), l.use);
+  }
+
+  template <class Predicate>
+  bool any_use(const Predicate& fits) const {
+    return std::ranges::any_of(
+        links_, [&](const auto& each) { return fits(each.second.use); });
+  }
+
+  /// Replaces the stored key by this equal one.
+  void replace_key(Stored key) {
+    if (auto entry = links_.extract(key)) {
+      entry.key() = std::move(key);
+      links_.insert(std::move(entry));
+    }
   }
 
   /// Runs `job` with the actor of `key`, or `fail` if that cannot be had.
   template <class Work, class Failure>
   void with(const Key& key, Work job, Failure fail) {
-    auto found = links_.find(key);
-    if (found == links_.end())
-      found = links_.try_emplace(hooks_.store(key)).first;
+    const auto found = entry_of(key);
     auto& l = found->second;
     if (l.actor) {
       // A copy: what the job does may end this link.
@@ -84,9 +129,13 @@ public:
     if (found == links_.end())
       return;
     auto& l = found->second;
-    l.actor = actor;
-    if (by_address_.insert_or_assign(actor.address(), found->first).second)
+    if (l.actor != actor) {
+      release(l);
+      l.actor = actor;
       self_->monitor(actor.address());
+      if (by_address_)
+        by_address_->insert_or_assign(actor.address(), found->first);
+    }
     auto waiting = std::exchange(l.search().waiting, {});
     l.search().opening = false;
     if (std::exchange(l.search().lost, false))
@@ -100,33 +149,31 @@ public:
 
   void failed(const Key& key, const error& e) {
     const auto found = links_.find(key);
-    if (found == links_.end())
+    if (found == links_.end() || found->second.actor)
       return;
     auto& l = found->second;
+    // It is still opening meanwhile, so that `tidy` leaves the link in place.
+    while (!l.search().waiting.empty())
+      for (auto& w : std::exchange(l.search().waiting, {}))
+        w.fail(e);
     l.search().opening = false;
-    for (auto& w : std::exchange(l.search().waiting, {}))
-      w.fail(e);
-    if (hooks_.wanted(key))
-      retry_later(key, l);
-    else
-      links_.erase(found);
+    after_loss(key);
   }
 
   /// A down message came; false if it was about nobody of here.
   bool on_down(const caf::actor_addr& address) {
-    const auto known = by_address_.find(address);
-    if (known == by_address_.end())
+    if (!by_address_) {
+      by_address_ = std::make_unique<address_index>();
+      for (const auto& [key, l] : links_)
+        if (l.actor)
+          by_address_->emplace(l.actor.address(), key);
+    }
+    const auto known = by_address_->extract(address);
+    if (!known)
       return false;
-    const Key key = known->second;
-    by_address_.erase(known);
-    const auto found = links_.find(key);
-    if (found == links_.end() || found->second.actor.address() != address)
-      return true;
-    found->second.actor = Handle{};
-    if (hooks_.wanted(key))
-      retry_later(key, found->second);
-    else
-      links_.erase(found);
+    const Key& key = known.mapped();
+    links_.find(key)->second.actor = Handle{};
+    after_loss(key);
     return true;
   }
 
@@ -135,9 +182,8 @@ public:
     const auto found = links_.find(key);
     if (found == links_.end() || !found->second.actor)
       return;
-    const auto address = found->second.actor.address();
-    self_->demonitor(address);
-    on_down(address);
+    release(found->second);
+    after_loss(key);
   }
 
   void retry(const Key& key) {
@@ -149,11 +195,12 @@ public:
   /// Lets go of an actor nothing is wanted of any more.
   void tidy(const Key& key) {
     const auto found = links_.find(key);
-    if (found == links_.end() || !found->second.actor || hooks_.wanted(key))
+    if (found == links_.end() || is_wanted(key, found->second))
       return;
-    const auto address = found->second.actor.address();
-    by_address_.erase(address);
-    self_->demonitor(address);
+    auto& l = found->second;
+    if (!l.actor && l.searching && l.searching->opening)
+      return;
+    release(l);
     links_.erase(found);
   }
 
@@ -173,6 +220,7 @@ private:
     Handle actor;
     /// Null for the usual link, whose first actor is still running.
     std::unique_ptr<search_state> searching;
+    [[no_unique_address]] Use use;
 
     search_state& search() {
       if (!searching)
@@ -180,6 +228,36 @@ private:
       return *searching;
     }
   };
+
+  using link_map = std::unordered_map<Stored, link, Hash, Equal>;
+  using address_index = std::unordered_map<caf::actor_addr, Stored>;
+
+  typename link_map::iterator entry_of(const Key& key) {
+    const auto found = links_.find(key);
+    return found != links_.end() ? found
+                                 : links_.try_emplace(hooks_.store(key)).first;
+  }
+
+  bool is_wanted(const Key& key, const link& l) const {
+    return l.use.needed() || (hooks_.wanted && hooks_.wanted(key));
+  }
+
+  void release(link& l) {
+    if (!l.actor)
+      return;
+    if (by_address_)
+      by_address_->erase(l.actor.address());
+    self_->demonitor(l.actor.address());
+    l.actor = Handle{};
+  }
+
+  void after_loss(const Key& key) {
+    const auto found = links_.find(key);
+    if (is_wanted(key, found->second))
+      retry_later(key, found->second);
+    else
+      links_.erase(found);
+  }
 
   void open(const Key& key, link& l) {
     if (std::exchange(l.search().opening, true))
@@ -198,9 +276,9 @@ private:
 
   caf::local_actor* self_;
   hooks hooks_;
-  std::unordered_map<Stored, link, Hash, Equal> links_;
-  /// The actors that are monitored.
-  std::unordered_map<caf::actor_addr, Stored> by_address_;
+  link_map links_;
+  /// The monitored actors. They rarely die, so the first death builds this.
+  std::unique_ptr<address_index> by_address_;
 };
 
 } // namespace muster::runtime

@@ -1,5 +1,6 @@
 #include "actors/runtime/naming/namespace.hpp"
 
+#include <functional>
 #include <map>
 #include <unordered_map>
 #include <utility>
@@ -12,6 +13,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/core/base/backoff.hpp"
+#include "actors/core/base/invariant.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/base/fan_out.hpp"
@@ -72,7 +74,9 @@ private:
     bool present = false;
     std::vector<reply> opening;
   };
-  using service_map = std::map<service_key, service_child>;
+  /// The keys are those of the children's slots.
+  using service_map = std::map<std::reference_wrapper<const service_key>,
+                               service_child, std::less<service_key>>;
 
   void handle(const api::open_service& m, reply to);
   void handle(const api::open_config_group& m, reply to);
@@ -184,6 +188,7 @@ void name_space::check_ready() {
 name_space::service_child&
 name_space::add(std::shared_ptr<api::service_slot> slot) {
   auto& child = services_[slot->key()];
+  MUSTER_INVARIANT(!child.slot, "a service is added once");
   child.slot = std::move(slot);
   child.actor = child.slot->actor();
   if (child.actor) {
@@ -306,11 +311,11 @@ caf::result<api::done> name_space::retire(const retire_service& m) {
 
 void name_space::handle(const api::list_services& m, reply to) {
   api::service_page page;
-  auto it = m.group.empty() ? services_.begin()
-                            : services_.lower_bound({space_, m.group, {}});
+  const service_key first{space_, m.group, {}};
+  auto it = services_.lower_bound(first);
   for (; it != services_.end(); ++it) {
     const auto& [key, child] = *it;
-    if (!m.group.empty() && key.group != m.group)
+    if (!m.group.empty() && key.get().group != m.group)
       break;
     if (child.slot->view()->kind_fixed)
       page.services.push_back(child.slot);

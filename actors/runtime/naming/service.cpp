@@ -1,225 +1,32 @@
 #include "actors/runtime/naming/service.hpp"
 
 #include <algorithm>
-#include <unordered_map>
 #include <utility>
 #include <variant>
-#include <vector>
 
 #include <caf/actor_system.hpp>
-#include <caf/stateful_actor.hpp>
-#include <caf/typed_event_based_actor.hpp>
 
 #include "actors/api/naming_pauses.hpp"
-#include "actors/core/base/backoff.hpp"
-#include "actors/core/naming/change_rules.hpp"
-#include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/base/key_text.hpp"
-#include "actors/runtime/base/monitors.hpp"
-#include "actors/runtime/catalog/catalog_manager.hpp"
-#include "actors/runtime/naming/distro.hpp"
+#include "actors/runtime/base/shared_behavior.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
-#include "actors/runtime/naming/owed_answer.hpp"
-#include "actors/runtime/naming/service_steps.hpp"
-#include "actors/runtime/naming/service_watchers.hpp"
-#include "actors/runtime/naming/shared_id.hpp"
+#include "actors/runtime/naming/service_actor.hpp"
 #include "actors/runtime/watch/memory_events.hpp"
 #include "actors/scheduler/scheduler.hpp"
-#include "actors/trace/commands.hpp"
 
 namespace muster::runtime {
-
-namespace {
-
-using impl_actor = api::service_actor::extend<
-    caf::replies_to<distro_orders>::with<api::done>, caf::reacts_to<flush_view>,
-    caf::reacts_to<service_tick>, caf::reacts_to<push_view>,
-    caf::reacts_to<push_more>, caf::reacts_to<reload_stored>,
-    caf::reacts_to<retired_long_enough>, caf::reacts_to<catalog_changed>>;
 
 /// Ticks closer together than this are merged into one.
 constexpr milliseconds service_tick_min{500};
 
-class service {
-public:
-  static constexpr const char* actor_name = "service";
-
-  service(impl_actor::pointer self, service_parts parts);
-  ~service();
-
-  template <class Answer, class M>
-  caf::result<Answer> accept(const M& m) {
-    // Without other messages to merge, the view need not wait for its turn.
-    const bool flushes = !flush_sent_ && self_->mailbox().empty();
-    flush_sent_ = flush_sent_ || flushes;
-    take<Answer>(m, reply{self_});
-    if (flushes && core_.dirty() && loaded_)
-      flush();
-    else if (flushes)
-      flush_sent_ = false;
-    return caf::delegated<Answer>{};
-  }
-
-  void on_event(const model::event& e);
-  void on_catalog(const catalog_changed& m);
-  void on_down(const caf::down_msg& m);
-  void flush();
-  void tick(const service_tick& m);
-  void arm_push();
-  void push();
-  void push_more_now();
-  void load();
-  void reload() {
-    loading_ = false;
-    load();
-  }
-  std::size_t watchers() const { return watchers_.size(); }
-
-private:
-  struct shown_later {
-    model::outcome outcome;
-    reply to;
-  };
-
-  /// Takes a request: now, or later, or not at all because this service has
-  /// been forgotten and has a successor.
-  template <class Answer, class M>
-  void take(const M& m, reply to) {
-    if (retired_)
-      pass_on<Answer>(m, share(std::move(to)));
-    else if (!must_wait(m))
-      handle_traced(m, std::move(to));
-    else
-      waiting_.push_back([this, m, owed = share(std::move(to))] {
-        take<Answer>(m, std::move(*owed));
-      });
-  }
-
-  template <class M>
-  void handle_traced(const M& m, reply to) {
-    trace::span traced;
-    if constexpr (std::is_same_v<M, distro_orders>)
-      traced = {m.trace, "distro apply"};
-    else if constexpr (requires { m.here; })
-      traced = {m.meta.trace, "update instances"};
-    handle(m, std::move(to));
-    if (traced && core_.dirty())
-      view_cause_ = traced.context();
-    // A trace that came from other nodes would go round among them.
-    if (traced && core_.dirty() && !std::is_same_v<M, distro_orders>)
-      own_cause_ = traced.context();
-  }
-  void handle(const api::publish_instances& m, reply to);
-  void handle(const api::retract_instances& m, reply to);
-  void handle(const api::beat_instance& m, reply to);
-  void handle(const api::change_service& m, reply to);
-  void handle(const distro_orders& m, reply to);
-  void handle(const api::watch_service& m, reply to);
-  void handle(const api::unwatch_service& m, reply to);
-
-  /// Before what is stored is known, and while it is being forgotten, nobody is
-  /// served; and whoever registers waits while a change that may fix the other
-  /// kind is in progress.
-  template <class M>
-  bool must_wait(const M&) const {
-    constexpr bool registers = std::is_same_v<M, api::publish_instances>
-                               || std::is_same_v<M, api::beat_instance>;
-    const bool changing = fixing_ > 0 || !unshown_.empty();
-    return !loaded_ || asked_to_retire_
-           || (registers && changing && !core_.kind_fixed());
-  }
-
-  template <class Answer, class M>
-  void pass_on(const M& m, owed_reply to);
-
-  /// The node that is to do this, if it is another one.
-  template <class M>
-  std::optional<node_id> elsewhere(const M& m) const;
-  template <class Answer, class M>
-  void call(node_id node, M m, distro::client_call call, reply to);
-  void tell_others();
-
-  /// The answer goes out with the next view, or at once if there is none due.
-  template <class T>
-  void answer_shown(reply to, T value, bool awaits_catalog = true) {
-    owed_answer owed{std::move(to), std::move(value), awaits_catalog};
-    if (core_.dirty())
-      owed_.push_back(std::move(owed));
-    else
-      deliver_when_visible(parts_.node, core_.key(), std::move(owed));
-    changed();
-  }
-
-  void changed();
-  void schedule();
-  void stored(const api::service_state& state);
-  bool follows_events() const;
-  void load_failed(const error& e);
-  void propose(naming::command_ptr command, std::size_t& in_progress, reply to);
-  void proposed(const model::outcome& outcome, reply& to);
-  void run_waiting();
-  void tell_presence();
-  void await_clients();
-  void tidy(steady_time now);
-  void ask_to_retire();
-  void retire();
-  steady_time now() const { return parts_.node.serving.now(); }
-
-  impl_actor::pointer self_;
-  service_parts parts_;
-  const naming_settings& rules_;
-  distro_share* const share_; ///< null on a node that stands alone
-  /// It began before the node served, with clients of the process before.
-  bool early_;
-  naming::service_core core_;
-  monitors monitored_;
-  /// Client ids by the connection that published, which is monitored.
-  std::unordered_map<caf::actor_addr, shared_id> owners_;
-  service_watchers watchers_;
-  /// The last sampled request behind the next view, and behind the next push.
-  trace_context view_cause_, push_cause_;
-  trace_context own_cause_; ///< behind what other nodes are told next
-
-  /// Answers that go out with the next view.
-  std::vector<owed_answer> owed_;
-  std::vector<deferred_ptr> until_shown_;
-  bool flush_sent_ = false;
-  bool push_armed_ = false;
-  /// What the parent was told about hosts.
-  std::optional<bool> present_;
-
-  /// What is stored: read as a whole at `read_index_`, followed by events up to
-  /// `loaded_index_`, and to be read again if `wanted_index_` is later.
-  bool loaded_ = false;
-  bool loading_ = false;
-  log_index read_index_;
-  log_index loaded_index_;
-  log_index wanted_index_;
-  /// The state worker. If it has ended, some of its events may be missing.
-  caf::actor_addr read_from_;
-  std::shared_ptr<const catalog::service> in_catalog_;
-  backoff reload_delay_;
-  std::vector<shown_later> unshown_;
-  std::vector<std::function<void()>> waiting_;
-  /// Changes in progress: those that may fix the kind, those of `tidy`, others.
-  std::size_t fixing_ = 0;
-  std::size_t tidying_ = 0;
-  std::size_t others_ = 0;
-
-  std::uint64_t tick_generation_ = 0;
-  std::optional<steady_time> tick_at_;
-  bool asked_to_retire_ = false;
-  bool retired_ = false;
-};
-
-service::service(impl_actor::pointer self, service_parts parts)
+service::service(service_impl::pointer self, service_parts parts)
     : self_(self), parts_(std::move(parts)), rules_(parts_.node.naming),
       share_(parts_.node.distro),
-      early_(!share_ && parts_.node.shown
-             && parts_.node.shown->open_since() == shown_services::not_yet),
-      core_(parts_.slot->key(), rules_.service, now(),
+      core_(api::shared_key(parts_.slot), rules_.service, now(),
             share_ ? &share_->sharing : nullptr),
-      monitored_(self), watchers_(rules_) {
+      monitored_(self), watchers_(rules_),
+      early_(!share_ && parts_.node.shown
+             && parts_.node.shown->open_since() == shown_services::not_yet) {
   core_.take_over(*parts_.slot->view(), now());
   load();
 }
@@ -253,12 +60,9 @@ void service::handle(const api::publish_instances& m, reply to) {
     to.fail(ok.error());
     return;
   }
-  if (m.owner && !owners_.contains(m.owner.address())) {
-    owners_.emplace(m.owner.address(),
-                    share_id(m.owner.address().id(), m.client_id));
+  if (m.owner && owners_.add(m.owner.address(), m.client_id))
     self_->monitor(m.owner);
-  }
-  spdlog::debug("client {} has {} instances in {}", m.client_id,
+  spdlog::debug("client {} has {} instances in {}", m.client_id.view(),
                 m.instances.size(), core_.key());
   answer_shown(std::move(to), api::done{});
 }
@@ -299,7 +103,9 @@ void service::handle(const api::change_service& m, reply to) {
     return;
   }
   auto command = std::get<naming::command_ptr>(std::move(next));
-  auto& in_progress = naming::fixes_kind(*command) ? fixing_ : others_;
+  auto& counts = pending_.edit();
+  auto& in_progress =
+      naming::fixes_kind(*command) ? counts.fixing : counts.others;
   propose(trace::with_context(std::move(command), m.meta.trace), in_progress,
           std::move(to));
 }
@@ -328,13 +134,11 @@ void service::on_down(const caf::down_msg& m) {
     self_->quit(); // the node stops: nobody needs this any more
     return;
   }
-  if (const auto owner = owners_.find(m.source); owner != owners_.end()) {
-    // When this node stops, its clients connect to others or to its next
-    // process: it is not said that they ended.
-    if (m.reason != caf::exit_reason::user_shutdown)
-      core_.disconnect(*owner->second, now());
-    owners_.erase(owner);
-  }
+  // When this node stops, its clients connect to others or to its next process:
+  // it is not said that they ended.
+  if (const auto client_id = owners_.take(m.source);
+      client_id && m.reason != caf::exit_reason::user_shutdown)
+    core_.disconnect(*client_id, now());
   if (const auto target = caf::actor_cast<caf::actor>(m.source))
     watchers_.drop(target);
   core_.set_watched(!watchers_.empty(), now());
@@ -358,17 +162,21 @@ void service::flush() {
     parts_.slot->publish(core_.publish_view(parts_.node.time.wall()));
     if (parts_.node.shown)
       parts_.node.shown->changed(parts_.slot);
-    announce_view(parts_.node, core_.key(), view_cause_);
+    announce_view(parts_.node, core_.key(), causes_->view);
     tell_others();
     watchers_.outdate();
     arm_push();
-    if (!watchers_.empty() && view_cause_.is_sampled())
-      push_cause_ = view_cause_;
+    if (!watchers_.empty() && causes_->view.is_sampled())
+      causes_.edit().push = causes_->view;
   }
-  view_cause_ = own_cause_ = {};
+  if (causes_->push.is_sampled())
+    causes_.edit() = {{}, causes_->push, {}};
+  else
+    causes_.reset();
   for (auto& owed : std::exchange(owed_, {}))
     deliver_when_visible(parts_.node, core_.key(), std::move(owed));
-  until_shown_.clear();
+  if (!pending_->until_shown.empty())
+    pending_.edit().until_shown.clear();
   tell_presence();
   schedule();
 }
@@ -396,8 +204,10 @@ void service::push() {
   }
   push_armed_ = false;
   api::service_fired event{{}, parts_.slot->view()};
-  event.traced = trace::push_span(std::exchange(push_cause_, {}),
-                                  "push service", watchers_.size());
+  event.traced =
+      trace::push_span(causes_->push, "push service", watchers_.size());
+  if (causes_.is_allocated())
+    causes_.edit().push = {};
   if (watchers_.push(std::move(event), parts_.node.time.steady()))
     push_more_now();
 }
@@ -489,161 +299,13 @@ void service::tell_others() {
   auto changes = core_.take_changes();
   const auto distro = share_->actor();
   if (!changes.empty() && distro)
-    self_->send(distro, publications_changed{std::move(changes), own_cause_});
-}
-
-// -- what is stored -----------------------------------------------------------
-
-/// Whether the core has every change before the next event.
-bool service::follows_events() const {
-  if (!loaded_ || loading_)
-    return false;
-  const auto tables = parts_.node.tables(meta_partition);
-  return tables && tables.address() == read_from_;
-}
-
-void service::on_catalog(const catalog_changed& m) {
-  if (retired_)
-    return open_successor(parts_.node, core_.key());
-  if (!loaded_)
-    return;
-  follow_catalog(parts_.node, in_catalog_, core_);
-  if (core_.dirty() && m.cause.is_sampled())
-    view_cause_ = m.cause;
-  if (core_.dirty() && m.until_shown)
-    until_shown_.push_back(m.until_shown);
-  changed();
-}
-
-void service::on_event(const model::event& e) {
-  if (retired_)
-    return open_successor(parts_.node, core_.key());
-  if (e.index <= read_index_)
-    return;
-  if (e.trace.is_sampled())
-    view_cause_ = e.trace;
-  if (const auto* change = std::get_if<model::service_changed>(&e.what);
-      change && change->delta && follows_events()) {
-    core_.change_stored(to_stored(*change->delta), now());
-    loaded_index_ = e.index;
-    changed();
-    return;
-  }
-  wanted_index_ = std::max(wanted_index_, e.index);
-  load();
-}
-
-void service::load() {
-  if (loading_)
-    return;
-  loading_ = true;
-  reload_delay_.started(now());
-  const auto tables = parts_.node.tables(meta_partition);
-  if (!tables) {
-    load_failed({errc::unavailable, "the storage worker is restarting"});
-    return;
-  }
-  // The first read can be earlier than the moment from which events get here.
-  if (loaded_)
-    read_from_ = tables.address();
-  self_
-      ->request(tables, rules_.request_timeout,
-                api::load_service{{}, parts_.slot->key()})
-      .then([this](const api::service_state& s) { stored(s); },
-            [this](const caf::error& e) { load_failed(api::from_caf(e)); });
-}
-
-void service::stored(const api::service_state& state) {
-  loading_ = false;
-  reload_delay_ = {};
-  read_index_ = std::max(read_index_, state.index);
-  loaded_index_ = std::max(loaded_index_, state.index);
-  core_.load(to_stored(state), now());
-  follow_catalog(parts_.node, in_catalog_, core_);
-  std::erase_if(unshown_, [this](shown_later& s) {
-    if (s.outcome.index > read_index_)
-      return false;
-    owed_.push_back({std::move(s.to), std::move(s.outcome)});
-    return true;
-  });
-  if (!loaded_) {
-    // The first view, before anybody may ask for it.
-    loaded_ = true;
-    flush();
-    self_->send(parts_.parent, service_up{parts_.slot});
-  }
-  run_waiting();
-  changed();
-  if (read_index_ < wanted_index_)
-    load();
-}
-
-void service::load_failed(const error& e) {
-  const auto wait = std::max(reload_delay_.died(now()), backoff::first);
-  spdlog::warn("cannot read the stored data of service {}@@{}: {}; retrying "
-               "in {} ms",
-               parts_.slot->key().group, parts_.slot->key().service, e.message,
-               wait.count());
-  for (auto& s : std::exchange(unshown_, {}))
-    s.to.fail({errc::unknown, "the change was saved but is not visible yet"});
-  self_->delayed_send(self_, wait, reload_stored{});
-}
-
-void service::propose(naming::command_ptr command, std::size_t& in_progress,
-                      reply to) {
-  const auto replica = parts_.node.replica(meta_partition);
-  if (!replica) {
-    to.fail({errc::unavailable, "partition 0 is restarting"});
-    return;
-  }
-  ++in_progress;
-  const auto settled = [this, &in_progress] {
-    --in_progress;
-    run_waiting();
-  };
-  const bool removes =
-      command->has_instance_remove() || command->has_override_remove();
-  auto owed = share(std::move(to));
-  self_
-      ->request(replica, rules_.request_timeout,
-                api::propose{{}, std::move(command)})
-      .then(
-          [this, owed, settled, removes](const model::outcome& outcome) {
-            // Removing what is not there has no event to wait for.
-            if (removes && !outcome.existed && follows_events())
-              answer_shown(std::move(*owed), outcome);
-            else
-              proposed(outcome, *owed);
-            settled();
-          },
-          [owed, settled](const caf::error& e) {
-            // Without an answer it may have happened; "unavailable" from the
-            // replica itself says that it did not.
-            const bool silent = e == caf::sec::request_timeout
-                                || e == caf::sec::request_receiver_down;
-            if (silent)
-              owed->fail(
-                  {errc::unknown, "partition 0 did not respond in time"});
-            else
-              owed->fail(api::from_caf(e));
-            settled();
-          });
-}
-
-void service::proposed(const model::outcome& outcome, reply& to) {
-  if (outcome.code != errc::ok
-      || (outcome.index <= loaded_index_ && wanted_index_ <= read_index_)) {
-    answer_shown(std::move(to), outcome);
-    return;
-  }
-  wanted_index_ = std::max(wanted_index_, outcome.index);
-  unshown_.push_back({outcome, std::move(to)});
-  load();
+    self_->send(distro, publications_changed{std::move(changes), causes_->own});
 }
 
 void service::run_waiting() {
-  for (auto& run : std::exchange(waiting_, {}))
-    run();
+  if (pending_.is_allocated())
+    for (auto& run : std::exchange(pending_.edit().waiting, {}))
+      run();
 }
 
 // -- time ---------------------------------------------------------------------
@@ -655,8 +317,12 @@ void service::schedule() {
   // What is overdue must not put off the tick that is on its way: each beat
   // comes here.
   const auto at = now();
-  const auto wait = std::max(*due - at, service_tick_min);
-  if (tick_at_ && *tick_at_ <= at + wait)
+  // A new service is idle until its first registration, which is about to come.
+  // Its first timer is short, or it would take memory for a minute.
+  const auto wait = tick_generation_ == 0
+                        ? service_tick_min
+                        : std::max(*due - at, service_tick_min);
+  if (tick_at_ <= at + wait)
     return;
   tick_at_ = at + wait;
   self_->delayed_send(self_, wait, service_tick{++tick_generation_});
@@ -665,7 +331,7 @@ void service::schedule() {
 void service::tick(const service_tick& m) {
   if (m.generation != tick_generation_)
     return;
-  tick_at_.reset();
+  tick_at_ = steady_time::max();
   await_clients();
   core_.expire(now());
   tidy(now());
@@ -687,19 +353,19 @@ void service::await_clients() {
 /// Removes what nobody needs: overrides of instances that went, the record that
 /// a persistent instance left behind, and in the end the service itself.
 void service::tidy(steady_time at) {
-  if (!loaded_ || tidying_ > 0)
+  if (!loaded_ || pending_->tidying > 0)
     return;
   const auto& key = parts_.slot->key();
   const auto wall = parts_.node.time.wall();
   for (const auto& place : core_.stale_overrides(at))
-    propose(override_removal(key, place, wall), tidying_, {});
+    propose(override_removal(key, place, wall), pending_.edit().tidying, {});
   if (!core_.is_idle(at))
     return;
   if (!core_.has_record()) {
     ask_to_retire();
     return;
   }
-  propose(service_removal(key, wall), tidying_, {});
+  propose(service_removal(key, wall), pending_.edit().tidying, {});
 }
 
 void service::ask_to_retire() {
@@ -742,38 +408,45 @@ void service::pass_on(const M& m, owed_reply to) {
           fail_with(to));
 }
 
-impl_actor::behavior_type
-run_service(impl_actor::stateful_pointer<holder<service>> self,
+namespace {
+
+service_impl::behavior_type service_handlers() {
+  using api::done;
+  static constexpr auto s = &shared_behavior<service>::current;
+  return {
+      [](const api::publish_instances& m) { return s().accept<done>(m); },
+      [](const api::retract_instances& m) { return s().accept<done>(m); },
+      [](const api::beat_instance& m) {
+        return s().accept<api::beat_answer>(m);
+      },
+      [](const api::change_service& m) {
+        return s().accept<model::outcome>(m);
+      },
+      [](const distro_orders& m) { return s().accept<done>(m); },
+      [](const api::watch_service& m) {
+        return s().accept<naming::service_view_ptr>(m);
+      },
+      [](const api::unwatch_service& m) { return s().accept<done>(m); },
+      [](const api::count_watchers&) { return s().watchers(); },
+      [](const model::event& e) { s().on_event(e); },
+      [](const catalog_changed& m) { s().on_catalog(m); },
+      [](flush_view) { s().flush(); },
+      [](const service_tick& m) { s().tick(m); },
+      [](push_view) { s().push(); },
+      [](push_more) { s().push_more_now(); },
+      [](reload_stored) { s().reload(); },
+      [](retired_long_enough) { s().quit(); },
+  };
+}
+
+service_impl::behavior_type
+run_service(service_impl::stateful_pointer<holder<service>> self,
             const service_parts& parts) {
   auto& s = self->state.it.emplace(self, parts);
   scheduling::add_trait(*self, scheduling::trait::runs_on_caller);
   drop_unexpected(self);
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
-  using api::done;
-  return {
-      [&s](const api::publish_instances& m) { return s.accept<done>(m); },
-      [&s](const api::retract_instances& m) { return s.accept<done>(m); },
-      [&s](const api::beat_instance& m) {
-        return s.accept<api::beat_answer>(m);
-      },
-      [&s](const api::change_service& m) {
-        return s.accept<model::outcome>(m);
-      },
-      [&s](const distro_orders& m) { return s.accept<done>(m); },
-      [&s](const api::watch_service& m) {
-        return s.accept<naming::service_view_ptr>(m);
-      },
-      [&s](const api::unwatch_service& m) { return s.accept<done>(m); },
-      [&s](const api::count_watchers&) { return s.watchers(); },
-      [&s](const model::event& e) { s.on_event(e); },
-      [&s](const catalog_changed& m) { s.on_catalog(m); },
-      [&s](flush_view) { s.flush(); },
-      [&s](const service_tick& m) { s.tick(m); },
-      [&s](push_view) { s.push(); },
-      [&s](push_more) { s.push_more_now(); },
-      [&s](reload_stored) { s.reload(); },
-      [self](retired_long_enough) { self->quit(); },
-  };
+  return shared_behavior<service>::of(s, service_handlers);
 }
 
 } // namespace

@@ -13,23 +13,21 @@ namespace muster::runtime {
 
 namespace {
 
-template <class Map>
-naming::metadata_map to_metadata(const Map& from) {
-  return {from.begin(), from.end()};
-}
+using naming::metadata_map;
 
 naming::service_definition to_definition(const pb::ServiceRecord& record) {
   naming::service_definition out;
   out.by_hand = record.by_hand();
   out.ephemeral = record.ephemeral();
   out.protect_threshold = record.protect_threshold();
-  out.metadata = to_metadata(record.metadata());
+  out.metadata = metadata_map::copy_of(record.metadata());
   out.selector = record.selector();
   for (const auto& [name, cluster] : record.clusters())
     out.clusters[name] = {.health_checker = cluster.health_checker(),
                           .check_port = cluster.check_port(),
                           .use_instance_port = cluster.use_instance_port(),
-                          .metadata = to_metadata(cluster.metadata())};
+                          .metadata =
+                              metadata_map::copy_of(cluster.metadata())};
   return out;
 }
 
@@ -42,10 +40,10 @@ naming::instance_ptr to_instance(const pb::InstanceRecord& record,
   out->healthy = record.healthy();
   out->enabled = record.enabled();
   out->ephemeral = ephemeral;
-  out->cluster = record.cluster();
-  out->instance_id = record.instance_id();
-  out->metadata = to_metadata(record.metadata());
-  out->app = record.app();
+  out->cluster = intern(record.cluster());
+  out->custom_id = record.instance_id();
+  out->metadata = metadata_map::copy_of(record.metadata());
+  out->app = intern(record.app());
   return out;
 }
 
@@ -61,7 +59,7 @@ naming::instance_override to_override(const pb::OverrideRecord& record) {
     out.weight = record.weight();
   if (record.has_enabled())
     out.enabled = record.enabled();
-  out.metadata = to_metadata(record.metadata());
+  out.metadata = metadata_map::copy_of(record.metadata());
   return out;
 }
 

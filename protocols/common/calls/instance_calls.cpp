@@ -34,7 +34,8 @@ result<void> check_not_remote(const api::node& node, const key_view& key,
   const auto home = metadata.find(naming::datacenter_key);
   return fail(errc::invalid_argument,
               "the instance is a copy from the datacenter "
-                  + (home != metadata.end() ? home->second : "that exports it")
+                  + std::string(home != metadata.end() ? home->second
+                                                       : "that exports it")
                   + "; change it there, or set the service's metadata "
                     "muster.federation=off here");
 }

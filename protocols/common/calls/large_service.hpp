@@ -34,9 +34,13 @@ bool is_large_list(const Rows& rows, const Measure& bytes_of,
 
 /// Returns false for null.
 inline bool is_large_service(const naming::service_view* view) {
-  const auto bytes_of = [](const naming::hosted_ptr& host) {
+  const auto bytes_of = [view](const naming::hosted_ptr& host) {
     const auto& one = *host->shown;
-    auto bytes = one.ip.size() + one.cluster.size() + one.instance_id.size();
+    // A default ID repeats the address, the cluster and the service's name.
+    auto bytes = one.ip.size() + one.cluster.size();
+    bytes += one.custom_id.empty()
+                 ? bytes + view->key.group.size() + view->key.service.size()
+                 : one.custom_id.size();
     for (const auto& [key, value] : one.metadata)
       bytes += key.size() + value.size();
     return bytes;

@@ -49,9 +49,7 @@ public:
   }
 
   std::string_view zone(std::size_t i) const override {
-    const auto& metadata = hosts_.instance(hosts_[shown_[i]]).metadata;
-    const auto found = metadata.find("zone");
-    return found != metadata.end() ? found->second : std::string_view();
+    return hosts_.instance(hosts_[shown_[i]]).metadata.get("zone");
   }
 
 private:

@@ -107,7 +107,11 @@ constexpr type describe_map() {
           [](const void* map, const std::string& key, visitor see) {
             const auto& entries = *static_cast<const V*>(map);
             const auto found = entries.find(key);
-            return found != entries.end() && see(&found->second);
+            if (found == entries.end())
+              return false;
+            // The iterator may return its entry by value.
+            const auto& entry = *found;
+            return see(&entry.second);
           }};
 }
 

@@ -64,7 +64,8 @@ collected collect(const sync_rules& rules, const naming::service_view& view) {
   for (const auto& host : view.hosts) {
     const auto& one = *host->shown;
     if (one.port == 0
-        || (host->is_synced() && host->client_id.starts_with(own_source)))
+        || (host->is_synced()
+            && host->client_id.view().starts_with(own_source)))
       continue;
     const auto ip = ip_address::parse(one.ip);
     if (const auto* why = why_refused(ip); why == nullptr) {
@@ -72,7 +73,7 @@ collected collect(const sync_rules& rules, const naming::service_view& view) {
       known =
           std::max(known, state{one.healthy, one.enabled && one.weight > 0});
     } else if (out.refused++ == 0) {
-      out.first_refusal = to_utf8(one.ip.substr(0, 100)) + ' ' + why;
+      out.first_refusal = to_utf8(one.ip.view().substr(0, 100)) + ' ' + why;
     }
   }
   return out;
@@ -85,7 +86,7 @@ json::object labels_for(const sync_rules& rules) {
 /// The port stays while instances come and go, unless metadata sets another.
 std::int64_t port_of(const naming::service_view& view, const collected& found,
                      const json::value* observed, export_plan& out) {
-  if (const auto given = label_of(view.definition.metadata, "k8s.port");
+  if (const auto given = view.definition.metadata.get("k8s.port");
       !given.empty()) {
     if (const auto port = parse_number<std::uint16_t>(given).value_or(0))
       return port;

@@ -240,7 +240,7 @@ awaitable<bool> put_address(const session& s, const entry& of,
                             const service_key& key, const object& wanted) {
   auto host = instance_at(wanted);
   host.ephemeral = false;
-  host.instance_id = make_instance_id(host, grouped_name(key));
+  host.custom_id = naming::id_of(host, key.view());
   co_await define_service(s, key);
   const auto before = common::view_of(s.by.node, key.view());
   const bool is_due = co_await is_still_pending(s, of);

@@ -1,6 +1,7 @@
 #include "protocols/nacos/codec/instance_json.hpp"
 
 #include <limits>
+#include <vector>
 
 #include "protocols/nacos/codec/heartbeat.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
@@ -71,7 +72,8 @@ bool read_port(const json_value& value, std::uint16_t& out) {
   return true;
 }
 
-bool read_text(const json_value& value, std::string& out) {
+template <class Text>
+bool read_text(const json_value& value, Text& out) {
   if (value.is_structure())
     return false;
   if (!value.is(json_kind::null))
@@ -97,7 +99,7 @@ bool read_member(std::string_view name, const json_value& value,
   if (name == "clusterName" || name == "cluster")
     return read_text(value, into.cluster);
   if (name == "instanceId")
-    return read_text(value, into.instance_id);
+    return read_text(value, into.custom_id);
   return name != "metadata" || put(to_texts(value), into.metadata);
 }
 
@@ -122,7 +124,14 @@ void write_instance(json_out& out, const naming::instance& instance,
     text += key;
     json_out(text).value(value);
   };
-  add(R"({"instanceId":)", instance.instance_id);
+  if (instance.custom_id.empty()) {
+    thread_local std::string id;
+    id.clear();
+    naming::append_id_prefix(id, instance);
+    add(R"({"instanceId":)", id.append(grouped));
+  } else {
+    add(R"({"instanceId":)", instance.custom_id);
+  }
   add(R"(,"ip":)", instance.ip);
   add(R"(,"port":)", instance.port);
   if (instance.weight == 1.0)
@@ -182,19 +191,18 @@ result<naming::metadata_map> parse_metadata(std::string_view text,
   // Java's split drops what is empty at the end.
   while (trimmed.ends_with(','))
     trimmed.remove_suffix(1);
-  naming::metadata_map map;
   if (trimmed.empty() || trimmed == "None" || trimmed == "null")
-    return map;
+    return naming::metadata_map{};
+  std::vector<naming::metadata_map::value_type> entries;
   for (auto rest = trimmed;;) {
     const auto comma = rest.find(',');
     const auto pair = rest.substr(0, comma);
     const auto sign = pair.find('=');
     if (sign == std::string_view::npos)
       return wrong();
-    map.insert_or_assign(std::string{pair.substr(0, sign)},
-                         std::string{pair.substr(sign + 1)});
+    entries.emplace_back(pair.substr(0, sign), pair.substr(sign + 1));
     if (comma == std::string_view::npos)
-      return map;
+      return naming::metadata_map::from(std::move(entries));
     rest.remove_prefix(comma + 1);
   }
 }
@@ -209,18 +217,6 @@ result<naming::instance> parse_instance(const json_value& object) {
   if (blank(instance.cluster))
     instance.cluster = default_cluster;
   return instance;
-}
-
-std::string make_instance_id(const naming::instance& instance,
-                             std::string_view grouped) {
-  std::string id = instance.ip;
-  id += '#';
-  id += std::to_string(instance.port);
-  id += '#';
-  id += instance.cluster;
-  id += '#';
-  id += grouped;
-  return id;
 }
 
 } // namespace muster::nacos

@@ -56,13 +56,9 @@ parse_metadata(std::string_view text,
 /// members are ignored, absent ones keep their defaults, the others are
 /// converted as json_fields.hpp says; the cluster may be called `clusterName` or
 /// `cluster`. A missing or blank cluster becomes `DEFAULT`. Not checked further
-/// (see names.hpp); `instance_id` stays empty if none was sent.
+/// (see names.hpp); `custom_id` stays empty if no ID was sent. There is no
+/// snowflake generator: `preserved.instance.id.generator` is only passed on.
 /// `invalid_argument` if a member cannot be converted.
 result<naming::instance> parse_instance(const common::json_value& object);
-
-/// `ip#port#cluster#group@@service`; the number of a snowflake generator is not
-/// offered: metadata `preserved.instance.id.generator` is only passed on.
-std::string make_instance_id(const naming::instance& instance,
-                             std::string_view grouped);
 
 } // namespace muster::nacos

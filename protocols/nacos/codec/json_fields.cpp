@@ -85,20 +85,21 @@ std::optional<double> to_real(const json_value& value) noexcept {
 
 std::optional<naming::metadata_map> to_texts(const json_value& value,
                                              null_members nulls) {
-  naming::metadata_map map;
   if (value.is(json_kind::null))
-    return map;
+    return naming::metadata_map{};
   if (!value.is(json_kind::object))
     return std::nullopt;
+  std::vector<naming::metadata_map::value_type> entries;
+  entries.reserve(value.members().size());
   for (const auto& [name, each] : value.members()) {
     if (each.is_structure())
       return std::nullopt;
     if (!each.is(json_kind::null))
-      map.insert_or_assign(std::string{name}, std::string{each.text()});
+      entries.emplace_back(name, each.text());
     else if (nulls == null_members::empty)
-      map.insert_or_assign(std::string{name}, std::string{});
+      entries.emplace_back(name, std::string_view{});
   }
-  return map;
+  return naming::metadata_map::from(std::move(entries));
 }
 
 } // namespace muster::nacos

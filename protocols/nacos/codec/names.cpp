@@ -151,7 +151,7 @@ std::optional<std::string> check_metadata(const naming::metadata_map& metadata,
 std::optional<std::string> check_instance(const naming::instance& instance) {
   if (auto fault = check_lengths({{"ip", instance.ip},
                                   {"clusterName", instance.cluster},
-                                  {"instanceId", instance.instance_id},
+                                  {"instanceId", instance.custom_id},
                                   {"app", instance.app}}))
     return fault;
   const auto times = heartbeat_times(instance.metadata);

@@ -362,7 +362,7 @@ reply service_zone::texts_of(const question& what,
     std::vector<std::string> texts;
     texts.reserve(metadata.size());
     for (const auto& [key, value] : metadata)
-      texts.push_back(key + "=" + value);
+      texts.push_back(std::string(key).append("=").append(value));
     if (texts.empty() || !given.insert(texts).second)
       continue;
     if (out.answers.size() == what.answers_max) {

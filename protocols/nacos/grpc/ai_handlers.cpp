@@ -81,7 +81,6 @@ awaitable<void> join(const ai_call& in, const service_key& key,
   for (auto& host : hosts) {
     if (auto wrong = check_metadata(host.metadata, in.r.rules))
       reject(fault::invalid, std::move(*wrong));
-    host.instance_id = make_instance_id(host, grouped_name(key));
     message.instances.push_back(
         std::make_shared<const naming::instance>(std::move(host)));
   }
@@ -168,7 +167,7 @@ awaitable<reply> join_or_leave_server(const ai_call& in) {
     reject(fault::not_found, "this MCP server has no service for endpoints");
   ai::require_service(in.s, action::write, *key, server.name());
   if (!version.empty())
-    hosts.front().metadata.emplace("_mcp_server_version", version);
+    hosts.front().metadata.set("_mcp_server_version", version);
   co_await join(in, *key, std::move(hosts));
   co_return in.answer("type", in.body.at("type"));
 }

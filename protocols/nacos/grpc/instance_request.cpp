@@ -69,12 +69,15 @@ read_instance(const request& r, const common::json_value& object,
   auto instance = std::make_shared<naming::instance>(std::move(*parsed));
   if (const auto fault = check_metadata(instance->metadata, r.rules))
     return std::unexpected(param_fault(r, *fault));
-  instance->app = r.wire.header("app");
+  instance->app = intern(r.wire.header("app"));
   if (const auto fault = check_instance(*instance))
     return std::unexpected(bad(r, code::invalid, *fault));
   instance->ephemeral = ephemeral;
-  if (instance->instance_id.empty())
-    instance->instance_id = make_instance_id(*instance, grouped_name(key));
+  // A stored record has its ID, and a record in memory derives the default one.
+  if (!ephemeral)
+    instance->custom_id = naming::id_of(*instance, key.view());
+  else if (naming::is_default_id(instance->custom_id, *instance, key.view()))
+    instance->custom_id = {};
   return instance;
 }
 

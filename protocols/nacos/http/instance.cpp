@@ -125,7 +125,7 @@ void write_detail(json_out& out, const naming::instance& shown,
       .member("clusterName", shown.cluster)
       .member("weight", shown.weight)
       .member("healthy", shown.healthy)
-      .member("instanceId", shown.instance_id)
+      .member("instanceId", naming::id_of(shown, key.view()))
       .key("metadata");
   write_metadata(out, shown.metadata);
   out.end();
@@ -173,18 +173,8 @@ std::string list_json(context& c, const key_view& key,
   return body;
 }
 
-/// A rendered list takes a fifth as much memory as its service. With very many
-/// services, that costs more than rendering the short ones for each request.
-bool is_worth_keeping(const context& c, const naming::service_view& view) {
-  constexpr std::size_t short_list_max = 16;
-  constexpr std::size_t many_services = 50'000;
-  return view.hosts.size() + view.remote.size() > short_list_max
-         || c.node.services().size() <= many_services
-         || common::is_large_service(&view);
-}
-
 /// The usual list, all clusters, is rendered once per view.
-response cached_list(const context& c, const naming::service_view& view) {
+response cached_list(const naming::service_view& view) {
   if (auto kept = view.rendered.find(slot::http_list))
     return http::reply(std::move(kept));
   constexpr std::size_t usual_bytes = 384; // of an instance
@@ -192,8 +182,6 @@ response cached_list(const context& c, const naming::service_view& view) {
   body.reserve((view.hosts.size() + 1) * usual_bytes);
   json_out out(body);
   write_service_info(out, view, {}, list_form_v1);
-  if (!is_worth_keeping(c, view))
-    return json_reply(std::move(body));
   return http::reply(view.rendered.keep(
       slot::http_list, http::render(json_reply(std::move(body)))));
 }
@@ -288,7 +276,7 @@ or_error<std::optional<naming::instance>> read_full_beat(const context& c) {
     return broken(instance.error().message);
   instance->ephemeral = true;
   instance->healthy = true;
-  instance->instance_id.clear();
+  instance->custom_id = {};
   checked_names names;
   names.cluster = instance->cluster;
   names.ip = instance->ip;
@@ -399,7 +387,7 @@ awaitable<response> instance_list_v1(context& c) {
   const bool is_usual = view && wanted.clusters.empty() && !wanted.healthy_only;
   const auto render_list = [&] {
     if (is_usual)
-      return cached_list(c, *view);
+      return cached_list(*view);
     return json_reply(list_json(c, *key, view.get(), wanted, list_form_v1));
   };
   if (common::is_large_service(view.get())

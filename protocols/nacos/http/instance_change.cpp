@@ -34,7 +34,7 @@ place_key owned(const instance_place& place) {
 void set_metadata(pb::OverrideRecord& out,
                   const naming::metadata_map& metadata) {
   for (const auto& [key, value] : metadata)
-    (*out.mutable_metadata())[key] = value;
+    (*out.mutable_metadata())[std::string(key)] = value;
 }
 
 awaitable<or_error<void>> lay_over(context& c, const service_key& key,

@@ -44,11 +44,11 @@ void add_by_space(metric_list& to, std::string_view name, std::string_view help,
 }
 
 std::string_view kind_of(const naming::hosted_instance& host) {
-  return host.is_synced()                    ? "synced"
-         : !host.is_own()                    ? "catalog"
-         : !host.shown->ephemeral            ? "persistent"
-         : host.client_id.ends_with("#true") ? "heartbeat"
-                                             : "connection";
+  return host.is_synced()                           ? "synced"
+         : !host.is_own()                           ? "catalog"
+         : !host.shown->ephemeral                   ? "persistent"
+         : host.client_id.view().ends_with("#true") ? "heartbeat"
+                                                    : "connection";
 }
 
 void add_services(metric_list& to, const service_views& views) {
@@ -118,9 +118,10 @@ void write_target(common::json_out& out, const service_key& key,
       {"__meta_serviceName", key.service},
       {"__meta_clusterName", one.cluster}};
   for (const auto& [name, value] : one.metadata)
-    labels.emplace(label_name(name), value);
-  const bool is_bare_v6 = one.ip.contains(':') && !one.ip.starts_with('[');
-  const auto host = is_bare_v6 ? '[' + one.ip + ']' : one.ip;
+    labels.emplace(label_name(std::string(name)), value);
+  const std::string ip = one.ip;
+  const bool is_bare_v6 = ip.contains(':') && !ip.starts_with('[');
+  const auto host = is_bare_v6 ? '[' + ip + ']' : ip;
   out.object().key("targets").array();
   out.value(host + ':' + std::to_string(one.port)).end();
   out.key("labels").object();

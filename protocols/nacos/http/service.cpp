@@ -83,7 +83,7 @@ or_error<pb::ServiceRecord> read_definition(const common::params& params,
       return refuse(metadata.error());
     record.mutable_metadata()->clear();
     for (const auto& [key, value] : *metadata)
-      (*record.mutable_metadata())[key] = value;
+      (*record.mutable_metadata())[std::string(key)] = value;
   }
   if (const auto text = params.find("selector")) {
     auto selector = read_selector(*text);
@@ -99,7 +99,7 @@ pb::ServiceRecord to_record(const naming::service_definition& definition) {
   record.set_ephemeral(definition.ephemeral);
   record.set_protect_threshold(definition.protect_threshold);
   for (const auto& [key, value] : definition.metadata)
-    (*record.mutable_metadata())[key] = value;
+    (*record.mutable_metadata())[std::string(key)] = value;
   record.set_selector(definition.selector);
   return record;
 }

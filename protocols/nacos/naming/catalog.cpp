@@ -225,7 +225,7 @@ void keep_wanted(host_list& all, const common::params& params) {
       const auto& one = *host->shown;
       const auto at = one.ip + ':' + std::to_string(one.port);
       return (!address.empty() && at != address)
-             || (!at.contains(search) && !one.cluster.contains(search));
+             || (!at.contains(search) && !one.cluster.view().contains(search));
     });
 }
 

@@ -14,7 +14,7 @@ namespace {
 
 std::string_view api_name_of(const naming::hosted_instance& host) {
   if (host.is_synced())
-    return std::string_view(host.client_id).substr(0, host.client_id.find('/'));
+    return host.client_id.view().substr(0, host.client_id.view().find('/'));
   return host.is_own() ? "nacos" : "consul";
 }
 

@@ -48,7 +48,7 @@ public:
       : metadata_(metadata), problems_(problems) {}
 
   std::string_view text(std::string_view key) const {
-    return common::trim(value_in(metadata_, key));
+    return common::trim(metadata_.get(key));
   }
 
   void ignore(std::string_view key, std::string_view expected) const {
@@ -264,7 +264,7 @@ cluster_options options_of(const naming::service_view& service,
   cluster_options out;
   out.policy = policy_in(in);
   const auto speaks_http2 = [](const endpoint& one) {
-    return is_http2_protocol(value_in(one.source->shown->metadata, "protocol"));
+    return is_http2_protocol(one.source->shown->metadata.get("protocol"));
   };
   if (is_http2_protocol(in.text("protocol")) || !in.text("gRPC_port").empty()
       || (!endpoints.empty() && std::ranges::all_of(endpoints, speaks_http2)))

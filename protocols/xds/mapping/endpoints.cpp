@@ -43,14 +43,13 @@ bool is_host_name(std::string_view text) {
 
 locality locality_of(const naming::instance& one,
                      const naming::metadata_map& of_service) {
-  std::array parts{value_in(one.metadata, "region"),
-                   value_in(one.metadata, "zone"),
-                   value_in(one.metadata, "subzone")};
+  std::array parts{one.metadata.get("region"), one.metadata.get("zone"),
+                   one.metadata.get("subzone")};
   if (std::ranges::all_of(parts, &std::string_view::empty)
       && one.cluster != default_cluster) {
     std::string_view rest = one.cluster;
-    parts[0] = rest.contains('/') ? take_until(rest, '/')
-                                  : value_in(of_service, "region");
+    parts[0] =
+        rest.contains('/') ? take_until(rest, '/') : of_service.get("region");
     parts[1] = take_until(rest, '/');
     parts[2] = rest;
   }
@@ -106,12 +105,6 @@ void add_metadata(const naming::metadata_map& from, wire::LbEndpoint& to) {
 
 } // namespace
 
-std::string_view value_in(const naming::metadata_map& metadata,
-                          std::string_view key) {
-  const auto found = metadata.find(key);
-  return found == metadata.end() ? std::string_view{} : found->second;
-}
-
 std::vector<endpoint> endpoints_of(const naming::service_view& service,
                                    std::vector<std::string>& problems) {
   const auto report = [&problems,
@@ -152,7 +145,7 @@ std::vector<endpoint> endpoints_of(const naming::service_view& service,
     const auto scaled =
         std::min(one.weight, instance_weight_max) * weight_scale;
     made.weight = std::max(static_cast<std::uint32_t>(std::lround(scaled)), 1U);
-    if (const auto text = value_in(one.metadata, "priority"); !text.empty()) {
+    if (const auto text = one.metadata.get("priority"); !text.empty()) {
       const auto priority = parse_number<std::uint32_t>(text);
       if (!priority)
         report(one, "has a priority that is not a whole number");
@@ -160,7 +153,7 @@ std::vector<endpoint> endpoints_of(const naming::service_view& service,
     }
     made.place = locality_of(one, service.definition.metadata);
     if (host->is_remote()) {
-      made.place.region = value_in(one.metadata, naming::datacenter_key);
+      made.place.region = one.metadata.get(naming::datacenter_key);
       if (service.uses_remote == naming::remote_use::failover)
         made.priority = envoy_priority_max;
     }

@@ -42,8 +42,4 @@ std::vector<endpoint> endpoints_of(const naming::service_view& service,
 void add_endpoints(std::span<const endpoint> all,
                    wire::ClusterLoadAssignment& to);
 
-/// Returns "" for a missing key.
-std::string_view value_in(const naming::metadata_map& metadata,
-                          std::string_view key);
-
 } // namespace muster::xds

@@ -45,7 +45,7 @@ bool is_kubernetes_label(std::string_view key, std::string_view value) {
 }
 
 std::string istio_protocol_of(const naming::instance& one) {
-  auto name = ascii::lower(value_in(one.metadata, "protocol"));
+  auto name = ascii::lower(one.metadata.get("protocol"));
   if (name == "h2" || name == "http2")
     return "http2";
   if (is_http2_protocol(name))
@@ -100,7 +100,7 @@ std::string encode_service_entry(const naming::service_view& service,
   const auto& first = *all.front().source->shown;
   auto name = full_host(service.key);
   std::ranges::replace(name, '_', '-');
-  std::string host(value_in(first.metadata, "istio.hostname"));
+  std::string host(first.metadata.get("istio.hostname"));
   if (!is_domain_name(host))
     host = name + "." + std::string(domain_suffix);
   if (!is_domain_name(host))

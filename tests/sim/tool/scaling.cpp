@@ -124,7 +124,6 @@ public:
     host.ip = "127.1." + std::to_string(number / 256) + "."
               + std::to_string(number % 256);
     host.port = 8080;
-    host.instance_id = host.ip + "#8080#DEFAULT#DEFAULT_GROUP@@" + service;
     naming::publication p;
     p.service = std::make_shared<const service_key>(
         service_key{"public", "DEFAULT_GROUP", service});

@@ -215,7 +215,7 @@ TEST_CASE_FIXTURE(
     for (const auto& [client, healthy] : health_by_client) {
       auto one =
           std::make_shared<naming::instance>(*instance_at("10.0.0.1", healthy));
-      one->metadata["client"] = client;
+      one->metadata.set("client", client);
       hosts.push_back(std::make_shared<naming::hosted_instance>(
           naming::hosted_instance{one, one, client}));
     }

@@ -32,7 +32,7 @@ naming::instance_ptr instance(const std::string& ip, std::string note = {}) {
   i.ip = ip;
   i.port = 80;
   if (!note.empty())
-    i.metadata.emplace("note", std::move(note));
+    i.metadata.set("note", note);
   return std::make_shared<const naming::instance>(std::move(i));
 }
 
@@ -314,7 +314,7 @@ TEST_CASE("distro: what does not parse, or no node makes, is dropped alone") {
   CHECK(nodes.b.size() == 1);
   const auto kept = nodes.b.known().find({key->view(), client(5)});
   REQUIRE(kept);
-  CHECK(kept->instances[0]->metadata.at("note") == "\xff\xfe is no UTF-8");
+  CHECK(kept->instances[0]->metadata.get("note") == "\xff\xfe is no UTF-8");
   // From somebody who is no member, nothing.
   nodes.b.receive(node_id{9}, m.SerializeAsString(), nodes.now);
   CHECK(nodes.b.size() == 1);

@@ -28,7 +28,7 @@ naming::hosted_ptr host_at(const std::string& ip, bool is_healthy,
   one->port = 80;
   one->healthy = is_healthy;
   if (!datacenter.empty())
-    one->metadata.emplace(naming::datacenter_key, datacenter);
+    one->metadata.set(naming::datacenter_key, datacenter);
   return std::make_shared<const naming::hosted_instance>(
       naming::hosted_instance{one, one, ip, nullptr});
 }

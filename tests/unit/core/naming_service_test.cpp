@@ -86,7 +86,7 @@ TEST_CASE("service: a publication fills in defaults and shares the rest") {
   CHECK(host.client_id == "c1");
   CHECK(host.shown == host.registered);
   CHECK(host.shown->cluster == "DEFAULT");
-  CHECK(host.shown->instance_id == "10.0.0.1#8080#DEFAULT#g@@s");
+  CHECK(id_of(*host.shown, key.view()) == "10.0.0.1#8080#DEFAULT#g@@s");
   CHECK(view->key == key);
   CHECK(view->kind_fixed);
   CHECK(view->definition.ephemeral);
@@ -95,10 +95,19 @@ TEST_CASE("service: a publication fills in defaults and shares the rest") {
 TEST_CASE("service: an instance that needs no filling in is not copied") {
   auto core = fresh();
   auto i = *at("10.0.0.1", 80, {}, "c");
-  i.instance_id = "own";
+  i.custom_id = "own";
   const auto given = std::make_shared<const instance>(i);
   REQUIRE(put(core, "c1", {given}));
   CHECK(core.publish_view(today)->hosts[0]->shown == given);
+}
+
+TEST_CASE("service: naming the default ID does not make a second instance") {
+  auto core = fresh();
+  auto named = *at("10.0.0.1");
+  named.custom_id = "10.0.0.1#80#DEFAULT#g@@s";
+  REQUIRE(put(core, "c1", {at("10.0.0.1")}));
+  REQUIRE(put(core, "c2", {std::make_shared<const instance>(named)}));
+  CHECK(select(*core.publish_view(today), {}).hosts.size() == 1);
 }
 
 TEST_CASE("service: one publication per client, a new one replaces") {
@@ -288,7 +297,7 @@ TEST_CASE("service: a silent client ends whatever its metadata say") {
 TEST_CASE("service: its definition takes all out of the check, and back") {
   auto core = fresh();
   auto unchecked = stored(true, true);
-  unchecked.definition->metadata["enableClientBeat"] = "true";
+  unchecked.definition->metadata.set("enableClientBeat", "true");
   core.load(unchecked, start);
   REQUIRE(put(core, "1.1.1.1:80#true", {at("1.1.1.1")}));
   core.expire(start + seconds(60));
@@ -306,14 +315,14 @@ TEST_CASE("service: a new definition keeps the hosts and moves deadlines") {
   const auto before = core.publish_view(today);
   stored_change change;
   change.definition = stored(true, true).definition;
-  change.definition->metadata["enableClientBeat"] = "true";
+  change.definition->metadata.set("enableClientBeat", "true");
   core.change_stored(change, start);
   CHECK(core.has_record());
   CHECK(core.next_deadline() == start + seconds(180));
   const auto after = core.publish_view(today);
   CHECK(after->definition.metadata == change.definition->metadata);
   CHECK(after->hosts[0] == before->hosts[0]);
-  change.definition->metadata.clear();
+  change.definition->metadata = {};
   core.change_stored(change, start);
   CHECK(core.next_deadline() == start + seconds(15));
 }

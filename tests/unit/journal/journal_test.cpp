@@ -31,7 +31,7 @@ instance_ptr at(std::string ip, std::uint16_t port = 80,
   i.ip = std::move(ip);
   i.port = port;
   if (!note.empty())
-    i.metadata.emplace("note", std::move(note));
+    i.metadata.set("note", note);
   return std::make_shared<const instance>(std::move(i));
 }
 
@@ -42,9 +42,9 @@ std::string beating(const std::string& ip) {
 texts shown(const service_view& view) {
   texts out;
   for (const auto& h : select(view, {}).hosts) {
-    const auto note = h->shown->metadata.find("note");
+    const std::string note(h->shown->metadata.get("note"));
     out.push_back(h->shown->ip + ":" + std::to_string(h->shown->port)
-                  + (note == h->shown->metadata.end() ? "" : " " + note->second)
+                  + (note.empty() ? "" : " " + note)
                   + (h->shown->healthy ? "" : " sick"));
   }
   return out;
@@ -99,8 +99,7 @@ TEST_CASE("restart: the next process shows what the last one showed") {
         == texts{"1.1.1.1:80 beats", "1.1.1.2:81 x", "1.1.1.2:82",
                  "1.1.1.3:80 sick", "1.1.1.9:80"});
   CHECK(two.view->kind_fixed);
-  CHECK(two.view->hosts[0]->registered->instance_id
-        == one.view->hosts[0]->registered->instance_id);
+  CHECK(*two.view->hosts[0]->registered == *one.view->hosts[0]->registered);
 }
 
 TEST_CASE("restart: who was silent is not healthy again for what else it has") {

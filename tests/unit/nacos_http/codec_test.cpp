@@ -23,7 +23,6 @@ naming::instance sample() {
   naming::instance i;
   i.ip = "1.1.1.1";
   i.port = 80;
-  i.instance_id = "1.1.1.1#80#DEFAULT#g@@s";
   return i;
 }
 
@@ -205,7 +204,7 @@ TEST_CASE("instances from JSON: defaults, other names, wrong types") {
   CHECK(full->cluster == "A");
   CHECK(full->weight == 2.0);
   CHECK(full->healthy);
-  CHECK(full->metadata.at("a") == "b");
+  CHECK(full->metadata.get("a") == "b");
   CHECK(parse(R"({"ip":"h","port":1,"clusterName":""})")->cluster == "DEFAULT");
   const auto spelled = parse(
       R"({"ip":7,"port":"8848","weight":"","healthy":null,"enabled":"True",

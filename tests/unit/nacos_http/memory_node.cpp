@@ -91,7 +91,7 @@ void publish(api::service_slot& slot, const std::string& client_id,
       view->hosts.push_back(host);
   for (const auto& one : instances) {
     auto copy = *one;
-    copy.instance_id = copy.ip + "#id";
+    copy.custom_id = copy.ip + "#id";
     auto host = std::make_shared<naming::hosted_instance>();
     host->shown = host->registered =
         std::make_shared<const naming::instance>(std::move(copy));

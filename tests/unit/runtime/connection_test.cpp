@@ -246,7 +246,7 @@ TEST_CASE("connection: limits are refused, nothing changes") {
 TEST_CASE("connection: refusals of the service reach the client") {
   fixture f;
   auto bad = *at("1.1.1.1");
-  bad.metadata["preserved.heart.beat.interval"] = "60000";
+  bad.metadata.set("preserved.heart.beat.interval", "60000");
   CHECK(f.publish({std::make_shared<const naming::instance>(bad)}).error().code
         == errc::invalid_argument);
 }

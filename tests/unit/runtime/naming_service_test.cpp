@@ -86,7 +86,7 @@ TEST_CASE("naming: clients that beat all the time put off nobody's end") {
   const auto slot = n.open(key);
   auto silent = *at("1.1.1.1");
   // Is to go sooner after it turned sick than the service looks again.
-  silent.metadata["preserved.ip.delete.timeout"] = "15200";
+  silent.metadata.set("preserved.ip.delete.timeout", "15200");
   auto m = publish("1.1.1.1");
   m.instances = {std::make_shared<const naming::instance>(silent)};
   REQUIRE(n.ask<api::done>(slot->actor(), m));
@@ -114,7 +114,7 @@ TEST_CASE("naming: refusals reach the asker") {
   started n;
   const auto slot = n.open(key);
   auto bad = *at("1.1.1.1");
-  bad.metadata["preserved.heart.beat.interval"] = "60000";
+  bad.metadata.set("preserved.heart.beat.interval", "60000");
   auto m = publish("1.1.1.1");
   m.instances = {std::make_shared<const naming::instance>(bad)};
   const auto refused = n.ask<api::done>(slot->actor(), m);

@@ -31,7 +31,7 @@ view_of(const service_key& key, const std::vector<naming::instance>& all) {
   for (const auto& one : all) {
     const auto shared = std::make_shared<const naming::instance>(one);
     out->hosts.push_back(std::make_shared<const naming::hosted_instance>(
-        naming::hosted_instance{shared, shared, one.ip}));
+        naming::hosted_instance{shared, shared, one.ip.view()}));
   }
   return out;
 }

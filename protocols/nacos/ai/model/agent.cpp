@@ -61,8 +61,7 @@ void mirror_interfaces(object& card) {
 
 object interface_of(const naming::instance& host, const object& card) {
   const auto told = [&host](std::string_view member) {
-    const auto found = host.metadata.find(metadata_key(member));
-    return found == host.metadata.end() ? std::string() : found->second;
+    return std::string(host.metadata.get(metadata_key(member)));
   };
   const auto protocol = told("protocol");
   std::string_view scheme = protocol;
@@ -157,9 +156,9 @@ naming::instance instance_of(const object& endpoint) {
   auto out = instance_at(endpoint);
   for (const auto* member :
        {"path", "transport", "protocol", "query", "protocolVersion", "tenant"})
-    out.metadata[metadata_key(member)] = text_in(endpoint, member);
-  out.metadata.emplace(metadata_key("supportTls"),
-                       flag_in(endpoint, "supportTls") ? "true" : "false");
+    out.metadata.set(metadata_key(member), text_in(endpoint, member));
+  out.metadata.set(metadata_key("supportTls"),
+                   flag_in(endpoint, "supportTls") ? "true" : "false");
   return out;
 }
 

@@ -1,0 +1,214 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include <caf/stateful_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
+
+#include "actors/core/base/backoff.hpp"
+#include "actors/core/base/on_demand.hpp"
+#include "actors/core/naming/change_rules.hpp"
+#include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/base/monitors.hpp"
+#include "actors/runtime/catalog/catalog_manager.hpp"
+#include "actors/runtime/naming/connection_ids.hpp"
+#include "actors/runtime/naming/distro.hpp"
+#include "actors/runtime/naming/owed_answer.hpp"
+#include "actors/runtime/naming/service.hpp"
+#include "actors/runtime/naming/service_steps.hpp"
+#include "actors/runtime/naming/service_watchers.hpp"
+#include "actors/trace/commands.hpp"
+
+/// The inside of a service's actor. Others use `spawn_service`.
+namespace muster::runtime {
+
+using service_impl = api::service_actor::extend<
+    caf::replies_to<distro_orders>::with<api::done>, caf::reacts_to<flush_view>,
+    caf::reacts_to<service_tick>, caf::reacts_to<push_view>,
+    caf::reacts_to<push_more>, caf::reacts_to<reload_stored>,
+    caf::reacts_to<retired_long_enough>, caf::reacts_to<catalog_changed>>;
+
+class service {
+public:
+  static constexpr const char* actor_name = "service";
+
+  service(service_impl::pointer self, service_parts parts);
+  ~service();
+
+  template <class Answer, class M>
+  caf::result<Answer> accept(const M& m) {
+    // Without other messages to merge, the view need not wait for its turn.
+    const bool flushes = !flush_sent_ && self_->mailbox().empty();
+    flush_sent_ = flush_sent_ || flushes;
+    take<Answer>(m, reply{self_});
+    if (flushes && core_.dirty() && loaded_)
+      flush();
+    else if (flushes)
+      flush_sent_ = false;
+    return caf::delegated<Answer>{};
+  }
+
+  void on_event(const model::event& e);
+  void on_catalog(const catalog_changed& m);
+  void on_down(const caf::down_msg& m);
+  void flush();
+  void tick(const service_tick& m);
+  void arm_push();
+  void push();
+  void push_more_now();
+  void load();
+  void reload() {
+    loading_ = false;
+    load();
+  }
+  std::size_t watchers() const { return watchers_.size(); }
+  void quit() { self_->quit(); }
+
+private:
+  struct shown_later {
+    model::outcome outcome;
+    reply to;
+  };
+  /// Most services never have anything that waits or is stored.
+  struct pending_work {
+    std::vector<shown_later> unshown;
+    std::vector<std::function<void()>> waiting;
+    std::vector<deferred_ptr> until_shown;
+    /// Changes in progress: those that may fix the kind, of `tidy`, and others.
+    std::size_t fixing = 0;
+    std::size_t tidying = 0;
+    std::size_t others = 0;
+  };
+  /// The last sampled request behind the next view, the next push, and what
+  /// other nodes get next.
+  struct trace_causes {
+    trace_context view, push, own;
+  };
+
+  /// Takes a request: now, or later, or not at all because this service has
+  /// been forgotten and has a successor.
+  template <class Answer, class M>
+  void take(const M& m, reply to) {
+    if (retired_)
+      pass_on<Answer>(m, share(std::move(to)));
+    else if (!must_wait(m))
+      handle_traced(m, std::move(to));
+    else
+      pending_.edit().waiting.push_back([this, m, owed = share(std::move(to))] {
+        take<Answer>(m, std::move(*owed));
+      });
+  }
+
+  template <class M>
+  void handle_traced(const M& m, reply to) {
+    trace::span traced;
+    if constexpr (std::is_same_v<M, distro_orders>)
+      traced = {m.trace, "distro apply"};
+    else if constexpr (requires { m.here; })
+      traced = {m.meta.trace, "update instances"};
+    handle(m, std::move(to));
+    if (traced && core_.dirty())
+      causes_.edit().view = traced.context();
+    // A trace that came from other nodes would go round among them.
+    if (traced && core_.dirty() && !std::is_same_v<M, distro_orders>)
+      causes_.edit().own = traced.context();
+  }
+  void handle(const api::publish_instances& m, reply to);
+  void handle(const api::retract_instances& m, reply to);
+  void handle(const api::beat_instance& m, reply to);
+  void handle(const api::change_service& m, reply to);
+  void handle(const distro_orders& m, reply to);
+  void handle(const api::watch_service& m, reply to);
+  void handle(const api::unwatch_service& m, reply to);
+
+  /// Before what is stored is known, and while it is being forgotten, nobody is
+  /// served; and whoever registers waits while a change that may fix the other
+  /// kind is in progress.
+  template <class M>
+  bool must_wait(const M&) const {
+    constexpr bool registers = std::is_same_v<M, api::publish_instances>
+                               || std::is_same_v<M, api::beat_instance>;
+    const bool changing = pending_->fixing > 0 || !pending_->unshown.empty();
+    return !loaded_ || asked_to_retire_
+           || (registers && changing && !core_.kind_fixed());
+  }
+
+  template <class Answer, class M>
+  void pass_on(const M& m, owed_reply to);
+
+  /// The node that is to do this, if it is another one.
+  template <class M>
+  std::optional<node_id> elsewhere(const M& m) const;
+  template <class Answer, class M>
+  void call(node_id node, M m, distro::client_call call, reply to);
+  void tell_others();
+
+  /// The answer goes out with the next view, or at once if there is none due.
+  template <class T>
+  void answer_shown(reply to, T value, bool awaits_catalog = true) {
+    owed_answer owed{std::move(to), std::move(value), awaits_catalog};
+    if (core_.dirty())
+      owed_.push_back(std::move(owed));
+    else
+      deliver_when_visible(parts_.node, core_.key(), std::move(owed));
+    changed();
+  }
+
+  void changed();
+  void schedule();
+  void stored(const api::service_state& state);
+  bool follows_events() const;
+  void load_failed(const error& e);
+  void propose(naming::command_ptr command, std::size_t& in_progress, reply to);
+  void proposed(const model::outcome& outcome, reply& to);
+  void run_waiting();
+  void tell_presence();
+  void await_clients();
+  void tidy(steady_time now);
+  void ask_to_retire();
+  void retire();
+  steady_time now() const { return parts_.node.serving.now(); }
+
+  service_impl::pointer self_;
+  service_parts parts_;
+  const naming_settings& rules_;
+  distro_share* const share_; ///< null on a node that stands alone
+  naming::service_core core_;
+  monitors monitored_;
+  connection_ids owners_; ///< each is monitored
+  service_watchers watchers_;
+  on_demand<trace_causes> causes_;
+  on_demand<pending_work> pending_;
+  /// Answers that go out with the next view.
+  std::vector<owed_answer> owed_;
+
+  /// What is stored: read as a whole at `read_index_`, followed by events up to
+  /// `loaded_index_`, and to be read again if `wanted_index_` is later.
+  log_index read_index_;
+  log_index loaded_index_;
+  log_index wanted_index_;
+  /// The state worker. If it has ended, some of its events may be missing.
+  caf::actor_addr read_from_;
+  std::shared_ptr<const catalog::service> in_catalog_;
+  backoff reload_delay_;
+
+  std::uint64_t tick_generation_ = 0;
+  steady_time tick_at_ = steady_time::max();
+  /// What the parent was told about hosts.
+  std::optional<bool> present_;
+  /// It began before the node served, with clients of the process before.
+  bool early_;
+  bool flush_sent_ = false;
+  bool push_armed_ = false;
+  bool loaded_ = false;
+  bool loading_ = false;
+  bool asked_to_retire_ = false;
+  bool retired_ = false;
+};
+
+} // namespace muster::runtime
