@@ -9,7 +9,10 @@
 #include "actors/api/messages.hpp"
 
 namespace muster::catalog {
+class merged_snapshot;
 class table_snapshot;
+std::shared_ptr<const merged_snapshot>
+as_merged(std::shared_ptr<const table_snapshot> stored);
 } // namespace muster::catalog
 
 /// Hosts with their services and checks, sessions and keys, on this node.
@@ -17,6 +20,8 @@ namespace muster::api {
 
 /// A snapshot of the whole catalog (core/catalog/table_snapshot.hpp).
 using catalog_ptr = std::shared_ptr<const catalog::table_snapshot>;
+/// Its hosts with the instances of services (core/catalog/merged_snapshot.hpp).
+using merged_catalog_ptr = std::shared_ptr<const catalog::merged_snapshot>;
 
 /// Proposes a `CatalogChange`. The response is a `model::outcome`, sent once
 /// this node's catalog reflects the change. Other nodes follow promptly. Errors

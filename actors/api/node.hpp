@@ -76,11 +76,12 @@ public:
   /// Hosts, sessions and keys as of now. Null until they were read.
   virtual catalog_ptr catalog() const { return {}; }
   /// Its hosts, services and checks together with the instances of `services()`.
-  /// Keys, sessions and documents are not to be looked for here.
-  virtual catalog_ptr merged_catalog() const { return catalog(); }
+  virtual merged_catalog_ptr merged_catalog() const {
+    return muster::catalog::as_merged(catalog());
+  }
   /// The services of another namespace than the default one, in that form.
   /// Null: that namespace is not shown so.
-  virtual catalog_ptr catalog_of(std::string_view /*space*/) const {
+  virtual merged_catalog_ptr catalog_of(std::string_view /*space*/) const {
     return {};
   }
   /// Who changes them; null while being restarted.

@@ -48,7 +48,8 @@ struct consul_api : logged_catalog {
     c.from = from;
     c.secret = secret;
     c.now = now;
-    c.stored = c.merged = table_snapshot;
+    c.stored = table_snapshot;
+    c.merged = muster::catalog::as_merged(table_snapshot);
     c.cluster = [] {
       const node_id self{1};
       return consul::v1::cluster_view{
@@ -59,7 +60,8 @@ struct consul_api : logged_catalog {
       other();
     while (said.then) {
       const auto done = carry_out(said);
-      c.stored = c.merged = table_snapshot;
+      c.stored = table_snapshot;
+      c.merged = muster::catalog::as_merged(table_snapshot);
       said = consul::v1::run([&] { return said.then(c, done); });
     }
     if (said.kept)

@@ -31,6 +31,10 @@ public:
   bool empty() const noexcept { return all_.empty(); }
   std::size_t size() const noexcept { return all_.size(); }
 
+  /// They point at `pointer`s, in name order.
+  auto begin() const noexcept { return all_.begin(); }
+  auto end() const noexcept { return all_.end(); }
+
   /// Returns null if there is no such name.
   pointer find(std::string_view name) const {
     const auto at = lower_bound(name);

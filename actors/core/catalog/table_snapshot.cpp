@@ -387,16 +387,6 @@ table_snapshot table_snapshot::with(const pb::Rows& rows) const {
   return out;
 }
 
-table_snapshot table_snapshot::hosts_alone() const {
-  table_snapshot out;
-  out.hosts_ = hosts_;
-  out.renamed_ = renamed_;
-  out.services_ = services_;
-  out.newest_ = newest_;
-  out.host_index_ = host_index_;
-  return out;
-}
-
 std::shared_ptr<const host>
 table_snapshot::find_host(std::string_view name) const {
   auto found = hosts_.find(tables::lower(name));

@@ -131,8 +131,6 @@ public:
   /// Returns a new snapshot with these rows applied; their order does not
   /// matter. Throws `state_error` if a row cannot be parsed.
   table_snapshot with(const pb::Rows& rows) const;
-  /// Returns a copy without keys, sessions and documents.
-  table_snapshot hosts_alone() const;
 
   const named_set<key>& keys() const noexcept { return keys_; }
   const named_set<session>& sessions() const noexcept { return sessions_; }

@@ -160,7 +160,9 @@ private:
   void merge_unseen();
   void merge_spaces();
   catalog::merger& merger_of(const std::string& space);
+  void note_restamped(const std::vector<std::string>& groups);
   void wake(const pb::Rows* changed);
+  void wake(const std::set<std::string>& names);
   void report_merged();
   void note_services(const catalog::table_snapshot& before,
                      const catalog::table_snapshot& after);
@@ -179,9 +181,9 @@ private:
   trace_context cause_; ///< of changes that are not yet reported
   /// Services with an unprocessed view, and services with a pending update.
   std::map<service_key, trace_context> unseen_, untold_;
-  /// Merged rows that watchers have not heard of, and the cause of their
-  /// change.
-  pb::Rows unreported_;
+  /// The watch names of the groups whose new stamps have not been reported, and
+  /// the cause of their change.
+  std::set<std::string> unreported_;
   trace_context merge_cause_;
   std::vector<deferred_ptr> until_merged_;
   /// Lives until the services have shown all that they were told.
@@ -218,15 +220,18 @@ void catalog_manager::show(const catalog::table_snapshot& now,
   tell_if_ready();
 }
 
+void catalog_manager::note_restamped(const std::vector<std::string>& groups) {
+  for (const auto& group : groups)
+    unreported_.insert(catalog::name_of_group(group));
+}
+
 void catalog_manager::merge(const pb::Rows& changed) {
-  unreported_.MergeFrom(
-      merger_.merge(*table_snapshot_, changed, node_.time.wall()));
+  note_restamped(merger_.merge(table_snapshot_, changed, node_.time.wall()));
   node_.merged_catalog = merger_.merged();
 }
 
 void catalog_manager::report_merged() {
-  const auto rows = std::exchange(unreported_, {});
-  wake(&rows);
+  wake(std::exchange(unreported_, {}));
   report_merged_catalog(node_);
   merge_cause_ = {};
 }
@@ -246,16 +251,16 @@ void catalog_manager::merge_spaces() {
     return;
   auto table_snapshots = std::make_shared<node_context::catalog_map>();
   for (auto& [space, merger] : of_spaces_) {
-    unreported_.MergeFrom(merger.merge(*no_rows(), {}, node_.time.wall()));
-    if (merger.merged())
+    note_restamped(merger.merge(no_rows(), {}, node_.time.wall()));
+    if (!merger.merged()->is_plain())
       table_snapshots->emplace(space, merger.merged());
   }
-  std::erase_if(of_spaces_,
-                [](const auto& each) { return !each.second.merged(); });
+  std::erase_if(of_spaces_, [](const auto& each) {
+    return each.second.merged()->is_plain();
+  });
   node_.space_catalogs = std::move(table_snapshots);
 }
 
-/// Sends one message per target, however many of its watches fire.
 void catalog_manager::wake(const pb::Rows* changed) {
   if (watchers_.empty())
     return;
@@ -266,6 +271,13 @@ void catalog_manager::wake(const pb::Rows* changed) {
   if (!changed
       || names.contains(catalog::name_of_group(model::catalog::restores)))
     names = {std::string{}};
+  wake(names);
+}
+
+/// Sends one message per target, however many of its watches fire.
+void catalog_manager::wake(const std::set<std::string>& names) {
+  if (watchers_.empty())
+    return;
   std::map<caf::actor, std::vector<std::uint64_t>> fired;
   for (const auto& name : names)
     for (auto& each : watchers_.fire(name)) {
@@ -310,7 +322,7 @@ void catalog_manager::note_services(const catalog::table_snapshot& before,
 
 void catalog_manager::exchange() {
   if (!table_snapshot_ || pauses_
-      || (unseen_.empty() && untold_.empty() && unreported_.rows().empty()))
+      || (unseen_.empty() && untold_.empty() && unreported_.empty()))
     return;
   pauses_ = true;
   reported_all_ = true;
@@ -498,13 +510,14 @@ void when_merged(const node_context& node,
   send(node, merge_request{std::move(until_merged)});
 }
 
-api::catalog_ptr catalog_of(const node_context& node, std::string_view space) {
+api::merged_catalog_ptr catalog_of(const node_context& node,
+                                   std::string_view space) {
   if (!has_catalog(node, space))
     return nullptr;
   if (const auto all = node.space_catalogs.load())
     if (const auto found = all->find(space); found != all->end())
       return found->second;
-  return no_rows();
+  return catalog::as_merged(no_rows());
 }
 
 void tell_catalog(const node_context& node, const service_key& key,

@@ -43,7 +43,8 @@ struct catalog_changed {
 };
 
 /// Implements `api::node::catalog_of`. It can be called from any thread.
-api::catalog_ptr catalog_of(const node_context& node, std::string_view space);
+api::merged_catalog_ptr catalog_of(const node_context& node,
+                                   std::string_view space);
 
 } // namespace muster::runtime
 

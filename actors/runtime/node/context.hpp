@@ -57,10 +57,11 @@ struct node_context {
   /// The hosts, sessions and keys, or null until they are loaded. Written by
   /// the catalog actor, as are the next two snapshots.
   atomic_ptr<api::catalog_ptr> catalog{};
-  /// See `api::node::merged_catalog`. Null if it is the same as `catalog`.
-  atomic_ptr<api::catalog_ptr> merged_catalog{};
+  /// See `api::node::merged_catalog`. It is set just after `catalog`.
+  atomic_ptr<api::merged_catalog_ptr> merged_catalog{};
   /// See `api::node::catalog_of`. Contains the namespaces that have instances.
-  using catalog_map = std::map<std::string, api::catalog_ptr, std::less<>>;
+  using catalog_map =
+      std::map<std::string, api::merged_catalog_ptr, std::less<>>;
   atomic_ptr<std::shared_ptr<const catalog_map>> space_catalogs{};
   /// Optional. Called whenever the catalog snapshots are replaced.
   std::function<void()> catalog_ready{};

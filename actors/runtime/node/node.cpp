@@ -579,7 +579,7 @@ api::catalog_ptr node::catalog() const {
   return impl_->context.catalog.load();
 }
 
-api::catalog_ptr node::catalog_of(std::string_view space) const {
+api::merged_catalog_ptr node::catalog_of(std::string_view space) const {
   return runtime::catalog_of(impl_->context, space);
 }
 
@@ -588,9 +588,9 @@ log_index node::applied_by(node_id member) const {
   return all && all->contains(member) ? all->at(member) : log_index{};
 }
 
-api::catalog_ptr node::merged_catalog() const {
+api::merged_catalog_ptr node::merged_catalog() const {
   auto merged = impl_->context.merged_catalog.load();
-  return merged ? merged : catalog();
+  return merged ? merged : api::node::merged_catalog();
 }
 
 api::group_facts node::group(partition_id partition) const {

@@ -122,8 +122,8 @@ public:
   api::account_snapshot_ptr account_snapshot() const override;
   api::account_cache_actor account_cache() const override;
   api::catalog_ptr catalog() const override;
-  api::catalog_ptr merged_catalog() const override;
-  api::catalog_ptr catalog_of(std::string_view space) const override;
+  api::merged_catalog_ptr merged_catalog() const override;
+  api::merged_catalog_ptr catalog_of(std::string_view space) const override;
   log_index applied_by(node_id member) const override;
   api::group_facts group(partition_id partition) const override;
   api::catalog_manager_actor catalog_manager() const override;

@@ -178,6 +178,7 @@ void refresh(v1::call& c, const api::node& node) {
   c.now = node.time().wall();
   c.stored = node.catalog();
   c.merged = node.merged_catalog();
+  c.selected.clear();
   c.cluster = [&node] {
     const auto group = node.group(catalog_partition);
     v1::cluster_view out{node.members(), group.leader,  {},

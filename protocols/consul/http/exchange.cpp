@@ -124,10 +124,15 @@ bool reads_many_rows(const v1::endpoint& to, const v1::call& c) {
       && !to.pattern.starts_with("/v1/catalog/service/"))
     return true;
   const auto other = v1::find_datacenter(c, c.get("dc"));
-  const auto& services = other            ? other->services
-                         : c.of_namespace ? c.of_namespace
-                                          : c.merged;
-  const auto found = services->find_service(c.name);
+  const auto& local = c.of_namespace ? *c.of_namespace : *c.merged;
+  // Deriving the records of a large service is work for a worker too.
+  if (!other
+      && std::ranges::any_of(local.views_of(c.name), [](const auto& view) {
+           return common::is_large_service(view.get());
+         }))
+    return true;
+  const auto found = other ? other->services->find_service(c.name)
+                           : local.find_service(c.name);
   // A name with a Nacos group is resolved by the handler.
   return found ? has_large_listing(*found) : c.name.contains("@@");
 }
@@ -524,7 +529,9 @@ awaitable<void> exchange::hold(reply& said) {
     auto latest = std::min(until, query.news_at(said).value_or(until));
     // A waiting request retains neither its response nor the snapshots.
     auto names = std::exchange(said, {}).watches;
-    call_.stored = call_.merged = call_.of_namespace = nullptr;
+    call_.stored = nullptr;
+    call_.merged = call_.of_namespace = nullptr;
+    call_.selected.clear();
     call_.remote = nullptr;
     if (!is_watching) { // register first, compare second
       is_watching = co_await watch(*news, std::move(names));

@@ -97,41 +97,38 @@ void exporter::find_all_services() {
       changed_services_.insert(std::move(*service));
     else
       due_names_.insert(key.substr(1));
-  catalog_services_.clear();
+  catalog_ = nullptr;
   has_new_catalog_ = true;
 }
 
-/// Snapshots share the services that have not changed.
 void exporter::find_catalog_changes() {
   auto newer = here_.node().merged_catalog();
-  std::vector<const catalog::service*> all;
-  auto old = catalog_services_.begin();
-  const auto end = catalog_services_.end();
   if (newer)
-    newer->services().visit({}, [&](const catalog::service& one) {
-      for (; old != end && *old != &one && (*old)->name <= one.name; ++old)
-        due_names_.insert((*old)->name);
-      if (old != end && *old == &one)
-        ++old;
-      else
-        due_names_.insert(one.name);
-      all.push_back(&one);
-      return true;
-    });
-  for (; old != end; ++old)
-    due_names_.insert((*old)->name);
-  catalog_services_ = std::move(all);
+    newer->visit_changed_services(
+        catalog_.get(), [this](auto name) { due_names_.emplace(name); });
   catalog_ = std::move(newer);
 }
 
 /// The catalog merges names that differ in case, and patterns do not.
-bool exporter::exports(const catalog::service& one) const {
+std::shared_ptr<const catalog::service>
+exporter::find_exported(std::string_view name) const {
+  const auto is_wanted = [this](std::string_view spelled) {
+    return is_exported(patterns_, catalog::meant_service(spelled));
+  };
+  const auto is_view_wanted = [&](const naming::service_view_ptr& view) {
+    return is_wanted(catalog::name_in_catalog(view->key.view()));
+  };
+  // This avoids deriving the records of services that are not exported.
+  if (!catalog_
+      || (!catalog_->stored().find_service(name)
+          && std::ranges::none_of(catalog_->views_of(name), is_view_wanted)))
+    return nullptr;
+  auto found = catalog_->find_service(name);
   std::set<std::string_view> spellings;
-  for (const auto& each : one.instances)
-    spellings.insert(each.what->name());
-  return std::ranges::all_of(spellings, [this](std::string_view name) {
-    return is_exported(patterns_, catalog::meant_service(name));
-  });
+  if (found)
+    for (const auto& each : found->instances)
+      spellings.insert(each.what->name());
+  return std::ranges::all_of(spellings, is_wanted) ? found : nullptr;
 }
 
 void exporter::keep(wire::Entry entry) {
@@ -150,10 +147,7 @@ void exporter::keep(wire::Entry entry) {
 void exporter::refresh_one() {
   if (due_services_.empty()) {
     const auto name = due_names_.extract(due_names_.begin());
-    const auto found =
-        catalog_ ? catalog_->find_service(name.value()) : nullptr;
-    return keep(catalog_entry(
-        name.value(), found && exports(*found) ? found.get() : nullptr));
+    return keep(catalog_entry(name.value(), find_exported(name.value()).get()));
   }
   const auto taken = due_services_.extract(due_services_.begin());
   const auto& key = taken.value();

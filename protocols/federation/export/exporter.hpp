@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/core/catalog/merged_snapshot.hpp"
 #include "actors/core/federation/stream.hpp"
 #include "protocols/federation/site.hpp"
 
@@ -47,7 +48,8 @@ private:
   void find_all_services();
   void find_catalog_changes();
   void refresh_one();
-  bool exports(const catalog::service& one) const;
+  std::shared_ptr<const catalog::service>
+  find_exported(std::string_view name) const;
   void keep(wire::Entry entry);
 
   site& here_;
@@ -66,8 +68,7 @@ private:
   std::set<std::string> due_names_; ///< in `catalog_`
   bool must_find_all_ = false;
   bool has_new_catalog_ = false;
-  catalog::table_snapshot_ptr catalog_;
-  std::vector<const catalog::service*> catalog_services_; ///< by name
+  catalog::merged_snapshot_ptr catalog_;
 };
 
 } // namespace muster::federation

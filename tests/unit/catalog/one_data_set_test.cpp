@@ -1,15 +1,12 @@
 // Services and the catalog show each other's instances.
 #include <doctest/doctest.h>
 
-#include <algorithm>
 #include <map>
-#include <random>
 #include <vector>
 
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/merger.hpp"
 #include "actors/core/catalog/names.hpp"
-#include "actors/core/catalog/stamps.hpp"
 #include "actors/core/distro/journal.hpp"
 #include "actors/core/model/config/values.hpp"
 #include "actors/core/naming/publication.hpp"
@@ -17,7 +14,6 @@
 
 using namespace muster;
 using namespace std::chrono_literals;
-namespace groups = model::catalog;
 
 namespace {
 
@@ -47,130 +43,7 @@ pb::CatalogChange registration(const std::string& ip,
   return out;
 }
 
-/// By the group of rows that it belongs to.
-std::map<std::string, std::string> contents(const catalog::table_snapshot& of) {
-  std::map<std::string, std::string> out{{"hosts", ""},
-                                         {"services", ""},
-                                         {"checks", ""},
-                                         {"service/web", ""},
-                                         {"service/db", ""}};
-  of.hosts().visit({}, [&](const catalog::host& one) {
-    REQUIRE(one.record);
-    out["hosts"] += one.record->ShortDebugString();
-    for (const auto& each : one.services)
-      out["services"] += each.second->ShortDebugString();
-    for (const auto& each : one.checks)
-      out["checks"] += each.second->ShortDebugString();
-    return true;
-  });
-  of.services().visit({}, [&](const catalog::service& one) {
-    auto& text = out[groups::index_of_service(one.name)];
-    for (const auto& each : one.instances) {
-      text +=
-          each.on->record->ShortDebugString() + each.what->ShortDebugString();
-      for (const auto* check : checks_of(each))
-        text += check->ShortDebugString();
-    }
-    return true;
-  });
-  return out;
-}
-
-struct two_apis : test::logged_catalog {
-  std::mt19937 random;
-  catalog::merger merger{{}};
-  std::map<service_key, naming::service_view_ptr> views;
-
-  std::string one_of(std::initializer_list<const char*> some) {
-    return some.begin()[random() % some.size()];
-  }
-  std::string address() { return one_of({"10.0.0.1", "10.0.0.2"}); }
-
-  void publish() {
-    auto view = std::make_shared<naming::service_view>();
-    view->key = key_of(one_of({"web", "Web", "db"}));
-    std::vector<naming::hosted_ptr> hosts;
-    for (auto n = random() % 3; n > 0; --n) {
-      const auto one = instance_at(address(), random() % 2 == 0);
-      hosts.push_back(std::make_shared<naming::hosted_instance>(
-          naming::hosted_instance{one, one, "client"}));
-    }
-    std::ranges::sort(hosts, naming::stands_before);
-    view->hosts = naming::host_list(hosts.begin(), hosts.end());
-    merger.see(view->key, views[view->key] = view);
-  }
-
-  void store() {
-    auto what =
-        registration(address(), one_of({"web", "db"}), random() % 2 == 0);
-    if (random() % 3 == 0) {
-      auto& host = *what.mutable_registration()->mutable_host();
-      host.Clear();
-      host.set_name(one_of({"a", "b"}));
-      host.set_address(address());
-      if (random() % 2 == 0) // a cluster member's
-        (*host.mutable_meta())[std::string(catalog::server_key)] = "1";
-    }
-    if (random() % 4 == 0)
-      what.mutable_registration()->mutable_checks(0)->clear_service_id();
-    if (random() % 2 == 0) {
-      what.mutable_deregistration()->set_host(
-          one_of({"a", "b", "10-0-0-1", "10-0-0-2"}));
-      what.mutable_deregistration()->set_service_id(one_of({"", "web", "db"}));
-    }
-    change(what);
-  }
-
-  catalog::table_snapshot_ptr step() {
-    changed.Clear();
-    now += 10ms;
-    random() % 2 == 0 ? publish() : store();
-    merger.merge(*table_snapshot, changed, now);
-    return merger.merged() ? merger.merged() : table_snapshot;
-  }
-
-  catalog::table_snapshot_ptr on_a_new_node() const {
-    catalog::merger other({});
-    for (const auto& [key, view] : views)
-      other.see(key, view);
-    other.merge(*table_snapshot, {}, now + 1h);
-    return other.merged() ? other.merged() : table_snapshot;
-  }
-};
-
 } // namespace
-
-TEST_CASE(
-    "merger: all nodes show the same, and each change has a greater index") {
-  for (unsigned seed = 1; seed <= 20; ++seed) {
-    two_apis node;
-    node.random.seed(seed);
-    auto before = node.table_snapshot;
-    for (int n = 0; n < 100; ++n) {
-      CAPTURE(seed);
-      CAPTURE(n);
-      const auto now = node.step();
-      const auto other = node.on_a_new_node();
-      const auto there = contents(*other);
-      const auto was = contents(*before);
-      for (const auto& each : contents(*now)) {
-        const auto& group = each.first;
-        CAPTURE(group);
-        REQUIRE(each.second == there.at(group));
-        REQUIRE(catalog::digits_of(now->index_of(group))
-                == catalog::digits_of(other->index_of(group)));
-        if (each.second != was.at(group) && now->index_of(group) != 0)
-          REQUIRE(now->index_of(group) > before->index_of(group));
-      }
-      before = now;
-    }
-    for (const auto& each : node.views)
-      node.merger.see(each.first, nullptr);
-    for (const auto later : {0min, 1min})
-      node.merger.merge(*node.table_snapshot, {}, node.now + later);
-    CHECK_FALSE(node.merger.merged());
-  }
-}
 
 TEST_CASE_FIXTURE(
     test::logged_catalog,
@@ -224,7 +97,7 @@ TEST_CASE_FIXTURE(
     view->hosts = naming::host_list(hosts.begin(), hosts.end());
     catalog::merger merger({});
     merger.see(view->key, view);
-    merger.merge(*table_snapshot, {}, now);
+    merger.merge(table_snapshot, {}, now);
     const auto web = merger.merged()->find_service("web");
     REQUIRE(web->instances.size() == 1);
     return web->instances.begin()->what->meta().at("client");

@@ -42,7 +42,8 @@ struct three_members : consul_api {
     auto seen = std::make_shared<muster::cluster::member_list>(members);
     seen->self = members.all.at(i).id;
     v1::call c{settings[i], no_query};
-    c.stored = c.merged = table_snapshot;
+    c.stored = table_snapshot;
+    c.merged = muster::catalog::as_merged(table_snapshot);
     c.cluster = [seen] { return v1::cluster_view{seen, node_id{1}, {}}; };
     return c;
   }

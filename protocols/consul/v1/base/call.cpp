@@ -76,6 +76,12 @@ reply&& reply::of(const catalog::table_snapshot& in,
   return std::move(*this);
 }
 
+reply&& reply::of(const catalog::merged_snapshot& in,
+                  std::string_view group) && {
+  index = std::max(index, in.index_of(group));
+  return std::move(*this).of(in.stored(), group);
+}
+
 reply&& reply::of_documents(const call& c, std::string_view sort) && {
   return std::move(*this).of(*c.stored, groups::index_of_documents(sort));
 }

@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "actors/core/catalog/merged_snapshot.hpp"
 #include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/core/model/consul/rules.hpp"
@@ -74,9 +75,11 @@ struct call {
   wall_time now = {};
   catalog::table_snapshot_ptr stored = {};
   /// The hosts, services and checks, including those from other APIs.
-  catalog::table_snapshot_ptr merged = {};
+  catalog::merged_snapshot_ptr merged = {};
   /// The catalog of the namespace in `ns`, or null if it is not exposed.
-  catalog::table_snapshot_ptr of_namespace = {};
+  catalog::merged_snapshot_ptr of_namespace = {};
+  /// The services that the selected instances point into.
+  std::vector<std::shared_ptr<const catalog::service>> selected = {};
   /// The other datacenter that the request is for, or null.
   std::shared_ptr<const catalog::remote_datacenter> remote = {};
   /// The request comes from another datacenter, so it cannot reach a third.
@@ -187,6 +190,7 @@ struct reply {
 
   /// Declares that the reply also depends on this group of rows.
   reply&& of(const catalog::table_snapshot& in, std::string_view group) &&;
+  reply&& of(const catalog::merged_snapshot& in, std::string_view group) &&;
   reply&& of_documents(const call& c, std::string_view sort) &&;
   reply&& when(news ends) &&;
 };

@@ -137,7 +137,7 @@ json::object origin() {
 double distance(const call& c, std::string_view from, std::string_view to) {
   constexpr auto unknown = std::numeric_limits<double>::infinity();
   // An agent's distance to itself is zero, whatever its coordinates are.
-  if (const auto on = from == to ? c.merged->find_host(to) : nullptr;
+  if (const auto on = from == to ? c.merged->find_bare_host(to) : nullptr;
       on && on->checks.contains(groups::host_is_alive))
     return 0;
   const auto a = find_document(c, coordinate_api::coordinates, from);

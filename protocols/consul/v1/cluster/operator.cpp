@@ -222,7 +222,17 @@ reply usage(call& c) {
                        {"mesh-gateway", 0},  {"terminating-gateway", 0}};
   std::size_t all = 0;
   std::size_t billable = 0;
-  c.merged->services().visit({}, [&](const catalog::service& one) {
+  std::size_t services = 0;
+  const auto count_summary = [&](const catalog::spelling_map& spellings) {
+    ++services;
+    for (const auto& [name, counts] : spellings) {
+      all += counts.instances;
+      if (groups::lower(name) != catalog::server_service)
+        billable += counts.instances;
+    }
+  };
+  const auto count_service = [&](const catalog::service& one) {
+    ++services;
     for (const auto& each : one.instances) {
       ++all;
       billable +=
@@ -233,15 +243,15 @@ reply usage(call& c) {
                                                 : "connect-native"))
         ++count->get_int64();
     }
-    return true;
-  });
+  };
+  c.merged->visit_services(count_service, count_summary);
   json::object out;
   out["Usage"].emplace_object()[c.at.datacenter] = {
-      {"Services", c.merged->services().size()},
+      {"Services", services},
       {"ServiceInstances", all},
       {"ConnectServiceInstances", of_mesh},
       {"BillableServiceInstances", billable},
-      {"Nodes", c.merged->hosts().size()}};
+      {"Nodes", c.merged->host_count()}};
   return answer(
              with_query_meta(c, out, c.merged->index_of(groups::all_services)))
       .of(*c.merged, groups::all_services);

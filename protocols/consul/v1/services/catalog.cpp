@@ -131,35 +131,55 @@ reply nodes(call& c) {
   const auto fits = node_filter(c);
   auto body = written([&](json_out& out) {
     out.array();
-    for (const auto* each : select_hosts(c))
-      if (fits(*each->record))
-        write_node(out, *each->record, c.datacenter());
+    visit_selected_hosts(c, [&](const catalog::host& each) {
+      if (fits(*each.record))
+        write_node(out, *each.record, c.datacenter());
+    });
     out.end();
   });
   return json_reply(std::move(body)).of(*c.merged, groups::all_hosts);
 }
 
 /// consul-template exits on a name that it rejects, which other APIs may allow.
-bool is_listed(const pb::HostedServiceRecord& one) {
-  return one.create_index() != 0 || is_made_of(one.name(), "_-.");
+bool is_listable(std::string_view name_from_other_api) {
+  return is_made_of(name_from_other_api, "_-.");
+}
+
+using tags_by_service = std::map<std::string, std::set<std::string>>;
+
+tags_by_service tags_of_services(call& c) {
+  const auto fits = flat_filter(c);
+  tags_by_service out;
+  const auto add_service = [&](const catalog::service& one) {
+    for (const auto& each : one.instances)
+      if (const auto& what = *each.what;
+          (what.create_index() != 0 || is_listable(what.name()))
+          && c.shows(kind::service, what.name())
+          && is_wanted(c, *each.on->record) && fits(each))
+        out[what.name()].insert(what.tags().begin(), what.tags().end());
+  };
+  const auto add_summary = [&](const catalog::spelling_map& spellings) {
+    for (const auto& [name, counts] : spellings)
+      if (is_listable(name) && c.shows(kind::service, name)) {
+        auto& tags = out[name];
+        for (const auto& each : counts.tags)
+          tags.insert(each.first);
+      }
+  };
+  if (c.has("node-meta") || c.has("filter") || c.has("peer"))
+    c.merged->visit_services(add_service);
+  else
+    c.merged->visit_services(add_service, add_summary);
+  return out;
 }
 
 reply services(call& c) {
-  const auto fits = flat_filter(c);
-  std::map<std::string_view, std::set<std::string_view>> tags;
-  c.merged->services().visit({}, [&](const catalog::service& one) {
-    for (const auto& each : one.instances)
-      if (is_listed(*each.what) && c.shows(kind::service, each.what->name())
-          && is_wanted(c, *each.on->record) && fits(each))
-        tags[each.what->name()].insert(each.what->tags().begin(),
-                                       each.what->tags().end());
-    return true;
-  });
+  const auto tags = tags_of_services(c);
   auto said = json_reply(written([&](json_out& out) {
     out.object();
     for (const auto& [name, all] : tags) {
       out.key(name).array();
-      for (const auto tag : all)
+      for (const auto& tag : all)
         out.value(tag);
       out.end();
     }
@@ -188,23 +208,23 @@ reply service(call& c) {
 
 template <bool AsList>
 reply node(call& c) {
-  const auto named = select_host(c);
-  const auto* on = named.get();
-  if (!on && c.name.size() > 1)
-    on = host_with_id(*c.merged, groups::lower(c.name));
+  auto bare = select_host(c);
+  if (!bare && c.name.size() > 1)
+    bare = c.merged->find_bare_host_by_id(groups::lower(c.name));
   const auto fits = service_filter(c);
   std::string body = AsList ? R"({"Node":null,"Services":null})" : "null";
-  if (!on)
+  if (!bare)
     c.count_as_checked();
-  if (on && c.shows(kind::node, on->record->name()))
+  if (bare && c.shows(kind::node, bare->record->name()))
     body = written([&](json_out& out) {
-      write_node(out.object().key("Node"), *on->record, c.datacenter());
-      if (AsList && on->services.empty() && c.get("filter").empty()) {
+      const auto on = c.merged->with_instances(*bare);
+      write_node(out.object().key("Node"), *on.record, c.datacenter());
+      if (AsList && on.services.empty() && c.get("filter").empty()) {
         out.member_raw("Services", "null").end();
         return;
       }
       AsList ? out.key("Services").array() : out.key("Services").object();
-      for (const auto& [id, each] : on->services)
+      for (const auto& [id, each] : on.services)
         if (c.shows(kind::service, each->name()) && fits(*each))
           write_service(AsList ? out : out.key(id), *each);
       out.end().end();

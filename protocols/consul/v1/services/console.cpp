@@ -32,7 +32,8 @@ reply show(const call& c, const json::value& body) {
       {groups::all_hosts, groups::all_services, groups::all_checks});
 }
 
-json::object whole_node(call& c, const catalog::host& one) {
+json::object whole_node(call& c, const catalog::host& bare) {
+  const auto one = c.merged->with_instances(bare);
   auto out = parse_object(
       written([&](json_out& to) { write_node(to, *one.record, {}); }));
   out.erase("Datacenter");
@@ -55,9 +56,10 @@ json::object whole_node(call& c, const catalog::host& one) {
 reply nodes(call& c) {
   const auto fits = node_summary_filter(c);
   json::array out;
-  for (const auto* each : select_hosts(c))
-    if (auto one = whole_node(c, *each); fits(one))
+  visit_selected_hosts(c, [&](const catalog::host& each) {
+    if (auto one = whole_node(c, each); fits(one))
       out.push_back(std::move(one));
+  });
   return show(c, out);
 }
 
@@ -70,7 +72,8 @@ reply node(call& c) {
 
 json::object summary(const call& c, const instances& all, bool has_proxy) {
   std::set<std::string_view> tags, hosts, sources;
-  std::set<const pb::CheckRecord*> checks;
+  // Instances on one host may each have their own copy of its checks.
+  std::set<std::pair<std::string_view, std::string_view>> checks;
   tally states{};
   bool is_native = false;
   for (const auto* one : all) {
@@ -81,7 +84,7 @@ json::object summary(const call& c, const instances& all, bool has_proxy) {
         source != meta.end())
       sources.insert(source->second);
     for (const auto* each : checks_of(*one))
-      if (checks.insert(each).second)
+      if (checks.emplace(one->on->name, each->id()).second)
         count(states, each->status());
     is_native |= !one->what->connect().empty();
   }
@@ -114,16 +117,15 @@ reply services(call& c) {
     return true;
   });
   json::array out;
-  c.merged->services().visit({}, [&](const catalog::service& one) {
-    if (const auto all = instances_of(c, one.name, false); !all.empty())
+  c.merged->visit_services([&](const catalog::service& one) {
+    if (const auto all = instances_in(c, one, one.name); !all.empty())
       if (auto row = summary(c, all, proxied.contains(one.name)); fits(row))
         out.push_back(std::move(row));
-    return true;
   });
   return show(c, out);
 }
 
-json::array counted(const std::map<std::string_view, tally>& all) {
+json::array counted(const std::map<std::string, tally>& all) {
   json::array out;
   for (const auto& [name, states] : all) {
     const auto [critical, warning, passing] = states;
@@ -139,8 +141,9 @@ json::array counted(const std::map<std::string_view, tally>& all) {
 }
 
 reply overview(call& c) {
-  std::map<std::string_view, tally> of_nodes, of_services, of_checks;
-  c.merged->hosts().visit({}, [&](const catalog::host& one) {
+  std::map<std::string, tally> of_nodes, of_services, of_checks;
+  c.merged->visit_bare_hosts([&](const catalog::host& bare) {
+    const auto one = c.merged->with_instances(bare);
     auto worst = pb::CheckRecord::PASSING;
     for (const auto& [id, each] : one.checks) {
       if (shows_check(c, *each))
@@ -148,13 +151,11 @@ reply overview(call& c) {
       if (each->service_id().empty())
         worst = std::min(worst, each->status());
     }
-    count(of_nodes[{}], worst);
-    return true;
+    count(of_nodes[""], worst);
   });
-  c.merged->services().visit({}, [&](const catalog::service& one) {
-    for (const auto* each : instances_of(c, one.name, false))
+  c.merged->visit_services([&](const catalog::service& one) {
+    for (const auto* each : instances_in(c, one, one.name))
       count(of_services[each->what->name()], status_of(*each));
-    return true;
   });
   return answer({{"Nodes", counted(of_nodes)},
                  {"Services", counted(of_services)},

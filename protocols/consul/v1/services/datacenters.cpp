@@ -68,7 +68,8 @@ bool is_served_by_copy(const endpoint& to, const call& c) {
 }
 
 void enter_copy(call& c, remote_ptr of) {
-  c.stored = c.merged = of->services;
+  c.stored = of->services;
+  c.merged = catalog::as_merged(c.stored);
   c.remote = std::move(of);
 }
 

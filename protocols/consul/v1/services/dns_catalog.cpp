@@ -70,7 +70,7 @@ std::string pack(const instances& all, bool with_critical = false) {
 class packed_list : public instance_list {
 public:
   packed_list(const call& c, render_cache::bytes entries)
-      : table_snapshots_{c.stored, c.merged}, remote_(c.remote),
+      : stored_(c.stored), services_(c.selected), remote_(c.remote),
         entries_(std::move(entries)) {}
   packed_list(const call& c, std::string entries)
       : packed_list(c,
@@ -103,7 +103,9 @@ private:
     return out;
   }
 
-  std::array<catalog::table_snapshot_ptr, 2> table_snapshots_;
+  /// The entries point into these.
+  catalog::table_snapshot_ptr stored_;
+  std::vector<std::shared_ptr<const catalog::service>> services_;
   remote_ptr remote_;
   render_cache::bytes entries_;
 };
@@ -156,7 +158,8 @@ public:
         auto kept = whole->rendered.find(dns_slot);
         if (!kept)
           kept = whole->rendered.keep(dns_slot,
-                                      pack(instances_of(c, name, false)));
+                                      pack(instances_in(c, *whole, name)));
+        c.selected.push_back(whole);
         return std::make_shared<packed_list>(c, std::move(kept));
       }
       const auto found = instances_of(c, name, false);
@@ -195,7 +198,7 @@ public:
 
   std::optional<listed_node> node(std::string_view name) const override {
     return asking([&](call& c) {
-      const auto one = c.merged->find_host(name);
+      const auto one = c.merged->find_bare_host(name);
       return one && c.shows(kind::node, one->record->name())
                  ? std::optional(listed(*one->record))
                  : std::nullopt;

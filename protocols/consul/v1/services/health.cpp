@@ -62,24 +62,31 @@ reply connect(call& c) {
   return of_service(c, json_reply(list(c, true, wants_passing(c))), true);
 }
 
-reply show(call& c, const std::vector<const pb::CheckRecord*>& all) {
+/// `each_check` calls its argument for every check, so that a list of the whole
+/// catalog need not hold all records at once.
+template <class Source>
+reply show(call& c, const Source& each_check) {
   const auto fits = check_filter(c);
   return json_reply(written([&](json_out& out) {
     out.array();
-    for (const auto* each : all)
-      if (shows_check(c, *each) && fits(*each))
-        write_check(out, *each);
+    each_check([&](const pb::CheckRecord& one) {
+      if (shows_check(c, one) && fits(one))
+        write_check(out, one);
+    });
     out.end();
   }));
 }
 
 reply node(call& c) {
-  std::vector<const pb::CheckRecord*> all;
-  const auto on = select_host(c);
-  if (on && c.shows(kind::node, on->record->name()))
-    for (const auto& [id, each] : on->checks)
-      all.push_back(each.get());
-  return of_groups(c, show(c, all), {groups::all_checks});
+  const auto bare = select_host(c);
+  catalog::check_map all;
+  if (bare && c.shows(kind::node, bare->record->name()))
+    all = c.merged->with_instances(*bare).checks;
+  auto said = show(c, [&all](const auto& add) {
+    for (const auto& each : all)
+      add(*each.second);
+  });
+  return of_groups(c, std::move(said), {groups::all_checks});
 }
 
 /// Instances that were renamed, and still have a check from before. As in
@@ -89,8 +96,9 @@ std::vector<catalog::instance> formerly_named(call& c, std::string_view name) {
   const auto has_name = [name](const auto& check) {
     return common::same_letters(check.second->service_name(), name);
   };
-  const auto& hosts = c.merged->hosts_with_renamed_services();
-  hosts.visit({}, [&](const catalog::host& on) {
+  const auto& hosts = c.merged->stored().hosts_with_renamed_services();
+  hosts.visit({}, [&](const catalog::host& bare) {
+    const auto on = c.merged->with_instances(bare);
     for (const auto& [id, what] : on.renamed_services)
       if (auto one = on.instance_of(what);
           !common::same_letters(what->name(), name)
@@ -126,7 +134,10 @@ reply checks(call& c) {
     });
     first = std::ranges::sort(first, last, {}, &pb::CheckRecord::id);
   }
-  auto said = of_service(c, show(c, all));
+  auto said = of_service(c, show(c, [&all](const auto& add) {
+                           for (const auto* each : all)
+                             add(*each);
+                         }));
   // Checks of renamed instances do not move the index of their former name. The
   // caller may have listed some if its index is greater or the name is gone.
   const auto known = parse_number<std::uint64_t>(c.get("index")).value_or(0);
@@ -139,12 +150,19 @@ reply checks(call& c) {
 
 reply state(call& c) {
   const auto wanted = c.named("Missing check state");
-  std::vector<const pb::CheckRecord*> all;
-  for (const auto* on : select_hosts(c))
-    for (const auto& [id, each] : on->checks)
-      if (wanted == "any" || wanted == status_text(each->status()))
-        all.push_back(each.get());
-  return of_groups(c, show(c, all), {groups::all_checks});
+  const auto among = wanted == "any" || wanted == "passing"
+                         ? catalog::instance_filter::all
+                         : catalog::instance_filter::unhealthy;
+  auto said = show(c, [&](const auto& add) {
+    const auto add_checks = [&](const catalog::host& bare) {
+      const auto on = c.merged->with_instances(bare, among);
+      for (const auto& each : on.checks)
+        if (wanted == "any" || wanted == status_text(each.second->status()))
+          add(*each.second);
+    };
+    visit_selected_hosts(c, add_checks, among);
+  });
+  return of_groups(c, std::move(said), {groups::all_checks});
 }
 
 constexpr auto read = reads(kind::service);

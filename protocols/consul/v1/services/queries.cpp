@@ -398,6 +398,7 @@ query_result run_query(call& c, const json::object& query,
       if (!out.found.empty())
         break;
     }
+  c.selected = std::move(by.selected);
   c.is_filtered = by.is_filtered;
   c.count_as_checked(); // with the query's token
   std::ranges::shuffle(out.found, std::minstd_rand(draw_number()));

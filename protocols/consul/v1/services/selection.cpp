@@ -16,7 +16,7 @@ namespace muster::consul::v1 {
 namespace {
 
 /// Also accepts Nacos names such as `ORDER@@web`.
-std::string spelled(const catalog::table_snapshot& in,
+std::string spelled(const catalog::merged_snapshot& in,
                     std::string_view service) {
   return service.contains("@@") && !in.find_service(service)
              ? catalog::name_in_catalog(catalog::meant_service(service))
@@ -32,6 +32,11 @@ const std::string& node_of(const catalog::instance* one) {
   return one->on->name;
 }
 
+bool shows_instance(call& c, const catalog::instance& one) {
+  return c.shows(kind::service, one.what->name())
+         && c.shows(kind::node, one.on->record->name());
+}
+
 template <class Thing, class HostOf>
 void sort_by_distance(const call& c, std::string_view node,
                       std::vector<Thing>& all, HostOf host_of) {
@@ -40,7 +45,7 @@ void sort_by_distance(const call& c, std::string_view node,
   const auto origin = origin_of(c, node);
   std::vector<std::pair<double, Thing>> ranked;
   ranked.reserve(all.size());
-  for (const auto each : all)
+  for (const auto& each : all)
     ranked.emplace_back(distance(c, origin, host_of(each)), each);
   std::ranges::stable_sort(ranked, {}, &std::pair<double, Thing>::first);
   std::ranges::transform(ranked, all.begin(),
@@ -66,30 +71,36 @@ bool is_wanted(const call& c, const pb::HostRecord& one) {
   return c.get("peer").empty();
 }
 
-instances instances_of(call& c, std::string_view service, bool in_mesh) {
+instances instances_in(call& c, const catalog::service& of,
+                       std::string_view name) {
   instances out;
-  const auto add = [&](const catalog::instance& one) {
-    if (c.shows(kind::service, one.what->name())
-        && c.shows(kind::node, one.on->record->name()))
-      out.push_back(&one);
-    return true;
-  };
-  if (in_mesh) {
-    if (c.shows(kind::service, service))
-      c.stored->instances_in_mesh(service, add);
-  } else if (const auto found =
-                 c.merged->find_service(spelled(*c.merged, service))) {
-    for (const auto& each : found->instances)
-      add(each);
-  }
+  for (const auto& each : of.instances)
+    if (shows_instance(c, each))
+      out.push_back(&each);
   // Other APIs distinguish `Web` from `web`.
-  const auto is_spelled = [service](const auto* one) {
-    return one->what->name() == service;
+  const auto is_spelled = [name](const auto* one) {
+    return one->what->name() == name;
   };
-  if (!in_mesh && std::ranges::any_of(out, is_spelled))
+  if (std::ranges::any_of(out, is_spelled))
     std::erase_if(out, [&](const auto* one) {
       return one->what->create_index() == 0 && !is_spelled(one);
     });
+  return out;
+}
+
+instances instances_of(call& c, std::string_view service, bool in_mesh) {
+  instances out;
+  if (in_mesh) {
+    if (c.shows(kind::service, service))
+      c.stored->instances_in_mesh(service, [&](const catalog::instance& one) {
+        if (shows_instance(c, one))
+          out.push_back(&one);
+        return true;
+      });
+  } else if (auto found = c.merged->find_service(spelled(*c.merged, service))) {
+    out = instances_in(c, *found, service);
+    c.selected.push_back(std::move(found));
+  }
   return out;
 }
 
@@ -121,20 +132,27 @@ instances select_instances(call& c, bool in_mesh) {
   return out;
 }
 
-std::vector<const catalog::host*> select_hosts(call& c) {
-  std::vector<const catalog::host*> out;
-  c.merged->hosts().visit({}, [&](const catalog::host& one) {
-    if (is_wanted(c, *one.record) && c.shows(kind::node, one.record->name()))
-      out.push_back(&one);
-    return true;
-  });
-  sort_by_distance(c, c.get("near"), out,
-                   [](const auto* one) { return one->name; });
-  return out;
+void visit_selected_hosts(
+    call& c, const std::function<void(const catalog::host&)>& visit,
+    catalog::instance_filter wanted) {
+  const auto near = c.get("near");
+  std::vector<std::string> names;
+  const auto select = [&](const catalog::host& one) {
+    if (!is_wanted(c, *one.record) || !c.shows(kind::node, one.record->name()))
+      return;
+    if (near.empty())
+      visit(one);
+    else
+      names.push_back(one.name);
+  };
+  c.merged->visit_bare_hosts(select, wanted);
+  sort_by_distance(c, near, names, std::identity{});
+  for (const auto& name : names)
+    visit(*c.merged->find_bare_host(name));
 }
 
 std::shared_ptr<const catalog::host> select_host(const call& c) {
-  if (auto known = c.merged->find_host(c.named("Missing node name")))
+  if (auto known = c.merged->find_bare_host(c.named("Missing node name")))
     return known;
   if (c.of_namespace || c.remote)
     return nullptr;
@@ -142,7 +160,7 @@ std::shared_ptr<const catalog::host> select_host(const call& c) {
   if (!common::same_letters(c.name, record->name())
       && !common::same_letters(c.name, record->id()))
     return nullptr;
-  if (auto known = c.merged->find_host(record->name()))
+  if (auto known = c.merged->find_bare_host(record->name()))
     return known;
   auto out = std::make_shared<catalog::host>();
   out->name = groups::lower(record->name());

@@ -1,12 +1,13 @@
 #pragma once
 
+#include <functional>
 #include <string_view>
 #include <vector>
 
 #include "protocols/consul/v1/base/call.hpp"
 
 /// Selects and orders the nodes and instances for a request. The pointers live
-/// as long as the call's snapshots.
+/// as long as the call's snapshots and `call::selected`.
 namespace muster::consul::v1 {
 
 using instances = std::vector<const catalog::instance*>;
@@ -18,6 +19,9 @@ bool is_wanted(const call& c, const pb::HostRecord& one);
 
 /// Returns the visible instances of a service, or of its mesh endpoints.
 instances instances_of(call& c, std::string_view service, bool in_mesh);
+/// The same for a service that the caller holds. `name` is how it was spelled.
+instances instances_in(call& c, const catalog::service& of,
+                       std::string_view name);
 /// Returns the service if this caller gets the same result as any caller who
 /// can see all of it. The rendered response can then be cached with the
 /// service.
@@ -25,11 +29,16 @@ std::shared_ptr<const catalog::service> shown_whole(const call& c,
                                                     std::string_view service);
 /// Selects instances of the path's service by `tag`, `node-meta` and `near`.
 instances select_instances(call& c, bool in_mesh);
-/// Selects the nodes that the token can see by `node-meta` and `near`.
-std::vector<const catalog::host*> select_hosts(call& c);
+/// Visits the nodes that the token can see, selected by `node-meta` and ordered
+/// by `near`. They are bare (see `merged_snapshot`), and valid only during the
+/// visit.
+void visit_selected_hosts(
+    call& c, const std::function<void(const catalog::host&)>& visit,
+    catalog::instance_filter wanted = catalog::instance_filter::all);
 
-/// The node that the path names, or null. Callers always find the node of their
-/// own agent, even if it is not stored because nothing is registered on it.
+/// The bare node that the path names, or null. Callers always find the node of
+/// their own agent, even if it is not stored because nothing is registered on
+/// it.
 std::shared_ptr<const catalog::host> select_host(const call& c);
 
 /// Sorts the instances on that node first, even if it has no coordinates, and
