@@ -13,6 +13,7 @@ from support.server import ROOT
 from . import loadgen
 from .clusters import CLUSTERS
 from .config_scaling import config_scaling
+from .instance_memory import instance_memory
 from .million import million
 from .overload import overload
 from .peers import Muster
@@ -29,13 +30,15 @@ FULL = {"rounds": 3, "seconds": 5.0, "many": 100_000, "publishes": 5_000_000, "i
         "join-mib": 1024, "services": 100_000, "sdks": 15_000, "watch-seconds": 45,
         "rollout-instances": 5000, "overload-seconds": 20, "soak-minutes": 30,
         "cluster-sizes": (3, 5, 9), "config-cluster-sizes": (3, 6, 9),
-        "replicated-services": 10_000}
+        "replicated-services": 10_000, "measured-services": 4000}
 QUICK = {"rounds": 1, "seconds": 1.0, "many": 10_000, "publishes": 50_000, "idle": 1000,
          "fanout-1000": 200, "fanout-5000": 500, "fail-over-minutes": 0,
          "join-mib": 16, "services": 2000, "sdks": 300, "watch-seconds": 3,
          "rollout-instances": 500, "overload-seconds": 4, "soak-minutes": 0.3,
-         "cluster-sizes": (3,), "config-cluster-sizes": (3, 6), "replicated-services": 1000}
-SCENARIOS = {"million": million, "rollout": rollout, "overload": overload}
+         "cluster-sizes": (3,), "config-cluster-sizes": (3, 6), "replicated-services": 1000,
+         "measured-services": 1000}
+SCENARIOS = {"instance-memory": instance_memory, "million": million, "rollout": rollout,
+             "overload": overload}
 CLUSTER_SCENARIOS = {"reconnect": reconnect, "cluster-overload": overload, "scaling": scaling,
                      "config-scaling": config_scaling}
 # These run only when --only names them.

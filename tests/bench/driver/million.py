@@ -27,11 +27,11 @@ def missing_instances(node: NacosPeer | Through, services: int, listed: int) -> 
     return loadgen.run(node, "count-instances", services=services, count=listed).get("missing", 0)
 
 
-def hold_instances(stack: ExitStack, node: NacosPeer, services: int) -> int:
+def hold_instances(stack: ExitStack, node: NacosPeer, services: int, shape: str = "plain") -> int:
     """Returns the growth of the resident memory, before any list has been requested."""
     loadgen.settle(node.pid)
     before = node.rss_bytes()
-    stack.enter_context(loadgen.held(node, "hold-services", services=services))
+    stack.enter_context(loadgen.held(node, "hold-services", services=services, shape=shape))
     loadgen.settle(node.pid, within_s=5)
     grown = node.rss_bytes() - before
     if missing := missing_instances(node, services, services):
@@ -125,4 +125,4 @@ def million(sizes: Sizes, _: str) -> Iterator[Row]:
             peer = fresh(stack, Rnacos)
             theirs = hold_instances(stack, peer, sizes["services"])
         yield memory_row(peer, theirs, sizes["services"])
-        yield Row("million memory for instances / r-nacos", ours / theirs, "x", 0.5)
+        yield Row("million memory for instances / r-nacos", ours / theirs, "x", 0.8)

@@ -28,6 +28,7 @@ type options struct {
 	password string
 	rate     float64
 	services int
+	shape    string
 	shared   string
 	dns      string
 	xds      string
@@ -122,6 +123,7 @@ func main() {
 	flag.StringVar(&o.password, "password", "", "log-in: by which password; apollo-polls: the token of the Open API")
 	flag.Float64Var(&o.rate, "rate", 0, "requests per second, instead of a closed loop")
 	flag.IntVar(&o.services, "services", services, "services of http-list, grpc-churn, hold-services and count-instances")
+	flag.StringVar(&o.shape, "shape", "plain", "hold-services: plain, pods (an address and a metadata entry each) or dubbo (15 entries)")
 	flag.StringVar(&o.shared, "shared", "", "soak: address of Apollo, Conflux and MemQuorum")
 	flag.StringVar(&o.dns, "dns", "", "soak: address of DNS")
 	flag.StringVar(&o.xds, "xds", "", "soak: address of xDS")

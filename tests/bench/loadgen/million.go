@@ -13,6 +13,24 @@ const (
 	registeringAtOnce   = 128
 )
 
+// heldInstance returns the registration of a service's instance with this number.
+func heldInstance(shape string, service, client, number int) []byte {
+	name := serviceName(service)
+	switch shape {
+	case "pods":
+		return registration(name, clientIP(service*instancesPerService+number),
+			`"preserved.register.source":"SPRING_CLOUD"`)
+	case "dubbo":
+		return registration(name, clientIP(client), fmt.Sprintf(`"anyhost":"true",`+
+			`"application":"order-provider","category":"providers","deprecated":"false",`+
+			`"dubbo":"2.0.2","dynamic":"true","generic":"false","interface":"com.example.%[1]s",`+
+			`"methods":"create,find,update","path":"com.example.%[1]s","pid":"%[2]d",`+
+			`"protocol":"dubbo","release":"2.7.23","side":"provider","timestamp":"%[3]d"`,
+			name, 1000+client, time.Now().UnixMilli()))
+	}
+	return registration(name, clientIP(client), "")
+}
+
 // holdServices keeps instancesPerService instances in each of -services services until stdin is
 // closed. A connection has one instance in each of up to servicesPerHolder services.
 func holdServices(o options) (result, error) {
@@ -28,7 +46,7 @@ func holdServices(o options) (result, error) {
 	err = inParallel(len(conns), registeringAtOnce, func(i int) error {
 		first := i % blocks * servicesPerHolder
 		for service := first; service < first+servicesPerHolder && service < o.services; service++ {
-			if err := conns[i].requestWithRetries(registration(serviceName(service), clientIP(i), "")); err != nil {
+			if err := conns[i].requestWithRetries(heldInstance(o.shape, service, i, i/blocks)); err != nil {
 				return fmt.Errorf("register: %w", err)
 			}
 		}
