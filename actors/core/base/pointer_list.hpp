@@ -7,52 +7,65 @@
 
 namespace muster {
 
-/// A list of smart pointers that are not null. It allocates nothing for its
-/// usual length of one.
-template <class Pointer>
+/// A list of shared pointers that are not null. It has the size of one, and
+/// allocates nothing for its usual length of one.
+template <class T>
 class pointer_list {
 public:
+  using pointer = std::shared_ptr<T>;
+
   pointer_list() = default;
-  pointer_list(const std::vector<Pointer>& all) {
-    if (all.size() == 1)
-      only_ = all.front();
-    else if (!all.empty())
-      several_ = std::make_unique<std::vector<Pointer>>(all);
+  pointer_list(const std::vector<pointer>& all) {
+    for (const auto& each : all)
+      push_back(each);
   }
+  pointer_list(pointer_list&&) noexcept = default;
+  pointer_list& operator=(pointer_list&&) noexcept = default;
 
   std::size_t size() const noexcept {
-    return several_ ? several_->size() : only_ ? 1 : 0;
+    if (held_)
+      return 1;
+    return several() != nullptr ? several()->size() : 0;
   }
   bool empty() const noexcept { return size() == 0; }
-  Pointer* begin() noexcept { return several_ ? several_->data() : &only_; }
-  Pointer* end() noexcept { return begin() + size(); }
-  const Pointer* begin() const noexcept {
-    return several_ ? several_->data() : &only_;
+  pointer* begin() noexcept {
+    return several() != nullptr ? several()->data() : &held_;
   }
-  const Pointer* end() const noexcept { return begin() + size(); }
-  const Pointer& front() const noexcept { return *begin(); }
+  const pointer* begin() const noexcept {
+    return several() != nullptr ? several()->data() : &held_;
+  }
+  pointer* end() noexcept { return begin() + size(); }
+  const pointer* end() const noexcept { return begin() + size(); }
+  const pointer& front() const noexcept { return *begin(); }
 
-  void push_back(Pointer one) {
-    if (!several_ && !only_) {
-      only_ = std::move(one);
-      return;
-    }
-    if (!several_) {
-      several_ = std::make_unique<std::vector<Pointer>>();
-      several_->push_back(std::exchange(only_, nullptr));
-    }
-    several_->push_back(std::move(one));
+  void push_back(pointer one) {
+    if (held_)
+      held_ = pointer(nullptr, overflow{{held_, std::move(one)}});
+    else if (several() != nullptr)
+      several()->push_back(std::move(one));
+    else
+      held_ = std::move(one);
   }
-  void remove(const Pointer& one) {
-    if (several_)
-      std::erase(*several_, one);
-    else if (only_ == one)
-      only_ = nullptr;
+  void remove(const pointer& one) {
+    if (several() != nullptr)
+      std::erase(*several(), one);
+    else if (held_ == one)
+      held_ = nullptr;
   }
 
 private:
-  Pointer only_;
-  std::unique_ptr<std::vector<Pointer>> several_;
+  struct overflow {
+    std::vector<pointer> all;
+    void operator()(T* /*null*/) const noexcept {}
+  };
+
+  std::vector<pointer>* several() const noexcept {
+    auto* const found = held_ ? nullptr : std::get_deleter<overflow>(held_);
+    return found != nullptr ? &found->all : nullptr;
+  }
+
+  /// The only element, or else a null pointer whose deleter holds several.
+  pointer held_;
 };
 
 } // namespace muster

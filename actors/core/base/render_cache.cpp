@@ -59,10 +59,10 @@ public:
     evict(held, evicted);
   }
 
-  void clear(const render_cache& of) {
+  void clear(const render_cache& cache) {
     std::list<block> removed;
     const std::lock_guard lock(mutex_);
-    if (auto* const held = of.block_.load())
+    if (auto* const held = cache.block_.load())
       take(*held, removed);
   }
 

@@ -56,6 +56,10 @@ bool is_unchecked(const metadata_map& metadata) {
   return !metadata.empty() && metadata.get(unchecked_key) == "true";
 }
 
+std::uint32_t to_ms(milliseconds t) {
+  return static_cast<std::uint32_t>(t.count());
+}
+
 } // namespace
 
 bool stands_before(const hosted_ptr& a, const hosted_ptr& b) {
@@ -125,7 +129,8 @@ void service_core::await_clients(steady_time since) {
   const auto longer = rules_.earlier_process_kept - rules_.orphan_kept;
   for (auto& [id, c] : clients_) {
     const bool connects = c.kind == client_kind::orphan;
-    c.seen = std::max(c.seen, connects ? since + longer : since);
+    if (c.kind != client_kind::stream) // it is here, and has no deadline
+      c.seen = std::max(c.seen, connects ? since + longer : since);
   }
 }
 
@@ -162,7 +167,7 @@ void service_core::load(stored_service stored, steady_time now) {
     add_persistent(i);
   load_synced(std::move(stored.synced), now);
   // The definition may take all out of the check, or back into it.
-  next_expiry_.reset();
+  next_expiry_ = steady_time::max();
   for (const auto& [id, c] : clients_)
     note_deadline(c);
   touched(now);
@@ -181,7 +186,7 @@ void service_core::change_definition(service_definition definition) {
   definition_.edit() = std::move(definition);
   if (is_unchecked(definition_->metadata) == was_unchecked)
     return;
-  next_expiry_.reset();
+  next_expiry_ = steady_time::max();
   for (const auto& [id, c] : clients_)
     note_deadline(c);
 }
@@ -303,6 +308,9 @@ void service_core::place(const compact_string& client_id, client_kind kind,
   const auto old = std::exchange(c.hosts, {});
   c.kind = kind;
   c.state = state;
+  c.switching_ms = c.switching_ms != 0 && now < c.switching_until()
+                     ? to_ms(c.switching_until() - now)
+                     : 0;
   c.seen = now;
   for (const auto& i : instances)
     c.hosts.push_back(host(filled_in(i), found->first, c.state, from));
@@ -318,7 +326,7 @@ void service_core::place(const compact_string& client_id, client_kind kind,
     each_other_connection(c.hosts.front(), [&](const auto&, const client& other) {
       // A live connection of this node is a second publisher, not a former one.
       if (other.kind != client_kind::stream)
-        c.switching_until = now + rules_.switching_kept;
+        c.switching_ms = to_ms(rules_.switching_kept);
     });
   replace_orphans(c);
   note_deadline(c);
@@ -366,7 +374,7 @@ void service_core::disconnect(std::string_view client_id, steady_time now) {
   if (found == clients_.end())
     return;
   auto& c = found->second;
-  bool is_kept = now < c.switching_until;
+  bool is_kept = c.switching_ms != 0 && now < c.switching_until();
   if (is_kept)
     each_other_connection(c.hosts.front(), [&](const auto&, const client& other) {
       // It has already registered through its next connection.
@@ -379,6 +387,7 @@ void service_core::disconnect(std::string_view client_id, steady_time now) {
     return;
   }
   c.kind = client_kind::orphan;
+  c.switching_ms = 0;
   c.seen = now + rules_.switching_kept - rules_.orphan_kept;
   has_orphans_ = true;
   note_deadline(c);
@@ -440,9 +449,9 @@ result<beat_result> service_core::beat(std::string_view client_id,
 void service_core::expire(steady_time now) {
   if (lapse_catalog(now))
     touched(now);
-  if (!next_expiry_ || now < *next_expiry_)
+  if (now < next_expiry_)
     return;
-  next_expiry_.reset();
+  next_expiry_ = steady_time::max();
   has_orphans_ = false;
   bool changed = false;
   std::vector<hosted_ptr> gone;
@@ -486,7 +495,9 @@ bool service_core::forget(steady_time now) {
 }
 
 std::optional<steady_time> service_core::next_deadline() const noexcept {
-  auto next = next_expiry_;
+  std::optional<steady_time> next;
+  if (next_expiry_ != steady_time::max())
+    next = next_expiry_;
   const auto consider = [&next](steady_time t) {
     if (!next || t < *next)
       next = t;
@@ -683,9 +694,8 @@ std::optional<steady_time> service_core::deadline_of(const client& c) const {
 }
 
 void service_core::note_deadline(const client& c) {
-  const auto due = deadline_of(c);
-  if (due && (!next_expiry_ || *due < *next_expiry_))
-    next_expiry_ = due;
+  if (const auto due = deadline_of(c))
+    next_expiry_ = std::min(next_expiry_, *due);
 }
 
 // -- overrides, idleness ------------------------------------------------------

@@ -254,16 +254,19 @@ private:
 
   /// A node holds millions. Only a client that has hosts is in `clients_`.
   struct client {
-    pointer_list<hosted_ptr> hosts;
+    pointer_list<const hosted_instance> hosts;
     steady_time seen{};
-    /// Until then, it has just come from another connection.
-    steady_time switching_until{};
+    /// For so long after `seen`, it has just come from another connection.
+    std::uint32_t switching_ms = 0;
     client_kind kind = client_kind::stream;
     health state = health::as_registered;
-    bool has_own_times = false; ///< its metadata overrides a timeout
-    bool checked = true;        ///< its own metadata does not take it out
-    bool untold = false;        ///< stands in `untold_`
+    bool has_own_times : 1 = false; ///< its metadata overrides a timeout
+    bool checked : 1 = true;        ///< its own metadata does not take it out
+    bool untold = false;            ///< stands in `unsent_part::clients`
 
+    steady_time switching_until() const noexcept {
+      return seen + milliseconds(switching_ms);
+    }
     const origin_ptr& from() const noexcept { return hosts.front()->from; }
   };
   using client_map =
@@ -302,6 +305,11 @@ private:
     host_list merged;
     host_list merged_own;
     std::set<endpoint> outdated;
+  };
+  /// What other nodes have yet to get. A standalone node has none.
+  struct unsent_part {
+    std::vector<compact_string> clients;
+    std::vector<publication_ptr> removals;
   };
   /// The instances of other datacenters, by key and as a view lists them.
   struct remote_part {
@@ -371,13 +379,10 @@ private:
   on_demand<override_part> overrides_;
   on_demand<catalog_part> catalog_;
   on_demand<remote_part> remote_;
+  on_demand<unsent_part> unsent_;
 
-  /// Clients that others have to hear of, removals among them.
-  std::vector<compact_string> untold_;
-  std::vector<publication_ptr> removals_;
-
-  /// Lower bound of all clients' next deadlines.
-  std::optional<steady_time> next_expiry_;
+  /// Lower bound of all clients' next deadlines, or the maximum without any.
+  steady_time next_expiry_ = steady_time::max();
   std::optional<steady_time> idle_since_;
   std::uint64_t version_ = 0;
   std::uint64_t last_ref_ms_ = 0;

@@ -37,7 +37,7 @@ void service_core::own(client& c, bool taken) {
 void service_core::told(client& c) {
   if (!shared_ || std::exchange(c.untold, true))
     return;
-  untold_.push_back(c.hosts.front()->client_id);
+  unsent_.edit().clients.push_back(c.hosts.front()->client_id);
 }
 
 void service_core::told_removed(const client& c, bool asked) {
@@ -48,12 +48,14 @@ void service_core::told_removed(const client& c, bool asked) {
   out->client_id = c.hosts.front()->client_id;
   out->from = asked || is_own(c) ? *own_origin(false) : *c.from();
   out->asked = asked;
-  removals_.push_back(std::move(out));
+  unsent_.edit().removals.push_back(std::move(out));
 }
 
 std::vector<publication_ptr> service_core::take_changes() {
-  auto out = std::exchange(removals_, {});
-  for (const auto& id : std::exchange(untold_, {})) {
+  if (!unsent_.is_allocated())
+    return {};
+  auto out = std::exchange(unsent_.edit().removals, {});
+  for (const auto& id : std::exchange(unsent_.edit().clients, {})) {
     const auto found = clients_.find(id);
     if (found == clients_.end())
       continue;

@@ -113,7 +113,7 @@ private:
   /// What this client has to do with one service. A node holds millions.
   struct service_use {
     /// What a successor of the service's actor is told; empty = none.
-    pointer_list<naming::instance_ptr> instances;
+    pointer_list<const naming::instance> instances;
     std::unique_ptr<subscription> subscribed;
     bool needed() const { return !instances.empty() || subscribed; }
   };

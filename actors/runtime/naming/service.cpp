@@ -20,12 +20,11 @@ namespace muster::runtime {
 constexpr milliseconds service_tick_min{500};
 
 service::service(service_impl::pointer self, service_parts parts)
-    : self_(self), parts_(std::move(parts)), rules_(parts_.node.naming),
-      share_(parts_.node.distro),
-      core_(api::shared_key(parts_.slot), rules_.service, now(),
-            share_ ? &share_->sharing : nullptr),
-      monitored_(self), watchers_(rules_),
-      early_(!share_ && parts_.node.shown
+    : self_(self), parts_(std::move(parts)),
+      core_(api::shared_key(parts_.slot), rules().service, now(),
+            sharing() ? &sharing()->sharing : nullptr),
+      monitored_(self), watchers_(rules()),
+      early_(!sharing() && parts_.node.shown
              && parts_.node.shown->open_since() == shown_services::not_yet) {
   core_.take_over(*parts_.slot->view(), now());
   load();
@@ -103,7 +102,7 @@ void service::handle(const api::change_service& m, reply to) {
     return;
   }
   auto command = std::get<naming::command_ptr>(std::move(next));
-  auto& counts = pending_.edit();
+  auto& counts = durable_.edit();
   auto& in_progress =
       naming::fixes_kind(*command) ? counts.fixing : counts.others;
   propose(trace::with_context(std::move(command), m.meta.trace), in_progress,
@@ -175,8 +174,8 @@ void service::flush() {
     causes_.reset();
   for (auto& owed : std::exchange(owed_, {}))
     deliver_when_visible(parts_.node, core_.key(), std::move(owed));
-  if (!pending_->until_shown.empty())
-    pending_.edit().until_shown.clear();
+  if (!durable_->until_shown.empty())
+    durable_.edit().until_shown.clear();
   tell_presence();
   schedule();
 }
@@ -193,7 +192,7 @@ void service::arm_push() {
     return;
   const auto least =
       watchers_.is_paced() ? watch::paced_view_period : milliseconds{0};
-  self_->delayed_send(self_, std::max(rules_.push_merge, least), push_view{});
+  self_->delayed_send(self_, std::max(rules().push_merge, least), push_view{});
 }
 
 void service::push() {
@@ -226,9 +225,9 @@ void service::push_more_now() {
 
 template <class M>
 std::optional<node_id> service::elsewhere(const M& m) const {
-  if (!share_ || m.here || !naming::lives_by_beats(m.client_id))
+  if (!sharing() || m.here || !naming::lives_by_beats(m.client_id))
     return std::nullopt;
-  const auto ring = share_->ring.load();
+  const auto ring = sharing()->ring.load();
   if (!ring)
     return std::nullopt;
   const auto node = ring->responsible(m.client_id);
@@ -246,13 +245,13 @@ void service::call(node_id node, M m, distro::client_call call, reply to) {
   const bool is_registration = !call.instances.empty();
   auto owed = share(std::move(to));
   const auto do_here = [this, m, owed] { take<Answer>(m, std::move(*owed)); };
-  const auto distro = share_->actor();
+  const auto distro = sharing()->actor();
   if (!distro) {
     do_here();
     return;
   }
   self_
-      ->request(distro, rules_.request_timeout,
+      ->request(distro, rules().request_timeout,
                 call_elsewhere{node, std::move(call), m.meta.trace})
       .then(
           [=, this](const distro::call_answer& a) {
@@ -294,17 +293,17 @@ void service::handle(const distro_orders& m, reply to) {
 
 /// The view shows it already: a distro that is just starting reads it there.
 void service::tell_others() {
-  if (!share_)
+  if (!sharing())
     return;
   auto changes = core_.take_changes();
-  const auto distro = share_->actor();
+  const auto distro = sharing()->actor();
   if (!changes.empty() && distro)
     self_->send(distro, publications_changed{std::move(changes), causes_->own});
 }
 
 void service::run_waiting() {
-  if (pending_.is_allocated())
-    for (auto& run : std::exchange(pending_.edit().waiting, {}))
+  if (durable_.is_allocated())
+    for (auto& run : std::exchange(durable_.edit().waiting, {}))
       run();
 }
 
@@ -353,25 +352,25 @@ void service::await_clients() {
 /// Removes what nobody needs: overrides of instances that went, the record that
 /// a persistent instance left behind, and in the end the service itself.
 void service::tidy(steady_time at) {
-  if (!loaded_ || pending_->tidying > 0)
+  if (!loaded_ || durable_->tidying > 0)
     return;
   const auto& key = parts_.slot->key();
   const auto wall = parts_.node.time.wall();
   for (const auto& place : core_.stale_overrides(at))
-    propose(override_removal(key, place, wall), pending_.edit().tidying, {});
+    propose(override_removal(key, place, wall), durable_.edit().tidying, {});
   if (!core_.is_idle(at))
     return;
   if (!core_.has_record()) {
     ask_to_retire();
     return;
   }
-  propose(service_removal(key, wall), pending_.edit().tidying, {});
+  propose(service_removal(key, wall), durable_.edit().tidying, {});
 }
 
 void service::ask_to_retire() {
   asked_to_retire_ = true;
   self_
-      ->request(parts_.parent, rules_.request_timeout,
+      ->request(parts_.parent, rules().request_timeout,
                 retire_service{parts_.slot})
       .then([this](const api::done&) { retire(); },
             [this](const caf::error&) {
@@ -389,20 +388,20 @@ void service::retire() {
     open_successor(parts_.node, core_.key());
   run_waiting();
   monitored_.add(parts_.parent);
-  self_->delayed_send(self_, rules_.request_timeout, retired_long_enough{});
+  self_->delayed_send(self_, rules().request_timeout, retired_long_enough{});
 }
 
 template <class Answer, class M>
 void service::pass_on(const M& m, owed_reply to) {
   self_
-      ->request(parts_.parent, rules_.request_timeout,
+      ->request(parts_.parent, rules().request_timeout,
                 api::open_service{{}, parts_.slot->key()})
       .then(
           [this, m, to](const api::service_opened& next) {
             // Untyped: orders of distro are known in this folder only.
             self_
                 ->request(caf::actor_cast<caf::actor>(next.slot->actor()),
-                          rules_.request_timeout, m)
+                          rules().request_timeout, m)
                 .then([to](const Answer& a) { to->deliver(a); }, fail_with(to));
           },
           fail_with(to));

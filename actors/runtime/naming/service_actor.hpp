@@ -74,8 +74,12 @@ private:
     model::outcome outcome;
     reply to;
   };
-  /// Most services never have anything that waits or is stored.
-  struct pending_work {
+  /// Most services never have anything that is stored or has to wait.
+  struct durable_part {
+    /// The state worker. If it has ended, some of its events may be missing.
+    caf::actor_addr read_from;
+    std::shared_ptr<const catalog::service> in_catalog;
+    backoff reload_delay;
     std::vector<shown_later> unshown;
     std::vector<std::function<void()>> waiting;
     std::vector<deferred_ptr> until_shown;
@@ -99,7 +103,7 @@ private:
     else if (!must_wait(m))
       handle_traced(m, std::move(to));
     else
-      pending_.edit().waiting.push_back([this, m, owed = share(std::move(to))] {
+      durable_.edit().waiting.push_back([this, m, owed = share(std::move(to))] {
         take<Answer>(m, std::move(*owed));
       });
   }
@@ -133,7 +137,7 @@ private:
   bool must_wait(const M&) const {
     constexpr bool registers = std::is_same_v<M, api::publish_instances>
                                || std::is_same_v<M, api::beat_instance>;
-    const bool changing = pending_->fixing > 0 || !pending_->unshown.empty();
+    const bool changing = durable_->fixing > 0 || !durable_->unshown.empty();
     return !loaded_ || asked_to_retire_
            || (registers && changing && !core_.kind_fixed());
   }
@@ -172,18 +176,20 @@ private:
   void tidy(steady_time now);
   void ask_to_retire();
   void retire();
+  const naming_settings& rules() const { return parts_.node.naming; }
+  /// Null on a node that stands alone.
+  distro_share* sharing() const { return parts_.node.distro; }
+  void follow_own_catalog();
   steady_time now() const { return parts_.node.serving.now(); }
 
   service_impl::pointer self_;
   service_parts parts_;
-  const naming_settings& rules_;
-  distro_share* const share_; ///< null on a node that stands alone
   naming::service_core core_;
   monitors monitored_;
   connection_ids owners_; ///< each is monitored
   service_watchers watchers_;
   on_demand<trace_causes> causes_;
-  on_demand<pending_work> pending_;
+  on_demand<durable_part> durable_;
   /// Answers that go out with the next view.
   std::vector<owed_answer> owed_;
 
@@ -192,13 +198,9 @@ private:
   log_index read_index_;
   log_index loaded_index_;
   log_index wanted_index_;
-  /// The state worker. If it has ended, some of its events may be missing.
-  caf::actor_addr read_from_;
-  std::shared_ptr<const catalog::service> in_catalog_;
-  backoff reload_delay_;
 
-  std::uint64_t tick_generation_ = 0;
   steady_time tick_at_ = steady_time::max();
+  std::uint32_t tick_generation_ = 0;
   /// What the parent was told about hosts.
   std::optional<bool> present_;
   /// It began before the node served, with clients of the process before.

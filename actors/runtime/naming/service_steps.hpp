@@ -11,7 +11,7 @@ namespace muster::runtime {
 struct flush_view {};
 /// A deadline may have passed. Only the newest generation counts.
 struct service_tick {
-  std::uint64_t generation = 0;
+  std::uint32_t generation = 0;
 };
 /// Starts a push, at the end of the merge window.
 struct push_view {};

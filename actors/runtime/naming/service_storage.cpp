@@ -14,7 +14,14 @@ bool service::follows_events() const {
   if (!loaded_ || loading_)
     return false;
   const auto tables = parts_.node.tables(meta_partition);
-  return tables && tables.address() == read_from_;
+  return tables && tables.address() == durable_->read_from;
+}
+
+void service::follow_own_catalog() {
+  auto seen = durable_->in_catalog;
+  follow_catalog(parts_.node, seen, core_);
+  if (seen != durable_->in_catalog)
+    durable_.edit().in_catalog = std::move(seen);
 }
 
 void service::on_catalog(const catalog_changed& m) {
@@ -22,11 +29,11 @@ void service::on_catalog(const catalog_changed& m) {
     return open_successor(parts_.node, core_.key());
   if (!loaded_)
     return;
-  follow_catalog(parts_.node, in_catalog_, core_);
+  follow_own_catalog();
   if (core_.dirty() && m.cause.is_sampled())
     causes_.edit().view = m.cause;
   if (core_.dirty() && m.until_shown)
-    pending_.edit().until_shown.push_back(m.until_shown);
+    durable_.edit().until_shown.push_back(m.until_shown);
   changed();
 }
 
@@ -52,7 +59,8 @@ void service::load() {
   if (loading_)
     return;
   loading_ = true;
-  reload_delay_.started(now());
+  if (durable_.is_allocated())
+    durable_.edit().reload_delay.started(now());
   const auto tables = parts_.node.tables(meta_partition);
   if (!tables) {
     load_failed({errc::unavailable, "the storage worker is restarting"});
@@ -60,9 +68,9 @@ void service::load() {
   }
   // The first read can be earlier than the moment from which events get here.
   if (loaded_)
-    read_from_ = tables.address();
+    durable_.edit().read_from = tables.address();
   self_
-      ->request(tables, rules_.request_timeout,
+      ->request(tables, rules().request_timeout,
                 api::load_service{{}, parts_.slot->key()})
       .then([this](const api::service_state& s) { stored(s); },
             [this](const caf::error& e) { load_failed(api::from_caf(e)); });
@@ -71,13 +79,14 @@ void service::load() {
 void service::stored(const api::service_state& state) {
   cancel_request_timer(self_);
   loading_ = false;
-  reload_delay_ = {};
+  if (durable_.is_allocated())
+    durable_.edit().reload_delay = {};
   read_index_ = std::max(read_index_, state.index);
   loaded_index_ = std::max(loaded_index_, state.index);
   core_.load(to_stored(state), now());
-  follow_catalog(parts_.node, in_catalog_, core_);
-  if (pending_.is_allocated())
-    std::erase_if(pending_.edit().unshown, [this](shown_later& s) {
+  follow_own_catalog();
+  if (durable_.is_allocated())
+    std::erase_if(durable_.edit().unshown, [this](shown_later& s) {
       if (s.outcome.index > read_index_)
         return false;
       owed_.push_back({std::move(s.to), std::move(s.outcome)});
@@ -96,12 +105,13 @@ void service::stored(const api::service_state& state) {
 }
 
 void service::load_failed(const error& e) {
-  const auto wait = std::max(reload_delay_.died(now()), backoff::first);
+  const auto wait =
+      std::max(durable_.edit().reload_delay.died(now()), backoff::first);
   spdlog::warn("cannot read the stored data of service {}@@{}: {}; retrying "
                "in {} ms",
                parts_.slot->key().group, parts_.slot->key().service, e.message,
                wait.count());
-  for (auto& s : std::exchange(pending_.edit().unshown, {}))
+  for (auto& s : std::exchange(durable_.edit().unshown, {}))
     s.to.fail({errc::unknown, "the change was saved but is not visible yet"});
   self_->delayed_send(self_, wait, reload_stored{});
 }
@@ -122,7 +132,7 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
       command->has_instance_remove() || command->has_override_remove();
   auto owed = share(std::move(to));
   self_
-      ->request(replica, rules_.request_timeout,
+      ->request(replica, rules().request_timeout,
                 api::propose{{}, std::move(command)})
       .then(
           [this, owed, settled, removes](const model::outcome& outcome) {
@@ -154,7 +164,7 @@ void service::proposed(const model::outcome& outcome, reply& to) {
     return;
   }
   wanted_index_ = std::max(wanted_index_, outcome.index);
-  pending_.edit().unshown.push_back({outcome, std::move(to)});
+  durable_.edit().unshown.push_back({outcome, std::move(to)});
   load();
 }
 

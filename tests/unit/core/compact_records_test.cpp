@@ -112,7 +112,7 @@ TEST_CASE("an instance without a custom ID has the ID that Nacos gives it") {
 TEST_CASE("pointer list: it grows beyond one element and shrinks again") {
   using pointers = std::vector<std::shared_ptr<int>>;
   pointers all;
-  pointer_list<std::shared_ptr<int>> list;
+  pointer_list<int> list;
   for (int n = 0; n < 3; ++n) {
     list.push_back(all.emplace_back(std::make_shared<int>(n)));
     CHECK(pointers(list.begin(), list.end()) == all);
