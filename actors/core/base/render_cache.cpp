@@ -1,8 +1,10 @@
 #include "actors/core/base/render_cache.hpp"
 
+#include <algorithm>
 #include <array>
 #include <list>
 #include <mutex>
+#include <numeric>
 #include <utility>
 
 #include "actors/core/base/atomic_ptr.hpp"
@@ -15,6 +17,15 @@ struct render_cache::block {
   std::array<std::shared_ptr<const void>, slots> values;
   std::array<std::size_t, slots> sizes{};
   std::atomic<bool> was_read{false};
+
+  std::size_t bytes() const {
+    return std::accumulate(sizes.begin(), sizes.end(), sizeof(block));
+  }
+  /// A request holds what it has just derived, and may be rendering from it.
+  bool is_in_use() const {
+    return std::ranges::any_of(
+        values, [](const auto& one) { return one.use_count() > 1; });
+  }
 };
 
 /// Evicts by the second-chance algorithm, so that a read needs no mutex. Values
@@ -31,6 +42,9 @@ public:
     std::list<block> evicted;
     const std::lock_guard lock(mutex_);
     bytes_max_ = bytes_max;
+    charged_ = 0;
+    for (const auto& each : blocks_)
+      charged_ += charge_of(each);
     evict(nullptr, evicted);
   }
 
@@ -48,9 +62,12 @@ public:
       held = &blocks_.emplace_back();
       held->owner = &in;
       held->position = std::prev(blocks_.end());
-      used_.bytes += sizeof(block);
+    } else {
+      subtract(*held);
     }
-    used_.bytes += size - std::exchange(held->sizes[slot], size);
+    held->sizes[slot] = size;
+    used_.bytes += held->bytes();
+    charged_ += charge_of(*held);
     {
       const address_lock readers(&in);
       held->values[slot].swap(value);
@@ -67,10 +84,19 @@ public:
   }
 
 private:
+  /// A very large service needs up to three caches: for its view, its derived
+  /// records and their responses. They must not evict each other on each read.
+  std::size_t charge_of(const block& one) const {
+    return std::min(one.bytes(), bytes_max_ / 4);
+  }
+
+  void subtract(const block& one) {
+    used_.bytes -= one.bytes();
+    charged_ -= charge_of(one);
+  }
+
   void take(block& one, std::list<block>& into) {
-    used_.bytes -= sizeof(block);
-    for (const auto size : one.sizes)
-      used_.bytes -= size;
+    subtract(one);
     into.splice(into.end(), blocks_, one.position);
     const address_lock readers(one.owner);
     one.owner->block_.store(nullptr);
@@ -79,12 +105,12 @@ private:
   void evict(const block* spared, std::list<block>& into) {
     // Readers can set the flags again, so the second chances are limited.
     auto chances = blocks_.size();
-    const std::size_t kept = spared == nullptr ? 0 : 1;
-    while (used_.bytes > bytes_max_ && blocks_.size() > kept) {
+    while (charged_ > bytes_max_) {
       auto& oldest = blocks_.front();
       if (&oldest == spared) {
         blocks_.splice(blocks_.end(), blocks_, oldest.position);
-      } else if (chances > 0 && oldest.was_read.exchange(false)) {
+      } else if (chances > 0
+                 && (oldest.was_read.exchange(false) || oldest.is_in_use())) {
         --chances;
         blocks_.splice(blocks_.end(), blocks_, oldest.position);
       } else {
@@ -97,6 +123,7 @@ private:
   std::mutex mutex_;
   std::list<block> blocks_;
   std::size_t bytes_max_ = default_budget;
+  std::size_t charged_ = 0;
   usage used_;
 };
 

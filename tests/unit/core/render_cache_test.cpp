@@ -15,9 +15,9 @@ namespace {
 
 constexpr std::size_t entry_bytes = 10'000;
 
-/// It has room for three entries.
+/// It has room for four entries.
 struct small_budget {
-  static constexpr std::size_t bytes = 3 * entry_bytes + entry_bytes / 2;
+  static constexpr std::size_t bytes = 4 * entry_bytes + entry_bytes / 2;
   const render_cache::usage before = render_cache::total_usage();
 
   small_budget() { render_cache::set_budget(bytes); }
@@ -40,7 +40,7 @@ TEST_CASE_FIXTURE(small_budget,
   }
   CHECK_FALSE(all[1].find(0));
   CHECK(all.back().find(0));
-  CHECK(render_cache::total_usage().evictions == before.evictions + 17);
+  CHECK(render_cache::total_usage().evictions == before.evictions + 16);
 }
 
 TEST_CASE_FIXTURE(small_budget,
@@ -58,14 +58,32 @@ TEST_CASE_FIXTURE(small_budget,
 }
 
 TEST_CASE_FIXTURE(small_budget,
-                  "render cache: an entry above the budget stays for a while") {
-  const render_cache large;
-  const auto held = large.keep(0, std::string(2 * bytes, 'x'));
-  CHECK(large.find(0) == held);
-  const render_cache next;
-  fill(next);
-  CHECK_FALSE(large.find(0));
-  CHECK(held->size() == 2 * bytes);
+                  "render cache: a few entries above the budget can stay") {
+  std::array<render_cache, 3> large;
+  for (const auto& each : large)
+    each.keep(0, std::string(2 * bytes, 'x'));
+  const render_cache small;
+  fill(small);
+  CHECK(render_cache::total_usage().evictions == before.evictions);
+  CHECK(render_cache::total_usage().bytes > 6 * bytes);
+  std::array<render_cache, 4> others;
+  for (const auto& each : others)
+    fill(each);
+  CHECK(render_cache::total_usage().bytes <= bytes);
+}
+
+TEST_CASE_FIXTURE(small_budget,
+                  "render cache: rendering does not evict its own source") {
+  std::array<render_cache, 3> others;
+  const render_cache outer;
+  for (const auto& each : others)
+    fill(each);
+  const auto source = std::make_shared<const render_cache>();
+  outer.keep(0, source, entry_bytes);
+  for (const auto& each : others)
+    CHECK(each.find(0));
+  fill(*source);
+  CHECK(outer.find<render_cache>(0) == source);
 }
 
 TEST_CASE_FIXTURE(small_budget,
@@ -76,7 +94,7 @@ TEST_CASE_FIXTURE(small_budget,
   fill(*inner);
   const std::weak_ptr<const render_cache> watched = inner;
   inner.reset();
-  std::array<render_cache, 4> others;
+  std::array<render_cache, 5> others;
   for (const auto& each : others)
     fill(each);
   CHECK(watched.expired());
