@@ -70,11 +70,10 @@ public:
   merged_snapshot_ptr run(const pb::Rows& changed,
                           std::vector<std::string>& restamped) {
     find_changes(changed);
-    for (auto& [name, one] : drafts_)
-      update_sources(name, one);
     named_set<service_summary>::changes summaries;
     for (auto& [name, one] : drafts_) {
-      update_checksums(one);
+      update_sources(name, one);
+      update_endpoints(one);
       const auto group = tables::index_of_service(name);
       if (restamp(group, one.is->index))
         restamped.push_back(group);
@@ -102,6 +101,15 @@ private:
     service_sources was;
     std::shared_ptr<service_summary> is;
     std::set<endpoint> changed;
+    bool has_host_changed = false;
+  };
+
+  /// What an endpoint contributes before and after the step.
+  struct listed_change {
+    std::string address;
+    std::vector<listed_instance> was, is;
+    /// Another changed endpoint has the same host and port.
+    bool has_other_address = false;
   };
 
   draft& draft_of(std::string_view name) {
@@ -177,6 +185,7 @@ private:
       was_.addresses_.visit_at(address, [&](const address_index::entry& at) {
         auto& one = draft_of(at.service);
         one.changed.emplace(address, at.port);
+        one.has_host_changed = true;
         ++one.is->host_changes;
       });
   }
@@ -191,36 +200,92 @@ private:
     sources.set_stored(summary.derived ? is_.stored_->find_service(name)
                                        : nullptr);
     sources.add_changed_endpoints(one.was, one.changed);
-    for (const auto& where : one.changed) {
-      address_index::entry at{where.first, summary.name, where.second};
-      const auto listed = sources.listed_at(where);
-      if (listed.empty()) {
-        is_.addresses_.remove(at);
-        continue;
-      }
-      // Its host may have changed while a stored instance was hiding it.
-      if (one.was.stored_at(where) != nullptr)
-        ++summary.host_changes;
-      at.has_unhealthy = std::ranges::any_of(
-          listed, [](const auto& each) { return !each.from->healthy; });
-      is_.addresses_.put(std::move(at));
-    }
   }
 
-  void update_checksums(draft& one) {
-    std::set<std::pair<std::string, std::uint32_t>> ports;
+  void update_endpoints(draft& one) {
+    // The changed endpoints by their host and port, which make an ID unique.
+    std::map<std::pair<std::string, std::uint32_t>, listed_change> ports;
     for (const auto& where : one.changed) {
       count_override(one.was, where, removed, *one.is);
       count_override(one.is->sources, where, added, *one.is);
-      for (const merged_snapshot* in : {&was_, &std::as_const(is_)})
-        ports.emplace(tables::lower(in->registered_.host_for(where.first)),
-                      where.second);
+      listed_change change{where.first, listed_at(was_, one.was, where),
+                           listed_at(is_, one.is->sources, where)};
+      if (is_repetition(one, change))
+        continue;
+      update_index(one, where, change);
+      for (const auto* side : {&change.was, &change.is})
+        if (!side->empty()) {
+          auto& known =
+              ports
+                  .try_emplace(
+                      {tables::lower(side->front().host), where.second}, change)
+                  .first->second;
+          known.has_other_address |= known.address != where.first;
+        }
     }
-    for (const auto& [host_name, port] : ports) {
-      hosts_.insert(host_name);
-      count_listed(was_, one.was, host_name, port, removed, *one.is);
-      count_listed(is_, one.is->sources, host_name, port, added, *one.is);
+    for (auto& [port, change] : ports)
+      update_checksums(one, port.first, port.second, change);
+  }
+
+  /// Clients often register what they have registered before.
+  static bool is_repetition(const draft& one, const listed_change& change) {
+    const auto is_same = [](const auto& a, const auto& b) {
+      return a.id == b.id && *a.from == *b.from;
+    };
+    return !one.has_host_changed
+           && std::ranges::equal(change.was, change.is, is_same);
+  }
+
+  static std::vector<listed_instance> listed_at(const merged_snapshot& in,
+                                                const service_sources& from,
+                                                const endpoint& where) {
+    auto out = from.listed_at(where);
+    for (auto& each : out)
+      each.host = in.registered_.host_for(where.first);
+    return out;
+  }
+
+  void update_index(draft& one, const endpoint& where,
+                    const listed_change& change) {
+    const auto has_unhealthy = [](const std::vector<listed_instance>& all) {
+      return std::ranges::any_of(
+          all, [](const auto& each) { return !each.from->healthy; });
+    };
+    address_index::entry at{where.first, one.is->name, where.second,
+                            has_unhealthy(change.is)};
+    const bool stays = !change.was.empty() && !change.is.empty();
+    if (!stays || change.was.front().host != change.is.front().host)
+      for (const auto* side : {&change.was, &change.is})
+        if (!side->empty())
+          hosts_.insert(tables::lower(side->front().host));
+    if (change.is.empty()) {
+      if (!change.was.empty())
+        is_.addresses_.remove(at);
+      return;
     }
+    // Its host may have changed while a stored instance was hiding it.
+    if (!stays && one.was.stored_at(where) != nullptr)
+      ++one.is->host_changes;
+    if (!stays || at.has_unhealthy != has_unhealthy(change.was))
+      is_.addresses_.put(std::move(at));
+  }
+
+  void update_checksums(draft& one, const std::string& host_name,
+                        std::uint32_t port, listed_change& change) {
+    const auto is_other = [&change](const std::string& address) {
+      return address != change.address;
+    };
+    if (change.has_other_address
+        || std::ranges::any_of(was_.addresses_on(host_name), is_other)) {
+      change.was = was_.listed_on(one.was, host_name, port);
+      change.is = is_.listed_on(one.is->sources, host_name, port);
+    }
+    for (const auto& each : change.was)
+      if (tables::lower(each.host) == host_name)
+        count_listed(was_, each, removed, *one.is);
+    for (const auto& each : change.is)
+      if (tables::lower(each.host) == host_name)
+        count_listed(is_, each, added, *one.is);
   }
 
   void count_override(const service_sources& from, const endpoint& where,
@@ -237,21 +302,17 @@ private:
     into.index.sum += sign * (sum + checksum_of_host(*stored.on));
   }
 
-  void count_listed(const merged_snapshot& in, const service_sources& from,
-                    const std::string& host_name, std::uint32_t port,
+  void count_listed(const merged_snapshot& in, const listed_instance& one,
                     std::uint64_t sign, service_summary& into) {
-    for (const auto& one : in.listed_on(from, host_name, port)) {
-      const auto record = in.record_of(one);
-      const auto of_service = checksum_of(record);
-      const auto of_check =
-          checksum_of(check_record(record, one.from->healthy));
-      const auto stored = in.stored_->find_host(host_name);
-      const auto of_host = stored ? checksum_of_host(*stored->summary) : 0;
-      is_.stamps_[all_services].sum += sign * of_service;
-      is_.stamps_[all_checks].sum += sign * of_check;
-      into.index.sum += sign * (of_service + of_check + of_host);
-      count_spelling(into.spellings, record, sign);
-    }
+    const auto record = in.record_of(one);
+    const auto of_service = checksum_of(record);
+    const auto of_check = checksum_of(check_record(record, one.from->healthy));
+    const auto stored = in.stored_->find_host(one.host);
+    const auto of_host = stored ? checksum_of_host(*stored->summary) : 0;
+    is_.stamps_[all_services].sum += sign * of_service;
+    is_.stamps_[all_checks].sum += sign * of_check;
+    into.index.sum += sign * (of_service + of_check + of_host);
+    count_spelling(into.spellings, record, sign);
   }
 
   void update_implicit_host(const std::string& name) {

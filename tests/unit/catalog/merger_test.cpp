@@ -419,3 +419,32 @@ TEST_CASE("merger: an instance hides a stored one that has its ID") {
     CHECK((shown.create_index() != 0) == (port == 80));
   }
 }
+
+TEST_CASE("merger: of two addresses with one host name, a healthy one wins") {
+  two_apis node(1);
+  auto& web = node.services.front();
+  for (int n = 0; n < 200; ++n) {
+    CAPTURE(n);
+    for (int changes = 0; changes < 1 + n % 2; ++changes) {
+      auto one = std::make_shared<naming::instance>();
+      one->ip = node.one_of({"10.0.0.1", "10-0-0-1", "10:0:0:1"});
+      one->port = 80;
+      one->healthy = node.one_in(2);
+      one->enabled = !node.one_in(3);
+      REQUIRE(web.core.publish(one->ip.view(), naming::client_kind::stream,
+                               {one}, node.start));
+    }
+    node.publish_view(web);
+    node.merge();
+    const auto& in = *node.merger.merged();
+    const auto found = in.find_service("web");
+    const auto expected = node.expected().find_service("web");
+    REQUIRE(!found == !expected);
+    REQUIRE(in.host_count() == (found ? 1 : 0));
+    if (found)
+      REQUIRE(to_bytes(*found->instances.front().what)
+              == to_bytes(*expected->instances.front().what));
+    REQUIRE(in.index_of_service("web")
+            == node.expected().index_of_service("web"));
+  }
+}
