@@ -12,6 +12,7 @@
 #include "actors/core/catalog/merger.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/stamps.hpp"
+#include "actors/core/model/table.hpp"
 #include "tests/support/logged_catalog.hpp"
 #include "tests/unit/catalog/oracle/copying_merger.hpp"
 

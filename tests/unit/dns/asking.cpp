@@ -148,9 +148,9 @@ void registry::put(const service_key& key, const std::vector<instance>& list,
   directory.insert(key)->publish(std::move(view));
 }
 
-naming::instance at(std::string ip, std::uint16_t port) {
+naming::instance at(const std::string& ip, std::uint16_t port) {
   naming::instance out;
-  out.ip = std::move(ip);
+  out.ip = ip;
   out.port = port;
   return out;
 }

@@ -69,7 +69,7 @@ struct registry {
 };
 
 /// `10.0.0.7:8080`, with another weight or health where that matters.
-muster::naming::instance at(std::string ip, std::uint16_t port = 8080);
+muster::naming::instance at(const std::string& ip, std::uint16_t port = 8080);
 muster::naming::instance weighing(muster::naming::instance one, double weight);
 muster::naming::instance sick(muster::naming::instance one);
 muster::naming::instance with(muster::naming::instance one,

@@ -25,10 +25,10 @@ const service_rules rules;
 const service_key key{"public", "g", "s"};
 using texts = std::vector<std::string>;
 
-instance_ptr at(std::string ip, std::uint16_t port = 80,
-                std::string note = {}) {
+instance_ptr at(const std::string& ip, std::uint16_t port = 80,
+                const std::string& note = {}) {
   instance i;
-  i.ip = std::move(ip);
+  i.ip = ip;
   i.port = port;
   if (!note.empty())
     i.metadata.set("note", note);

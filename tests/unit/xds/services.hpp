@@ -13,10 +13,10 @@ inline service_key key_named(std::string name) {
   return {"public", "DEFAULT_GROUP", std::move(name)};
 }
 
-inline naming::instance at(std::string ip, double weight = 1,
+inline naming::instance at(const std::string& ip, double weight = 1,
                            naming::metadata_map metadata = {}) {
   naming::instance out;
-  out.ip = std::move(ip);
+  out.ip = ip;
   out.port = 80;
   out.weight = weight;
   out.metadata = std::move(metadata);
