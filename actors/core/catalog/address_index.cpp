@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/model/catalog/groups.hpp"
 
@@ -16,7 +17,7 @@ namespace addresses {
 unsigned char in_name(char c) noexcept {
   if (c == '.' || c == ':')
     return '-';
-  return static_cast<unsigned char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
+  return static_cast<unsigned char>(ascii::to_lower(c));
 }
 
 /// Compares the implicit names of two addresses without building them.
