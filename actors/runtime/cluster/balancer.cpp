@@ -177,6 +177,12 @@ balancer_state::ask_others(const api::ask_front_ends& m) {
 caf::result<api::clients_balanced> balancer_state::balance(double factor) {
   auto to = share(reply{self_});
   gather([this, to, factor](api::load_survey found) {
+    // A member that starts or drains has few clients, but must not get more.
+    const auto members = parts_.context.members.load();
+    std::erase_if(found.rows, [&members](const cluster::node_load& row) {
+      const auto* const member = members->find(row.node);
+      return member == nullptr || member->state != cluster::member_state::up;
+    });
     move(cluster::balance(std::move(found.rows), factor), to);
   });
   return caf::delegated<api::clients_balanced>{};

@@ -51,7 +51,12 @@ struct counted_cluster : whole_cluster {
       nodes[clients.size() - 1]->node->serve_clients(clients.back());
     }
     for (const auto& each : nodes)
-      whole_node::wait([&] { return survey(*each).rows.size() == 3; });
+      whole_node::wait([&] {
+        const auto members = each->node->members();
+        return survey(*each).rows.size() == 3
+               && members->own().state == api::member_state::up
+               && cluster::refuges(*members).size() == 2;
+      });
   }
 
   static api::load_survey survey(whole_node& at) {
@@ -135,11 +140,19 @@ TEST_CASE("balancer: a member that is cut off is left out") {
         == std::map<std::string, std::size_t>{{c.address(1), 3}});
 }
 
+TEST_CASE("balancer: a draining member gets no clients") {
+  counted_cluster c({30, 6, 0});
+  c.nodes[2]->node->drain();
+  whole_node::wait([&] {
+    return cluster::refuges(*c.nodes[0]->node->members()).size() == 1;
+  });
+  REQUIRE(c.balance(*c.nodes[0]));
+  CHECK(c.clients[0]->take_sent()
+        == std::map<std::string, std::size_t>{{c.address(1), 3}});
+}
+
 TEST_CASE("balancer: a node that drains sends its clients to all others") {
   counted_cluster c({250, 0, 0});
-  whole_node::wait([&] {
-    return cluster::refuges(*c.nodes[0]->node->members()).size() == 2;
-  });
   c.nodes[0]->node->drain();
   whole_node::wait([&] { return c.clients[0]->counts().sdks == 0; });
   CHECK(c.clients[0]->take_sent()
