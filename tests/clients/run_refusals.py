@@ -237,9 +237,11 @@ class Suite:
             wait_until(lambda: is_closed(closed), WAIT_S, "the node without a majority responds")
             self.each("starting", partial(starting, closed, serving))
 
-    def stopping(self) -> None:
+    def stopping(self, together: bool = False) -> None:
         """The SDKs connect before the third node runs, so each of them has to move. The nodes have
-        different addresses, because Go's SDK ignores the port of the node that it is sent to."""
+        different addresses, because Go's SDK ignores the port of the node that it is sent to.
+        Two nodes that stop together still take each other for members that serve."""
+        suffix = "-together" if together else ""
         nodes = [Server(name="refusals-member", host=f"127.0.0.{n}", settings=SMALL, ready_s=WAIT_S)
                  for n in (1, 2, 3)]
         with contextlib.closing(Cluster(nodes)) as cluster:
@@ -251,19 +253,21 @@ class Suite:
 
             def connect(sdk: Sdk) -> None:
                 readers[sdk.name] = Reader(sdk, cluster.nodes, *known)
-            self.each("one-node-down", connect)
+            self.each(f"one-node-down{suffix}", connect)
             self._sdks = [sdk for sdk in self._sdks if sdk.name in readers]
             last.start()
             cluster.wait_all_up()
-            with ThreadPoolExecutor(1) as pool:
-                stopped = pool.submit(lambda: [node.stop(WAIT_S) for node in leaving])
-                self.each("draining", lambda sdk: readers[sdk.name].read_until(stopped.done))
-                stopped.result()
-            self.each("no-leader", lambda sdk: readers[sdk.name].without_leader(*unread))
+            with ThreadPoolExecutor(len(leaving) if together else 1) as pool:
+                stops = [pool.submit(node.stop, WAIT_S) for node in leaving]
+                self.each(f"draining{suffix}", lambda sdk: readers[sdk.name].read_until(
+                    lambda: all(stop.done() for stop in stops)))
+                for stop in stops:
+                    stop.result()
+            self.each(f"no-leader{suffix}", lambda sdk: readers[sdk.name].without_leader(*unread))
 
 
 CASES = {"rate-limit": Suite.rate_limit, "overload": Suite.overload, "starting": Suite.starting,
-         "stopping": Suite.stopping}
+         "stopping": Suite.stopping, "stopping-together": lambda suite: suite.stopping(True)}
 
 
 def main() -> int:

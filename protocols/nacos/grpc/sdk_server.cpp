@@ -105,8 +105,8 @@ std::shared_ptr<prometheus::Collectable> sdk_server::metrics() const {
 }
 
 std::shared_ptr<api::client_streams> sdk_server::streams() const {
-  return std::make_shared<remote::streams>(impl_->clients,
-                                           impl_->streams.node.time(), port());
+  return std::make_shared<remote::streams>(impl_->clients, impl_->streams.node,
+                                           port());
 }
 
 void sdk_server::wait_empty(milliseconds at_most) const {

@@ -14,6 +14,20 @@ void ask_to_move(client& one, std::string_view target, steady_time now) {
   common::tell(one.actor(), api::client_reset{std::string{target}});
 }
 
+/// These SDKs try a member that they are sent to until it responds, and never
+/// another one.
+bool retries_target_forever(const api::client_info& sdk) {
+  return sdk.version.starts_with("Nacos-Go-Client")
+         || sdk.version.starts_with("Nacos-Python-Client");
+}
+
+bool is_draining(const api::node& node) {
+  const auto members = node.members();
+  const auto* const own = members ? members->find(members->self) : nullptr;
+  return node.state() == api::node_state::draining
+         || (own != nullptr && own->state == api::member_state::draining);
+}
+
 } // namespace
 
 api::client_counts streams::counts() const {
@@ -27,13 +41,13 @@ api::client_counts streams::counts() const {
 
 std::vector<api::client_row> streams::rows() const {
   std::vector<api::client_row> out;
-  const auto now = time_.steady();
+  const auto now = node_.time().steady();
   for (const auto& one : clients_->all())
     out.push_back({.info = one->info(),
                    .remote_port = parse_peer(one->peer()).port,
                    .local_port = port_,
                    .since = one->since(),
-                   .active = time_.wall() - one->silent_for(now),
+                   .active = node_.time().wall() - one->silent_for(now),
                    .actor = one->actor()});
   return out;
 }
@@ -41,7 +55,7 @@ std::vector<api::client_row> streams::rows() const {
 bool streams::reset(std::string_view connection_id, std::string_view target) {
   const auto one = clients_->find_id(connection_id);
   if (one)
-    ask_to_move(*one, target, time_.steady());
+    ask_to_move(*one, target, node_.time().steady());
   return one != nullptr;
 }
 
@@ -56,7 +70,7 @@ std::size_t streams::shed(std::size_t keep,
   auto all = clients_->all();
   std::erase_if(all, [](const auto& one) { return api::is_server(one->info()); });
   auto surplus = all.size() - std::min(all.size(), keep);
-  const auto now = time_.steady();
+  const auto now = node_.time().steady();
   // Of those never asked, the oldest first, as Nacos does.
   std::vector<std::tuple<steady_time, wall_time, std::string_view, client*>>
       staying;
@@ -68,11 +82,17 @@ std::size_t streams::shed(std::size_t keep,
   const auto asked = std::min(surplus, staying.size());
   std::ranges::partial_sort(staying, staying.begin()
                                          + static_cast<std::ptrdiff_t>(asked));
-  for (std::size_t i = 0; i < asked; ++i)
-    ask_to_move(*std::get<client*>(staying[i]),
-                targets.empty() ? std::string_view{}
-                                : targets[i % targets.size()],
-                now);
+  // Members often leave together, before they can learn it of each other.
+  const bool targets_may_leave = is_draining(node_);
+  for (std::size_t i = 0; i < asked; ++i) {
+    auto& sdk = *std::get<client*>(staying[i]);
+    std::string_view target;
+    if (targets_may_leave && retries_target_forever(sdk.info()))
+      target = any_member;
+    else if (!targets.empty())
+      target = targets[i % targets.size()];
+    ask_to_move(sdk, target, now);
+  }
   return asked;
 }
 

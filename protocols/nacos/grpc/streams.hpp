@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "actors/api/clients.hpp"
-#include "actors/core/base/clock.hpp"
+#include "actors/api/node.hpp"
 #include "protocols/nacos/grpc/registry.hpp"
 
 namespace muster::nacos::remote {
@@ -15,10 +15,14 @@ public:
   /// Who was asked this long ago and is still here does not move.
   static constexpr milliseconds moves_within{5'000};
 
+  /// No SDK has this address in its list, so each picks the next one that it
+  /// has. Without any address, the Go and Python SDKs would not move.
+  static constexpr std::string_view any_member = "any-member.invalid:8848";
+
   /// `port`: where the clients are connected to.
-  streams(std::shared_ptr<registry> clients, const clock& time,
+  streams(std::shared_ptr<registry> clients, const api::node& node,
           std::uint16_t port)
-      : clients_(std::move(clients)), time_(time), port_(port) {}
+      : clients_(std::move(clients)), node_(node), port_(port) {}
 
   api::client_counts counts() const override;
   std::vector<api::client_row> rows() const override;
@@ -30,7 +34,7 @@ public:
 
 private:
   const std::shared_ptr<registry> clients_;
-  const clock& time_;
+  const api::node& node_;
   const std::uint16_t port_;
 };
 

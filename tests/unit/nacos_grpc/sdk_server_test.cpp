@@ -233,11 +233,12 @@ namespace {
 
 /// A client whose stream ends with this.
 struct guest {
-  explicit guest(served_node& node, const char* labels = "{}")
+  explicit guest(served_node& node, const char* labels = "{}",
+                 const std::string& version = "v1")
       : wire(node.sdk->port()), stream(wire.open(bidi)) {
     stream->send(encode_envelope("ConnectionSetupRequest",
-                                 R"({"clientVersion":"v1","labels":)"
-                                     + std::string{labels} + '}'));
+                                 R"({"clientVersion":")" + version
+                                     + R"(","labels":)" + labels + '}'));
     // A reset waits for the first call.
     wait([&] {
       const auto answer =
@@ -305,6 +306,24 @@ TEST_CASE("so many clients are asked to move that the others stay") {
         == std::vector<std::string>{"10.0.0.1:8848", "10.0.0.1:8848",
                                     "10.0.0.2:8848"});
   CHECK(streams->shed(0, {}) == 0);
+}
+
+TEST_CASE("a draining node names no member to SDKs that would try no other") {
+  served_node node;
+  guest java(node, "{}", "Nacos-Java-Client:v3.1.0");
+  guest go(node, "{}", "Nacos-Go-Client:v2.3.5");
+  guest python(node, "{}", "Nacos-Python-Client:v3.2.0");
+  const std::vector<std::string> targets{"10.0.0.1:8848"};
+  std::string expected = targets[0];
+  SUBCASE("serving") {}
+  SUBCASE("draining") {
+    node.node->drain();
+    expected = "any-member.invalid:8848";
+  }
+  CHECK(node.sdk->streams()->shed(0, targets) == 3);
+  CHECK(java.target() == targets[0]);
+  CHECK(go.target() == expected);
+  CHECK(python.target() == expected);
 }
 
 TEST_CASE("a server can wait until its clients have gone by themselves") {
