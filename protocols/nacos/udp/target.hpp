@@ -21,8 +21,7 @@ boost::asio::ip::address plain(boost::asio::ip::address address);
 /// address has a few hundred bytes of request turned into datagrams of up to 64
 /// KiB to a victim of his choice, twice per change; a TCP peer has proved that
 /// it receives at its address. The cost: a client behind an address translation
-/// gets no pushes and hears by its next poll. (deploy/docs/internals/decisions.md,
-/// Clients)
+/// gets no pushes and hears by its next poll.
 std::optional<endpoint> push_target(const http::request& request,
                                     std::string_view port);
 

@@ -31,7 +31,7 @@ public:
     for (const auto& each : others_)
       if (!files_.was_read(each))
         say(each.string() + " is ignored: its path is not " + layout_.text
-            + ", and no side file refers to it");
+            + ", and no options file refers to it");
     // A path that is one level off must not be taken as "delete everything".
     if (!has_config_)
       refuse(path + " has no config; the layout is " + layout_.text);
@@ -155,7 +155,7 @@ void file_tree::read_side_file(
     if (!fs::exists(fs::symlink_status(root_ / side)))
       continue;
     if (std::exchange(is_described, true))
-      refuse(side + ": the config already has a side file");
+      refuse(side + ": the config already has an options file");
     const auto text = text_in(side);
     try {
       if (const auto given = from_yaml(text); !given.is_null())

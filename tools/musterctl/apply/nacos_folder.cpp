@@ -47,7 +47,7 @@ struct config_file {
 void describe(const json::value& side, config_file& to) {
   static const std::set<std::string> types{"text", "json",       "yaml", "xml",
                                            "toml", "properties", "html"};
-  allow_only(side, "a side file",
+  allow_only(side, "an options file",
              {"type", "description", "app", "tags", "verbatim"});
   for (const auto& [ours, theirs] : {std::pair{"type", "type"},
                                      {"description", "desc"},

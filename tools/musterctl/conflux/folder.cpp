@@ -130,7 +130,7 @@ constexpr layout conflux_layout{"TENANT/APP/ENV/NAME", 3, ".conflux"};
 /// Returns whether contents are used byte for byte.
 bool describe(file_tree& files, const json::value& side, const fs::path& at,
               wanted_config& to) {
-  allow_only(side, "a side file",
+  allow_only(side, "an options file",
              {"format", "description", "schema_file", "retention_policy",
               "approval_settings", "encryption", "verbatim", "rules"});
   const auto is_verbatim = truth_at(side, "verbatim").value_or(false);

@@ -40,7 +40,7 @@ void add_config_watch(CLI::App& app, action& chosen) {
   const auto wanted = std::make_shared<watch_request>();
   auto& watch = *config.add_subcommand(
       "watch",
-      "Keep a file equal to a config, and run a command when it changes");
+      "Write a config to a file and run a command when the config changes");
   watch.fallthrough();
   watch.add_option("data-id", wanted->name, "Name of the config")->required();
   watch.add_option("--to", wanted->file, "File to write")->required();
