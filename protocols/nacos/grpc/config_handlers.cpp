@@ -336,9 +336,23 @@ awaitable<result<void>> register_watches(request& r,
   co_return result<void>{};
 }
 
+/// Go's SDK counts its configs as watched when a listen request succeeds, even
+/// if it has just changed its connection. It then does not listen on the new
+/// one for five minutes. After a failure, it listens again at once.
+bool is_moving_go_sdk(const request& r) {
+  constexpr milliseconds move_time_max{2'000};
+  const auto asked = r.from.asked_to_move();
+  return asked != steady_time{}
+         && r.node.time().steady() - asked < move_time_max
+         && r.from.info().version.starts_with("Nacos-Go-Client");
+}
+
 } // namespace
 
 awaitable<reply> listen_configs(request& r) {
+  if (is_moving_go_sdk(r))
+    co_return bad(r, {errc::unavailable,
+                      "this client was asked to move; listen on its next node"});
   json_fields in(r.body);
   const auto listen = in.flag("listen", true);
   const auto* contexts = in.array("configListenContexts");

@@ -43,12 +43,13 @@ void wait(F&& condition) {
 /// A node and a server, started and stopped in their order.
 struct served_node {
   explicit served_node(sdk_server_settings settings = {},
-                       distro::record_file* journal = nullptr) {
+                       distro::record_file* journal = nullptr,
+                       const muster::clock& time = system_clock()) {
     runtime::node_options options;
     options.journal.file = journal;
     options.facts.partitions = 4;
     options.facts.advertised_ip = "127.0.0.1";
-    node.emplace(options, logs, tables, system_clock());
+    node.emplace(options, logs, tables, time);
     node->start();
     wait([&] { return node->state() == api::node_state::serving; });
     settings.address = "127.0.0.1";
@@ -324,6 +325,37 @@ TEST_CASE("a draining node names no member to SDKs that would try no other") {
   CHECK(java.target() == targets[0]);
   CHECK(go.target() == expected);
   CHECK(python.target() == expected);
+}
+
+TEST_CASE("a Go SDK that was asked to move cannot listen on the old node") {
+  // The refusal ends after a while, so the test stops the node's clock.
+  struct stopped_clock final : muster::clock {
+    wall_time wall() const override { return system_clock().wall(); }
+    steady_time steady() const override {
+      const auto at = stopped_at.load();
+      return at == steady_time{} ? system_clock().steady() : at;
+    }
+    std::atomic<steady_time> stopped_at{};
+  } time;
+  served_node node({}, nullptr, time);
+  guest java(node, "{}", "Nacos-Java-Client:v3.1.0");
+  guest go(node, "{}", "Nacos-Go-Client:v2.3.5");
+  const auto listens = [](guest& sdk) {
+    const auto response =
+        read(sdk.wire
+                 .call(unary, encode_envelope("ConfigBatchListenRequest",
+                                              R"({"configListenContexts":[]})"))
+                 .bytes);
+    REQUIRE(response.type == "ConfigChangeBatchListenResponse");
+    return response.body.at("success").as_bool();
+  };
+  CHECK(listens(go));
+  time.stopped_at = time.steady();
+  CHECK(node.sdk->streams()->shed(0, {}) == 2);
+  CHECK(listens(java));
+  CHECK_FALSE(listens(go));
+  time.stopped_at = time.steady() + 2s;
+  CHECK(listens(go));
 }
 
 TEST_CASE("a server can wait until its clients have gone by themselves") {
