@@ -611,6 +611,10 @@ caf::result<api::done> partition_proxy_state::stand_in(bool disowned) {
               applied_here_ = {};
               begin_watches_anew();
             }
+            // The feed of a quiet partition takes seconds to respond, and
+            // nothing would be cached until then.
+            if (const auto from = follower_.after())
+              cache_.follow(std::nullopt, *from, {});
             follow();
             retry_parked();
             hurry();

@@ -747,6 +747,24 @@ void view_world::check_cache() {
       fault("a node that is cut off does not serve its cached config");
 }
 
+/// Nothing changes, so the feed holds back its first response.
+void view_world::check_cache_after_departure() {
+  auto& n = **std::ranges::find_if(
+      nodes_, [](const auto& each) { return each->now == stage::held; });
+  const auto& remote_reads = n.handles.figures.partitions[1].remote_config_reads;
+  leave(n);
+  while (!n.answers_at_once && fault_.empty())
+    run_for(milliseconds{10});
+  const auto before = remote_reads.get();
+  for (int round = 0; round < 60; ++round) {
+    read(n, "a", [](auto) {});
+    run_for(milliseconds{50});
+  }
+  if (const auto count = remote_reads.get() - before; count != 1)
+    fault("a replica's departure cost " + std::to_string(count)
+          + " remote reads");
+}
+
 void view_world::run_for(milliseconds span) {
   for (const auto end = time_.gone + span; time_.gone < end && fault_.empty();) {
     step();
@@ -776,6 +794,8 @@ std::string view_world::run() {
     check_end();
   if (fault_.empty())
     check_cache();
+  if (fault_.empty())
+    check_cache_after_departure();
   return fault_;
 }
 

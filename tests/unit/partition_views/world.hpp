@@ -101,6 +101,7 @@ private:
   void trouble();
   void check_end();
   void check_cache();
+  void check_cache_after_departure();
   void run_for(milliseconds span);
   void fault(std::string what);
 
