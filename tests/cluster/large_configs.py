@@ -5,6 +5,7 @@ import http.client
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
+from cluster.members import are_spread
 from cluster.stage import RETURN_S_MAX, Stage
 from support.server import Server, wait_until
 
@@ -79,6 +80,9 @@ def copies_for_one_burst(node: Server, data_id: str) -> float:
 
 
 def large_configs(stage: Stage) -> None:
+    # Every founder begins with all replicas, and gives up some in its first seconds.
+    stage.cluster.wait_for_members(stage.nodes[0], "each config partition has three replicas",
+                                   lambda members: are_spread(members, len(stage.nodes)))
     copies = [copies_for_one_burst(node, f"burst-{node.name}") for node in stage.nodes]
     assert max(copies) < 2.5, f"copies that each node received: {copies}"
     without_replica = stage.nodes[copies.index(max(copies))]
