@@ -201,6 +201,16 @@ result<properties> checked_properties(std::string_view text) {
 }
 
 void warn_about_limitations(const properties& given) {
+  // Their metadata cache keeps a freed entry when a topic's ID changes, and no
+  // property turns that cache or topic IDs off.
+  constexpr int cache_broken_in = 0x02040000;
+  constexpr int cache_fixed_in = 0x020a0000;
+  if (rd_kafka_version() >= cache_broken_in
+      && rd_kafka_version() < cache_fixed_in)
+    spdlog::warn("input from Kafka: librdkafka {} can crash this node if the "
+                 "topic is deleted and created again. Install librdkafka 2.10 "
+                 "or later, or disable the input before you recreate the topic",
+                 rd_kafka_version_str());
   // Earlier versions send the client nonce twice, which Kafka 4 rejects.
   constexpr int scram_fixed_in = 0x02060100;
   for (const auto* name : {"sasl.mechanism", "sasl.mechanisms"})

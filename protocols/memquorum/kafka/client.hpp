@@ -34,7 +34,8 @@ using offsets = std::map<std::int32_t, std::int64_t>;
 /// secret.
 result<properties> checked_properties(std::string_view text);
 
-/// Logs a warning for each property that this librdkafka cannot honor.
+/// Logs a warning for each known bug of this librdkafka that can affect the
+/// node.
 void warn_about_limitations(const properties& given);
 
 /// A warning log that is limited to a few lines per minute. The Kafka thread

@@ -19,7 +19,7 @@ from memquorum.kafka.broker import PASSWORD, USER, Broker
 from memquorum.kafka.rdkafka import Record, Topic, mock_cluster
 from monitoring.asking import ask, value_in
 from support.api_nodes import MAX_WAIT_S, Node, nodes
-from support.checks import run_checks
+from support.checks import SkipError, run_checks
 from support.consul_tally import becomes, same
 from support.restoring import replace_by_backup, resume, wait_for_suspension
 from support.server import Server
@@ -178,12 +178,7 @@ def a_recreated_topic_is_read_from_its_beginning() -> None:
         topic.produce([(0, b"user:u0:large", b"x" * (4 << 20)), *sets("k", "first", range(4))])
         expect(node, "k", "first", range(4))
         becomes(lambda: metric(node, "refused_total"), 1)
-        # The node's next fetch finds an offset that fits, and goes on as if nothing had happened.
-        os.kill(node.server.pid, signal.SIGSTOP)
-        _recreate(topic, sets("k", "longer", range(8)))
-        os.kill(node.server.pid, signal.SIGCONT)
-        expect(node, "k", "longer", range(8))
-        for beginning, count in (("same-length", 8), ("shorter", 3)):
+        for beginning, count in (("same-length", 5), ("shorter", 3)):
             same(node.server.stop(MAX_WAIT_S), 0)
             _recreate(topic, sets("k", beginning, range(count)))
             node.server.start()
@@ -192,6 +187,21 @@ def a_recreated_topic_is_read_from_its_beginning() -> None:
         assert "rejoining the consumer group" not in node.server.log_text(), node.server.log_tail()
         assert "the topic was recreated" in node.server.log_text()
         assert PASSWORD not in node.server.log_text()
+
+
+def a_running_node_notices_a_recreated_topic() -> None:
+    require_safe_recreation()
+    topic = real_topic("recreated-unnoticed", 1)
+    group = {"memquorum.kafka.group": topic.name}
+    with nodes(1, settings_of(topic) | group, name="kafka") as (node,):
+        topic.produce(sets("k", "first", range(4)))
+        expect(node, "k", "first", range(4))
+        # The node's next fetch finds an offset that fits, and goes on as if nothing had happened.
+        os.kill(node.server.pid, signal.SIGSTOP)
+        _recreate(topic, sets("k", "longer", range(8)))
+        os.kill(node.server.pid, signal.SIGCONT)
+        expect(node, "k", "longer", range(8))
+        assert "rejoining the consumer group" not in node.server.log_text(), node.server.log_tail()
 
 
 def transaction_markers_are_not_records() -> None:
@@ -222,6 +232,7 @@ def transaction_markers_are_not_records() -> None:
 
 def a_consumer_of_a_deleted_topic_is_replaced() -> None:
     """librdkafka 2.0 never finishes destroying such a consumer."""
+    require_safe_recreation()
     topic = real_topic("deleted", 2)
     group = {"memquorum.kafka.group": topic.name}
     with nodes(2, settings_of(topic) | group, name="kafka") as (node, peer):
@@ -248,7 +259,17 @@ def a_consumer_of_a_deleted_topic_is_replaced() -> None:
         expect(node, "k", "later", range(4))
 
 
-def scram_with_an_old_librdkafka_is_reported_at_startup() -> None:
+def crashes_on_recreated_topics() -> bool:
+    return 0x02040000 <= rdkafka.call("version", gives=ctypes.c_int) < 0x020a0000
+
+
+def require_safe_recreation() -> None:
+    if crashes_on_recreated_topics():
+        raise SkipError("needs librdkafka before 2.4 or from 2.10; this one uses freed memory "
+                        "when a topic is recreated")
+
+
+def bugs_of_librdkafka_are_reported_at_startup() -> None:
     is_old = rdkafka.call("version", gives=ctypes.c_int) < 0x02060100
     for mechanism in ("SCRAM-SHA-512", "PLAIN"):
         properties = (f"security.protocol=SASL_PLAINTEXT\nsasl.mechanism={mechanism}\n"
@@ -257,6 +278,7 @@ def scram_with_an_old_librdkafka_is_reported_at_startup() -> None:
                 1, settings_of(cluster.topic("t", 1), properties), name="kafka") as (node,):
             same("cannot authenticate to Kafka 4" in node.server.log_text(),
                  is_old and mechanism != "PLAIN")
+            same("can crash this node" in node.server.log_text(), crashes_on_recreated_topics())
 
 
 @contextlib.contextmanager
@@ -327,9 +349,10 @@ def main() -> int:
         if not sys.argv[1:]:
             broker()  # takes its time beside the first checks
         return run_checks([bad_settings_are_refused, failures_of_brokers_lose_and_repeat_nothing,
-                           scram_with_an_old_librdkafka_is_reported_at_startup,
+                           bugs_of_librdkafka_are_reported_at_startup,
                            a_restored_cluster_stays_out_of_the_group_until_it_is_resumed,
                            a_recreated_topic_is_read_from_its_beginning,
+                           a_running_node_notices_a_recreated_topic,
                            transaction_markers_are_not_records,
                            a_consumer_of_a_deleted_topic_is_replaced,
                            three_nodes_apply_each_record_once])
