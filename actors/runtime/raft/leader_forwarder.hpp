@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -30,6 +31,10 @@ struct leader_forwarder_parts {
   replica_times times;
   /// In progress at most, of writes and again of reads.
   std::size_t calls_max = 16384;
+  /// Further writes wait here while the leader has this many bytes to answer.
+  /// A backlog at the leader could outlast every deadline, and would still be
+  /// applied, so that retries keep all writes failing.
+  std::size_t window_bytes = std::size_t{4} << 20U;
   /// Who leads, as far as known; 0 = nobody.
   std::function<node_id()> leader;
   /// The replica of this node, if that is who leads; else null.
@@ -38,8 +43,8 @@ struct leader_forwarder_parts {
   std::function<peer_sender_actor()> peer_sender;
   /// Whether readers of this node see everything up to that index.
   std::function<bool(log_index)> shows;
-  /// Called when something begins to wait for a leader. Null: `tick` is called
-  /// all the time.
+  /// Called when something begins to wait for a leader or for the window. Null:
+  /// `tick` is called all the time.
   std::function<void()> parked{};
 };
 
@@ -81,6 +86,7 @@ public:
   void leader_changed() {
     leave_old_leader(writes_);
     leave_old_leader(reads_);
+    pass_queued(writes_);
     pass_parked();
   }
 
@@ -89,6 +95,8 @@ public:
   void tick() {
     drop_overdue(writes_);
     drop_overdue(reads_);
+    std::erase_if(writes_.queued,
+                  [this](const auto& p) { return refuses_late(*p, writes_); });
     pass_parked();
   }
 
@@ -110,8 +118,16 @@ public:
     return !writes_.parked.empty() || !reads_.parked.empty();
   }
 
-  /// Whether something waits for a leader, or to be shown.
-  bool is_busy() const { return has_parked() || !late_.empty(); }
+  /// Whether a leader with this many unapplied bytes should queue its own
+  /// clients' writes here too.
+  bool should_queue(std::size_t backlog_bytes) const {
+    return backlog_bytes >= parts_.window_bytes || !writes_.queued.empty();
+  }
+
+  /// Whether something waits for a leader, for the window, or to be shown.
+  bool is_busy() const {
+    return has_parked() || !writes_.queued.empty() || !late_.empty();
+  }
 
 private:
   /// Done elsewhere; answered once it is shown here too.
@@ -131,6 +147,7 @@ private:
     /// time is no news.
     node_id asked{};
     std::uint64_t turn = 0;
+    std::size_t bytes = 0; ///< its share of the window; none for a read
   };
   struct passed_write : passed {
     using answer = model::outcome;
@@ -163,7 +180,21 @@ private:
     /// Of a leader; by number.
     std::map<std::uint64_t, std::shared_ptr<Passed>> asked;
     std::vector<std::shared_ptr<Passed>> parked; ///< for the next leader
-    std::size_t size() const { return asked.size() + parked.size(); }
+    std::deque<std::shared_ptr<Passed>> queued;  ///< for room in the window
+    std::size_t asked_bytes = 0;
+    /// How long the leader took for its last response.
+    steady_time::duration latency{};
+
+    std::size_t size() const {
+      return asked.size() + parked.size() + queued.size();
+    }
+    /// Returns false if the call was not in `asked`.
+    bool take_back(const Passed& p) {
+      if (asked.erase(p.number) == 0)
+        return false;
+      asked_bytes -= p.bytes;
+      return true;
+    }
   };
 
   steady_time now() const { return parts_.time.steady(); }
@@ -191,9 +222,11 @@ private:
                        trace::kind::client);
     if (traced)
       copy->set_traceparent(trace::format_traceparent(traced.context()));
-    return std::make_shared<passed_write>(
+    auto out = std::make_shared<passed_write>(
         passed_write{{number_, now() + parts_.times.leader_wait, std::move(to)},
                      std::move(copy), std::move(traced)});
+    out->bytes = out->command->ByteSizeLong();
+    return out;
   }
 
   std::shared_ptr<passed_read> read_for(reply to) {
@@ -203,6 +236,36 @@ private:
 
   template <class Passed>
   void pass_on(std::shared_ptr<Passed> p, passing<Passed>& all) {
+    if (all.queued.empty() && all.asked_bytes < parts_.window_bytes) {
+      ask(std::move(p), all);
+      return;
+    }
+    all.queued.push_back(std::move(p));
+    if (parts_.parked)
+      parts_.parked();
+  }
+
+  template <class Passed>
+  void pass_queued(passing<Passed>& all) {
+    while (!all.queued.empty() && all.asked_bytes < parts_.window_bytes) {
+      auto p = std::move(all.queued.front());
+      all.queued.pop_front();
+      if (!refuses_late(*p, all))
+        ask(std::move(p), all);
+    }
+  }
+
+  /// Refuses a queued call whose response would probably come too late.
+  template <class Passed>
+  bool refuses_late(Passed& p, const passing<Passed>& all) {
+    if (now() + 2 * all.latency < p.until)
+      return false;
+    give_up(p, {errc::resource_exhausted, "too many writes in progress"});
+    return true;
+  }
+
+  template <class Passed>
+  void ask(std::shared_ptr<Passed> p, passing<Passed>& all) {
     const auto leader = parts_.leader();
     const auto here = parts_.here();
     const auto peer_sender = here ? peer_sender_actor{} : parts_.peer_sender();
@@ -213,16 +276,23 @@ private:
     p->asked = leader;
     const auto turn = ++p->turn;
     all.asked.emplace(p->number, p);
+    all.asked_bytes += p->bytes;
     // An answer is one also if it comes after somebody else was asked.
-    const auto done = [this, p, &all](const typename Passed::answer& a) {
-      all.asked.erase(p->number);
-      std::erase(all.parked, p);
+    const auto done = [this, p, &all,
+                       sent = now()](const typename Passed::answer& a) {
+      all.latency = now() - sent;
+      if (!all.take_back(*p)) {
+        std::erase(all.parked, p);
+        std::erase(all.queued, p);
+      }
       late_.push_back(p->late(a));
       answer_late();
+      pass_queued(all);
     };
     const auto failed = [this, p, turn, &all](const caf::error& e) {
-      if (turn != p->turn || all.asked.erase(p->number) == 0)
+      if (turn != p->turn || !all.take_back(*p))
         return;
+      pass_queued(all);
       const auto why = api::from_caf(e);
       if (api::is_ours(e) && is_refusal(*p, why) && !p->perhaps_done) {
         give_up(*p, why);
@@ -261,6 +331,7 @@ private:
       if (p->asked == leader)
         return false;
       p->perhaps_done = true;
+      all.asked_bytes -= p->bytes;
       wait(p, all);
       return true;
     });

@@ -22,6 +22,7 @@ namespace muster::runtime {
 namespace {
 
 constexpr auto load_timeout = std::chrono::seconds(30);
+constexpr milliseconds forwarder_tick_interval{100};
 
 /// So many election waits a sole voter with peers listens whether others lead:
 /// connections to them and an election take a few.
@@ -65,7 +66,20 @@ leader_forwarder_parts replica_state::forwarder_parts() {
                                : member_actor{};
               },
           .peer_sender = [this] { return parts_->peer_sender; },
-          .shows = [this](log_index index) { return shows(index); }};
+          .shows = [this](log_index index) { return shows(index); },
+          .parked = [this] { schedule_forwarder_tick(); }};
+}
+
+void replica_state::schedule_forwarder_tick() {
+  if (!has_others() && !std::exchange(is_forwarder_tick_due_, true))
+    self_->delayed_send(self_, forwarder_tick_interval, forwarder_tick{});
+}
+
+void replica_state::on_forwarder_tick() {
+  is_forwarder_tick_due_ = false;
+  forwarder_->tick();
+  if (forwarder_->is_busy())
+    schedule_forwarder_tick();
 }
 
 bool replica_state::shows(log_index index) {
@@ -185,8 +199,11 @@ caf::result<model::outcome> replica_state::propose(const api::propose& m) {
     spdlog::debug("write requested on this node: {}",
                   model::describe(*m.command));
   auto command = trace::with_context(m.command, m.meta.trace);
-  return leads() || !has_others() ? take(std::move(command), false)
-                                  : forwarder_->pass(command);
+  const bool is_forwarded =
+      leads() ? forwarder_->should_queue(bytes_in_progress_ + bytes_committed_)
+              : has_others();
+  return is_forwarded ? forwarder_->pass(command)
+                      : take(std::move(command), false);
 }
 
 /// Another member looked at the command already; this one looks again, since it
@@ -286,6 +303,10 @@ void replica_state::on_written(const log_written& m) {
 void replica_state::on_applied(const applied_upto& m) {
   applied_ = std::max(applied_, m.position.index);
   applied_term_ = std::max(applied_term_, m.position.term);
+  while (!committed_.empty() && committed_.front().upto <= applied_) {
+    bytes_committed_ -= committed_.front().bytes;
+    committed_.pop_front();
+  }
   note_figures();
   report_leadership();
   answer_reads();
@@ -418,10 +439,16 @@ void replica_state::send_apply(raft::output& out) {
   const auto is_done = [&](const waiting_proposal& w) {
     return w.at.index <= work->upto;
   };
+  std::size_t bytes = 0;
   while (!waiting_.empty() && is_done(waiting_.front())) {
-    bytes_in_progress_ -= waiting_.front().bytes;
+    bytes += waiting_.front().bytes;
     work->waiting.push_back(std::move(waiting_.front()));
     waiting_.pop_front();
+  }
+  if (bytes != 0) {
+    bytes_in_progress_ -= bytes;
+    bytes_committed_ += bytes;
+    committed_.push_back({work->upto, bytes});
   }
   if (!stale_.empty()) {
     const auto rest = std::ranges::partition(stale_, is_done);
@@ -472,6 +499,7 @@ replica_impl::behavior_type replica(replica_ptr self,
       [&s](const api::propose& m) { return s.propose(m); },
       [&s](const api::read_barrier& m) { return s.read(m); },
       [&s](raft_tick) { s.on_tick(); },
+      [&s](forwarder_tick) { s.on_forwarder_tick(); },
       [&s](const raft_in& m) { s.on_messages(m); },
       [&s](const propose_here& m) { return s.propose(m); },
       [&s](const api::propose_in_term& m) { return s.propose(m); },

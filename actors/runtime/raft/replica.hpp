@@ -22,11 +22,14 @@ namespace muster::runtime {
 
 /// To oneself: hand the proposals collected from the mailbox to the core.
 struct flush_proposals {};
+/// To oneself on a standalone node, which gets no `raft_tick`.
+struct forwarder_tick {};
 
 using replica_impl = member_actor::extend<caf::reacts_to<log_written>,
                                           caf::reacts_to<applied_upto>,
                                           caf::reacts_to<hold_proposals>,
-                                          caf::reacts_to<flush_proposals>>;
+                                          caf::reacts_to<flush_proposals>,
+                                          caf::reacts_to<forwarder_tick>>;
 
 /// One member of one partition's group: carries out what the Raft core says,
 /// and answers writes and reads, if need be by way of the member that leads.
@@ -51,6 +54,7 @@ public:
   void on_written(const log_written& m);
   void on_applied(const applied_upto& m);
   void on_tick();
+  void on_forwarder_tick();
   void on_messages(const raft_in& m);
 
   // replica_members.cpp
@@ -80,6 +84,10 @@ private:
     trace::span traced = {};
     std::uint64_t only_in_term = 0; ///< 0: in any
   };
+  struct committed_proposals {
+    log_index upto;
+    std::size_t bytes = 0;
+  };
   struct waiting_read {
     std::uint64_t context;
     log_index index;
@@ -92,6 +100,7 @@ private:
   };
 
   leader_forwarder_parts forwarder_parts();
+  void schedule_forwarder_tick();
   void cannot_start(const caf::error& e);
   void settled(log_index applied);
   void loaded(const raft::stored_group& stored, log_index applied);
@@ -136,6 +145,9 @@ private:
   steady_time held_until_{}; ///< they stay there until then
   std::size_t bytes_in_progress_ = 0;
   std::deque<waiting_proposal> waiting_;
+  /// Proposals that the state worker has yet to apply, and their total size.
+  std::deque<committed_proposals> committed_;
+  std::size_t bytes_committed_ = 0;
   /// Proposed while this node led: applied or overtaken, some day.
   std::vector<waiting_proposal> stale_;
   std::vector<waiting_read> reads_;
@@ -160,10 +172,13 @@ private:
   /// Readers of this node go elsewhere.
   bool answers_at_once_ = false;
 
-  /// Has the leader do what is asked of this member.
+  /// Has the leader do what is asked of this member. A leader with a backlog
+  /// uses it as its queue.
   std::optional<leader_forwarder<replica_impl::pointer>> forwarder_;
+  bool is_forwarder_tick_due_ = false;
 };
 
 } // namespace muster::runtime
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::flush_proposals)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::forwarder_tick)
