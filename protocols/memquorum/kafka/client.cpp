@@ -26,7 +26,7 @@ constexpr milliseconds leave_within{1'000};
 constexpr milliseconds destroy_within{2'000};
 constexpr milliseconds look_within{3'000};
 constexpr milliseconds short_for{5'000};
-constexpr int lines_a_minute = 20;
+constexpr std::size_t lines_a_minute = 20;
 
 /// Ordering and exactly-once processing depend on these properties.
 const properties& fixed() {
@@ -225,18 +225,25 @@ void warn_about_limitations(const properties& given) {
 }
 
 void complaints::add(std::string_view what) {
+  log(what, ordinary_);
+}
+
+void complaints::add_important(std::string_view what) {
+  log(what, important_);
+}
+
+void complaints::log(std::string_view what, log_limit& limit) {
   ++count_;
   if (const auto now = steady_clock::now();
-      now - since_ > milliseconds{60'000}) {
-    since_ = now;
-    lines_ = 0;
-    last_.clear();
-  }
-  if (is_silent_ || lines_ == lines_a_minute || what == last_)
+      now - limit.since > milliseconds{60'000})
+    limit = {now, {}};
+  // librdkafka alternates between a few messages for one problem.
+  if (is_silent_ || limit.lines.size() == lines_a_minute
+      || std::ranges::find(limit.lines, what) != limit.lines.end())
     return;
-  last_ = what;
+  limit.lines.emplace_back(what);
   spdlog::warn("input from Kafka: {}{}", what,
-               ++lines_ == lines_a_minute
+               limit.lines.size() == lines_a_minute
                    ? " (suppressing further messages for a minute)"
                    : "");
 }

@@ -43,6 +43,8 @@ void warn_about_limitations(const properties& given);
 class complaints {
 public:
   void add(std::string_view what);
+  /// Has its own limit, so that a flood of other warnings cannot hide it.
+  void add_important(std::string_view what);
   /// Queues a warning from one of librdkafka's threads until the next `flush`.
   void post(std::string what);
   void flush();
@@ -51,12 +53,18 @@ public:
   std::uint64_t count() const noexcept { return count_; }
 
 private:
+  /// The lines that were logged in the current minute.
+  struct log_limit {
+    std::chrono::steady_clock::time_point since;
+    std::vector<std::string> lines;
+  };
+
+  void log(std::string_view what, log_limit& limit);
+
   std::atomic<std::uint64_t> count_{0};
   std::atomic<bool> is_silent_{false};
   common::batch_queue<std::string> posted_{256};
-  std::chrono::steady_clock::time_point since_{};
-  int lines_ = 0;
-  std::string last_;
+  log_limit ordinary_, important_;
 };
 
 /// A member of the consumer group, which leaves it on destruction. The Kafka

@@ -342,8 +342,8 @@ bool read_topic(const shard_access& shards, shared_state& shared,
              : std::unexpected(joined.error());
   shared.told->flush();
   if (!ended && !shards.stop.stop_requested())
-    shared.told->add("leaving and rejoining the consumer group: "
-                     + ended.error().message);
+    shared.told->add_important("leaving and rejoining the consumer group: "
+                               + ended.error().message);
   return ended.has_value();
 }
 

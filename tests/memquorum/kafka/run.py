@@ -248,6 +248,9 @@ def a_consumer_of_a_deleted_topic_is_replaced() -> None:
         topic.produce(sets("k", "new", range(4), 2))
         expect(node, "k", "new", range(4))
         becomes(shares, [1, 1])
+        # The log must report the new membership even when other warnings have reached its limit.
+        topic.produce([(n % 2, b"\xff", b"") for n in range(80)])
+        becomes(lambda: "suppressing further messages" in node.server.log_text(), True)
         # Without a majority the node cannot write, so it leaves the group.
         os.kill(peer.server.pid, signal.SIGSTOP)
         # Its threads run on for a moment, and could still acknowledge the writes.
