@@ -5,6 +5,7 @@ import itertools
 import subprocess
 from collections.abc import Callable, Iterator
 from typing import Any
+from urllib.error import HTTPError
 
 import grpc
 from consul.consul_cluster import register, three_nodes
@@ -152,9 +153,19 @@ def nodes_without_a_replica_are_in_it() -> None:
             node.args.append("--storage.partitions=1")
         cluster.start()
         tree(to, publish(cluster.nodes[0]), REPLICATED)
-        in_time(lambda: any(
-            nodes_with(tree(to, traced(node.url("/v1/cs/configs"), "GET", **CONFIG), {}),
-                       "read at replica > read tables") for node in cluster.nodes), "a hop")
+        reads: list[Trace] = []
+
+        def shows_a_hop() -> bool:
+            # Only a node's first read of a config leaves it, and the replica's spans come later.
+            uncached = CONFIG | {"dataId": Trace().id}
+            traced(cluster.nodes[0].url("/v1/cs/configs"), "POST", **uncached, content="private")
+            for node in cluster.nodes:
+                with contextlib.suppress(HTTPError):  # a replica can lag
+                    reads.append(traced(node.url("/v1/cs/configs"), "GET", **uncached))
+            return any(nodes_with(tree(to, read, {}), "read at replica > read tables")
+                       for read in reads)
+
+        in_time(shows_a_hop, "a hop")
         with listening(cluster.nodes):
             for node in cluster.nodes:
                 tree(to, publish(node), REPLICATED | {"apply > push config": 4})
