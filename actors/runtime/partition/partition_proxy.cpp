@@ -489,7 +489,8 @@ partition_proxy_state::propose(const api::propose& m) {
   if (spdlog::should_log(spdlog::level::debug))
     spdlog::debug("write requested on this node: {}",
                   model::describe(*m.command));
-  return forwarder_.pass(trace::with_context(m.command, m.meta.trace));
+  return forwarder_.pass(trace::with_context(m.command, m.meta.trace),
+                         m.meta.deadline);
 }
 
 caf::result<log_index>

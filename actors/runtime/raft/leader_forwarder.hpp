@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include <spdlog/spdlog.h>
+
 #include "actors/core/model/command_set.hpp"
 #include "actors/runtime/raft/member.hpp"
 #include "actors/trace/commands.hpp"
@@ -35,6 +37,11 @@ struct leader_forwarder_parts {
   /// A backlog at the leader could outlast every deadline, and would still be
   /// applied, so that retries keep all writes failing.
   std::size_t window_bytes = std::size_t{4} << 20U;
+  /// The partition counts as overloaded for this long after a queued write has
+  /// missed its deadline or was refused.
+  milliseconds overload_period{10'000};
+  /// Under overload, a write must be expected this long before its deadline.
+  milliseconds deadline_margin{1'000};
   /// Who leads, as far as known; 0 = nobody.
   std::function<node_id()> leader;
   /// The replica of this node, if that is who leads; else null.
@@ -58,13 +65,18 @@ public:
   leader_forwarder(Self self, leader_forwarder_parts parts)
       : self_(self), parts_(std::move(parts)) {}
 
-  /// Answers the message that is being handled.
+  /// Answers the message that is being handled. `deadline` is the caller's, if
+  /// it has one.
   caf::result<model::outcome>
-  pass(const std::shared_ptr<const pb::Command>& command) {
+  pass(const std::shared_ptr<const pb::Command>& command,
+       steady_time deadline = {}) {
     if (writes_.size() + late_.size() >= parts_.calls_max)
       return api::to_caf(
           {errc::resource_exhausted, "too many writes in progress"});
-    pass_on(named(command, reply{self_}), writes_);
+    auto write = named(command, reply{self_});
+    if (deadline != steady_time{})
+      write->deadline = deadline;
+    pass_on(std::move(write), writes_);
     return caf::delegated<model::outcome>{};
   }
   caf::result<log_index> pass_read() {
@@ -148,6 +160,8 @@ private:
     node_id asked{};
     std::uint64_t turn = 0;
     std::size_t bytes = 0; ///< its share of the window; none for a read
+    steady_time deadline{};
+    bool was_queued = false;
   };
   struct passed_write : passed {
     using answer = model::outcome;
@@ -226,6 +240,7 @@ private:
         passed_write{{number_, now() + parts_.times.leader_wait, std::move(to)},
                      std::move(copy), std::move(traced)});
     out->bytes = out->command->ByteSizeLong();
+    out->deadline = now() + parts_.times.answer_wait;
     return out;
   }
 
@@ -240,6 +255,7 @@ private:
       ask(std::move(p), all);
       return;
     }
+    p->was_queued = true;
     all.queued.push_back(std::move(p));
     if (parts_.parked)
       parts_.parked();
@@ -255,12 +271,31 @@ private:
     }
   }
 
-  /// Refuses a queued call whose response would probably come too late.
+  bool is_overloaded() const { return now() < overloaded_until_; }
+
+  void note_overload() {
+    if (!is_overloaded())
+      spdlog::warn("partition {} cannot apply its writes in time, and refuses "
+                   "some until the backlog is gone; send fewer large writes at "
+                   "once",
+                   parts_.partition.value);
+    overloaded_until_ = now() + parts_.overload_period;
+  }
+
+  /// Refuses a queued call whose response would come too late. An estimate can
+  /// refuse a write that would have succeeded, so it applies only once writes
+  /// have really been late.
   template <class Passed>
   bool refuses_late(Passed& p, const passing<Passed>& all) {
-    if (now() + 2 * all.latency < p.until)
+    const auto needed = is_overloaded()
+                            ? 2 * all.latency + parts_.deadline_margin
+                            : steady_time::duration{};
+    if (now() + needed < p.deadline)
       return false;
-    give_up(p, {errc::resource_exhausted, "too many writes in progress"});
+    note_overload();
+    give_up(p, {errc::resource_exhausted,
+                "too many writes in progress; retry later, or send fewer large "
+                "writes at once"});
     return true;
   }
 
@@ -281,6 +316,8 @@ private:
     const auto done = [this, p, &all,
                        sent = now()](const typename Passed::answer& a) {
       all.latency = now() - sent;
+      if (p->was_queued && now() >= p->deadline)
+        note_overload();
       if (!all.take_back(*p)) {
         std::erase(all.parked, p);
         std::erase(all.queued, p);
@@ -376,6 +413,7 @@ private:
   passing<passed_read> reads_;
   std::vector<late_answer> late_;
   std::uint64_t number_ = 0;
+  steady_time overloaded_until_{};
 };
 
 } // namespace muster::runtime

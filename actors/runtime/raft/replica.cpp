@@ -202,7 +202,7 @@ caf::result<model::outcome> replica_state::propose(const api::propose& m) {
   const bool is_forwarded =
       leads() ? forwarder_->should_queue(bytes_in_progress_ + bytes_committed_)
               : has_others();
-  return is_forwarded ? forwarder_->pass(command)
+  return is_forwarded ? forwarder_->pass(command, m.meta.deadline)
                       : take(std::move(command), false);
 }
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <caf/event_based_actor.hpp>
@@ -54,7 +55,7 @@ caf::behavior forwarding_node(caf::event_based_actor* self,
             return forwarder->pass(std::make_shared<const pb::Command>());
           },
           [forwarder](caf::put_atom, const api::propose& m) {
-            return forwarder->pass(m.command);
+            return forwarder->pass(m.command, m.meta.deadline);
           },
           [forwarder](caf::tick_atom) { forwarder->tick(); }};
 }
@@ -95,51 +96,77 @@ api::propose large_write(int number) {
   return {{}, std::move(command)};
 }
 
-/// A leader that takes `latency` for each write, and one at a time.
-caf::behavior slow_leader(test::stepped_clock* time, milliseconds latency,
-                          std::vector<std::string>* applied) {
-  return {[=](const runtime::propose_here& m) {
-    time->pass(latency);
-    applied->push_back(m.command->config_publish().key().data_id());
-    return model::outcome{};
-  }};
-}
+/// A forwarder whose leader responds only when the test says so.
+class paced_writes {
+public:
+  paced_writes() = default;
+  paced_writes(const paced_writes&) = delete;
+  paced_writes& operator=(const paced_writes&) = delete;
+  ~paced_writes() {
+    caf::anon_send_exit(follower_, caf::exit_reason::kill);
+    client_->wait_for(follower_);
+  }
 
-/// Sends all writes before the leader starts, and returns their results.
-std::vector<errc> forward_burst(int count, milliseconds latency,
-                                std::vector<std::string>& applied) {
-  test::whole_node host;
+  /// Sends `count` large writes whose callers wait for `patience`.
+  void send(int count, milliseconds patience) {
+    for (int i = 0; i < count; ++i) {
+      auto write = large_write(sent_++);
+      write.meta.deadline = time.steady() + patience;
+      requests_.push_back(client_->request(follower_, caf::infinite,
+                                           caf::put_atom_v, std::move(write)));
+    }
+    tick();
+  }
+
+  /// The leader applies its next `count` writes, and takes `each` for one.
+  void apply(int count, milliseconds each) {
+    for (int i = 0; i < count; ++i) {
+      time.pass(each);
+      leader_->receive([this](const runtime::propose_here& m) {
+        applied.push_back(m.command->config_publish().key().data_id());
+        return model::outcome{};
+      });
+      tick();
+    }
+  }
+
+  /// Waits for the results of all writes since the last call.
+  std::vector<errc> results() {
+    std::vector<errc> out;
+    for (auto& each : std::exchange(requests_, {}))
+      each.receive(
+          [&](const model::outcome& done) { out.push_back(done.code); },
+          [&](const caf::error& e) { out.push_back(api::from_caf(e).code); });
+    return out;
+  }
+
   test::stepped_clock time;
-  auto& system = host.node->system();
-  caf::scoped_actor self{system};
-  const auto leader = system.spawn([&](caf::event_based_actor* actor) {
-    actor->set_default_handler(caf::skip);
-    return caf::behavior{[&, actor](caf::open_atom) {
-      actor->become(slow_leader(&time, latency, &applied));
-    }};
-  });
-  const auto follower = system.spawn([&](caf::event_based_actor* actor) {
-    return forwarding_node(actor, time, leader, false);
-  });
-  const auto send = [&](int number) {
-    return self->request(follower, caf::infinite, caf::put_atom_v,
-                         large_write(number));
-  };
-  std::vector<decltype(send(0))> requests;
-  requests.reserve(static_cast<std::size_t>(count));
-  for (int number = 0; number < count; ++number)
-    requests.push_back(send(number));
-  self->request(follower, caf::infinite, caf::tick_atom_v)
-      .receive([] {}, [](const caf::error& e) { FAIL(to_string(e)); });
-  self->send(leader, caf::open_atom_v);
-  std::vector<errc> out;
-  for (auto& each : requests)
-    each.receive(
-        [&](const model::outcome& done) { out.push_back(done.code); },
-        [&](const caf::error& e) { out.push_back(api::from_caf(e).code); });
-  for (const auto& each : {follower, leader})
-    caf::anon_send_exit(each, caf::exit_reason::kill);
-  self->wait_for(follower, leader);
+  std::vector<std::string> applied;
+
+private:
+  void tick() {
+    client_->request(follower_, caf::infinite, caf::tick_atom_v)
+        .receive([] {}, [](const caf::error& e) { FAIL(to_string(e)); });
+  }
+
+  test::whole_node host_;
+  caf::scoped_actor client_{host_.node->system()};
+  caf::scoped_actor leader_{host_.node->system()};
+  caf::actor follower_ =
+      host_.node->system().spawn([this](caf::event_based_actor* actor) {
+        return forwarding_node(actor, time,
+                               caf::actor_cast<caf::actor>(leader_), false);
+      });
+  std::vector<decltype(client_->request(follower_, caf::infinite,
+                                        caf::put_atom_v, api::propose{}))>
+      requests_;
+  int sent_ = 0;
+};
+
+std::vector<errc> accepted_and_refused(std::size_t accepted,
+                                       std::size_t refused) {
+  std::vector out(accepted, errc::ok);
+  out.resize(accepted + refused, errc::resource_exhausted);
   return out;
 }
 
@@ -160,19 +187,40 @@ TEST_CASE("a refusal is not reported for a write that may have been applied") {
         == errc::ok);
 }
 
-TEST_CASE("a fast leader gets a whole burst of large writes, in order") {
-  std::vector<std::string> applied;
-  CHECK(forward_burst(7, milliseconds{1}, applied) == std::vector(7, errc::ok));
-  CHECK(applied == std::vector<std::string>{"0", "1", "2", "3", "4", "5", "6"});
+TEST_CASE("a burst that just meets its deadline is applied whole, in order") {
+  paced_writes writes;
+  writes.send(7, milliseconds{5'000});
+  writes.apply(7, milliseconds{700});
+  CHECK(writes.results() == accepted_and_refused(7, 0));
+  CHECK(writes.applied
+        == std::vector<std::string>{"0", "1", "2", "3", "4", "5", "6"});
 }
 
-TEST_CASE("a slow leader gets no write that it would finish too late") {
-  std::vector<std::string> applied;
-  const auto refused = errc::resource_exhausted;
-  CHECK(forward_burst(7, std::chrono::seconds(25), applied)
-        == std::vector{errc::ok, errc::ok, errc::ok, errc::ok, refused, refused,
-                       refused});
-  CHECK(applied == std::vector<std::string>{"0", "1", "2", "3"});
+TEST_CASE("a queued write waits as long as its caller does") {
+  paced_writes writes;
+  writes.send(7, std::chrono::minutes(10));
+  writes.apply(7, std::chrono::minutes(1));
+  CHECK(writes.results() == accepted_and_refused(7, 0));
+}
+
+TEST_CASE("writes are refused early only while the partition is overloaded") {
+  paced_writes writes;
+  // The fifth write misses its deadline in the queue.
+  writes.send(5, milliseconds{100});
+  writes.apply(1, milliseconds{100});
+  writes.apply(3, milliseconds{0});
+  REQUIRE(writes.results() == accepted_and_refused(4, 1));
+
+  // The first response leaves 3.6 s, less than twice 1.4 s and the margin.
+  writes.send(7, milliseconds{5'000});
+  writes.apply(1, milliseconds{1'400});
+  writes.apply(3, milliseconds{0});
+  CHECK(writes.results() == accepted_and_refused(4, 3));
+
+  writes.time.pass(milliseconds{10'000});
+  writes.send(7, milliseconds{5'000});
+  writes.apply(7, milliseconds{700});
+  CHECK(writes.results() == accepted_and_refused(7, 0));
 }
 
 TEST_CASE("a leader refuses its own clients' writes behind a stalled backlog") {
@@ -184,10 +232,13 @@ TEST_CASE("a leader refuses its own clients' writes behind a stalled backlog") {
   const auto partition = host.holder(large_key(0));
   for (int number = 0; number < admitted; ++number)
     caf::anon_send(host.node->replica(partition), large_write(number));
-  const auto late =
-      host.propose(self, partition, large_write(admitted).command);
-  REQUIRE_FALSE(late);
-  CHECK(late.error().code == errc::resource_exhausted);
+  auto late = large_write(admitted);
+  late.meta.deadline = host.node->time().steady() + milliseconds{200};
+  auto refusal = errc::ok;
+  self->request(host.node->replica(partition), caf::infinite, late)
+      .receive([](const model::outcome&) {},
+               [&](const caf::error& e) { refusal = api::from_caf(e).code; });
+  CHECK(refusal == errc::resource_exhausted);
 
   host.node->hold_writes({});
   host.wait([&] { return host.publish(self, large_key(-1), "x").has_value(); });
