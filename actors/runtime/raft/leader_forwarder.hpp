@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -37,6 +38,9 @@ struct leader_forwarder_parts {
   /// A backlog at the leader could outlast every deadline, and would still be
   /// applied, so that retries keep all writes failing.
   std::size_t window_bytes = std::size_t{4} << 20U;
+  /// Writes up to this size bypass the window, so that large ones cannot make
+  /// sessions and health checks expire.
+  std::size_t small_write_bytes = std::size_t{8} << 10U;
   /// The partition counts as overloaded for this long after a queued write has
   /// missed its deadline or was refused.
   milliseconds overload_period{10'000};
@@ -110,6 +114,9 @@ public:
     std::erase_if(writes_.queued,
                   [this](const auto& p) { return refuses_late(*p, writes_); });
     pass_parked();
+    if (refused_ != 0 && !is_overloaded())
+      spdlog::info("partition {} has stopped refusing writes; it refused {}",
+                   parts_.partition.value, std::exchange(refused_, 0));
   }
 
   /// Readers may see more now.
@@ -136,9 +143,10 @@ public:
     return backlog_bytes >= parts_.window_bytes || !writes_.queued.empty();
   }
 
-  /// Whether something waits for a leader, for the window, or to be shown.
+  /// Whether `tick` or `answer_late` still has work to do.
   bool is_busy() const {
-    return has_parked() || !writes_.queued.empty() || !late_.empty();
+    return has_parked() || !writes_.queued.empty() || !late_.empty()
+           || refused_ != 0;
   }
 
 private:
@@ -159,7 +167,8 @@ private:
     /// time is no news.
     node_id asked{};
     std::uint64_t turn = 0;
-    std::size_t bytes = 0; ///< its share of the window; none for a read
+    /// Its share of the window; none for a read or a small write.
+    std::size_t bytes = 0;
     steady_time deadline{};
     bool was_queued = false;
   };
@@ -239,7 +248,9 @@ private:
     auto out = std::make_shared<passed_write>(
         passed_write{{number_, now() + parts_.times.leader_wait, std::move(to)},
                      std::move(copy), std::move(traced)});
-    out->bytes = out->command->ByteSizeLong();
+    if (const auto bytes = out->command->ByteSizeLong();
+        bytes > parts_.small_write_bytes)
+      out->bytes = bytes;
     out->deadline = now() + parts_.times.answer_wait;
     return out;
   }
@@ -251,7 +262,8 @@ private:
 
   template <class Passed>
   void pass_on(std::shared_ptr<Passed> p, passing<Passed>& all) {
-    if (all.queued.empty() && all.asked_bytes < parts_.window_bytes) {
+    if (p->bytes == 0
+        || (all.queued.empty() && all.asked_bytes < parts_.window_bytes)) {
       ask(std::move(p), all);
       return;
     }
@@ -273,14 +285,7 @@ private:
 
   bool is_overloaded() const { return now() < overloaded_until_; }
 
-  void note_overload() {
-    if (!is_overloaded())
-      spdlog::warn("partition {} cannot apply its writes in time, and refuses "
-                   "some until the backlog is gone; send fewer large writes at "
-                   "once",
-                   parts_.partition.value);
-    overloaded_until_ = now() + parts_.overload_period;
-  }
+  void note_overload() { overloaded_until_ = now() + parts_.overload_period; }
 
   /// Refuses a queued call whose response would come too late. An estimate can
   /// refuse a write that would have succeeded, so it applies only once writes
@@ -293,9 +298,14 @@ private:
     if (now() + needed < p.deadline)
       return false;
     note_overload();
+    const std::string remedy = "send fewer large writes at once, and check that "
+                               "a majority of the members is running";
+    if (refused_++ == 0)
+      spdlog::warn("partition {} cannot apply its writes in time, and refuses "
+                   "some; {}",
+                   parts_.partition.value, remedy);
     give_up(p, {errc::resource_exhausted,
-                "too many writes in progress; retry later, or send fewer large "
-                "writes at once"});
+                "too many writes in progress; " + remedy});
     return true;
   }
 
@@ -414,6 +424,7 @@ private:
   std::vector<late_answer> late_;
   std::uint64_t number_ = 0;
   steady_time overloaded_until_{};
+  std::size_t refused_ = 0; ///< since the overload began
 };
 
 } // namespace muster::runtime

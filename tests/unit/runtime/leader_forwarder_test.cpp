@@ -82,7 +82,9 @@ config_key large_key(int number) {
 }
 
 /// Four of these fill the forwarder's window.
-api::propose large_write(int number) {
+constexpr std::size_t large_bytes = std::size_t{1} << 20U;
+
+api::propose numbered_write(int number, std::size_t bytes = large_bytes) {
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(1);
   auto& body = *command->mutable_config_publish();
@@ -90,7 +92,7 @@ api::propose large_write(int number) {
   body.mutable_key()->set_namespace_id(key.space);
   body.mutable_key()->set_group(key.group);
   body.mutable_key()->set_data_id(key.data_id);
-  body.set_content(std::string(std::size_t{1} << 20U, 'x'));
+  body.set_content(std::string(bytes, 'x'));
   body.set_md5("md5");
   body.set_type("text");
   return {{}, std::move(command)};
@@ -107,10 +109,10 @@ public:
     client_->wait_for(follower_);
   }
 
-  /// Sends `count` large writes whose callers wait for `patience`.
-  void send(int count, milliseconds patience) {
+  /// Sends `count` writes whose callers wait for `patience`.
+  void send(int count, milliseconds patience, std::size_t bytes = large_bytes) {
     for (int i = 0; i < count; ++i) {
-      auto write = large_write(sent_++);
+      auto write = numbered_write(sent_++, bytes);
       write.meta.deadline = time.steady() + patience;
       requests_.push_back(client_->request(follower_, caf::infinite,
                                            caf::put_atom_v, std::move(write)));
@@ -196,6 +198,16 @@ TEST_CASE("a burst that just meets its deadline is applied whole, in order") {
         == std::vector<std::string>{"0", "1", "2", "3", "4", "5", "6"});
 }
 
+TEST_CASE("a small write does not wait behind queued large ones") {
+  paced_writes writes;
+  writes.send(6, milliseconds{5'000});
+  writes.send(1, milliseconds{5'000}, 100);
+  writes.apply(7, milliseconds{1});
+  CHECK(writes.results() == accepted_and_refused(7, 0));
+  CHECK(writes.applied
+        == std::vector<std::string>{"0", "1", "2", "3", "6", "4", "5"});
+}
+
 TEST_CASE("a queued write waits as long as its caller does") {
   paced_writes writes;
   writes.send(7, std::chrono::minutes(10));
@@ -231,8 +243,8 @@ TEST_CASE("a leader refuses its own clients' writes behind a stalled backlog") {
   caf::scoped_actor self{host.node->system()};
   const auto partition = host.holder(large_key(0));
   for (int number = 0; number < admitted; ++number)
-    caf::anon_send(host.node->replica(partition), large_write(number));
-  auto late = large_write(admitted);
+    caf::anon_send(host.node->replica(partition), numbered_write(number));
+  auto late = numbered_write(admitted);
   late.meta.deadline = host.node->time().steady() + milliseconds{200};
   auto refusal = errc::ok;
   self->request(host.node->replica(partition), caf::infinite, late)
