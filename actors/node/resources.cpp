@@ -61,6 +61,15 @@ void fit_resources(loaded_settings& loaded) {
       s.memory.limit != 0 ? "limits.memory" : "cgroup",
       in_mib(s.storage.config_cache_bytes), in_mib(s.storage.block_cache_bytes),
       in_mib(s.storage.write_buffer_bytes), in_mib(s.config.content_bytes_max));
+  if (const auto caches =
+          s.storage.config_cache_bytes + s.storage.block_cache_bytes
+          + s.storage.write_buffer_bytes + s.memory.response_cache_bytes;
+      caches > *limit)
+    spdlog::warn("the caches can grow to {} MiB, which exceeds the memory "
+                 "limit of {} MiB; lower or remove storage.config-cache-size, "
+                 "limits.response-cache-size, storage.rocksdb.block-cache-mb "
+                 "or storage.rocksdb.write-buffer-mb",
+                 in_mib(caches), in_mib(*limit));
 }
 
 } // namespace muster

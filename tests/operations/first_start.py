@@ -186,10 +186,17 @@ def a_small_node_takes_the_largest_config() -> None:
     with Server(ready_s=TIMEOUT_S,
                 args=["--limits.memory=256MB", "--limits.fit-request-sizes=true"]) as node:
         assert "memory limit 256 MiB (limits.memory); config cache 6 MiB" in node.log_text()
+        assert "exceeds the memory limit" not in node.log_text()
         content = "x" * (3 << 20)
         ctl(f"config put big --node {node.address}", 0, content)
         assert config(node, "public/DEFAULT_GROUP/big") == content
         assert str(3 << 20) in ctl(f"config put big --node {node.address}", 1, content + "x").stderr
+
+
+def caches_beyond_the_memory_limit_are_reported() -> None:
+    with Server(ready_s=TIMEOUT_S,
+                args=["--limits.memory=256MB", "--limits.response-cache-size=1GB"]) as node:
+        assert "exceeds the memory limit of 256 MiB" in node.log_text(), node.log_tail()
 
 
 if __name__ == "__main__":
@@ -197,4 +204,5 @@ if __name__ == "__main__":
         a_config_map_is_seeded_once, a_missing_seed_is_not_imported_later,
         an_invalid_seed_names_the_file, a_killed_import_is_completed, three_nodes_share_a_seed,
         a_node_that_joins_seeds_nothing, a_password_file_and_no_home, health_finds_the_local_node,
-        sigterm_ends_a_slow_startup, a_small_node_takes_the_largest_config]))
+        sigterm_ends_a_slow_startup, a_small_node_takes_the_largest_config,
+        caches_beyond_the_memory_limit_are_reported]))
