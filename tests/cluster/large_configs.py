@@ -7,6 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from cluster.members import are_spread
 from cluster.stage import RETURN_S_MAX, Stage
+from monitoring.asking import value_in
 from support.server import Server, wait_until
 
 SIZE = 512 << 10
@@ -32,8 +33,9 @@ def request(node: Server, method: str, path: str, body: str | None = None) -> tu
 
 
 def counter(node: Server, name: str) -> float:
-    lines = request(node, "GET", "/metrics")[1].splitlines()
-    return float(next(line for line in lines if line.startswith(name + " ")).split()[1])
+    value = value_in(request(node, "GET", "/metrics")[1], name)
+    assert value is not None, f"{node.name} has no metric {name}"
+    return value
 
 
 def names(data_id: str) -> str:

@@ -6,6 +6,7 @@ from consul.consul_cluster import ConsulCluster, register, statuses
 from consul.probes import shows
 
 from clients.harness.accounts import ask
+from monitoring.asking import value_in
 from support.consul_api import MAX_WAIT_S, Api
 from support.consul_tally import becomes, same
 from support.server import wait_until
@@ -17,9 +18,8 @@ def beat(api: Api, service: str, verb: str = "pass") -> None:
 
 def log_entries(cluster: ConsulCluster) -> float:
     """Those of all nodes together."""
-    return sum(float(line.split()[1]) for node in cluster.nodes
-               for line in ask(node, "GET", "/actuator/prometheus").splitlines()
-               if line.startswith("muster_log_entries_total "))
+    texts = [ask(node, "GET", "/actuator/prometheus") for node in cluster.nodes]
+    return value_in("\n".join(texts), "muster_log_entries_total") or 0
 
 
 def unchanged_heartbeats_are_not_logged(cluster: ConsulCluster) -> None:

@@ -6,6 +6,7 @@ import time
 import urllib.request
 from pathlib import Path
 
+from monitoring.asking import value_in
 from support.cluster import member_arguments
 from support.server import Server, wait_until
 from upgrade import fixtures, mixed_consul
@@ -42,8 +43,7 @@ def beat_past_the_ttl() -> None:
 
 def unlogged(node: Server) -> float:
     with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=TIMEOUT_S) as response:
-        return sum(float(line.split()[1]) for line in response.read().decode().splitlines()
-                   if line.startswith("muster_consul_unlogged_heartbeats_total "))
+        return value_in(response.read().decode(), "muster_consul_unlogged_heartbeats_total") or 0
 
 
 def upgrade_and_go_back(old_server: Path) -> None:
