@@ -128,6 +128,8 @@ def envoy_follows_consuls_config_entries() -> None:
 def no_value_makes_envoy_reject_an_update() -> None:
     node = SHARED.node
     with Backend("good") as backend, Envoy(node) as envoy:
+        # Envoy's startup can stall if a cluster with health checks changes during it.
+        wait_until(lambda: envoy.admin("/ready") == "LIVE", MAX_WAIT_S, "Envoy has started")
         for name in ("Odd", "odd", "*", "a/b|c", "providers:a.B::", "odd.DEFAULT_GROUP"):
             node.define(name, {"lb_policy": "maglev", "health_check": "true",
                                "health_check_type": "grpc", "envoy.lb_subset_keys": "a,b;;c"})
