@@ -109,11 +109,11 @@ public:
     client_->wait_for(follower_);
   }
 
-  /// Sends `count` writes whose callers wait for `patience`.
-  void send(int count, milliseconds patience, std::size_t bytes = large_bytes) {
+  /// Sends `count` writes whose callers wait for `timeout`.
+  void send(int count, milliseconds timeout, std::size_t bytes = large_bytes) {
     for (int i = 0; i < count; ++i) {
       auto write = numbered_write(sent_++, bytes);
-      write.meta.deadline = time.steady() + patience;
+      write.meta.deadline = time.steady() + timeout;
       requests_.push_back(client_->request(follower_, caf::infinite,
                                            caf::put_atom_v, std::move(write)));
     }
