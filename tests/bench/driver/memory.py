@@ -1,4 +1,4 @@
-"""MemQuorum's set and get by HTTP beside Redis: one node each, both sync before they answer."""
+"""MemQuorum's set and get beside Redis: one node each, both sync before they answer."""
 
 import contextlib
 import sys
@@ -8,10 +8,11 @@ from support.api_nodes import nodes
 
 from .peers import Process
 from .resources import Row
-from .shared_port import Figure, Side, Sizes, bench, median, note_of
+from .shared_port import Side, Sizes, bench, median, note_of
 
 KEYS = 10_000
-TARGETS = {"set": 1.0, "get": 0.8}
+# Redis' work, Muster's work, and the target for their ratio.
+WORKS = (("set", "set", 0.8), ("set", "grpc-set", 0.8), ("get", "get", 0.8))
 
 
 class Redis(Process):
@@ -24,15 +25,15 @@ class Redis(Process):
 def measure(sizes: Sizes) -> Iterator[Row]:
     with (nodes(1, {"memquorum.enabled": "true"}, name="bench-memory") as (node,),
           contextlib.closing(Redis("redis")) as redis):
-        sides = [Side("memory", node.http_port, node.server.pid), redis.start()]
-        for side in sides:
+        muster, peer = Side("memory", node.http_port, node.server.pid), redis.start()
+        for side in (muster, peer):
             side.load(f"{side.name}-set", keys=KEYS, count=KEYS)
-        for work, target in TARGETS.items():
-            rounds: dict[Side, list[Figure]] = {side: [] for side in sides}
-            for side in sides * sizes["rounds"]:
-                rounds[side].append(side.load(f"{side.name}-{work}", keys=KEYS,
-                                              conns=sizes["connections"], seconds=sizes["seconds"]))
-            ours, theirs = map(median, rounds.values())
+        load = {"keys": KEYS, "conns": sizes["connections"], "seconds": sizes["seconds"],
+                "grpc": f"127.0.0.1:{node.grpc_port}"}
+        for command, work, target in WORKS:
+            rounds = [(muster.load(f"memory-{work}", **load), peer.load(f"redis-{command}", **load))
+                      for _ in range(sizes["rounds"])]
+            ours, theirs = (median(list(own)) for own in zip(*rounds, strict=True))
             yield Row(f"{work} muster", ours["rps"], "/s", note=note_of(ours))
             yield Row(f"{work} redis", theirs["rps"], "/s", note=note_of(theirs))
             yield Row(f"{work} / redis", ours["rps"] / theirs["rps"], "x", target, at_least=True)

@@ -56,9 +56,9 @@ type h2 struct {
 	write   sync.Mutex
 	output  []byte
 	next    uint32
-	known   bool // the header table of the server holds our four headers
-	credit  int  // bytes that the server lets us send
-	streams int  // how many streams the server allows at once
+	known   string // the first call's path, which the server's header table holds with three more headers
+	credit  int    // bytes that the server lets us send
+	streams int    // how many streams the server allows at once
 
 	// These are for a connection with one stream that sends large messages.
 	streamWindow int // at the start of a stream
@@ -103,14 +103,14 @@ func text(to []byte, text string) []byte {
 // content type and te into the table, as real clients do; later ones name them by number.
 func (h *h2) headers(to []byte, path string) []byte {
 	to = append(to, 0x83, 0x86) // POST, http
-	if !h.known {
-		h.known = true
+	if h.known == "" {
+		h.known = path
 		to = text(append(to, 0x44), path)
 		to = text(append(to, 0x41), "127.0.0.1")
 		to = text(append(to, 0x5f), "application/grpc")
 		return text(text(append(to, 0x40), "te"), "trailers")
 	}
-	if path == pathUnary {
+	if path == h.known {
 		to = append(to, 0xc1)
 	} else {
 		to = text(append(to, 0x04), path)

@@ -44,6 +44,7 @@ var scenarios = map[string]func(options) (result, error){
 	"rollout-providers":   rolloutProviders,
 	"rollout-subscribers": rolloutSubscribers,
 	"bystanders":          bystanders,
+	"memory-grpc-set":     memoryGRPCSet,
 	"mix":                 mix,
 	"heartbeats":          heartbeats,
 	"soak":                soak,
@@ -103,7 +104,7 @@ func main() {
 	flag.StringVar(&o.work, "work", "", "http-get, http-list, http-register, http-beat, http-publish, "+
 		"log-in, etcd-put, grpc-query, grpc-listen, grpc-publish, grpc-register, fanout, idle-polls, idle-grpc, "+
 		"fill-configs, fill-instances, hold-instances, register-chunks, "+
-		"memory-get, memory-set, redis-get, redis-set, conflux-fetch, conflux-publish, conflux-watch, "+
+		"memory-get, memory-set, memory-grpc-set, redis-get, redis-set, conflux-fetch, conflux-publish, conflux-watch, "+
 		"apollo-configs, apollo-polls, xds-fill, xds-delta, xds-sotw, "+
 		"consul-put, consul-get, consul-register, consul-health, hold-services, count-instances, grpc-churn, "+
 		"reconnect, rollout-providers, rollout-subscribers, bystanders, mix, heartbeats, soak")
