@@ -132,6 +132,7 @@ private:
   reply refusal_of(const pipeline::denial& denied);
   reply refuse_while_closed();
   reply busy(std::string_view text) const;
+  reply overloaded() const;
   std::optional<reply> take(const pipeline::verdict& found);
   void audit(const reply& r) const;
   void end_span(const reply& r);
@@ -190,7 +191,7 @@ std::optional<reply> job::admit() {
   if (call_.is_excess() && type_->needs.is_rate_limited()) {
     if (parts_.streams.traffic)
       traffic().count_overload(type_->point);
-    return busy(rpc::overload_text);
+    return overloaded();
   }
   if (const auto over = chain().limit_address(view()))
     return refusal_of(*over);
@@ -246,6 +247,20 @@ reply job::busy(std::string_view text) const {
   if (type_->point == points::config_listen)
     return failure(type_->answer, code::busy, text, type_->failure_members);
   return refusal(code::busy, text);
+}
+
+/// Every refusal takes time from the calls that can still be served, so the
+/// common one is encoded only once.
+reply job::overloaded() const {
+  if (type_->point == points::config_listen)
+    return busy(rpc::overload_text);
+  static const auto common_refusal = [] {
+    auto made = refusal(code::busy, rpc::overload_text);
+    made.encoded = std::make_shared<const std::string>(
+        encode_envelope(made.type, made.body));
+    return made;
+  }();
+  return common_refusal;
 }
 
 reply job::refusal_of(const pipeline::denial& denied) {
