@@ -1,10 +1,13 @@
 """Twice the load that a node can serve: what it still serves, and how it refuses the rest."""
 
+import os
 from collections.abc import Iterator
 from contextlib import ExitStack
 
 from . import loadgen
 from .clusters import GROUPS, Through, balanced, metric
+from .peers import Muster
+from .real_sdks import RegisteredSdks
 from .resources import Figure, Row, Sizes, checked, fresh
 
 CONFIGS = 10_000
@@ -41,12 +44,25 @@ def heartbeat_rows(name: str, beats: Figure) -> Iterator[Row]:
               "pushes", 0, note=f"{BEATING_INSTANCES:,} instances sent heartbeats")
 
 
+def on_own_cores(stack: ExitStack) -> Muster:
+    """Starts a node on half of the cores. Programs that start later run on the others."""
+    cores = sorted(os.sched_getaffinity(0))
+    half = len(cores) // 2
+    if not half:
+        raise RuntimeError("the node and its clients need a core each")
+    stack.callback(os.sched_setaffinity, 0, cores)
+    os.sched_setaffinity(0, cores[:half])
+    node: Muster = fresh(stack)
+    os.sched_setaffinity(0, cores[half:])
+    return node
+
+
 def overload(sizes: Sizes, name: str) -> Iterator[Row]:
     """As cluster-overload it loads one node of three, because only a cluster has elections."""
     seconds = sizes["overload-seconds"]
     mix = {"conns": CONNECTIONS, "keys": CONFIGS, "groups": GROUPS}
     with ExitStack() as stack:
-        nodes = balanced(stack).nodes if name == "cluster-overload" else [fresh(stack)]
+        nodes = balanced(stack).nodes if name == "cluster-overload" else [on_own_cores(stack)]
         target, pids = Through(nodes[:1]), [node.pid for node in nodes]
 
         def terms() -> float:
@@ -55,6 +71,7 @@ def overload(sizes: Sizes, name: str) -> Iterator[Row]:
         checked(loadgen.run(target, "fill-instances", keys=BEATING_INSTANCES), "fill-instances")
         take_beats = stack.enter_context(
             loadgen.staged(target, "heartbeats", keys=BEATING_INSTANCES))[1]
+        sdks = RegisteredSdks(stack, nodes[0])
         peaks = []
         for calls in IN_FLIGHT:
             peaks.append(loadgen.run(target, "mix", count=calls, seconds=seconds / 4, **mix))
@@ -70,5 +87,6 @@ def overload(sizes: Sizes, name: str) -> Iterator[Row]:
         beats = take_beats()
         yield from mix_rows(name, peak, run, seconds)
         yield from heartbeat_rows(name, beats)
+        yield from sdks.rows(name)
         if len(nodes) > 1:
             yield Row(f"{name} elections", terms() - terms_before, "terms", 0)
