@@ -1,7 +1,9 @@
 #pragma once
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -29,6 +31,19 @@ public:
     std::function<void(verdicts)> done; ///< called once, on any thread
   };
   using receiver = std::function<void(request)>;
+
+  /// How many of the first requests form the next batch. A batch goes to
+  /// another member outside the limits of the peer outbox, so it must stay
+  /// small enough not to delay Raft's messages.
+  static std::size_t batch_length(const std::deque<request>& waiting) {
+    constexpr std::size_t requests_max = 256;
+    constexpr std::size_t bytes_max = std::size_t{256} << 10U;
+    std::size_t count = 0;
+    for (std::size_t bytes = 0;
+         count < waiting.size() && count < requests_max && bytes < bytes_max;)
+      bytes += waiting[count++].heartbeats.ByteSizeLong();
+    return count;
+  }
 
   void open(receiver to) {
     receiver_ = std::make_shared<const receiver>(std::move(to));

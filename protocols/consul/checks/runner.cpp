@@ -20,8 +20,7 @@ namespace {
 
 /// The catalog snapshot lags slightly behind its rows.
 constexpr milliseconds snapshot_delay{50};
-/// Further requests wait for the next batch, or are not confirmed at all.
-constexpr std::size_t batch_requests_max = 256;
+/// Further requests are not confirmed.
 constexpr std::size_t waiting_requests_max = 16'384;
 
 using heartbeat_request = heartbeat_channel::request;
@@ -112,7 +111,7 @@ private:
   boost::asio::awaitable<void> serve_heartbeats() {
     try {
       while (!waiting_.empty())
-        co_await serve_batch(std::min(waiting_.size(), batch_requests_max));
+        co_await serve_batch(heartbeat_channel::batch_length(waiting_));
     } catch (const std::exception&) {
       is_serving_ = false;
       for (const auto& one : std::exchange(waiting_, {}))

@@ -1,6 +1,7 @@
 // The check job on a real node, against a listener of the test's own.
 #include <doctest/doctest.h>
 
+#include <deque>
 #include <map>
 #include <mutex>
 #include <set>
@@ -9,6 +10,7 @@
 
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/consul/checks/finding.hpp"
+#include "protocols/consul/checks/heartbeat_channel.hpp"
 #include "protocols/consul/checks/runner.hpp"
 #include "tests/unit/consul_checks/snapshots.hpp"
 #include "tests/unit/consul_checks/target.hpp"
@@ -99,4 +101,18 @@ TEST_CASE_FIXTURE(running_checks,
   // Only a check that is still probed notices that its target has gone.
   app.heard();
   wait([&] { return count(critical) == added; });
+}
+
+TEST_CASE("a batch of heartbeats is limited by their number and their size") {
+  const auto batch_length = [](std::size_t waiting, std::size_t output_bytes) {
+    heartbeat_channel::request one;
+    one.heartbeats.add_changes()->mutable_check_update()->set_output(
+        std::string(output_bytes, 'x'));
+    return heartbeat_channel::batch_length(
+        std::deque<heartbeat_channel::request>(waiting, one));
+  };
+  CHECK(batch_length(3, 10) == 3);
+  CHECK(batch_length(300, 10) == 256);
+  CHECK(batch_length(300, 64 << 10) == 4);
+  CHECK(batch_length(2, 512 << 10) == 1);
 }
