@@ -182,6 +182,7 @@ public:
       all.push_back(std::move(family));
     }
     all.push_back(remote_config_reads());
+    all.push_back(refused_writes());
     all.push_back(members());
     all.push_back(leaderless());
     all.push_back(zone_dependent());
@@ -207,6 +208,17 @@ private:
       one.counter.value += static_cast<double>(each.remote_config_reads.get());
     return {"muster_config_remote_reads_total",
             "Configs that were not cached and were read from another node",
+            MetricType::Counter,
+            {std::move(one)}};
+  }
+
+  MetricFamily refused_writes() const {
+    ClientMetric one;
+    for (const auto& each : node_.figures().partitions)
+      one.counter.value += static_cast<double>(each.refused_writes.load());
+    return {"muster_raft_writes_refused_total",
+            "Large writes that were refused because their partition could not "
+            "apply them in time",
             MetricType::Counter,
             {std::move(one)}};
   }

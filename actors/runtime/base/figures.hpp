@@ -38,10 +38,12 @@ struct partition_figures {
   figure applied;
   /// Steady time in ms since when it has known of no leader; 0: it does.
   figure leaderless_since;
-  figure rebuilding; ///< 1 from when it is not read until it learned anew
-  figure leader;     ///< its id; 0: none is known
+  figure rebuilding;   ///< 1 from when it is not read until it learned anew
+  figure leader;       ///< its id; 0: none is known
   figure leader_heard; ///< steady time in ms
   figure remote_config_reads; ///< by the partition's proxy
+  /// The replica and the proxy both count, and overlap while a partition moves.
+  std::atomic<std::uint64_t> refused_writes{0};
   atomic_ptr<std::shared_ptr<const std::vector<node_id>>> voters;
 };
 
@@ -64,8 +66,8 @@ struct node_figures {
   figure snapshot_bytes_sent;
   figure snapshot_bytes_received;
   figure stores_stopped; ///< 1 while nothing can be written here
-  figure publications; ///< of ephemeral clients, as distro knows them
-  figure recalled;     ///< of those, read from disk at the start
+  figure publications;   ///< of ephemeral clients, as distro knows them
+  figure recalled;       ///< of those, read from disk at the start
   figure journal_failures;
   /// Comparisons of members' tables that ended, in groups that this node leads;
   /// members that differed from the majority, and such that did not answer;

@@ -171,6 +171,7 @@ private:
 };
 
 leader_forwarder_parts partition_proxy_state::forwarder_parts() {
+  auto& figures = parts_.handles.figures.partitions[parts_.partition.value];
   return {.partition = parts_.partition,
           .client = random_id(),
           .time = parts_.context.time,
@@ -179,7 +180,8 @@ leader_forwarder_parts partition_proxy_state::forwarder_parts() {
           .here = [] { return member_actor{}; },
           .peer_sender = [this] { return parts_.handles.peer_sender.load(); },
           .shows = [this](log_index index) { return shows(index); },
-          .parked = [this] { hurry(); }};
+          .parked = [this] { hurry(); },
+          .refused_writes = &figures.refused_writes};
 }
 
 // -- other nodes --------------------------------------------------------------

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -57,6 +58,8 @@ struct leader_forwarder_parts {
   /// Called when something begins to wait for a leader or for the window. Null:
   /// `tick` is called all the time.
   std::function<void()> parked{};
+  /// Counts the queued writes that were refused, unless it is null.
+  std::atomic<std::uint64_t>* refused_writes = nullptr;
 };
 
 /// Has the leader do what was asked of this node, and answers once readers here
@@ -300,6 +303,8 @@ private:
     note_overload();
     const std::string remedy = "send fewer large writes at once, and check that "
                                "a majority of the members is running";
+    if (parts_.refused_writes != nullptr)
+      ++*parts_.refused_writes;
     if (refused_++ == 0)
       spdlog::warn("partition {} cannot apply its writes in time, and refuses "
                    "some; {}",

@@ -67,7 +67,8 @@ leader_forwarder_parts replica_state::forwarder_parts() {
               },
           .peer_sender = [this] { return parts_->peer_sender; },
           .shows = [this](log_index index) { return shows(index); },
-          .parked = [this] { schedule_forwarder_tick(); }};
+          .parked = [this] { schedule_forwarder_tick(); },
+          .refused_writes = &parts_->figures.refused_writes};
 }
 
 void replica_state::schedule_forwarder_tick() {

@@ -251,6 +251,7 @@ TEST_CASE("a leader refuses its own clients' writes behind a stalled backlog") {
       .receive([](const model::outcome&) {},
                [&](const caf::error& e) { refusal = api::from_caf(e).code; });
   CHECK(refusal == errc::resource_exhausted);
+  CHECK(host.node->figures().partitions[partition.value].refused_writes == 1);
 
   host.node->hold_writes({});
   host.wait([&] { return host.publish(self, large_key(-1), "x").has_value(); });
