@@ -12,7 +12,7 @@ from .shared_port import Side, Sizes, bench, median, note_of
 
 KEYS = 10_000
 # Redis' work, Muster's work, and the target for their ratio.
-WORKS = (("set", "set", 0.8), ("set", "grpc-set", 0.8), ("get", "get", 0.8))
+WORKS = (("set", "set", 1.0), ("set", "grpc-set", 1.0), ("get", "get", 0.8))
 
 
 class Redis(Process):
