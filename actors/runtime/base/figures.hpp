@@ -38,9 +38,9 @@ struct partition_figures {
   figure applied;
   /// Steady time in ms since when it has known of no leader; 0: it does.
   figure leaderless_since;
-  figure rebuilding;   ///< 1 from when it is not read until it learned anew
-  figure leader;       ///< its id; 0: none is known
-  figure leader_heard; ///< steady time in ms
+  figure rebuilding;          ///< 1 while the replica is being rebuilt
+  figure leader;              ///< its id; 0: none is known
+  figure leader_heard;        ///< steady time in ms
   figure remote_config_reads; ///< by the partition's proxy
   /// The replica and the proxy both count, and overlap while a partition moves.
   std::atomic<std::uint64_t> refused_writes{0};
