@@ -117,6 +117,11 @@ void reload(application& app, loaded_settings& running,
             const result<loaded_settings>& fresh) {
   if (!fresh)
     return refuse(running, fresh.error().message);
+  // Otherwise a typing error would reset a setting to its default, and could
+  // remove replicas. A value that the node started with blocks no reload.
+  for (const auto& each : fresh->ignored_values)
+    if (std::ranges::count(running.ignored_values, each) == 0)
+      return refuse(running, each);
   const auto commit = app.prepare_renewal(fresh->values);
   if (!commit)
     return refuse(running, commit.error().message);
@@ -146,6 +151,7 @@ void reload(application& app, loaded_settings& running,
   if (!shown)
     spdlog::info("{}", told);
   running.warnings = fresh->warnings;
+  running.ignored_values = fresh->ignored_values;
   running.values.log = log;
   take_certificates(running.values, fresh->values);
   for (const auto& name : changes.taken)

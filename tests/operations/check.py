@@ -176,6 +176,25 @@ def reloads() -> None:
             assert node.stop() == 0
 
 
+def reload_refuses_a_new_invalid_value() -> None:
+    """Some invalid values do not stop a start, but a reload must not reset them to the default."""
+    with folder() as at:
+        config = at / "muster.yml"
+        config.write_text("cluster.replicas: 5\nlocality-weight: heavy\n")
+        with Server(name="operations-invalid-reload", args=["--config", str(config)]) as node:
+            def hup(replicas: int, expected: str) -> str:
+                config.write_text(f"cluster.replicas: {replicas}\n\nlocality-weight: heavy\n")
+                begin = len(node.log_text())
+                node.process.send_signal(signal.SIGHUP)
+                said_after(node, begin, expected)
+                return str(node.log_text()[begin:])
+
+            for _ in range(2):
+                hup(7, "keeping the current settings: muster.cluster.replicas: '7' is invalid")
+            assert "changed:" not in hup(5, "reloaded settings")
+            hup(3, "changed: muster.cluster.replicas")
+
+
 def publish(node: Server, content: str) -> None:
     form = urllib.parse.urlencode({"dataId": "key", "group": "operations", "content": content})
     with urllib.request.urlopen(node.url("/v1/cs/configs"), form.encode(), timeout=10) as answer:
@@ -497,7 +516,8 @@ def audit_log_outlives_kill() -> None:
 
 TESTS: tuple[Callable[[], None], ...] = (
     wrong_settings, check_before_the_first_start,
-    check_beside_a_node, reloads, renews_certificates, serves_by_tls,
+    check_beside_a_node, reloads, reload_refuses_a_new_invalid_value,
+    renews_certificates, serves_by_tls,
     alone_without_certificates, ends_with_its_terminal, outlives_its_shell,
     adds_who_has_just_gone, shows_who_is_missing, limits_by_files, audit_log_outlives_kill)
 

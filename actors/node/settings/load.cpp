@@ -152,10 +152,11 @@ public:
 
 private:
   void refuse(const entry& each, const keys::row& key, const std::string& why) {
-    if (key.is_lenient)
-      warn_once(each, why + "; ignored");
-    else
-      complain(each, why);
+    if (!key.is_lenient)
+      return complain(each, why);
+    warn_once(each, why + "; ignored");
+    out_.ignored_values.push_back(
+        to_utf8(keys::display_name(key) + ": " + why));
   }
 
   void take_problem(const entry& each, const keys::row& key) {

@@ -402,6 +402,8 @@ struct loaded_settings {
   /// What was written for each setting that is obeyed, by its usual name:
   /// tells what has changed since. Never to be shown: there may be secrets.
   std::map<std::string, std::string> given;
+  /// The invalid values that do not stop the node, each as "name: cause".
+  std::vector<std::string> ignored_values;
   /// The file that was read; empty = none.
   std::string file;
   /// What `print` and `check_config` print, with its newline.
