@@ -103,6 +103,8 @@ struct row {
   bool needs_value = false;
   /// An empty value is assigned, instead of leaving the default.
   bool may_be_empty = false;
+  /// The value is a number of bytes, and can have a unit.
+  bool is_size = false;
 };
 
 } // namespace muster::keys

@@ -61,8 +61,10 @@ constexpr row number(std::string_view names, std::uint64_t low,
 template <auto... Path>
 constexpr row size(std::string_view names, std::uint64_t low,
                    std::uint64_t high) {
-  return ranged<&values::size, 1, Path...>(
+  auto key = ranged<&values::size, 1, Path...>(
       names, low, high, "a size (in bytes, or with a unit: 512KB, 10MB)");
+  key.is_size = true;
+  return key;
 }
 
 /// A number of MiB for a member in bytes.

@@ -124,6 +124,16 @@ def check_before_the_first_start() -> None:
     assert "--consul.enabled=true" in shown and not re.search("TEXT|--deployment", shown), shown
 
 
+def warns_of_a_size_without_a_unit() -> None:
+    with folder() as at:
+        for setting, warns in (("limits.memory=512", True), ("storage.config-cache-size=128", True),
+                               ("limits.memory=512MB", False), ("limits.memory=0", False),
+                               ("log.file-size=1024", False), ("log.file-count=128", False)):
+            done = run(MUSTERD, "--check-config", "--bind=127.0.0.1", f"--{setting}", cwd=str(at))
+            hint = f"is a number of bytes; did you mean {setting.split('=')[1]}MB?"
+            assert done.returncode == 0 and (hint in done.stdout + done.stderr) == warns, done
+
+
 def check_beside_a_node() -> None:
     """--check-config wants neither lock nor port; a second node ends with code 1, one whose
     settings do not go with the directory with 2."""
@@ -515,7 +525,7 @@ def audit_log_outlives_kill() -> None:
 
 
 TESTS: tuple[Callable[[], None], ...] = (
-    wrong_settings, check_before_the_first_start,
+    wrong_settings, check_before_the_first_start, warns_of_a_size_without_a_unit,
     check_beside_a_node, reloads, reload_refuses_a_new_invalid_value,
     renews_certificates, serves_by_tls,
     alone_without_certificates, ends_with_its_terminal, outlives_its_shell,

@@ -113,6 +113,10 @@ public:
       out_.given.insert_or_assign(keys::display_name(*key), value);
       lost_.take_assigned(each, *key, is_in_file);
     }
+    if (lacks_unit(*key, value))
+      warn_once(each, "'" + std::string(value)
+                          + "' is a number of bytes; did you mean "
+                          + std::string(value) + "MB?");
     if (values::lower(value) == key->inert)
       return;
     if (!key->missing.empty())
@@ -151,6 +155,12 @@ public:
   const std::string& errors() const { return errors_; }
 
 private:
+  /// Less than a KiB is valid for some sizes, but is rarely what was meant.
+  static bool lacks_unit(const keys::row& key, std::string_view value) {
+    const auto bytes = values::number(value).value_or(0);
+    return key.is_size && bytes > 0 && bytes < 1024;
+  }
+
   void refuse(const entry& each, const keys::row& key, const std::string& why) {
     if (!key.is_lenient)
       return complain(each, why);
