@@ -47,13 +47,10 @@ http::response refuse(const common::refusal& why,
                       const http::request& request) {
   if (why.kind == common::refusal_kind::wrong_method)
     return respond({errc::invalid_argument, why.detail});
-  if (why.is_closed) {
-    auto out = respond({errc::unavailable,
-                        "this server is starting or cannot write to its "
-                        "storage; retry on another node"});
-    out.headers.clear(); // the listener adds Retry-After
-    return out;
-  }
+  if (why.is_closed)
+    return respond({errc::unavailable,
+                    "this server is starting or cannot write to its "
+                    "storage; retry on another node"});
   return framework_error(common::status_of(why.kind), why.detail, request);
 }
 

@@ -402,8 +402,11 @@ v1::reply unanswered(const error& why) {
   case errc::deadline_exceeded:
     return v1::text_reply(
         "The request may or may not have been done: " + why.message, 500);
-  case errc::resource_exhausted:
-    return v1::text_reply("rate limit exceeded: " + why.message, 429);
+  case errc::resource_exhausted: {
+    auto out = v1::text_reply("rate limit exceeded: " + why.message, 429);
+    out.headers.emplace_back("Retry-After", "1");
+    return out;
+  }
   default:
     return v1::text_reply(why.message, 500);
   }

@@ -80,6 +80,21 @@ http::response refusal_reply(const api_error& error) {
   return answer;
 }
 
+http::response formatted_error(family of, const http::request& request,
+                               const api_error& error) {
+  switch (error.as) {
+  case api_error::form::usual:
+    return usual_error(of, error);
+  case api_error::form::spring:
+    return spring_error(request, error.status, error.text);
+  case api_error::form::refusal:
+    return refusal_reply(error);
+  case api_error::form::fixed:
+    break;
+  }
+  return http::reply(error.status, json_utf8_type, error.text);
+}
+
 } // namespace
 
 std::string_view text_of(wire_code code) noexcept {
@@ -257,17 +272,10 @@ http::response spring_error(const http::request& request, unsigned status,
 
 http::response error_reply(family of, const http::request& request,
                            const api_error& error) {
-  switch (error.as) {
-  case api_error::form::usual:
-    return usual_error(of, error);
-  case api_error::form::spring:
-    return spring_error(request, error.status, error.text);
-  case api_error::form::refusal:
-    return refusal_reply(error);
-  case api_error::form::fixed:
-    break;
-  }
-  return http::reply(error.status, json_utf8_type, error.text);
+  auto out = formatted_error(of, request, error);
+  if (out.status == 503)
+    out.headers.emplace_back("Retry-After", "1");
+  return out;
 }
 
 void add_no_cache(http::response& response) {

@@ -159,9 +159,11 @@ awaitable<or_error<void>> publish(context& c, family of) {
   if (done)
     co_return or_error<void>{};
   auto error = configs::write_error(done.error());
-  // Nacos has no such refusal, and "false" would not say where to go instead.
-  if (of == family::config_v1
-      && done.error().reason != error_reason::config_managed_elsewhere) {
+  // Nacos has neither refusal, and "false" would not say what to do instead.
+  const bool needs_reason =
+      done.error().reason == error_reason::config_managed_elsewhere
+      || (done.error().code == errc::resource_exhausted && error.status == 503);
+  if (of == family::config_v1 && !needs_reason) {
     error.text = "false";
     error.as = api_error::form::fixed;
   }

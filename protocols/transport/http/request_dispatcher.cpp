@@ -166,9 +166,14 @@ response request_dispatcher::refuse(const refusal& why,
     answer.headers.emplace_back("Allow", why.allow);
   if (!answer.rendered
       && (why.kind == refusal_kind::busy
-          || why.kind == refusal_kind::over_limit))
+          || why.kind == refusal_kind::over_limit)) {
+    // The limit knows the delay better than a product's general error does.
+    std::erase_if(answer.headers, [](const auto& field) {
+      return equal_ignoring_case(field.first, "Retry-After");
+    });
     answer.headers.emplace_back("Retry-After",
                                 std::to_string(why.retry_after.count()));
+  }
   if (!answer.rendered && answer.status == 401)
     answer.headers.emplace_back("WWW-Authenticate", "Bearer");
   return answer;

@@ -125,6 +125,8 @@ TEST_CASE("our error codes: status and envelope code of each") {
     CHECK(e.status == status);
     CHECK(e.code == wire);
     CHECK(e.text == "text");
+    CHECK(header_of(error_reply(family::config_v1, at("/"), e), "Retry-After")
+          == (status == 503 ? "1" : "(absent)"));
   }
 }
 
