@@ -113,6 +113,9 @@ private:
   using remote_read_ptr = std::shared_ptr<remote_read>;
 
   steady_time now() const { return parts_.context.time.steady(); }
+  member_actor own_replica() const {
+    return parts_.handles.replicas[parts_.partition.value].load();
+  }
   leader_forwarder_parts forwarder_parts();
   node_id server();
   void left(node_id who);
@@ -177,7 +180,10 @@ leader_forwarder_parts partition_proxy_state::forwarder_parts() {
           .time = parts_.context.time,
           .times = parts_.times,
           .leader = [this] { return leader_; },
-          .here = [] { return member_actor{}; },
+          .here =
+              [this] {
+                return leader_ == parts_.self ? own_replica() : member_actor{};
+              },
           .peer_sender = [this] { return parts_.handles.peer_sender.load(); },
           .shows = [this](log_index index) { return shows(index); },
           .parked = [this] { hurry(); },
@@ -461,6 +467,13 @@ void partition_proxy_state::led_by(node_id who) {
 
 /// The feed says who leads, but only now and then.
 void partition_proxy_state::ask_leader() {
+  // The feed has ended, but calls that came before are still in progress.
+  if (const auto replica = own_replica(); replica && view().is_here()) {
+    self_->request(replica, worker_timeout, get_group{})
+        .then([this](const group_status& group) { led_by(group.leader); },
+              [](const caf::error&) {});
+    return;
+  }
   const auto to = server();
   if (to.value == 0)
     return;
@@ -476,7 +489,7 @@ void partition_proxy_state::ask_leader() {
 
 caf::result<model::outcome>
 partition_proxy_state::propose(const api::propose& m) {
-  const auto replica = parts_.handles.replicas[parts_.partition.value].load();
+  const auto replica = own_replica();
   if (replica && view().is_here()) {
     reply{self_}.pass_on(replica, m);
     return caf::delegated<model::outcome>{};
@@ -497,7 +510,7 @@ partition_proxy_state::propose(const api::propose& m) {
 
 caf::result<log_index>
 partition_proxy_state::barrier(const api::read_barrier& m) {
-  const auto replica = parts_.handles.replicas[parts_.partition.value].load();
+  const auto replica = own_replica();
   if (replica && view().is_here()) {
     reply{self_}.pass_on(replica, m);
     return caf::delegated<log_index>{};
@@ -560,7 +573,7 @@ void partition_proxy_state::doubt_floor() {
                     read_at{leader, parts_.partition, true})
           .then(correct, [](const caf::error&) {});
   };
-  const auto replica = parts_.handles.replicas[parts_.partition.value].load();
+  const auto replica = own_replica();
   if (!replica) {
     ask_leader();
     ask_at(leader_);
@@ -628,9 +641,7 @@ caf::result<api::done> partition_proxy_state::stand_in(bool disowned) {
 
 void partition_proxy_state::announce() {
   const bool own_may_come =
-      !view().is_here()
-      && parts_.handles.replicas[parts_.partition.value].load()
-      && now() - began_ < own_replica_wait;
+      !view().is_here() && own_replica() && now() - began_ < own_replica_wait;
   if (announced_ || own_may_come)
     return;
   announced_ = true;
@@ -700,7 +711,7 @@ void partition_proxy_state::tick(const proxy_tick& m) {
   follow();
   retry_parked();
   cache_.tick(now());
-  if (!view().is_here() && forwarder_.has_parked())
+  if (forwarder_.has_parked())
     ask_leader();
   forwarder_.tick();
   forwarder_.answer_late();
