@@ -506,7 +506,7 @@ bool placement_state::go_on(const record_ptr& record, const reported& now) {
   }
   const auto members = parts_->context.members.load();
   const auto rules = rules_with_wishes(parts_->settings.rules, *members);
-  const auto steps = cluster::rebalance(nodes, now.groups, rules);
+  const auto steps = next_placement_steps(nodes, now.groups, rules, *members);
   if (steps.changes.empty() && steps.moves.empty() && steps.dismissals.empty())
     warn_of_zones(*members, now);
   for (const auto& each : steps.changes) {

@@ -25,6 +25,15 @@ struct reported {
 cluster::placement_rules rules_with_wishes(cluster::placement_rules rules,
                                            const cluster::member_list& members);
 
+/// `cluster::rebalance`, except that leadership does not move to a member that
+/// is still applying its logs, if another move or none will do. Writes would
+/// wait until it has finished.
+cluster::placement_steps
+next_placement_steps(const std::vector<cluster::placed_node>& nodes,
+                     const std::vector<cluster::placed_group>& groups,
+                     const cluster::placement_rules& rules,
+                     const cluster::member_list& members);
+
 /// `cluster::awaited_votes`, for a node that does not place the groups itself.
 std::map<node_id, std::vector<partition_id>>
 votes_awaited_by(const std::vector<cluster::placed_node>& nodes,
