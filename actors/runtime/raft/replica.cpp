@@ -59,7 +59,11 @@ leader_forwarder_parts replica_state::forwarder_parts() {
           .time = parts_->time,
           .times = parts_->times,
           .calls_max = parts_->proposals_max,
-          .leader = [this] { return any_leader(); },
+          .leader =
+              [this] {
+                return guessed_leader_.value != 0 ? guessed_leader_
+                                                  : any_leader();
+              },
           .here =
               [this] {
                 return leads() ? caf::actor_cast<member_actor>(self_)
@@ -90,6 +94,15 @@ bool replica_state::shows(log_index index) {
 node_id replica_state::other_leader() const {
   const auto leader = any_leader();
   return leader == parts_->self ? node_id{} : leader;
+}
+
+/// A replica that was given up hears of no new leader, so its remaining calls try
+/// the voters in turn. A voter that does not lead refuses them without effect.
+void replica_state::guess_leader() {
+  auto voters = core_->members().voters;
+  std::erase(voters, parts_->self);
+  if (!voters.empty())
+    guessed_leader_ = voters[guesses_++ % voters.size()];
 }
 
 void replica_state::cannot_start(const caf::error& e) {
@@ -134,6 +147,8 @@ void replica_state::on_tick() {
   if (parts_->was_removed != nullptr && *parts_->was_removed)
     core_->trust_sole_voter();
   if (given_up_) {
+    if (forwarder_->has_parked())
+      guess_leader();
     forwarder_->tick();
     parts_->figures.leaderless_since.set(0);
   }

@@ -135,6 +135,7 @@ private:
   void skip_waiting(log_index upto);
   error refuse(const raft::snapshot_meta& meta, node_id from);
 
+  void guess_leader();
   node_id other_leader() const;
   node_id any_leader() const { return core_ ? core_->leader() : node_id{}; }
 
@@ -165,6 +166,9 @@ private:
   node_id refused_;
   bool installing_ = false;
   bool given_up_ = false;
+  /// Where calls go after that, once one has failed; else 0.
+  node_id guessed_leader_;
+  std::size_t guesses_ = 0;
   /// It is to be rebuilt.
   bool unwanted_ = false;
   /// And was given up for that, with this floor.
