@@ -7,6 +7,7 @@
 
 #include "actors/accounts/random.hpp"
 #include "actors/api/node.hpp"
+#include "actors/core/federation/homes.hpp"
 #include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/run_all.hpp"
@@ -90,7 +91,7 @@ async<void> records::change_home(const wire::HomeChange& what) const {
   wire::Change change;
   *change.mutable_home() = what;
   const auto done = co_await write(change);
-  if (!done)
+  if (!done && !is_obsolete(what, done.error()))
     co_return std::unexpected(done.error());
   co_return result<void>{};
 }

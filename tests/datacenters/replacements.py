@@ -231,6 +231,11 @@ def an_export_is_taken_back() -> None:
         assert two.publish("shop", "mine", "local") == (200, "true")
         assert two.configs("shop") == written | {"mine": "local"}
         becomes(lambda: two.status()["warnings"], [])
+        # The request and a background job race to complete each of these.
+        for _ in range(40):
+            two.call("POST", "/muster/v1/federation/follow", namespace="idle", home="dc1")
+            two.call("DELETE", "/muster/v1/federation/follow", namespace="idle")
+        two.refuses("unfollow", "idle", says="neither exported nor followed")
 
 
 CHECKS = [a_restored_cluster_waits_for_two_decisions, a_recovered_home_that_lagged_leaves_conflicts,

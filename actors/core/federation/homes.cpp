@@ -127,6 +127,22 @@ std::vector<wire::HomeChange> releases(const wire::State& state,
   return out;
 }
 
+bool is_obsolete(const wire::HomeChange& change, const error& refusal) {
+  if (refusal.code != errc::not_found)
+    return false;
+  switch (change.kind()) {
+  case wire::HomeChange::MARKED:
+  case wire::HomeChange::COMPARED:
+    return true;
+  case wire::HomeChange::PROMOTE:
+  case wire::HomeChange::RELEASE:
+    // An operator's command has no epoch.
+    return change.epoch() != 0;
+  default:
+    return false;
+  }
+}
+
 result<void> check_follow(const wire::State& state, const std::string& space,
                           const std::string& peer, const wire::Welcome& from) {
   const auto* theirs = home_among(from.copies(), space);

@@ -40,6 +40,12 @@ std::vector<wire::HomeChange> releases(const wire::State& state,
                                        const std::string& peer,
                                        const wire::Welcome& from);
 
+/// Whether `refusal` only says that the record for which `change` was computed
+/// is gone, so that nothing is left to do. A request and the background jobs
+/// may complete the same change. The state machine must keep refusing, because
+/// all versions have to store the same outcome.
+bool is_obsolete(const wire::HomeChange& change, const error& refusal);
+
 /// Fails if the peer follows `space` from this cluster, so that following the
 /// peer would leave no datacenter that takes writes.
 result<void> check_follow(const wire::State& state, const std::string& space,

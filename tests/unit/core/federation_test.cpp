@@ -377,3 +377,28 @@ TEST_CASE("federation: a second home is reported, but a planned move is not") {
   east.mutable_claims(0)->set_heir("west");
   CHECK(federation::home_problems(own, "east", east).empty());
 }
+
+TEST_CASE("federation: only an operator's command fails for a missing home") {
+  using namespace federation_cases;
+  using change = wire::HomeChange;
+  test::model_fixture partition;
+  const auto is_ignored = [&](change::Kind kind, std::uint64_t epoch) {
+    wire::Change what;
+    *what.mutable_home() = federation::home_change(kind, "shop", "dc2");
+    what.mutable_home()->set_epoch(epoch);
+    const auto code = partition.apply(command_of(what)).result.code;
+    REQUIRE(code == errc::not_found);
+    return federation::is_obsolete(what.home(), fail(code, "refused").error());
+  };
+  CHECK(is_ignored(change::MARKED, 0));
+  CHECK(is_ignored(change::COMPARED, 2));
+  CHECK(is_ignored(change::PROMOTE, 2));
+  CHECK(is_ignored(change::RELEASE, 2));
+  CHECK_FALSE(is_ignored(change::PROMOTE, 0));
+  CHECK_FALSE(is_ignored(change::RELEASE, 0));
+  CHECK_FALSE(is_ignored(change::UNEXPORT, 0));
+  CHECK_FALSE(is_ignored(change::FOLLOW, 2));
+  CHECK_FALSE(
+      federation::is_obsolete(federation::home_change(change::MARKED, "shop"),
+                              fail(errc::unavailable, "no leader").error()));
+}
