@@ -77,6 +77,10 @@ private:
     const auto* n = find(id);
     return n && n->alive;
   }
+  /// `id` must be known.
+  bool is_ready_to_lead(const placed_group& g, node_id id) const {
+    return g.caught_up.contains(id) && !find(id)->has_backlog;
+  }
   std::size_t load_of(node_id id) const {
     const auto found = load_.find(id);
     return found != load_.end() ? found->second : 0;
@@ -309,11 +313,17 @@ raft::configuration rebalancing::next(const placed_group& g,
 /// Who could lead instead of a leader that goes.
 std::optional<node_id> rebalancing::successor(const placed_group& g,
                                               const node_set& voters) const {
-  for (const auto n : g.members.voters)
-    if (n != g.leader && voters.contains(n) && lives(n)
-        && g.caught_up.contains(n))
+  // A successor with a backlog still costs less than an election.
+  std::optional<node_id> fallback;
+  for (const auto n : g.members.voters) {
+    if (n == g.leader || !voters.contains(n) || !lives(n))
+      continue;
+    if (is_ready_to_lead(g, n))
       return n;
-  return std::nullopt;
+    if (!fallback && g.caught_up.contains(n))
+      fallback = n;
+  }
+  return fallback;
 }
 
 /// True if the group is as it should be.
@@ -366,7 +376,7 @@ bool rebalancing::move_leader(load_map& led, std::vector<node_id>& leaders) {
         continue;
       for (const auto n : wanted_[i])
         if (led.contains(n) && n != most->first
-            && groups_[i].caught_up.contains(n)
+            && is_ready_to_lead(groups_[i], n)
             && reached_by.try_emplace(n, i).second)
           found.push_back(n);
     }
@@ -382,7 +392,7 @@ bool rebalancing::move_to_preferred(load_map& led) {
       continue;
     std::optional<node_id> best;
     for (const auto n : g.members.voters)
-      if (led.contains(n) && g.caught_up.contains(n)
+      if (led.contains(n) && is_ready_to_lead(g, n)
           && (!best || led[n] < led[*best]))
         best = n;
     if (!best)

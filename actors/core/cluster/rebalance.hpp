@@ -37,6 +37,8 @@ struct placed_node {
   std::set<partition_id> alone{};
   std::string zone{}; ///< see `zone_of`
   bool prefers_to_lead = false;
+  /// It is still applying its logs. As a leader, it would delay writes.
+  bool has_backlog = false;
 };
 
 /// A group, as its leader reports it (`as_placed`).
@@ -100,7 +102,8 @@ struct placement_steps {
 /// over before. In the end each group's votes are spread over the zones, votes
 /// are as even among living nodes that stay as that allows, and leaders as even
 /// as votes allow. If some nodes prefer to lead, they lead where they vote.
-/// `groups` are all there are.
+/// A node with a backlog becomes a leader only as the last possible successor of
+/// one that loses its vote. `groups` are all there are.
 placement_steps rebalance(const std::vector<placed_node>& nodes,
                           const std::vector<placed_group>& groups,
                           const placement_rules& rules);

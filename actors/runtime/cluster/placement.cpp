@@ -499,14 +499,15 @@ bool placement_state::go_on(const record_ptr& record, const reported& now) {
     const auto found = all.find(node);
     return found != all.end() ? found->second : std::set<partition_id>{};
   };
+  const auto members = parts_->context.members.load();
   for (auto& each : nodes) {
     each.holds = of(now.holds, each.id);
     each.bound = of(now.bound, each.id);
     each.alone = of(now.alone, each.id);
+    each.has_backlog = has_backlog(each.id, now.groups, *members);
   }
-  const auto members = parts_->context.members.load();
   const auto rules = rules_with_wishes(parts_->settings.rules, *members);
-  const auto steps = next_placement_steps(nodes, now.groups, rules, *members);
+  const auto steps = cluster::rebalance(nodes, now.groups, rules);
   if (steps.changes.empty() && steps.moves.empty() && steps.dismissals.empty())
     warn_of_zones(*members, now);
   for (const auto& each : steps.changes) {

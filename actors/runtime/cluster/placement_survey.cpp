@@ -6,25 +6,6 @@
 
 namespace muster::runtime {
 
-namespace {
-
-/// A member serves a partition from its own tables once it has applied the log.
-/// Partitions share the workers, so one backlog delays the others too.
-std::set<node_id>
-voters_with_backlog(const std::vector<cluster::placed_group>& groups,
-                    const cluster::member_list& members) {
-  std::set<node_id> out;
-  for (const auto& each : groups)
-    for (const auto voter : each.members.voters)
-      if (const auto* member = members.find(voter);
-          member != nullptr && each.group.value != 0
-          && !std::ranges::binary_search(member->shows, each.group.value))
-        out.insert(voter);
-  return out;
-}
-
-} // namespace
-
 cluster::placement_rules
 rules_with_wishes(cluster::placement_rules rules,
                   const cluster::member_list& members) {
@@ -34,27 +15,15 @@ rules_with_wishes(cluster::placement_rules rules,
   return rules;
 }
 
-cluster::placement_steps
-next_placement_steps(const std::vector<cluster::placed_node>& nodes,
-                     const std::vector<cluster::placed_group>& groups,
-                     const cluster::placement_rules& rules,
-                     const cluster::member_list& members) {
-  auto steps = cluster::rebalance(nodes, groups, rules);
-  if (steps.moves.empty())
-    return steps;
-  // For a voter, `caught_up` decides only whether it may become the leader.
-  const auto behind = voters_with_backlog(groups, members);
-  auto restricted = groups;
-  for (auto& each : restricted)
-    std::erase_if(each.caught_up, [&](node_id node) {
-      return behind.contains(node) && raft::is_voter(each.members, node);
-    });
-  auto preferred = cluster::rebalance(nodes, restricted, rules);
-  // An extra change removes a leader without a transfer, which costs an
-  // election.
-  if (preferred.changes.size() > steps.changes.size())
-    return steps;
-  return preferred;
+bool has_backlog(node_id node, const std::vector<cluster::placed_group>& groups,
+                 const cluster::member_list& members) {
+  const auto* member = members.find(node);
+  return member != nullptr
+         && std::ranges::any_of(groups, [&](const cluster::placed_group& each) {
+              const auto number = each.group.value;
+              return number != 0 && raft::is_voter(each.members, node)
+                     && !std::ranges::binary_search(member->shows, number);
+            });
 }
 
 std::map<node_id, std::vector<partition_id>>

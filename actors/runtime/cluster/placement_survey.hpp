@@ -25,14 +25,10 @@ struct reported {
 cluster::placement_rules rules_with_wishes(cluster::placement_rules rules,
                                            const cluster::member_list& members);
 
-/// `cluster::rebalance`, except that leadership does not move to a member that
-/// is still applying its logs, if another move or none will do. Writes would
-/// wait until it has finished.
-cluster::placement_steps
-next_placement_steps(const std::vector<cluster::placed_node>& nodes,
-                     const std::vector<cluster::placed_group>& groups,
-                     const cluster::placement_rules& rules,
-                     const cluster::member_list& members);
+/// Whether the member votes in a partition that it does not yet serve from its
+/// own tables. Partitions share the workers, so one backlog delays all of them.
+bool has_backlog(node_id node, const std::vector<cluster::placed_group>& groups,
+                 const cluster::member_list& members);
 
 /// `cluster::awaited_votes`, for a node that does not place the groups itself.
 std::map<node_id, std::vector<partition_id>>

@@ -33,7 +33,10 @@ struct surveyed_cluster {
   }
 
   cluster::placement_steps steps() const {
-    return runtime::next_placement_steps(nodes, groups, {}, members);
+    auto surveyed = nodes;
+    for (auto& each : surveyed)
+      each.has_backlog = runtime::has_backlog(each.id, groups, members);
+    return cluster::rebalance(surveyed, groups, {});
   }
 
   std::set<node_id> new_leaders() const {

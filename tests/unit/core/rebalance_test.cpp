@@ -449,3 +449,18 @@ TEST_CASE("rebalance: no zone has a majority where the nodes allow that") {
     }
   }
 }
+
+TEST_CASE("rebalance: leaders avoid a backlog, and are even after it") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    auto w = world_of(3, 3 + seed % 14, seed);
+    auto& slow = w.nodes[1 + seed % 2];
+    slow.has_backlog = true;
+    slow.prefers_to_lead = seed % 3 == 0;
+    REQUIRE(w.settle());
+    CHECK(w.leads(slow.id) == 0);
+    slow.has_backlog = slow.prefers_to_lead = false;
+    REQUIRE(w.settle());
+    CHECK(w.spread([&](node_id n) { return w.leads(n); }) <= 1);
+  }
+}
