@@ -4,6 +4,7 @@ import json
 import shutil
 import subprocess
 import tempfile
+from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
 from datacenters.world import Node, World, becomes, datacenters
@@ -238,7 +239,23 @@ def an_export_is_taken_back() -> None:
         two.refuses("unfollow", "idle", says="neither exported nor followed")
 
 
+def a_repeated_promotion_succeeds() -> None:
+    """Some requests reach the former home only after the move has ended."""
+    with datacenters({"dc1": 1, "dc2": 1}) as world, ThreadPoolExecutor(32) as pool:
+        share_shop(world, 1)
+        for heir in ("dc2", "dc1") * 2:
+            pending: list[Future[tuple[int, str]]] = []
+            while world[heir].homes() != {"shop": heir} and len(pending) < 200:
+                pending.append(pool.submit(world[heir].ask, "POST",
+                                           "/muster/v1/federation/promote", namespace="shop"))
+            assert {each.result()[0] for each in pending} == {200}, [
+                each.result() for each in pending]
+            for name in ("dc1", "dc2"):
+                becomes(world[name].homes, {"shop": heir})
+
+
 CHECKS = [a_restored_cluster_waits_for_two_decisions, a_recovered_home_that_lagged_leaves_conflicts,
           a_clone_does_not_take_the_link, a_rebuilt_home_gets_its_configs_back,
           a_rebuilt_home_removes_nothing_by_itself,
-          a_promotion_is_taken_back_without_a_loss, an_export_is_taken_back]
+          a_promotion_is_taken_back_without_a_loss, an_export_is_taken_back,
+          a_repeated_promotion_succeeds]

@@ -396,9 +396,15 @@ async<void> take_over(site& here, const std::string& space) {
   hello.set_hand_over(space);
   const auto opened = co_await call(here, *state, *link, std::move(hello),
                                     here.stopping.get_token());
-  if (!opened)
-    co_return fail(opened.error().code, opened.error().message + or_force);
-  co_return co_await operating::wait_until_home(here, stored, space);
+  if (opened)
+    co_return co_await operating::wait_until_home(here, stored, space);
+  // The former home refuses a repeated request once the move has ended.
+  const auto later = co_await stored.state();
+  const auto* moved = later ? find_home(*later, space) : nullptr;
+  if (moved != nullptr && moved->datacenter().empty() && moved->heir().empty()
+      && !moved->is_released())
+    co_return co_await operating::mark_now(stored, space);
+  co_return fail(opened.error().code, opened.error().message + or_force);
 }
 
 } // namespace muster::federation
