@@ -32,6 +32,16 @@ def ctl(line: str, code: int | None = 0, typed: str = "",
 
 
 @contextlib.contextmanager
+def serving(handler: type[http.server.BaseHTTPRequestHandler]) -> Iterator[str]:
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as node:
+        threading.Thread(target=node.serve_forever, daemon=True).start()
+        try:
+            yield f"127.0.0.1:{node.server_port}"
+        finally:
+            node.shutdown()
+
+
+@contextlib.contextmanager
 def mock_node(ready: int) -> Iterator[tuple[str, list[tuple[str, str | None]]]]:
     """Records each request's method and token, and drops writes without a response."""
     seen: list[tuple[str, str | None]] = []
@@ -44,12 +54,8 @@ def mock_node(ready: int) -> Iterator[tuple[str, list[tuple[str, str | None]]]]:
         def do_POST(self) -> None:  # noqa: N802
             seen.append((self.command, self.headers["Authorization"]))
 
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as node:
-        threading.Thread(target=node.serve_forever, daemon=True).start()
-        try:
-            yield f"127.0.0.1:{node.server_port}", seen
-        finally:
-            node.shutdown()
+    with serving(Handler) as address:
+        yield address, seen
 
 
 def help_and_typos() -> None:
@@ -79,6 +85,24 @@ def failover_never_repeats_a_write() -> None:
     requests = at_starting + at_first + at_second
     assert [each for each in requests if each != ("GET", None)] == [("POST", "Bearer t")], requests
     assert len(at_starting) <= 1 and starting in done.stderr, done
+
+
+def a_removal_that_ends_meanwhile_is_done() -> None:
+    listed = [{"address": NOBODY}]
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self) -> None:  # noqa: N802
+            self.wfile.write(f"HTTP/1.0 200 X\r\n\r\n{json.dumps({'members': listed})}".encode())
+
+        def do_DELETE(self) -> None:  # noqa: N802
+            listed.clear()
+            self.wfile.write(b"HTTP/1.0 404 X\r\n\r\n")
+
+    with serving(Handler) as node:
+        line = f"--node {node} member remove {NOBODY} --wait"
+        assert ctl(line).stdout == f"{NOBODY}: done\n"
+        # A mistyped address looks the same as a member that left earlier.
+        assert "404" in ctl(line, 1).stderr
 
 
 def a_standalone_node() -> None:
@@ -177,5 +201,5 @@ def client_certificates() -> None:
             assert "--client-key" in ctl(f"--client-cert {client} namespace list", 1, **at).stderr
 
 
-TESTS = (help_and_typos, failover_never_repeats_a_write, a_standalone_node, one_login_for_a_cluster,
-         client_certificates)
+TESTS = (help_and_typos, failover_never_repeats_a_write, a_removal_that_ends_meanwhile_is_done,
+         a_standalone_node, one_login_for_a_cluster, client_certificates)

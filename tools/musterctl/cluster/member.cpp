@@ -106,6 +106,15 @@ result<bool> add_once_gone(const member_request& wanted, const command& what,
   return cluster.change(what.change, wanted.address);
 }
 
+/// A repeated removal is refused if the first one completes in between.
+bool has_left_since(const member_table& before, const std::string& address,
+                    cluster_client& cluster) {
+  if (before.find(address) == nullptr)
+    return false;
+  const auto now = cluster.confirmed_members();
+  return now && now->find(address) == nullptr;
+}
+
 /// The address may be given to another host.
 void stop_sending_logins_to(const std::string& address) {
   const auto files = login_files::of_user();
@@ -126,9 +135,14 @@ result<std::string> change_member(const member_request& wanted,
   auto changed = cluster.change(what.change, wanted.address);
   if (!changed && what.wish == member_wish::added)
     changed = add_once_gone(wanted, what, cluster, std::move(changed));
+  const auto address = plain(wanted.address);
+  if (!changed && before && what.wish == member_wish::removed
+      && has_left_since(*before, address, cluster)) {
+    stop_sending_logins_to(address);
+    return wanted.address + ": done\n";
+  }
   if (!changed)
     return std::unexpected(changed.error());
-  const auto address = plain(wanted.address);
   if (before && what.wish != member_wish::added) {
     if (before->find(address) == nullptr)
       warn(address + " is not a member");
