@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/api/node.hpp"
+#include "actors/api/readiness.hpp"
 #include "actors/core/cluster/member_address.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/requests/error_status.hpp"
@@ -76,8 +77,12 @@ awaitable<response> change(context& c, change_kind kind) {
   const auto address = cluster::address_text(who->host, who->http_port);
   api::change_member message{c.request.meta, kind, std::move(*who)};
   const auto done = co_await common::ask(placement, std::move(message));
-  if (!done)
-    co_return answer_of(done.error());
+  if (!done) {
+    // A removed node finds no leader, although the cluster has one.
+    const auto excluded = api::exclusion_reason(c.node);
+    co_return answer_of({done.error().code,
+                         excluded.empty() ? done.error().message : excluded});
+  }
   // The text of a refusal is stored with the command, so it cannot change.
   if (done->code == errc::not_found)
     co_return answer_of(

@@ -18,8 +18,9 @@ from cluster.joining import TOKEN, Site, expect_waiting, readiness, site  # noqa
 from cluster.network import missing_for_namespaces  # noqa: E402
 from cluster.states import call, expect_warning, run_musterctl, status_of  # noqa: E402
 from support.checks import SkipError, run_checks  # noqa: E402
+from support.grpc_connection import GrpcConnection  # noqa: E402
 from support.nacos_payload import fields  # noqa: E402
-from support.server import Server, wait_until  # noqa: E402
+from support.server import SDK_OFFSET, Server, wait_until  # noqa: E402
 
 PARTITIONS = 4
 # The client API is enough to tell the nodes apart, and the status needs no login this way.
@@ -178,12 +179,23 @@ def tells_the_truth_about_absent_members() -> None:
             s.nodes[number].start(wait=False)
         s.expect_members(1, 2, 3)
 
-        assert run_musterctl(first, "member", "remove", s.address(3), "--wait").returncode == 0
-        removed, reason = s.nodes[3], "the node was removed from the cluster"
+        expect_removal_explained(s, 3)
+
+
+def expect_removal_explained(s: Site, number: int) -> None:
+    removed, reason = s.nodes[number], "the node was removed from the cluster"
+    removal = ("member", "remove", s.address(number), "--wait")
+    removed.wait_ready()
+    with contextlib.closing(GrpcConnection(removed.host, removed.port + SDK_OFFSET)) as sdk:
+        assert run_musterctl(s.nodes[1], *removal).returncode == 0
         wait_until(lambda: reason in readiness(removed), READY_S, "the node knows of its removal")
-        assert reason in run_musterctl(removed, "member", "list").stderr
-        components = json.loads(call(removed, "GET", "/health")[1])["components"]
-        assert reason in components["cluster"]["message"], components
+        # After a code from 300 to 399, the Go and Python SDKs would stay on this node.
+        refusal = sdk.call("HealthCheckRequest", {}, "internal")[1]
+        assert refusal["errorCode"] == 503 and reason in refusal["message"], refusal
+    assert reason in run_musterctl(removed, "member", "list").stderr
+    assert reason in run_musterctl(removed, *removal).stderr
+    components = json.loads(call(removed, "GET", "/health")[1])["components"]
+    assert reason in components["cluster"]["message"], components
 
 
 def need_own_process_ids() -> None:

@@ -15,6 +15,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/api/readiness.hpp"
 #include "actors/trace/propagation.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/worker_loop.hpp"
@@ -230,11 +231,15 @@ std::optional<reply> job::check_sender() {
 
 reply job::refuse_while_closed() {
   const auto& node = parts_.streams.node;
-  // With the code `starting`, Go's SDK counts a health check as passed. With
-  // any other code, it does the same with a server check.
-  if (node.state() == api::node_state::impaired && wire_.type != server_check)
-    return refusal(code::busy,
-                   "this node cannot write to storage; retry on another node");
+  // With the code `starting`, the Go and Python SDKs count a health check as
+  // passed, and stay. With any other code, Go's accepts a server check.
+  if (wire_.type != server_check) {
+    if (const auto excluded = api::exclusion_reason(node); !excluded.empty())
+      return refusal(code::busy, excluded);
+    if (node.state() == api::node_state::impaired)
+      return refusal(code::busy, "this node cannot write to storage; retry on "
+                                 "another node");
+  }
   // The clients of a cluster are better served by trying the next member.
   if (node.facts().standalone && wire_.type == server_check)
     retry_in_ = milliseconds{0};
