@@ -158,8 +158,12 @@ result<std::string> change_member(const member_request& wanted,
   if (!*changed && before && state_of(what.wish, address, *before).done)
     return wanted.address + ": no change needed\n";
   if (!wanted.wait) {
-    tell("This continues in the background. Follow it with 'musterctl member "
-         "list', or repeat the command with --wait.");
+    // Once a removal has ended, its repetition looks like a mistyped address.
+    tell(std::string("This continues in the background. Follow it with "
+                     "'musterctl member list', ")
+         + (what.wish == member_wish::removed
+                ? "until the member is no longer listed."
+                : "or repeat the command with --wait."));
     return wanted.address + ": " + what.process
            + (*changed ? " started\n" : " in progress\n");
   }

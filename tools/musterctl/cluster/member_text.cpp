@@ -150,7 +150,8 @@ wish_state state_of(member_wish what, const std::string& address,
                                         + row->leads};
   if (row->entered != "true")
     return {false, "has not joined yet; if it is not running, start it with "
-                   "--members set to its own address and that of a member"};
+                   "--join, or with --members set to its own address and that "
+                   "of a member"};
   if (row->state == "UP" && !row->awaited_in.empty())
     return {false, "does not vote yet in partitions "
                        + cluster::ranges_of(row->awaited_in)};
