@@ -80,9 +80,7 @@ def count(lines):
 
 
 def main():
-    # --long triples the limit, as it does for suites.
-    limit = "2700" if os.environ.get("MUSTER_TEST_LONG") == "1" else "900"
-    command = ["ctest", "--test-dir", sys.argv[1], "-V", "--timeout", limit,
+    command = ["ctest", "--test-dir", sys.argv[1], "-V", "--timeout", "900",
                "-j", str(os.cpu_count() or 1), *sys.argv[2:]]
     run = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                          text=True, errors="replace", check=False)
