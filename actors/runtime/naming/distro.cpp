@@ -47,6 +47,8 @@ using distro_impl = distro_actor::extend<caf::reacts_to<carry_out>,
 
 /// Deadlines are looked at, and members, this often.
 constexpr milliseconds tick_every{100};
+/// Longer than an election, but shorter than a heartbeat takes to be overdue.
+constexpr milliseconds majority_lost_after{3'000};
 
 class distro_state {
 public:
@@ -70,6 +72,7 @@ private:
   void note_stall();
   void find_shown();
   void follow_members();
+  void follow_majority();
   void later();
   /// Runs `job` with a service's actor, which is made if need be. The jobs of
   /// one service run in order.
@@ -102,6 +105,7 @@ private:
   /// These two are by the clock that keeps running while the process stalls.
   steady_time ran_at_ = parts_.context.time.steady();
   steady_time calls_late_until_ = ran_at_;
+  steady_time expiry_held_until_{};
   bool carry_sent_ = false;
   bool tell_armed_ = false;
   bool load_checked_ = false;
@@ -140,6 +144,26 @@ void distro_state::follow_members() {
   auto ring = distro::ring_of(*members_);
   parts_.share.ring.store(ring);
   core_.set_members(std::move(ring), now());
+}
+
+/// After the majority is back, distro needs a comparison or two to learn what
+/// the other side has heard.
+void distro_state::follow_majority() {
+  const auto at = parts_.context.time.steady();
+  const auto& partitions = parts_.handles.figures.partitions;
+  const auto since =
+      partitions.empty() ? 0 : partitions.front().leaderless_since.get();
+  if (ready_ && since != 0
+      && at - steady_time{milliseconds{since}} >= majority_lost_after)
+    expiry_held_until_ = at + 2 * parts_.share.settings.verify_every;
+  const bool holds = at < expiry_held_until_;
+  if (parts_.share.holds_expiry.exchange(holds) == holds)
+    return;
+  if (holds)
+    spdlog::warn("ephemeral instances do not expire until this node has "
+                 "contact with a majority again");
+  else
+    spdlog::info("ephemeral instances expire again");
 }
 
 // -- inputs -------------------------------------------------------------------
@@ -182,6 +206,7 @@ void distro_state::tick() {
   note_stall();
   parts_.share.revisions.observe(to_unix_ms(parts_.context.time.wall()));
   follow_members();
+  follow_majority();
   if (load_checked_ && parts_.context.outsider) {
     ready_ = load_checked_ = false;
     parts_.share.is_outdated = true;

@@ -69,6 +69,9 @@ struct distro_share {
   std::atomic<bool> has_joined{false};
   /// From the node's removal until it has loaded the instances again.
   std::atomic<bool> is_outdated{false};
+  /// While the node has no majority, and shortly afterwards. A silent client may
+  /// then be talking to the other side, so none expires.
+  std::atomic<bool> holds_expiry{false};
   distro::distro_settings settings;
   /// Of an earlier process. Used by distro actors until one of them is ready.
   distro::remembered remembered;

@@ -340,7 +340,7 @@ void service::tick(const service_tick& m) {
 /// However long a node's start takes, nobody can come back before it serves:
 /// until then the time of clients does not run. In a cluster they go to others.
 void service::await_clients() {
-  if (api::naming_paused().expiry)
+  if (api::naming_paused().expiry || (sharing() && sharing()->holds_expiry))
     core_.await_clients(now());
   if (!early_)
     return;
