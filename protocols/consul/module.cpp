@@ -297,6 +297,12 @@ public:
     return {};
   }
 
+  frontend::catalog_access
+  access_to_catalog(const frontend::module_context& context) const override {
+    const auto& own = context.settings.of<api_settings>();
+    return {.is_separate = !own.share_services, .is_open = !own.denies()};
+  }
+
   frontend::api_tables tables() const override {
     return {.http = {parts_ ? http_product(parts_) : listed_product()},
             .questions = questions_,

@@ -160,6 +160,12 @@ struct console_api {
   std::string config_prefix = {};
 };
 
+/// How far other products can rely on what a product writes to the catalog.
+struct catalog_access {
+  bool is_separate = false; ///< it does not share its services
+  bool is_open = false;     ///< anonymous callers can write
+};
+
 /// Fails if a backup request lacks a credential. Called on any thread.
 using backup_check = std::function<result<void>(const http::request&)>;
 
@@ -208,9 +214,13 @@ public:
                                const reachable_endpoint& /*endpoint*/,
                                anonymous_access& /*access*/) const {}
 
-  // These two are called for a disabled module too, whose data the cluster may
-  // still have.
+  // These three are called for a disabled module too, whose data the cluster
+  // may still have.
 
+  virtual catalog_access
+  access_to_catalog(const module_context& /*context*/) const {
+    return {};
+  }
   /// A backup contains secrets of APIs that accounts do not protect. May return
   /// an empty function.
   virtual backup_check guard_backups(const module_context& /*context*/) {
