@@ -16,6 +16,15 @@ namespace muster::xds {
 
 namespace {
 
+consul_entries use_of_consul_entries(const frontend::module_context& context) {
+  for (const auto* each : context.all_modules)
+    if (const auto found = each->access_to_catalog(context); found.is_separate)
+      return consul_entries::separate;
+    else if (found.is_open && context.auth.open)
+      return consul_entries::untrusted;
+  return consul_entries::apply;
+}
+
 class xds_module final : public frontend::api_module {
 public:
   result<void> start(const frontend::module_context& context) override {
@@ -39,8 +48,8 @@ public:
         context.jobs, context.watches, shared_->streams,
         mapping_settings{own.domain_suffix,
                          own.generates_listeners && own.generates_routes,
-                         own.generates_routes},
-        milliseconds{own.debounce_ms});
+                         own.generates_routes, own.allows_foreign_hostnames},
+        use_of_consul_entries(context), milliseconds{own.debounce_ms});
     feed_->start();
     return {};
   }

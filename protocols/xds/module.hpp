@@ -22,6 +22,7 @@ struct api_settings {
   bool generates_listeners = true;
   bool generates_routes = true;
   std::uint16_t listener_port = 15001;
+  bool allows_foreign_hostnames = false;
 
   std::uint32_t debounce_ms = 10;
   std::uint32_t streams_max = 10'000;
@@ -52,6 +53,7 @@ inline constexpr keys::row settings[] = {
         "xds.default-listener-port|mesh.xds.default.listener.port", 1, 65535)),
     lenient(number<&own::debounce_ms>("xds.debounce-ms|istio.debounce.after", 0,
                                       60'000)),
+    flag<&own::allows_foreign_hostnames>("xds.allow-foreign-hostnames"),
     number<&own::streams_max>("xds.streams-max", 1, many),
     number<&own::ack_timeout_s>("xds.ack-timeout-seconds", 1, second_max),
     accepted("xds.sync-interval-ms|mesh.xds.sync.interval.ms"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -24,6 +25,8 @@ namespace {
 constexpr milliseconds default_connect_timeout{5'000};
 constexpr milliseconds health_check_timeout{2'000};
 constexpr milliseconds health_check_interval{5'000};
+constexpr milliseconds unused_health_check_interval{60'000};
+constexpr std::uint32_t unlimited = std::numeric_limits<std::uint32_t>::max();
 constexpr std::uint32_t metadata_ms_max = 86'400'000;
 constexpr std::size_t subset_selectors_max = 16;
 
@@ -139,7 +142,34 @@ void read_subset_keys(const metadata_reader& in, cluster_options& to) {
   }
 }
 
-void set_limits(const traffic_policy& from, wire::Cluster& to) {
+/// An unhealthy instance gets no requests, so its protocol does not count.
+void read_protocol(const metadata_reader& in, std::span<const endpoint> all,
+                   cluster_options& to) {
+  const bool has_healthy = std::ranges::any_of(all, &endpoint::is_healthy);
+  bool has_http1 = false;
+  bool has_http2 = false;
+  for (const auto& one : all)
+    if (one.is_healthy || !has_healthy)
+      (is_http2_protocol(one.source->shown->metadata.get("protocol"))
+           ? has_http2
+           : has_http1) = true;
+  if (is_http2_protocol(in.text("protocol")) || !in.text("gRPC_port").empty()
+      || (has_http2 && !has_http1))
+    to.policy.uses_http2 = true;
+  else
+    to.has_mixed_protocols = has_http2;
+}
+
+void set_limits(client_kind client, traffic_policy from, wire::Cluster& to) {
+  if (client == client_kind::envoy) {
+    // Envoy's default of 3 retries at a time fails most requests to a crashed
+    // instance, and that of 1,024 connections is soon reached by WebSockets.
+    from.max_retries = from.max_retries.value_or(unlimited);
+    if (!from.max_connections && !from.max_pending_requests
+        && !from.max_requests)
+      from.max_connections = from.max_pending_requests = from.max_requests =
+          unlimited;
+  }
   wire::Cluster::CircuitBreakers::Thresholds limits;
   if (from.max_connections)
     limits.mutable_max_connections()->set_value(*from.max_connections);
@@ -152,20 +182,46 @@ void set_limits(const traffic_policy& from, wire::Cluster& to) {
     limits.mutable_max_retries()->set_value(*from.max_retries);
   if (limits.ByteSizeLong() != 0)
     *to.mutable_circuit_breakers()->add_thresholds() = std::move(limits);
+}
 
-  wire::Cluster::OutlierDetection outliers;
-  if (from.consecutive_errors)
-    outliers.mutable_consecutive_5xx()->set_value(*from.consecutive_errors);
+void set_outlier_detection(const traffic_policy& from, wire::Cluster& to) {
+  wire::Cluster::OutlierDetection out;
+  if (from.consecutive_errors == 0U)
+    out.mutable_enforcing_consecutive_5xx();
+  else if (from.consecutive_errors)
+    out.mutable_consecutive_5xx()->set_value(*from.consecutive_errors);
+  if (const auto count = from.consecutive_gateway_errors.value_or(0)) {
+    out.mutable_consecutive_gateway_failure()->set_value(count);
+    out.mutable_enforcing_consecutive_gateway_failure()->set_value(100);
+  }
+  out.set_split_external_local_origin_errors(
+      from.splits_local_errors.value_or(false));
+  if (from.consecutive_local_errors == 0U)
+    out.mutable_enforcing_consecutive_local_origin_failure();
+  else if (const auto count = from.consecutive_local_errors)
+    out.mutable_consecutive_local_origin_failure()->set_value(*count);
   if (from.ejection_interval)
-    set_duration(*outliers.mutable_interval(), *from.ejection_interval);
+    set_duration(*out.mutable_interval(), *from.ejection_interval);
   if (from.base_ejection_time)
-    set_duration(*outliers.mutable_base_ejection_time(),
-                 *from.base_ejection_time);
+    set_duration(*out.mutable_base_ejection_time(), *from.base_ejection_time);
   if (from.max_ejection_percent)
-    outliers.mutable_max_ejection_percent()->set_value(
-        *from.max_ejection_percent);
-  if (outliers.ByteSizeLong() != 0)
-    *to.mutable_outlier_detection() = std::move(outliers);
+    out.mutable_max_ejection_percent()->set_value(*from.max_ejection_percent);
+  if (out.ByteSizeLong() != 0)
+    *to.mutable_outlier_detection() = std::move(out);
+}
+
+void adapt_outlier_detection_to_envoy(const traffic_policy& policy,
+                                      std::span<const endpoint> all,
+                                      wire::Cluster::OutlierDetection& to) {
+  // Envoy would also eject by success rate, which nobody has asked for.
+  to.mutable_enforcing_success_rate();
+  if (to.split_external_local_origin_errors())
+    to.mutable_enforcing_local_origin_success_rate();
+  // The limit of 10 percent ejects none of fewer than ten instances. Ejecting
+  // the only one would turn some failures into an outage.
+  if (policy.max_ejection_percent != 0U
+      && std::ranges::count_if(all, &endpoint::is_healthy) > 1)
+    to.mutable_always_eject_one_host()->set_value(1);
 }
 
 void add_lb_extension(wire::LoadBalancingPolicy& to, std::string_view type,
@@ -200,6 +256,11 @@ void add_health_check(const cluster_options& from, bool uses_http2,
   auto& check = *to.add_health_checks();
   set_duration(*check.mutable_timeout(), health_check_timeout);
   set_duration(*check.mutable_interval(), health_check_interval);
+  // Without a healthy instance there is no traffic, and Envoy would then check
+  // only once a minute.
+  set_duration(*check.mutable_no_traffic_interval(), health_check_interval);
+  set_duration(*check.mutable_no_traffic_healthy_interval(),
+               unused_health_check_interval);
   check.mutable_unhealthy_threshold()->set_value(2);
   check.mutable_healthy_threshold()->set_value(1);
   if (from.health_check == cluster_options::check::tcp) {
@@ -214,23 +275,91 @@ void add_health_check(const cluster_options& from, bool uses_http2,
   }
 }
 
+void set_http2_options(const traffic_policy& from,
+                       wire::HttpProtocolOptions::Http2& to) {
+  if (const auto streams = from.max_concurrent_streams)
+    to.mutable_max_concurrent_streams()->set_value(*streams);
+  if (const auto& pings = from.http2_pings) {
+    auto& made = *to.mutable_connection_keepalive();
+    set_duration(*made.mutable_interval(), pings->interval);
+    set_duration(*made.mutable_timeout(), pings->timeout);
+  }
+}
+
+void set_http_options(const traffic_policy& from, bool uses_http2,
+                      bool follows_client, wire::Cluster& to) {
+  wire::HttpProtocolOptions::Common common;
+  if (from.idle_timeout)
+    set_duration(*common.mutable_idle_timeout(), *from.idle_timeout);
+  if (const auto span = from.max_connection_duration)
+    set_duration(*common.mutable_max_connection_duration(), *span);
+  if (const auto count = from.max_requests_per_connection)
+    common.mutable_max_requests_per_connection()->set_value(*count);
+  wire::HttpProtocolOptions out;
+  if (common.ByteSizeLong() != 0)
+    *out.mutable_common_http_protocol_options() = std::move(common);
+  else if (!uses_http2 && !follows_client)
+    return;
+  auto& versions = follows_client
+                       ? *out.mutable_use_downstream_protocol_config()
+                       : *out.mutable_explicit_http_config();
+  if (follows_client || !uses_http2)
+    versions.mutable_http_protocol_options();
+  if (follows_client || uses_http2)
+    set_http2_options(from, *versions.mutable_http2_protocol_options());
+  constexpr std::string_view type =
+      "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
+  auto& entry = *to.add_typed_extension_protocol_options();
+  entry.set_name(std::string(type));
+  set_any(*entry.mutable_typed_config(), type, out.SerializeAsString());
+}
+
+void set_tcp_keepalive(const tcp_keepalive& from, wire::Cluster& to) {
+  auto& out =
+      *to.mutable_upstream_connection_options()->mutable_tcp_keepalive();
+  if (from.probes)
+    out.mutable_keepalive_probes()->set_value(*from.probes);
+  if (from.idle_s)
+    out.mutable_keepalive_time()->set_value(*from.idle_s);
+  if (from.interval_s)
+    out.mutable_keepalive_interval()->set_value(*from.interval_s);
+}
+
+void set_slow_start(const slow_start& from, balancing how, wire::Cluster& to) {
+  if (how != balancing::round_robin && how != balancing::least_request)
+    return;
+  auto& out =
+      how == balancing::round_robin
+          ? *to.mutable_round_robin_lb_config()->mutable_slow_start_config()
+          : *to.mutable_least_request_lb_config()->mutable_slow_start_config();
+  set_duration(*out.mutable_slow_start_window(), from.window);
+  if (from.aggression) {
+    out.mutable_aggression()->set_default_value(*from.aggression);
+    out.mutable_aggression()->set_runtime_key("muster.slow_start_aggression");
+  }
+  if (from.min_percent)
+    out.mutable_min_weight_percent()->set_value(*from.min_percent);
+}
+
 void set_envoy_options(const cluster_options& from,
                        const traffic_policy& policy, wire::Cluster& to) {
-  to.set_lb_policy(
-      lb_policy_number(policy.balancer.value_or(balancing::round_robin)));
-  // The service's protection threshold decides when health is disregarded.
-  to.mutable_common_lb_config()->mutable_healthy_panic_threshold();
+  const auto how = policy.balancer.value_or(balancing::round_robin);
+  to.set_lb_policy(lb_policy_number(how));
+  if (policy.warmup)
+    set_slow_start(*policy.warmup, how, to);
+  // By default, the service's protection threshold alone decides when health
+  // is disregarded.
+  to.mutable_common_lb_config()->mutable_healthy_panic_threshold()->set_value(
+      policy.min_health_percent.value_or(0));
   const bool uses_http2 = policy.uses_http2.value_or(false)
                           || from.health_check == cluster_options::check::grpc;
-  if (uses_http2) {
-    constexpr std::string_view type =
-        "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
-    wire::HttpProtocolOptions options;
-    options.mutable_explicit_http_config()->mutable_http2_protocol_options();
-    auto& entry = *to.add_typed_extension_protocol_options();
-    entry.set_name(std::string(type));
-    set_any(*entry.mutable_typed_config(), type, options.SerializeAsString());
-  }
+  set_http_options(policy, uses_http2,
+                   policy.uses_client_protocol.value_or(
+                       from.has_mixed_protocols && !uses_http2
+                       && !policy.uses_http2.has_value()),
+                   to);
+  if (policy.tcp_probes)
+    set_tcp_keepalive(*policy.tcp_probes, to);
   if (from.health_check != cluster_options::check::none)
     add_health_check(from, uses_http2, to);
   for (const auto& keys : from.subset_keys) {
@@ -247,7 +376,11 @@ void set_dns_endpoints(client_kind client, std::span<const endpoint> all,
   const bool is_envoy = client == client_kind::envoy;
   to.set_type(is_envoy ? strict_dns_type : logical_dns_type);
   to.set_dns_lookup_family(prefer_ipv4);
-  if (!is_envoy) {
+  if (is_envoy) {
+    // Envoy would hold back the updates of all services while it waits for a
+    // silent name server.
+    to.mutable_wait_for_warm_on_init();
+  } else {
     const auto healthy = std::ranges::find_if(all, &endpoint::is_healthy);
     all = {healthy == all.end() ? all.begin() : healthy, 1};
   }
@@ -263,12 +396,7 @@ cluster_options options_of(const naming::service_view& service,
   const metadata_reader in(service.definition.metadata, problems);
   cluster_options out;
   out.policy = policy_in(in);
-  const auto speaks_http2 = [](const endpoint& one) {
-    return is_http2_protocol(one.source->shown->metadata.get("protocol"));
-  };
-  if (is_http2_protocol(in.text("protocol")) || !in.text("gRPC_port").empty()
-      || (!endpoints.empty() && std::ranges::all_of(endpoints, speaks_http2)))
-    out.policy.uses_http2 = true;
+  read_protocol(in, endpoints, out);
   read_health_check(in, out);
   if (ascii::is_made_of(service.key.service, "-._"))
     out.check_host = service.key.service;
@@ -296,7 +424,11 @@ std::string encode_cluster(client_kind client, const cluster_options& options,
   }
   set_duration(*out.mutable_connect_timeout(),
                policy.connect_timeout.value_or(default_connect_timeout));
-  set_limits(policy, out);
+  set_limits(client, policy, out);
+  set_outlier_detection(policy, out);
+  if (client == client_kind::envoy && out.has_outlier_detection())
+    adapt_outlier_detection_to_envoy(policy, endpoints,
+                                     *out.mutable_outlier_detection());
   if (policy.balancer == balancing::ring_hash && policy.min_ring_size)
     out.mutable_ring_hash_lb_config()->mutable_minimum_ring_size()->set_value(
         *policy.min_ring_size);

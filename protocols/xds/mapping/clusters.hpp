@@ -20,6 +20,8 @@ struct cluster_options {
   traffic_policy policy;
 
   // These are for Envoy only.
+  /// Only some instances speak HTTP/2.
+  bool has_mixed_protocols = false;
   enum class check : std::uint8_t { none, http, grpc, tcp };
   check health_check = check::none;
   std::string check_path = "/health";

@@ -59,7 +59,7 @@ locality locality_of(const naming::instance& one,
 /// gRPC rejects an address that occurs twice.
 void drop_duplicates(std::vector<endpoint>& all) {
   const auto address = [](const endpoint& one) {
-    return std::tie(one.address, one.source->shown->port);
+    return std::tie(one.address, one.port);
   };
   std::ranges::stable_sort(all, [&](const endpoint& a, const endpoint& b) {
     return std::pair(address(a), !a.is_healthy)
@@ -79,6 +79,12 @@ void limit_weights(std::vector<endpoint>& all) {
   const auto divisor = static_cast<std::uint32_t>(sum / (sum_max / 2) + 1);
   for (auto& one : all)
     one.weight = std::max(one.weight / divisor, 1U);
+}
+
+std::uint16_t grpc_port_of(const endpoint& one) {
+  const auto text = one.source->shown->metadata.get("gRPC_port");
+  const auto port = parse_number<std::uint16_t>(text).value_or(0);
+  return port != 0 ? port : one.port;
 }
 
 /// A key such as `envoy.transport_socket_match.tls` is also given to the filter
@@ -141,6 +147,7 @@ std::vector<endpoint> endpoints_of(const naming::service_view& service,
     }
     if (made.is_host_name)
       made.address = ascii::lower(one.ip);
+    made.port = one.port;
     made.is_healthy = one.healthy || shown.protect;
     const auto scaled =
         std::min(one.weight, instance_weight_max) * weight_scale;
@@ -160,11 +167,26 @@ std::vector<endpoint> endpoints_of(const naming::service_view& service,
     out.push_back(std::move(made));
   }
   drop_duplicates(out);
-  limit_weights(out);
-  std::ranges::stable_sort(out, [](const endpoint& a, const endpoint& b) {
+  normalize(out);
+  return out;
+}
+
+void normalize(std::vector<endpoint>& all) {
+  limit_weights(all);
+  std::ranges::stable_sort(all, [](const endpoint& a, const endpoint& b) {
     return std::tie(a.priority, a.place) < std::tie(b.priority, b.place);
   });
-  return out;
+}
+
+bool has_grpc_port(const endpoint& one) {
+  return grpc_port_of(one) != one.port;
+}
+
+void use_grpc_ports(std::vector<endpoint>& all) {
+  for (auto& one : all)
+    one.port = grpc_port_of(one);
+  drop_duplicates(all);
+  normalize(all);
 }
 
 void add_endpoints(std::span<const endpoint> all,
@@ -188,7 +210,7 @@ void add_endpoints(std::span<const endpoint> all,
     sum.set_value(sum.value() + one.weight);
     auto& made = *group->add_lb_endpoints();
     set_address(*made.mutable_endpoint()->mutable_address(), one.address,
-                one.source->shown->port);
+                one.port);
     made.set_health_status(one.is_healthy ? healthy_status : unhealthy_status);
     made.mutable_load_balancing_weight()->set_value(one.weight);
     add_metadata(one.source->shown->metadata, made);

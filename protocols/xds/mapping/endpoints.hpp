@@ -30,6 +30,7 @@ struct endpoint {
   std::uint32_t weight = 1;
   std::uint32_t priority = 0;
   locality place = {};
+  std::uint16_t port = 0;
 };
 
 /// The enabled instances with a positive weight, each address once, sorted by
@@ -37,6 +38,14 @@ struct endpoint {
 /// `problems` what it had to leave out or ignore.
 std::vector<endpoint> endpoints_of(const naming::service_view& service,
                                    std::vector<std::string>& problems);
+
+/// Restores that order and that limit after priorities or weights have changed.
+void normalize(std::vector<endpoint>& all);
+
+/// Whether an instance serves gRPC on another port, as its metadata `gRPC_port`
+/// says. `use_grpc_ports` changes the endpoints to those ports.
+bool has_grpc_port(const endpoint& one);
+void use_grpc_ports(std::vector<endpoint>& all);
 
 /// `all` is a part of the result of `endpoints_of`, in its order.
 void add_endpoints(std::span<const endpoint> all,

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <functional>
-#include <unordered_set>
 #include <utility>
 
 #include "actors/core/base/ascii.hpp"
+#include "protocols/xds/mapping/hosts.hpp"
+#include "protocols/xds/mapping/listeners.hpp"
+#include "protocols/xds/mapping/localities.hpp"
 #include "protocols/xds/mapping/routes.hpp"
 #include "protocols/xds/mapping/service_entry.hpp"
 #include "protocols/xds/mapping/wire_values.hpp"
@@ -20,24 +22,24 @@ constexpr std::size_t index_of(resource_type type) noexcept {
   return static_cast<std::size_t>(type);
 }
 
-/// The Host headers for a service. A lower index wins if two services claim the
-/// same one. Only services at home have short names, so that the requests for a
-/// missing service never reach its namesake in another namespace.
-using host_claims = std::array<std::vector<std::string>, 4>;
+/// Appends the names of the clusters that a service's routes lead to.
+void add_destinations(const service_resources* of,
+                      std::vector<std::string>& to) {
+  if (of == nullptr || !of->routing)
+    return;
+  for (const auto& one : of->routing->routes)
+    for (const auto* list : {&one.targets, &one.mirrors})
+      for (const auto& goal : *list)
+        to.push_back(cluster_name(goal.service, goal.subset));
+}
 
-host_claims claims_of(const service_key& key, std::string_view home,
-                      std::string_view domain_suffix) {
-  host_claims out;
-  for (const bool with_dash : {false, true}) {
-    const auto host = full_host(key, with_dash);
-    out[0].push_back(host + "." + std::string(domain_suffix));
-    out[0].push_back(host);
-    if (key.space == home)
-      out[2].push_back(host.substr(0, host.rfind('.')));
-  }
-  if (key.space == home)
-    out[key.group == default_group ? 1 : 3].push_back(key.service);
-  return out;
+bool switches_to_dns(const service_resources& was, const service_resources& is,
+                     std::size_t client) {
+  return std::ranges::any_of(is.clusters, [&](const cluster_resources& one) {
+    const auto* before = was.find_cluster(one.subset);
+    return one.uses_dns[client] && before != nullptr
+           && !before->uses_dns[client];
+  });
 }
 
 bool has_same_clusters(const service_resources& a, const service_resources& b,
@@ -62,16 +64,19 @@ encoded_ptr route_table_of(std::string_view service, std::string_view routes) {
 std::uint64_t client_scope::hash() const {
   auto out = std::hash<const void*>{}(caller.get()) + listener_port * 4U
              + std::to_underlying(kind) * 2U + (is_source_delta ? 1U : 0U);
-  for (const auto* text : {&space, &listener_address, &source_cluster})
+  for (const auto* text : {&space, &listener_address, &source_cluster,
+                           &place.region, &place.zone, &place.sub_zone})
     out = stable_hash(*text, out);
   for (const auto& name : services)
     out = stable_hash(name, out);
+  for (const auto& [key, value] : labels)
+    out = stable_hash(value, stable_hash(key, out));
   return out;
 }
 
 encoded_ptr service_entry_cache::find(const service_resources& service,
-                                      std::string_view domain_suffix) {
-  if (!service.view)
+                                      const mapping_settings& settings) {
+  if (!service.view || service.yields_service_entry)
     return nullptr;
   if (entries_.size() >= purge_at_) {
     std::erase_if(entries_, [](const auto& each) {
@@ -81,7 +86,9 @@ encoded_ptr service_entry_cache::find(const service_resources& service,
   }
   auto& known = entries_[service.view.get()];
   if (known.source.expired()) {
-    auto bytes = encode_service_entry(*service.view, domain_suffix);
+    std::vector<std::string> reported_elsewhere;
+    auto bytes =
+        encode_service_entry(*service.view, settings, reported_elsewhere);
     known = {service.view,
              bytes.empty() ? nullptr : make_encoded(std::move(bytes))};
   }
@@ -106,6 +113,28 @@ bool registry_view::is_listed(const service_resources& service) const {
          && may_read(service);
 }
 
+/// A client that names its services also needs the destinations of their
+/// routes.
+bool registry_view::is_listed(const service_resources& service,
+                              const cluster_resources& cluster) const {
+  if (is_listed(service))
+    return true;
+  if (!destinations_) {
+    std::vector<std::string> names;
+    for (const auto& name : scope_->services)
+      if (const auto* named = readable(name); named && is_listed(*named))
+        add_destinations(named, names);
+    destinations_.emplace(names.begin(), names.end());
+  }
+  return destinations_->contains(cluster.name) && may_read(service);
+}
+
+const service_resources*
+registry_view::with_hosts(const service_key& key) const {
+  const auto* found = readable(canonical_name(key));
+  return found != nullptr && found->has_hosts() ? found : nullptr;
+}
+
 const service_resources*
 registry_view::readable(std::string_view canonical) const {
   const auto found = snapshot_->services.find(canonical);
@@ -116,11 +145,15 @@ registry_view::readable(std::string_view canonical) const {
 
 const service_resources*
 registry_view::by_full_host(std::string_view host) const {
+  const service_resources* out = nullptr;
   for (const auto& key :
        parse_full_host(host, snapshot_->settings->domain_suffix))
-    if (const auto* found = readable(canonical_name(key)))
-      return found;
-  return nullptr;
+    if (const auto* found = with_hosts(key);
+        found != nullptr
+        && (out == nullptr
+            || (key.space == out->key.space && found->since < out->since)))
+      out = found;
+  return out;
 }
 
 /// Routes use canonical names, so these come first.
@@ -142,7 +175,34 @@ registry_view::by_listener_name(std::string_view name) const {
     return nullptr;
   if (const auto* found = by_full_host(name))
     return found;
-  return readable(canonical_name(parse_name(name, home())));
+  const auto* found = with_hosts(parse_name(name, home()));
+  if (const auto key = parse_platform_host(name))
+    if (const auto* other = with_hosts(*key);
+        other != nullptr && (found == nullptr || other->since < found->since))
+      found = other;
+  // A Dubbo service's name has colons of its own, so the port comes last.
+  if (const auto host = without_port(name);
+      found == nullptr && host != name && without_port(host) == host)
+    return by_listener_name(host);
+  return found;
+}
+
+const service_resources*
+registry_view::service_at(std::string_view host) const {
+  if (scope_->kind == client_kind::grpc)
+    return by_listener_name(host);
+  const auto domain = ascii::lower(without_port(host));
+  std::vector<const service_resources*> candidates;
+  for (const auto& [name, service] : snapshot_->services)
+    if (domain.starts_with(ascii::lower(service->key.service))
+        && service->has_hosts() && is_listed(*service))
+      candidates.push_back(service.get());
+  const auto domains =
+      assign_hosts(candidates, home(), snapshot_->settings->domain_suffix);
+  for (std::size_t i = 0; i < candidates.size(); ++i)
+    if (std::ranges::count(domains[i], domain) != 0)
+      return candidates[i];
+  return nullptr;
 }
 
 const service_resources*
@@ -174,6 +234,29 @@ encoded_ptr registry_view::cluster_of(const cluster_resources& one) const {
   return make_encoded(changed.SerializeAsString());
 }
 
+encoded_ptr registry_view::endpoints_of(const cluster_resources& one) const {
+  const auto client = std::to_underlying(scope_->kind);
+  if (!one.by_locality)
+    return one.endpoints[client];
+  auto& known = encoded_for_scope_[&one];
+  if (!known)
+    known = encode_endpoints(localized(one.by_locality->members[client],
+                                       one.by_locality->policy, scope_->place,
+                                       scope_->labels));
+  return known;
+}
+
+encoded_ptr registry_view::routes_of(const service_resources& service) const {
+  if (!service.client_route_policy)
+    return service.routes[std::to_underlying(scope_->kind)];
+  auto& known = encoded_for_scope_[&service];
+  if (!known)
+    known =
+        encode_routes_for(scope_->kind, service, *service.client_route_policy,
+                          scope_->labels, home());
+  return known;
+}
+
 encoded_ptr registry_view::outbound_listener() const {
   if (!snapshot_->settings->has_outbound_listener
       || scope_->kind != client_kind::envoy)
@@ -183,35 +266,20 @@ encoded_ptr registry_view::outbound_listener() const {
       {scope_->source_cluster, scope_->is_source_delta}));
 }
 
-/// Envoy rejects the whole table if a domain occurs twice, in any letter case.
 encoded_ptr registry_view::outbound_routes() const {
   if (outbound_routes_ || !snapshot_->settings->has_outbound_routes)
     return outbound_routes_;
-  struct virtual_host {
-    const service_resources* service;
-    host_claims claims;
-    std::vector<std::string> domains;
-  };
-  std::vector<virtual_host> hosts;
+  std::vector<const service_resources*> services;
   for (const auto& [name, service] : snapshot_->services)
-    if (is_listed(*service))
-      hosts.push_back(
-          {service.get(),
-           claims_of(service->key, home(), snapshot_->settings->domain_suffix),
-           {}});
-  std::unordered_set<std::string> taken;
-  for (std::size_t rank = 0; rank < host_claims{}.size(); ++rank)
-    for (auto& one : hosts)
-      for (const auto& claim : one.claims[rank])
-        if (auto domain = ascii::lower(claim);
-            ascii::is_made_of(domain, "-._") && taken.insert(domain).second)
-          one.domains.push_back(std::move(domain));
+    if (service->has_hosts() && is_listed(*service))
+      services.push_back(service.get());
+  const auto domains =
+      assign_hosts(services, home(), snapshot_->settings->domain_suffix);
   auto table = start_route_table();
-  for (const auto& one : hosts)
-    if (!one.domains.empty())
-      append_virtual_host(
-          table, one.service->name, one.domains,
-          one.service->routes[std::to_underlying(scope_->kind)]->bytes);
+  for (std::size_t i = 0; i < services.size(); ++i)
+    if (!domains[i].empty())
+      append_virtual_host(table, services[i]->name, domains[i],
+                          routes_of(*services[i])->bytes);
   return outbound_routes_ = make_encoded(std::move(table));
 }
 
@@ -221,8 +289,7 @@ encoded_ptr registry_view::find_routes(std::string_view name) const {
   const auto* service = by_route_name(name);
   if (service == nullptr)
     return nullptr;
-  return route_table_of(
-      service->name, service->routes[std::to_underlying(scope_->kind)]->bytes);
+  return route_table_of(service->name, routes_of(*service)->bytes);
 }
 
 std::optional<route_preview>
@@ -230,16 +297,16 @@ registry_view::preview_routes(const resource_view& earlier,
                               std::string_view name) const {
   if (scope_->kind != client_kind::grpc)
     return std::nullopt;
-  const auto* was =
-      static_cast<const registry_view&>(earlier).by_route_name(name);
+  const auto& other = static_cast<const registry_view&>(earlier);
+  const auto* was = other.by_route_name(name);
   const auto* is = by_route_name(name);
   if (was == nullptr || is == nullptr)
     return std::nullopt;
   const auto client = std::to_underlying(scope_->kind);
-  auto routes = was->routes[client]->bytes;
+  auto routes = other.routes_of(*was)->bytes;
   const auto known = clusters_of_routes(routes);
   route_preview out;
-  for (const auto& added : clusters_of_routes(is->routes[client]->bytes)) {
+  for (const auto& added : clusters_of_routes(routes_of(*is)->bytes)) {
     const auto* found = find_cluster(added);
     if (found == nullptr || known.contains(added))
       continue;
@@ -263,7 +330,7 @@ encoded_ptr registry_view::find(resource_type type,
     if (found == nullptr)
       return nullptr;
     return type == resource_type::cluster ? cluster_of(*found)
-                                          : found->endpoints;
+                                          : endpoints_of(*found);
   }
   case resource_type::listener:
     if (name == outbound_name)
@@ -278,9 +345,8 @@ encoded_ptr registry_view::find(resource_type type,
     break;
   }
   const auto* service = readable(name);
-  return service != nullptr
-             ? entries_.find(*service, snapshot_->settings->domain_suffix)
-             : nullptr;
+  return service != nullptr ? entries_.find(*service, *snapshot_->settings)
+                            : nullptr;
 }
 
 encoded_ptr registry_view::find_listed(resource_type type,
@@ -289,12 +355,14 @@ encoded_ptr registry_view::find_listed(resource_type type,
     return name == outbound_name ? outbound_listener() : nullptr;
   const auto [service_name, subset_name] = split_cluster_name(name);
   const auto* service = readable(service_name);
-  if (service == nullptr || !is_listed(*service))
+  if (service == nullptr)
     return nullptr;
   if (type == resource_type::service_entry)
-    return find(type, name);
+    return is_listed(*service) ? find(type, name) : nullptr;
   const auto* found = service->find_cluster(subset_name);
-  return found != nullptr && found->name == name ? cluster_of(*found) : nullptr;
+  return found != nullptr && found->name == name && is_listed(*service, *found)
+             ? cluster_of(*found)
+             : nullptr;
 }
 
 const std::vector<resource>& registry_view::listed(resource_type type) const {
@@ -307,20 +375,32 @@ const std::vector<resource>& registry_view::listed(resource_type type) const {
       out.push_back({outbound_name, std::move(body)});
     return out;
   }
-  for (const auto& [name, service] : snapshot_->services) {
-    if (!is_listed(*service))
-      continue;
-    if (type == resource_type::cluster)
+  for (const auto& [name, service] : snapshot_->services)
+    if (type == resource_type::cluster) {
       for (const auto& one : service->clusters)
-        out.push_back({one.name, cluster_of(one)});
-    else if (auto body =
-                 entries_.find(*service, snapshot_->settings->domain_suffix))
-      out.push_back({service->name, std::move(body)});
-  }
+        if (is_listed(*service, one))
+          out.push_back({one.name, cluster_of(one)});
+    } else if (is_listed(*service)) {
+      if (auto body = entries_.find(*service, *snapshot_->settings))
+        out.push_back({service->name, std::move(body)});
+    }
   return out;
 }
 
 // -- changes ------------------------------------------------------------------
+
+/// Also false if the service may have gained or lost a host.
+bool registry_view::has_same_routes(const service_resources& a,
+                                    const service_resources& b) const {
+  const auto client = std::to_underlying(scope_->kind);
+  if (a.since != b.since
+      || !has_same_content(a.routes[client], b.routes[client]))
+    return false;
+  if (!a.client_route_policy || !b.client_route_policy)
+    return a.client_route_policy == b.client_route_policy;
+  return a.routing == b.routing
+         && *a.client_route_policy == *b.client_route_policy;
+}
 
 void registry_view::note_change(const service_resources* was,
                                 const service_resources* is,
@@ -337,17 +417,22 @@ void registry_view::note_change(const service_resources* was,
   const bool came_or_went = was == nullptr || is == nullptr;
   note(resource_type::endpoints);
   note(resource_type::service_entry).listed.push_back(either.name);
-  if (came_or_went)
+  if (came_or_went || was->has_hosts() != is->has_hosts())
     note(resource_type::listener);
   if (came_or_went || !has_same_clusters(*was, *is, client)) {
-    auto& names = note(resource_type::cluster).listed;
+    auto& changes = note(resource_type::cluster);
+    changes.switches_to_dns =
+        changes.switches_to_dns
+        || (!came_or_went && switches_to_dns(*was, *is, client));
     for (const auto* side : {was, is})
       if (side != nullptr)
         for (const auto& one : side->clusters)
-          names.push_back(one.name);
+          changes.listed.push_back(one.name);
   }
-  if (came_or_went
-      || !has_same_content(was->routes[client], is->routes[client])) {
+  if (scope_->services.contains(either.name))
+    for (const auto* side : {was, is})
+      add_destinations(side, to[index_of(resource_type::cluster)].listed);
+  if (came_or_went || !has_same_routes(*was, *is)) {
     auto& keys = note(resource_type::routes).keys;
     if (is_listed(either))
       keys.push_back(key_of_name(outbound_name));
@@ -368,7 +453,8 @@ const view_changes& registry_view::changes_since(const resource_view& earlier,
                       is != nullptr ? is->second.get() : nullptr,
                       known->second);
         });
-    for (auto& [is_everything, keys, names] : known->second) {
+    for (auto& one : known->second) {
+      auto& keys = one.keys;
       std::ranges::sort(keys);
       keys.erase(std::ranges::unique(keys).begin(), keys.end());
     }

@@ -25,6 +25,10 @@ struct client_scope {
   std::string space = {};
   std::set<std::string, std::less<>> services = {};
 
+  /// Rules can select routes and endpoints by these.
+  label_map labels = {};
+  locality place = {};
+
   std::string listener_address = "0.0.0.0";
   std::uint16_t listener_port = 0;
   /// As `config_source`, for a client without an aggregated stream.
@@ -42,7 +46,7 @@ class service_entry_cache {
 public:
   /// Null if Istio would reject the service.
   encoded_ptr find(const service_resources& service,
-                   std::string_view domain_suffix);
+                   const mapping_settings& settings);
 
 private:
   struct entry {
@@ -78,22 +82,35 @@ public:
     return snapshot_ == snapshot && (scope_ == scope || *scope_ == *scope);
   }
 
+  /// The service that the client reaches by a Host header, or by the name of a
+  /// gRPC target. Null if there is none.
+  const service_resources* service_at(std::string_view host) const;
+  /// Null if it does not exist, or the caller cannot read it.
+  const cluster_resources* find_cluster(std::string_view name) const;
+  /// The client's own namespace.
+  std::string_view home() const;
+
 private:
   using changes_by_type = std::array<view_changes, resource_type_count>;
 
-  std::string_view home() const;
   bool may_read(const service_resources& service) const;
   bool is_listed(const service_resources& service) const;
+  bool is_listed(const service_resources& service,
+                 const cluster_resources& cluster) const;
   const service_resources* readable(std::string_view canonical) const;
+  const service_resources* with_hosts(const service_key& key) const;
   const service_resources* by_full_host(std::string_view host) const;
   const service_resources* by_cluster_name(std::string_view name) const;
   const service_resources* by_listener_name(std::string_view name) const;
   const service_resources* by_route_name(std::string_view name) const;
-  const cluster_resources* find_cluster(std::string_view name) const;
   encoded_ptr cluster_of(const cluster_resources& one) const;
+  encoded_ptr endpoints_of(const cluster_resources& one) const;
+  encoded_ptr routes_of(const service_resources& service) const;
   encoded_ptr find_routes(std::string_view name) const;
   encoded_ptr outbound_listener() const;
   encoded_ptr outbound_routes() const;
+  bool has_same_routes(const service_resources& a,
+                       const service_resources& b) const;
   void note_change(const service_resources* was, const service_resources* is,
                    changes_by_type& to) const;
 
@@ -104,6 +121,10 @@ private:
   mutable std::array<std::optional<std::vector<resource>>, resource_type_count>
       listed_;
   mutable encoded_ptr outbound_routes_;
+  /// The clusters that the routes of the scope's services name.
+  mutable std::optional<std::set<std::string>> destinations_;
+  /// What was encoded for this scope, by the cluster or the service.
+  mutable std::map<const void*, encoded_ptr> encoded_for_scope_;
   /// By the serial of the earlier snapshot.
   mutable std::map<std::uint64_t, changes_by_type> changes_;
 };

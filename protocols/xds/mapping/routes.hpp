@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstdint>
 #include <set>
 #include <span>
 #include <string>
@@ -9,10 +8,14 @@
 #include "protocols/xds/mapping/clusters.hpp"
 #include "protocols/xds/rules/rules.hpp"
 
-/// Routes and listeners. Resources lack their names. Pure, any thread.
+/// Routes. Resources lack their names. Pure, any thread.
 namespace muster::xds {
 
-struct config_source; // wire_values.hpp
+/// Whether a client with these labels and this namespace gets the route.
+bool applies_to(const route_match& match, const label_map& labels,
+                std::string_view space);
+/// Whether a header, a path or a query parameter with this value matches.
+bool matches(const text_match& wanted, std::string_view value);
 
 /// The routes of a VirtualHost for requests to `service`. Without `routes`, all
 /// go to its own cluster, which has the policy `own`.
@@ -32,11 +35,5 @@ void append_virtual_host(std::string& table, std::string_view name,
                          std::string_view encoded_routes);
 /// The start of a RouteConfiguration that selects by the Host header.
 std::string start_route_table();
-
-/// The Listener of a gRPC channel.
-std::string encode_api_listener(std::string_view route_table);
-/// A Listener on which Envoy accepts HTTP requests for any service.
-std::string encode_outbound_listener(std::string address, std::uint16_t port,
-                                     const config_source& routes_from);
 
 } // namespace muster::xds

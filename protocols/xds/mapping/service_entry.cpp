@@ -1,11 +1,14 @@
 #include "protocols/xds/mapping/service_entry.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <vector>
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
+#include "actors/core/base/text.hpp"
+#include "protocols/frontend/filter/literals.hpp"
 #include "protocols/xds/mapping/endpoints.hpp"
 #include "protocols/xds/mapping/wire_values.hpp"
 #include "protocols/xds/protocol/resources.hpp"
@@ -18,6 +21,7 @@ namespace {
 
 constexpr std::uint32_t mesh_internal = 1;
 constexpr std::uint32_t static_resolution = 1;
+constexpr std::uint32_t dns_resolution = 2;
 constexpr std::size_t label_size_max = 63;
 constexpr std::size_t domain_size_max = 253;
 
@@ -85,34 +89,100 @@ void add_workload(const endpoint& from, const std::string& port_name,
       add_text_entry(*made.mutable_labels(), key, value);
 }
 
+/// Istio merges the endpoints of all entries with one host, so a service could
+/// otherwise take the requests for any other.
+bool is_foreign_host(const std::string& host, const std::string& own_host,
+                     const service_key& key, std::string_view domain_suffix) {
+  const auto plain = ascii::lower(host);
+  if (const auto meant = parse_platform_host(plain))
+    return meant->space != ascii::lower(key.space);
+  return plain.ends_with("." + ascii::lower(domain_suffix))
+         && plain != ascii::lower(own_host);
+}
+
+/// Empty if there is no valid one.
+std::string istio_host_of(const naming::service_view& service,
+                          const naming::instance& first,
+                          const mapping_settings& settings,
+                          std::vector<std::string>& problems) {
+  auto own = service_entry_name(service.key) + "." + settings.domain_suffix;
+  std::string chosen(first.metadata.get("istio.hostname"));
+  const auto ignore = [&](std::string_view cause) {
+    problems.push_back("the metadata istio.hostname="
+                       + filter::quote(chosen.substr(0, domain_size_max))
+                       + " is ignored: " + std::string(cause));
+  };
+  if (!is_domain_name(chosen)) {
+    if (!chosen.empty())
+      ignore("expected a host name");
+  } else if (!settings.allows_foreign_hostnames
+             && is_foreign_host(chosen, own, service.key,
+                                settings.domain_suffix)) {
+    ignore("it belongs to another namespace or service, which needs "
+           "xds.allow-foreign-hostnames=true");
+  } else {
+    return chosen;
+  }
+  return is_domain_name(own) ? own : "";
+}
+
+/// Callers use this port, so it must not follow the health of the instances.
+std::uint16_t istio_port_of(const naming::service_view& service,
+                            const std::vector<endpoint>& all,
+                            std::vector<std::string>& problems) {
+  const auto text = service.definition.metadata.get("istio.port");
+  if (const auto port = parse_number<std::uint16_t>(text).value_or(0))
+    return port;
+  if (!text.empty())
+    problems.emplace_back("the metadata istio.port is ignored: expected a "
+                          "number from 1 to 65535");
+  else if (std::ranges::count(all, all.front().port, &endpoint::port)
+           != std::ssize(all))
+    problems.emplace_back("the port for Istio's callers can change, because "
+                          "the instances have different ports; set the service "
+                          "metadata istio.port");
+  return all.front().port;
+}
+
 } // namespace
 
+std::string service_entry_name(const service_key& service) {
+  auto out = full_host(service);
+  std::ranges::replace(out, '_', '-');
+  return out;
+}
+
 std::string encode_service_entry(const naming::service_view& service,
-                                 std::string_view domain_suffix) {
+                                 const mapping_settings& settings,
+                                 std::vector<std::string>& problems) {
   std::vector<std::string> reported_elsewhere;
   auto all = endpoints_of(service, reported_elsewhere);
-  std::erase_if(all, [](const endpoint& one) {
-    // A ServiceEntry has no priorities.
-    return !one.is_healthy || one.is_host_name || one.source->is_remote();
-  });
+  // A ServiceEntry has no priorities.
+  std::erase_if(all,
+                [](const endpoint& one) { return one.source->is_remote(); });
+  const bool uses_dns = std::ranges::all_of(all, &endpoint::is_host_name);
+  if (!uses_dns
+      && std::erase_if(all, std::mem_fn(&endpoint::is_host_name)) != 0)
+    problems.emplace_back("Istio gets only the instances with an IP address");
+  if (all.empty())
+    return {};
+  const auto number = istio_port_of(service, all, problems);
+  std::erase_if(all, [](const endpoint& one) { return !one.is_healthy; });
   if (all.empty())
     return {};
   const auto& first = *all.front().source->shown;
-  auto name = full_host(service.key);
-  std::ranges::replace(name, '_', '-');
-  std::string host(first.metadata.get("istio.hostname"));
-  if (!is_domain_name(host))
-    host = name + "." + std::string(domain_suffix);
-  if (!is_domain_name(host))
+  const auto name = service_entry_name(service.key);
+  const auto host = istio_host_of(service, first, settings, problems);
+  if (host.empty())
     return {};
 
   wire::ServiceEntry entry;
   entry.add_hosts(host);
   entry.set_location(mesh_internal);
-  entry.set_resolution(static_resolution);
+  entry.set_resolution(uses_dns ? dns_resolution : static_resolution);
   const auto protocol = istio_protocol_of(first);
   auto& port = *entry.add_ports();
-  port.set_number(first.port);
+  port.set_number(number);
   port.set_protocol(ascii::upper(protocol));
   port.set_name(protocol);
   for (const auto& one : all)

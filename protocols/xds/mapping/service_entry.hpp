@@ -1,16 +1,21 @@
 #pragma once
 
 #include <string>
-#include <string_view>
+#include <vector>
 
-#include "actors/core/naming/view.hpp"
+#include "protocols/xds/mapping/registry.hpp"
 
+/// Services as the resources that Istio reads from a config source. Pure, any
+/// thread.
 namespace muster::xds {
 
-/// A service as the resource that Istio reads from a config source. Empty if
-/// Istio would reject it: its name is not a host name, or it has no healthy
-/// instance with an IP address, and so no port. Pure, any thread.
+/// The full host with hyphens for underscores. Two services can have the same.
+std::string service_entry_name(const service_key& service);
+
+/// Empty if Istio would reject the service: its name is not a host name, or it
+/// has no healthy instance. Describes in `problems` what it had to ignore.
 std::string encode_service_entry(const naming::service_view& service,
-                                 std::string_view domain_suffix);
+                                 const mapping_settings& settings,
+                                 std::vector<std::string>& problems);
 
 } // namespace muster::xds

@@ -68,6 +68,8 @@ struct view_changes {
   std::vector<std::uint64_t> keys;
   /// The affected names that a wildcard includes, in either view.
   std::vector<std::string> listed;
+  /// One of those is a cluster that changes from EDS to DNS.
+  bool switches_to_dns = false;
 };
 
 /// Routes that work like the current ones, and also name the clusters that the

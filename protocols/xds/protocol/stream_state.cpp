@@ -45,6 +45,10 @@ result<void> stream_state::advance(steady_time now, const response_sink& send) {
       return done;
   if (!latest_)
     return {};
+  if (!clusters_requested_at_ && of(resource_type::cluster).is_active())
+    clusters_requested_at_ = now;
+  subscriptions_[std::to_underlying(resource_type::listener)]
+      .repeat_if_rejected(now - listener_retry_interval);
   while (take_step(now, send)) {
     settled_ = std::exchange(target_, latest_);
     begin_steps();
@@ -87,7 +91,17 @@ bool stream_state::take_step(steady_time now, const response_sink& send) {
   return may_switch_routes_ && !listeners.waiting_since()
          && !routes.waiting_since()
          && (settled_ != latest_ || target_ != latest_)
-         && !still_uses_old_clusters(now);
+         && !still_uses_old_clusters(now) && !would_stall_start(now);
+}
+
+/// Envoy never finishes starting, or crashes, if a cluster that it initializes
+/// changes from EDS to DNS. It asks for listeners once its clusters are ready.
+bool stream_state::would_stall_start(steady_time now) const {
+  return of(resource_type::cluster).is_wildcard()
+         && !of(resource_type::listener).is_active() && target_ != latest_
+         && now - clusters_requested_at_.value_or(now) < start_timeout
+         && latest_->changes_since(*target_, resource_type::cluster)
+                .switches_to_dns;
 }
 
 /// gRPC for Go routes calls by new routes before its balancer has their

@@ -30,6 +30,10 @@ public:
   /// How long step 3 waits for a client to unsubscribe. A long call, or a route
   /// to a service that was deleted, can keep it subscribed.
   static constexpr milliseconds unsubscribe_timeout{5'000};
+  /// How long a client that has not asked for listeners may still be starting.
+  static constexpr milliseconds start_timeout{20'000};
+  /// How often rejected listeners are sent again. Their port may be free now.
+  static constexpr milliseconds listener_retry_interval{5'000};
 
   /// `names` must outlive it. A larger difference than `response_bytes_max` is
   /// sent in several responses, if the mode and the type allow that.
@@ -61,6 +65,7 @@ private:
                              const response_sink& send);
   void begin_steps();
   bool still_uses_old_clusters(steady_time now);
+  bool would_stall_start(steady_time now) const;
 
   name_pool& names_;
   const std::size_t response_bytes_max_;
@@ -77,6 +82,7 @@ private:
   /// The clusters take several responses. Envoy asks for its listeners after
   /// the first one, and must wait for the others.
   bool are_clusters_partial_ = false;
+  std::optional<steady_time> clusters_requested_at_;
   /// When step 2 began to wait for the client to subscribe.
   std::optional<steady_time> previews_since_;
   /// When step 3 began to wait for the client to unsubscribe.

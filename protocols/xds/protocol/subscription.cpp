@@ -273,6 +273,12 @@ void subscription::end_previews() {
       force(name);
 }
 
+void subscription::repeat_if_rejected(steady_time before) {
+  if (is_wildcard_ && status_.is_rejected && !sent_at_
+      && status_.last_nack->at <= before)
+    force_all();
+}
+
 std::vector<resource> subscription::everything(const sync_input& in) const {
   std::vector<resource> out;
   std::vector<std::string_view> others = names_->names();

@@ -112,6 +112,8 @@ public:
   /// unacknowledged. They stand until `end_previews`.
   void send_previews(std::vector<resource> previews, const sync_input& in);
   void end_previews();
+  /// Sends a wildcard's resources again if the client rejected them by then.
+  void repeat_if_rejected(steady_time before);
 
   bool includes(std::string_view name) const noexcept;
   bool is_active() const noexcept { return names_ != nullptr; }

@@ -124,14 +124,15 @@ std::optional<retry_policy> retry_of(const rule_field& in) {
   return out;
 }
 
-header_edits edits_of(const rule_field& in) {
-  return read_header_edits(in["Set"], in["Add"], in["Remove"]);
-}
-
-void read_router(const rule_field& in, service_rule& to) {
+void read_router(const rule_field& in, service_rule& to,
+                 std::vector<std::string>& warnings) {
+  const auto edits_of = [&warnings](const rule_field& of) {
+    return read_header_edits(of["Set"], of["Add"], of["Remove"], warnings);
+  };
   for (const auto& one : in["Routes"].items()) {
     const auto how = one["Destination"];
-    to.routes.push_back({.match = match_of(one["Match"]["HTTP"]),
+    to.routes.push_back({.origin = one.path(),
+                         .match = match_of(one["Match"]["HTTP"]),
                          .targets = {target_of(how, to.service)},
                          .timeout = span_of(how["RequestTimeout"]),
                          .idle_timeout = span_of(how["IdleTimeout"]),
@@ -242,7 +243,7 @@ result<rule_document> read_consul_entry(std::string_view kind,
   service_rule made{.service = entries::service_named(name)};
   try {
     if (kind == "service-router") {
-      entries::read_router(root, made);
+      entries::read_router(root, made, out.warnings);
     } else if (kind == "service-splitter") {
       entries::read_splitter(root, made);
     } else if (kind == "service-resolver") {

@@ -32,6 +32,19 @@ std::string full_host(const service_key& service, bool with_dash = false);
 std::vector<service_key> parse_full_host(std::string_view host,
                                          std::string_view domain_suffix);
 
+/// The hosts that Kubernetes' and Consul's DNS have for a service of the
+/// default group. Kubernetes calls the public namespace `default`.
+std::vector<std::string> platform_hosts(const service_key& service);
+/// The service of such a host. `.cluster.local` is optional.
+std::optional<service_key> parse_platform_host(std::string_view host);
+/// The services of `space` that `NAME.NAMESPACE` or `NAME.GROUP` may mean.
+std::vector<service_key> parse_short_host(std::string_view host,
+                                          std::string_view space);
+/// Whether Muster's or Kubernetes' `name` means the namespace `space`.
+bool names_namespace(std::string_view name, std::string_view space);
+/// Removes a final `:PORT`.
+std::string_view without_port(std::string_view host) noexcept;
+
 /// A cluster name, or Istio's `outbound|PORT|SUBSET|HOST`, in its parts.
 struct cluster_reference {
   std::string_view service;

@@ -11,6 +11,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/frontend/filter/literals.hpp"
+#include "protocols/xds/rules/header_values.hpp"
 
 namespace muster::xds {
 
@@ -20,7 +21,7 @@ constexpr std::size_t rule_text_max = 4096;
 constexpr std::size_t token_size_max = 256;
 constexpr milliseconds rule_duration_max = std::chrono::days{365};
 /// Envoy's limit is 100, and its version of RE2 may count differently.
-constexpr int regex_program_max = 90;
+constexpr int regex_program_max = 96;
 
 constexpr std::string_view retry_conditions[] = {"5xx",
                                                  "gateway-error",
@@ -218,12 +219,20 @@ std::optional<text_match> read_one_match(
 }
 
 header_edits read_header_edits(const rule_field& set, const rule_field& add,
-                               const rule_field& remove) {
+                               const rule_field& remove,
+                               std::vector<std::string>& warnings) {
+  const auto read = [&warnings](const rule_field& in, label_map& to) {
+    for (const auto& [name, value] : in.members()) {
+      const auto& text = to[editable_header(value, name)] = value.text();
+      if (const auto unknown = unsupported_variable(text); !unknown.empty())
+        warnings.push_back(value.path() + ": the variable "
+                           + filter::quote(unknown)
+                           + " is not supported, and is sent as text");
+    }
+  };
   header_edits out;
-  for (const auto& [name, value] : set.members())
-    out.set[editable_header(value, name)] = value.text();
-  for (const auto& [name, value] : add.members())
-    out.add[editable_header(value, name)] = value.text();
+  read(set, out.set);
+  read(add, out.add);
   for (const auto& name : remove.items())
     out.remove.push_back(editable_header(name, name.text()));
   return out;

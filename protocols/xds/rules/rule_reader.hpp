@@ -38,6 +38,7 @@ public:
         path_(std::move(path)) {}
 
   explicit operator bool() const noexcept { return value_ != nullptr; }
+  const std::string& path() const noexcept { return path_; }
   [[noreturn]] void reject(std::string_view cause) const;
   const rule_field& required() const;
   /// Rejects any other member, because ignoring a part of a rule could send
@@ -76,7 +77,8 @@ std::optional<text_match> read_one_match(
     const rule_field& in,
     std::initializer_list<std::pair<std::string_view, text_match::kind>> names);
 header_edits read_header_edits(const rule_field& set, const rule_field& add,
-                               const rule_field& remove);
+                               const rule_field& remove,
+                               std::vector<std::string>& warnings);
 /// `condition` is one of Envoy's names or an HTTP status code.
 void add_retry_condition(const rule_field& at, std::string_view condition,
                          retry_policy& to);

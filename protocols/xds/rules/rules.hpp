@@ -33,19 +33,67 @@ struct hash_input {
   bool operator==(const hash_input&) const = default;
 };
 
+struct tcp_keepalive {
+  std::optional<std::uint32_t> probes, idle_s, interval_s;
+  bool operator==(const tcp_keepalive&) const = default;
+};
+
+struct http2_keepalive {
+  milliseconds interval{}, timeout{};
+  bool operator==(const http2_keepalive&) const = default;
+};
+
+/// A new instance gets a growing share of the requests for `window`.
+struct slow_start {
+  milliseconds window{};
+  std::optional<double> aggression = {}, min_percent = {};
+  bool operator==(const slow_start&) const = default;
+};
+
+using label_map = std::map<std::string, std::string>;
+
+/// Prefers instances by the client's locality. At most one member is not empty.
+/// With none, nearer instances are preferred.
+struct locality_policy {
+  /// Both are patterns such as `region/zone/*`. The first match counts.
+  struct distribution {
+    std::string from;
+    std::map<std::string, std::uint32_t> percents;
+    bool operator==(const distribution&) const = default;
+  };
+  bool is_enabled = true;
+  std::vector<distribution> distributions = {};
+  label_map next_region = {}; ///< by the client's region
+  /// `KEY` or `KEY=VALUE`, most important first.
+  std::vector<std::string> priority_labels = {};
+  bool operator==(const locality_policy&) const = default;
+};
+
 /// How a client treats the instances of a cluster. An absent value is
 /// inherited.
 struct traffic_policy {
   std::optional<balancing> balancer;
   std::vector<hash_input> hash_inputs;
   std::optional<std::uint32_t> min_ring_size;
-  std::optional<bool> uses_http2;
-  std::optional<milliseconds> connect_timeout;
+  std::optional<slow_start> warmup;
+  std::optional<locality_policy> by_locality;
+
+  std::optional<bool> uses_http2, uses_client_protocol;
+  std::optional<milliseconds> connect_timeout, idle_timeout,
+      max_connection_duration;
+  std::optional<std::uint32_t> max_requests_per_connection,
+      max_concurrent_streams;
+  std::optional<tcp_keepalive> tcp_probes;
+  std::optional<http2_keepalive> http2_pings;
 
   std::optional<std::uint32_t> max_connections, max_pending_requests,
       max_requests, max_retries;
 
-  std::optional<std::uint32_t> consecutive_errors, max_ejection_percent;
+  /// A count of 0 turns that kind of ejection off.
+  std::optional<std::uint32_t> consecutive_errors, consecutive_gateway_errors,
+      consecutive_local_errors;
+  std::optional<bool> splits_local_errors;
+  std::optional<std::uint32_t> max_ejection_percent, min_health_percent;
   std::optional<milliseconds> ejection_interval, base_ejection_time;
 
   bool operator==(const traffic_policy&) const = default;
@@ -56,7 +104,7 @@ traffic_policy overlaid(traffic_policy base, const traffic_policy& more);
 
 /// Some instances of a service, which become a cluster of their own.
 struct subset {
-  std::map<std::string, std::string> labels = {};
+  label_map labels = {};
   std::string filter = {}; ///< in Consul's filter language
   bool is_only_passing = false;
   traffic_policy policy = {};
@@ -83,6 +131,13 @@ struct route_match {
   text_match path{text_match::kind::prefix, ""};
   bool ignores_case = false;
   std::vector<named_match> headers = {}, parameters = {};
+  /// These select the clients that get the route.
+  label_map source_labels = {};
+  std::string source_namespace = {};
+
+  bool depends_on_client() const {
+    return !source_labels.empty() || !source_namespace.empty();
+  }
   bool operator==(const route_match&) const = default;
 };
 
@@ -97,6 +152,10 @@ struct retry_policy {
   std::optional<milliseconds> per_try_timeout = {};
   std::string conditions = {}; ///< Envoy's, separated by commas
   std::vector<std::uint32_t> status_codes = {};
+  std::optional<milliseconds> backoff = {};
+  /// If absent, only consistent hashing repeats a request at the same instance.
+  std::optional<bool> avoids_previous_hosts = {};
+  bool tries_lower_priorities = false;
   bool operator==(const retry_policy&) const = default;
 };
 
@@ -108,12 +167,37 @@ struct target {
   bool operator==(const target&) const = default;
 };
 
+/// Delays and failures for tests. The shares are from 0 to 1.
+struct fault_injection {
+  std::optional<milliseconds> delay = {};
+  double delay_share = 0;
+  std::optional<std::uint32_t> http_status = {}, grpc_status = {};
+  double abort_share = 0;
+  bool operator==(const fault_injection&) const = default;
+};
+
+/// A response that the proxy sends itself.
+struct local_response {
+  std::uint32_t status = 0;
+  std::string body = {};
+  /// A redirect replaces those parts of the URL that are not empty.
+  bool is_redirect = false;
+  std::string scheme = {}, host = {}, path = {};
+  std::uint32_t port = 0;
+  bool operator==(const local_response&) const = default;
+};
+
 struct route {
+  std::string origin = {}; ///< its place in the rule, such as `spec.http[1]`
   route_match match = {};
-  std::vector<target> targets = {}; ///< their shares add up to 1
+  /// Their shares add up to 1. There are none if `response` is set.
+  std::vector<target> targets = {};
+  std::optional<local_response> response = {};
+  std::vector<target> mirrors = {}; ///< each gets copies of its share
+  std::optional<fault_injection> fault = {};
   std::optional<milliseconds> timeout = {}, idle_timeout = {};
   std::optional<retry_policy> retry = {};
-  std::string prefix_rewrite = {};
+  std::string prefix_rewrite = {}, host_rewrite = {};
   header_edits request_headers = {}, response_headers = {};
   /// Set by `rule_set`, from the policies of the targets.
   std::vector<hash_input> hash_inputs = {};
@@ -139,6 +223,10 @@ struct rule_document {
   std::vector<service_rule> rules;
   /// What the document says but has no effect.
   std::vector<std::string> warnings;
+  /// What its author should know, but need not correct.
+  std::vector<std::string> notes;
+  /// Its names are host names, which can have several readings.
+  bool names_hosts = false;
 };
 
 /// The result of all rules for one service.
@@ -147,6 +235,9 @@ struct service_routing {
   std::vector<route> routes;
   traffic_policy policy;
   subset_map subsets;
+  std::string source = {}; ///< of the routes
+  /// A route leads here, so the clusters must exist even without the service.
+  bool is_target = false;
   bool operator==(const service_routing&) const = default;
 };
 
@@ -154,6 +245,8 @@ struct service_routing {
 struct problem {
   std::string source;
   std::string message;
+  /// A whole document, or all routes of a service, are not in force.
+  bool is_error = false;
   auto operator<=>(const problem&) const = default;
 };
 

@@ -35,6 +35,7 @@ constexpr std::array<type_names, resource_type_count> known_types{{
 constexpr std::size_t node_bytes_max = std::size_t{512} << 10U;
 constexpr std::size_t client_text_max = 256;
 constexpr std::size_t scope_services_max = 1'000;
+constexpr std::size_t scope_labels_max = 256;
 constexpr std::size_t recognized_names_min = 64;
 /// A smaller body is cheaper to copy than to share.
 constexpr std::size_t shared_body_min = 4096;
@@ -123,6 +124,22 @@ result<void> read_services(const wire::Struct::Value& from, client_scope& to) {
       to.services.insert(canonical_name(
           parse_name(name.substr(0, 4 * client_text_max),
                      to.space.empty() ? public_namespace : to.space)));
+  return {};
+}
+
+/// A mapping, as Istio's proxies send it, or `KEY=VALUE,KEY=VALUE`.
+result<void> read_labels(const wire::Struct::Value& from, client_scope& to) {
+  for (const auto& field : from.struct_value().fields())
+    to.labels[client_text(field.key())] =
+        client_text(field.value().string_value());
+  for (std::string_view rest = from.string_value(); !rest.empty();) {
+    auto value = take_until(rest, ',');
+    const auto key = common::trim(take_until(value, '='));
+    to.labels[client_text(key)] = client_text(common::trim(value));
+  }
+  if (to.labels.size() > scope_labels_max)
+    return fail(errc::invalid_argument,
+                "the node metadata LABELS has more than 256 entries");
   return {};
 }
 
@@ -279,7 +296,12 @@ result<client_info> parse_node(std::string_view bytes) {
   out.scope.source_cluster = text("XDS_CLUSTER");
   if (auto address = text("LISTENER_ADDRESS"); !address.empty())
     out.scope.listener_address = std::move(address);
+  out.scope.place = {client_text(node.locality().region()),
+                     client_text(node.locality().zone()),
+                     client_text(node.locality().sub_zone())};
   auto done = read_services(metadata("CLUSTERS"), out.scope);
+  if (done)
+    done = read_labels(metadata("LABELS"), out.scope);
   if (const auto& port = metadata("LISTENER_PORT");
       done && port.ByteSizeLong() != 0)
     done = read_listener_port(port, out.scope);

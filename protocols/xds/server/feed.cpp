@@ -16,6 +16,7 @@
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/frontend/filter/literals.hpp"
+#include "protocols/xds/mapping/service_entry.hpp"
 #include "protocols/xds/rules/consul_rules.hpp"
 #include "protocols/xds/rules/istio_rules.hpp"
 #include "protocols/xds/rules/names.hpp"
@@ -31,15 +32,24 @@ constexpr milliseconds encoding_slice{2};
 constexpr milliseconds pause_max{500};
 /// An estimate, to decide whether a service is encoded by a worker.
 constexpr std::size_t bytes_per_instance = 512;
+constexpr std::size_t replayed_configs_max = 16;
 
 api::job_spec feed_job(std::string name) {
   return {.name = std::move(name), .state = api::runs_while::open};
 }
 
-std::string config_source_name(std::string_view space,
-                               std::string_view data_id) {
-  return "config " + std::string(space) + "/" + std::string(rule_group) + "/"
-         + std::string(data_id);
+bool exists(const api::node& node, const service_key& key) {
+  const auto slot = node.services().find(key.view());
+  const auto view = slot ? slot->view() : nullptr;
+  return view && view->kind_fixed;
+}
+
+/// When the service was first published, or else when it will be.
+std::uint64_t since_in(const registry_snapshot& of, const service_key& key) {
+  const auto found = of.services.find(canonical_name(key));
+  return found != of.services.end() && found->second->has_hosts()
+             ? found->second->since
+             : of.serial;
 }
 
 } // namespace
@@ -88,10 +98,10 @@ private:
 
 feed::feed(frontend::job_context context, api::row_watches& watches,
            std::shared_ptr<hub> to, mapping_settings settings,
-           milliseconds pause)
+           consul_entries entries, milliseconds pause)
     : context_(context), thread_(context.pool.next()),
       watchers_(std::make_shared<frontend::watch_group>(watches)),
-      hub_(std::move(to)), pause_(pause),
+      hub_(std::move(to)), consul_entries_(entries), pause_(pause),
       rules_job_(context, feed_job("xds-rules")),
       resources_job_(context, feed_job("xds-resources")) {
   next_.settings =
@@ -102,6 +112,10 @@ feed::~feed() = default;
 
 void feed::start() {
   const auto self = shared_from_this();
+  hub_->wake_feed = [weak = weak_from_this()] {
+    if (const auto alive = weak.lock())
+      alive->resources_job_.wake();
+  };
   rules_job_.start(
       [self](frontend::job_round& round) { return self->load_rules(round); },
       thread_);
@@ -147,13 +161,22 @@ awaitable<bool> feed::load_rules(frontend::job_round& round) {
     auto read = co_await read_rule_configs(context_.node, space,
                                            namespace_named(space).revisions,
                                            next_.settings->domain_suffix);
+    result<void> done;
     if (read) {
       apply(space, std::move(*read));
-      continue;
+      done = co_await replay_history(space);
+      auto& state = namespace_named(space);
+      state.has_configs = state.has_configs || done;
+      unresolved_namespaces_.insert(space);
+      resources_job_.wake();
+    } else {
+      done = std::unexpected(std::move(read.error()));
     }
+    if (done)
+      continue;
     spdlog::warn("cannot read the routing rules of namespace {}, and will "
                  "retry: {}",
-                 filter::quote(space), read.error().message);
+                 filter::quote(space), done.error().message);
     unread_namespaces_.insert(space);
     has_all = false;
   }
@@ -174,9 +197,62 @@ void feed::apply(const std::string& space, rule_configs read) {
     state.rules.put(source, std::move(one.read));
   }
   state.revisions = std::move(read.revisions);
-  state.has_configs = true;
-  unresolved_namespaces_.insert(space);
-  resources_job_.wake();
+  const auto whole_group = config_source_name(space, "*");
+  state.rules.erase(whole_group);
+  if (read.are_too_many)
+    state.rules.put(whole_group,
+                    fail(errc::resource_exhausted,
+                         "the group has too many configs to be read"));
+}
+
+/// The function can be called on any thread.
+service_ages feed::ages() const {
+  return [&node = context_.node, known = next_](const service_key& key) {
+    return exists(node, key) ? std::optional(since_in(known, key))
+                             : std::nullopt;
+  };
+}
+
+/// A node that has restarted, or has skipped a version, does not know the last
+/// valid routes. The history gives every node the same ones.
+awaitable<result<void>> feed::replay_history(std::string space) {
+  auto& state = namespace_named(space);
+  const auto rules = state.rules;
+  const auto known = ages();
+  const auto sources = rules.sources_of_broken_routes(known);
+  std::vector<std::string> data_ids;
+  for (const auto& [data_id, revision] : state.revisions)
+    if (data_ids.size() < replayed_configs_max
+        && sources.contains(config_source_name(space, data_id)))
+      data_ids.push_back(data_id);
+  if (data_ids.empty())
+    co_return result<void>{};
+  auto versions = co_await read_rule_histories(context_.node, space, data_ids,
+                                               next_.settings->domain_suffix);
+  if (!versions)
+    co_return std::unexpected(std::move(versions.error()));
+  routing_map replayed;
+  std::function<void()> work = [&] {
+    replayed = rules.replay(sources, std::move(*versions), known);
+  };
+  const auto ran = co_await common::offload(std::move(work));
+  state.rules.set_replayed(std::move(replayed));
+  co_return ran;
+}
+
+result<rule_document> feed::read_entry(std::string_view kind,
+                                       const catalog::document& one) const {
+  if (consul_entries_ == consul_entries::apply)
+    return read_consul_entry(kind, one.own_name(), one.record.body());
+  rule_document out;
+  if (consul_entries_ == consul_entries::separate)
+    out.notes.emplace_back(
+        "the entry has no effect, because consul.share-services is false");
+  else
+    out.warnings.emplace_back(
+        "the entry has no effect, because anybody could have written it; set "
+        "consul.acl.enabled=true and consul.acl.default-policy=deny");
+  return out;
 }
 
 void feed::follow_catalog() {
@@ -195,8 +271,7 @@ void feed::follow_catalog() {
       const auto source =
           "consul " + std::string(kind) + "/" + std::string(one.own_name());
       if (is != nullptr)
-        rules.put(source,
-                  read_consul_entry(kind, one.own_name(), one.record.body()));
+        rules.put(source, read_entry(kind, one));
       else
         rules.erase(source);
       unresolved_namespaces_.insert(home);
@@ -211,13 +286,34 @@ void feed::follow_catalog() {
       changed_services_.insert(key);
 }
 
+/// What a rule's host means, and whether it is reported, depends on the
+/// services.
+void feed::note_changed_destinations() {
+  for (const auto& key : changed_services_)
+    if (const auto space = namespaces_.find(key.space);
+        space != namespaces_.end())
+      if (const auto existed = space->second.rules.existed(key);
+          existed && *existed != exists(context_.node, key))
+        unresolved_namespaces_.insert(key.space);
+}
+
 /// Only the publishing job does this, so that all services of a snapshot are
 /// encoded with the same rules.
 void feed::resolve_rules() {
+  const auto known = ages();
   for (const auto& space : std::exchange(unresolved_namespaces_, {})) {
     auto& state = namespaces_.at(space);
-    for (auto& key : state.rules.resolve())
+    const std::set before(state.rules.problems().begin(),
+                          state.rules.problems().end());
+    next_.rule_problem_count -= state.rules.problems().size();
+    for (auto& key : state.rules.resolve(known))
       changed_services_.insert(std::move(key));
+    next_.rule_problem_count += state.rules.problems().size();
+    for (const auto& one : state.rules.problems())
+      if (!before.contains(one))
+        spdlog::warn("xDS rule {}: {}", filter::quote(one.source), one.message);
+    next_.rules.insert_or_assign(space,
+                                 std::make_shared<const rule_set>(state.rules));
     if (!state.is_loaded && state.has_configs) {
       state.is_loaded = true;
       --unloaded_count_;
@@ -225,16 +321,6 @@ void feed::resolve_rules() {
       state.waiting.clear();
     }
   }
-  std::vector<problem> all;
-  for (const auto& [space, state] : namespaces_)
-    all.insert(all.end(), state.rules.problems().begin(),
-               state.rules.problems().end());
-  std::ranges::sort(all);
-  for (const auto& one : all)
-    if (!std::ranges::binary_search(*next_.rule_problems, one))
-      spdlog::warn("xDS rule {}: {}", filter::quote(one.source), one.message);
-  next_.rule_problems =
-      std::make_shared<const std::vector<problem>>(std::move(all));
   is_next_new_ = true;
 }
 
@@ -271,16 +357,22 @@ awaitable<bool> feed::encode(service_key key) {
   }
   const auto routing = space.rules.routing_of(key);
   const auto slot = context_.node.services().find(key.view());
-  service_input input{key, slot ? slot->view() : nullptr, routing.get()};
+  service_input input{key, slot ? slot->view() : nullptr, routing,
+                      since_in(next_, key)};
   checked_.erase(key);
   if (routing && std::ranges::any_of(routing->subsets, [](const auto& each) {
         return each.second.is_only_passing;
       }))
     input.warned = warned_instances(key);
 
-  service_ptr made;
+  std::shared_ptr<service_resources> made;
   std::vector<std::string> problems;
-  std::function<void()> work = [&] { made = encode_service(input, problems); };
+  std::function<void()> work = [&, settings = next_.settings,
+                                serves_istio = serves_istio_] {
+    made = encode_service(input, problems);
+    if (serves_istio && made && made->view)
+      encode_service_entry(*made->view, *settings, problems);
+  };
   const auto bytes =
       (input.view ? input.view->hosts.size() + input.view->remote.size() : 0)
       * (1 + (routing ? routing->subsets.size() : 0)) * bytes_per_instance;
@@ -288,10 +380,38 @@ awaitable<bool> feed::encode(service_key key) {
           co_await common::offload_if_large(bytes, std::move(work));
       !ran)
     co_return false;
+  store(key, std::move(made), std::move(problems));
+  co_return true;
+}
 
+void feed::store(const service_key& key,
+                 std::shared_ptr<service_resources> made,
+                 std::vector<std::string> problems) {
   const auto name = canonical_name(key);
+  const auto found = next_.services.find(name);
+  const service_ptr old =
+      found != next_.services.end() ? found->second : nullptr;
   // A subscription to a service that does not exist also creates a view.
-  is_next_new_ = is_next_new_ || made || next_.services.contains(name);
+  if (!made && !old)
+    return;
+  is_next_new_ = true;
+  const bool had_hosts = old && old->has_hosts();
+  const bool has_hosts = made && made->has_hosts();
+  if (has_hosts && !had_hosts)
+    namesakes_.add(*made);
+  else if (had_hosts && !has_hosts)
+    namesakes_.remove(*old);
+  std::vector<const service_resources*> others;
+  for (const auto& one : namesakes_.namesakes_of(made ? *made : *old))
+    others.push_back(next_.services.find(one)->second.get());
+  if (has_hosts && !others.empty())
+    settle_clashes(*made, others, *next_.settings, serves_istio_, problems);
+  if (has_hosts != had_hosts || (has_hosts && !made->view != !old->view))
+    for (const auto* one : others) {
+      changed_services_.insert(one->key);
+      resources_job_.wake();
+    }
+
   if (made)
     next_.services.insert_or_assign(name, std::move(made));
   else
@@ -300,7 +420,6 @@ awaitable<bool> feed::encode(service_key key) {
     next_.service_problems.erase(name);
   else
     next_.service_problems.insert_or_assign(name, std::move(problems));
-  co_return true;
 }
 
 awaitable<bool> feed::publish(frontend::job_round& round) {
@@ -311,10 +430,13 @@ awaitable<bool> feed::publish(frontend::job_round& round) {
     round.wake_after(paused_until_ - began);
     co_return true;
   }
+  if (!serves_istio_ && hub_->serves_istio)
+    serves_istio_ = may_all_have_changed_ = true;
   if (std::exchange(may_all_have_changed_, false))
     mark_all_services();
   if (std::exchange(has_catalog_changed_, false))
     follow_catalog();
+  note_changed_destinations();
   if (!unresolved_namespaces_.empty())
     resolve_rules();
 

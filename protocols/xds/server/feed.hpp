@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <set>
@@ -8,15 +9,24 @@
 #include "actors/api/catalog.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
+#include "protocols/xds/mapping/hosts.hpp"
 #include "protocols/xds/rules/rule_set.hpp"
 #include "protocols/xds/server/hub.hpp"
 #include "protocols/xds/server/rule_configs.hpp"
 
 namespace muster::catalog {
+struct document;
 struct service;
 } // namespace muster::catalog
 
 namespace muster::xds {
+
+/// Whether Consul's config entries are rules.
+enum class consul_entries : std::uint8_t {
+  apply,
+  separate, ///< Consul has a registry of its own
+  untrusted ///< anybody can write them, but services need a login
+};
 
 /// Follows the node's services and routing rules, encodes what has changed, and
 /// publishes snapshots to the hub.
@@ -28,7 +38,8 @@ class feed : public std::enable_shared_from_this<feed> {
 public:
   /// `pause` is the least time between two snapshots.
   feed(frontend::job_context context, api::row_watches& watches,
-       std::shared_ptr<hub> to, mapping_settings settings, milliseconds pause);
+       std::shared_ptr<hub> to, mapping_settings settings,
+       consul_entries entries, milliseconds pause);
   feed(const feed&) = delete;
   feed& operator=(const feed&) = delete;
   ~feed();
@@ -50,19 +61,27 @@ private:
   void listen();
   boost::asio::awaitable<bool> load_rules(frontend::job_round& round);
   void apply(const std::string& space, rule_configs read);
+  boost::asio::awaitable<result<void>> replay_history(std::string space);
+  service_ages ages() const;
   namespace_state& namespace_named(const std::string& space);
 
   boost::asio::awaitable<bool> publish(frontend::job_round& round);
   void mark_all_services();
   void follow_catalog();
+  result<rule_document> read_entry(std::string_view kind,
+                                   const catalog::document& one) const;
+  void note_changed_destinations();
   void resolve_rules();
   std::set<std::string> warned_instances(const service_key& key);
   boost::asio::awaitable<bool> encode(service_key key);
+  void store(const service_key& key, std::shared_ptr<service_resources> made,
+             std::vector<std::string> problems);
 
   const frontend::job_context context_;
   const std::size_t thread_;
   const std::shared_ptr<frontend::watch_group> watchers_;
   const std::shared_ptr<hub> hub_;
+  const consul_entries consul_entries_;
   const milliseconds pause_;
   frontend::job rules_job_, resources_job_;
   std::unique_ptr<change_listener> listener_;
@@ -78,6 +97,10 @@ private:
   api::catalog_ptr catalog_;
   /// The services with a subset that depends on checks, as last encoded.
   std::map<service_key, std::shared_ptr<const catalog::service>> checked_;
+
+  namesake_index namesakes_;
+  /// What Istio would miss is reported only once it has connected.
+  bool serves_istio_ = false;
 
   registry_snapshot next_;
   bool is_next_new_ = true;

@@ -80,11 +80,15 @@ public:
 
   const stream_settings settings;
 
+  /// Whether a client has ever asked for Istio's resources.
+  std::atomic<bool> serves_istio{false};
+  std::function<void()> wake_feed; ///< set before the first stream opens
+
   // For the metrics.
   using counter = std::atomic<std::uint64_t>;
   std::atomic<std::size_t> streams{0};
   std::array<counter, resource_type_count> responses{}, nacks{};
-  counter streams_over_limit{0}, ack_timeouts{0};
+  counter streams_over_limit{0}, ack_timeouts{0}, streams_without_majority{0};
 
 private:
   common::io_pool& pool_;

@@ -6,7 +6,9 @@
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/frontend/store/store.hpp"
+#include "protocols/xds/mapping/registry.hpp"
 #include "protocols/xds/rules/istio_rules.hpp"
+#include "protocols/xds/rules/rule_size.hpp"
 
 namespace muster::xds {
 
@@ -45,12 +47,48 @@ struct config_reader {
     });
   }
 
-  /// An update's row has the content before it, and an insertion's the new one.
-  awaitable<result<void>> find_last_valid(changed_config& of) const {
+  /// The newest row is first. An update's row has the content before it, and an
+  /// insertion's the new one.
+  awaitable<result<api::answer>>
+  read_history(const std::string& data_id) const {
     pb::Query query;
-    set_name(of.data_id, *query.mutable_history()->mutable_config());
+    set_name(data_id, *query.mutable_history()->mutable_config());
     query.mutable_history()->set_limit(history_rows_max);
-    const auto found = co_await partition.read_local(std::move(query));
+    return partition.read_local(std::move(query));
+  }
+
+  /// Adds the size of the documents to `size`.
+  awaitable<result<void>> add_versions(const std::string& data_id,
+                                       std::vector<past_version>& to,
+                                       std::size_t& size) const {
+    const auto found = co_await read_history(data_id);
+    if (!found)
+      co_return std::unexpected(found.error());
+    // Each row says when the version before it in this loop was published.
+    to.push_back({0, config_source_name(space, data_id), nullptr});
+    bool is_dated = false;
+    for (const auto& row : found->what->history().rows()) {
+      if (row.publish_type() == "gray")
+        continue;
+      if (!std::exchange(is_dated, true))
+        to.back().order = row.nid();
+      if (row.op() != "U" || size > namespace_size_max)
+        break;
+      result<rule_document> read;
+      if (auto ran = co_await parse(row.content(), read); !ran)
+        co_return ran;
+      if (!read)
+        continue;
+      size += size_of(*read);
+      to.push_back({0, to.back().source,
+                    std::make_shared<const rule_document>(std::move(*read))});
+      is_dated = false;
+    }
+    co_return result<void>{};
+  }
+
+  awaitable<result<void>> find_last_valid(changed_config& of) const {
+    const auto found = co_await read_history(of.data_id);
     if (!found)
       co_return std::unexpected(found.error());
     for (const auto& row : found->what->history().rows()) {
@@ -87,13 +125,28 @@ struct config_reader {
       to.revisions.erase(data_id);
       co_return result<void>{};
     }
-    if (!made.read)
+    // The rule set would refuse more anyway, so it is not kept until then.
+    if (to.size > 2 * namespace_size_max)
+      made.read =
+          fail(errc::resource_exhausted, std::string(namespace_size_message));
+    else if (!made.read)
       if (auto done = co_await find_last_valid(made); !done)
         co_return done;
+    to.size += made.read         ? size_of(*made.read)
+               : made.last_valid ? size_of(*made.last_valid)
+                                 : 0;
     to.changed.push_back(std::move(made));
     co_return result<void>{};
   }
 };
+
+config_reader reader_for(api::node& node, std::string space,
+                         std::string domain_suffix) {
+  const auto partition =
+      model::config_partition(space, rule_group, node.facts().partitions);
+  return {frontend::store(node, {}, partition), std::move(space),
+          std::move(domain_suffix)};
+}
 
 } // namespace
 
@@ -101,17 +154,17 @@ awaitable<result<rule_configs>> read_rule_configs(api::node& node,
                                                   std::string space,
                                                   config_revisions known,
                                                   std::string domain_suffix) {
-  const auto partition =
-      model::config_partition(space, rule_group, node.facts().partitions);
-  const config_reader reader{frontend::store(node, {}, partition),
-                             std::move(space), std::move(domain_suffix)};
+  const auto reader =
+      reader_for(node, std::move(space), std::move(domain_suffix));
   const std::string all;
   const auto listed = co_await reader.read_values(all);
   if (!listed)
     co_return std::unexpected(listed.error());
-  if (listed->what->config_values().is_too_much())
-    co_return fail(errc::resource_exhausted, "too many configs in the group");
   rule_configs out;
+  // An error would keep a starting node from serving any namespace.
+  out.are_too_many = listed->what->config_values().is_too_much();
+  if (out.are_too_many)
+    out.revisions = known;
   for (const auto& row : listed->what->config_values().rows()) {
     out.revisions[row.data_id()] = row.revision();
     if (known[row.data_id()] == row.revision())
@@ -119,6 +172,20 @@ awaitable<result<rule_configs>> read_rule_configs(api::node& node,
     if (auto done = co_await reader.read_one(row.data_id(), out); !done)
       co_return std::unexpected(std::move(done.error()));
   }
+  co_return out;
+}
+
+awaitable<result<std::vector<past_version>>>
+read_rule_histories(api::node& node, std::string space,
+                    std::vector<std::string> data_ids,
+                    std::string domain_suffix) {
+  const auto reader =
+      reader_for(node, std::move(space), std::move(domain_suffix));
+  std::vector<past_version> out;
+  std::size_t size = 0;
+  for (const auto& data_id : data_ids)
+    if (auto done = co_await reader.add_versions(data_id, out, size); !done)
+      co_return std::unexpected(std::move(done.error()));
   co_return out;
 }
 

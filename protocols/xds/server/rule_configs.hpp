@@ -9,7 +9,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/xds/rules/rules.hpp"
+#include "protocols/xds/rules/rule_set.hpp"
 
 namespace muster::api {
 class node;
@@ -34,6 +34,9 @@ struct changed_config {
 struct rule_configs {
   config_revisions revisions;
   std::vector<changed_config> changed;
+  std::size_t size = 0; ///< of the documents
+  /// The configs cannot even be listed, so none counts as changed.
+  bool are_too_many = false;
 };
 
 /// Reads the rule configs of a namespace that differ from `known`. It needs no
@@ -41,5 +44,12 @@ struct rule_configs {
 boost::asio::awaitable<result<rule_configs>>
 read_rule_configs(api::node& node, std::string space, config_revisions known,
                   std::string domain_suffix);
+
+/// The recent valid versions of these configs, as many as fit into the size
+/// limit of a namespace.
+boost::asio::awaitable<result<std::vector<past_version>>>
+read_rule_histories(api::node& node, std::string space,
+                    std::vector<std::string> data_ids,
+                    std::string domain_suffix);
 
 } // namespace muster::xds

@@ -1,11 +1,13 @@
 #include "protocols/xds/server/session.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <spdlog/spdlog.h>
 
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/frontend/filter/literals.hpp"
+#include "protocols/frontend/pipeline/readiness.hpp"
 
 namespace muster::xds {
 
@@ -17,6 +19,11 @@ constexpr std::size_t unsent_responses_max = 64;
 constexpr std::size_t type_url_bytes_max = 256;
 /// A client should then try another node.
 constexpr milliseconds first_snapshot_timeout{5'000};
+constexpr std::size_t other_types_max = 64;
+/// How long a proxy can stay on a node without a majority. If no node has one,
+/// proxies keep moving, so they do that less often as the outage goes on.
+constexpr milliseconds stay_min{15'000};
+constexpr milliseconds stay_max{60'000};
 constexpr std::string_view default_source_cluster = "muster";
 
 void write_subscription(const subscription& one, wall_time opened_wall,
@@ -113,11 +120,14 @@ result<void> session::handle(std::string_view message) {
       || (only_ && type != only_))
     return fail(errc::invalid_argument,
                 "the type_url is missing, or not one of this service");
-  if (type == resource_type::service_entry && service_entry_url_.empty())
+  if (type == resource_type::service_entry && service_entry_url_.empty()) {
     service_entry_url_ = url;
+    if (!hub_.serves_istio.exchange(true))
+      hub_.wake_feed();
+  }
   if (!type
       || (type == resource_type::service_entry && url != service_entry_url_))
-    return answer_other_type(*parsed);
+    return respond_to_other_type(*parsed);
   parsed->fields.type = *type;
   const auto kind =
       state_.on_request(parsed->fields, call_->node().time().steady());
@@ -134,8 +144,12 @@ result<void> session::handle(std::string_view message) {
 }
 
 /// Istio starts only after a response for each of its types, except this one.
-result<void> session::answer_other_type(const discovery_request& from) {
-  if (!from.fields.nonce.empty() || from.type_url.ends_with("/MeshConfig"))
+/// Its first requests have a nonce too, so that does not mark an ACK.
+result<void> session::respond_to_other_type(const discovery_request& from) {
+  const bool is_first = other_types_.size() < other_types_max
+                        && other_types_.emplace(from.type_url).second;
+  if ((!is_first && !from.fields.nonce.empty())
+      || from.type_url.ends_with("/MeshConfig"))
     return {};
   if (unsent_.size() >= unsent_responses_max && !flush())
     return fail(errc::unavailable, "the client does not read its responses");
@@ -152,6 +166,15 @@ void session::report_nack(resource_type type, reply_kind kind) const {
                  filter::quote(state_.of(type).status().last_nack->message));
 }
 
+/// A gRPC client would only open another stream on the same connection.
+bool session::should_move(steady_time now) const {
+  if (client().scope.kind == client_kind::grpc || now - opened_at_ < stay_min)
+    return false;
+  const auto outage = api::leaderless_for(call_->node(), partition_id{0});
+  return outage >= pipeline::usual_election_time
+         && now - opened_at_ >= std::min(outage / 2, stay_max);
+}
+
 result<void> session::check(steady_time now) {
   if (hub_.is_stopped())
     return fail(errc::unavailable,
@@ -159,6 +182,11 @@ result<void> session::check(steady_time now) {
   if (!loop_.snapshot() && now - opened_at_ > first_snapshot_timeout)
     return fail(errc::unavailable, "this node has not loaded its services and "
                                    "rules yet; connect to another node");
+  if (should_move(now)) {
+    ++hub_.streams_without_majority;
+    return fail(errc::unavailable, "this node has no contact with a majority; "
+                                   "connect to another node");
+  }
   // A client that is stuck would keep old snapshots in memory.
   if (const auto since = state_.waiting_since();
       since && now - *since > hub_.settings.ack_timeout) {

@@ -3,6 +3,7 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -50,9 +51,10 @@ public:
 
 private:
   result<void> handle(std::string_view message);
-  result<void> answer_other_type(const discovery_request& from);
+  result<void> respond_to_other_type(const discovery_request& from);
   void report_nack(resource_type type, reply_kind kind) const;
   result<void> check(steady_time now);
+  bool should_move(steady_time now) const;
   void follow_snapshot();
   bool flush();
   void close(error status);
@@ -71,6 +73,8 @@ private:
   stream_state state_;
   encoded_names endpoint_names_;  ///< those that `state_` has for EDS
   std::string service_entry_url_; ///< as the client spells it
+  /// The types without resources for which the client has had a response.
+  std::set<std::string, std::less<>> other_types_;
   /// What the transport had no room for. Nothing more is computed meanwhile.
   std::list<rpc::message> unsent_;
 };

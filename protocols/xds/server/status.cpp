@@ -7,12 +7,14 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/utf8.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/questions.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/common/metric_list.hpp"
 #include "protocols/common/text/json_out.hpp"
+#include "protocols/xds/server/rule_routes.hpp"
 #include "protocols/xds/server/session.hpp"
 
 namespace muster::xds {
@@ -56,7 +58,17 @@ client_list clients_of(const event_loop& loop, std::string_view id_part) {
   return out;
 }
 
-awaitable<std::string> describe_node(api::node& node, const hub& streams,
+/// A standalone node that listens on every address advertises none, so it is
+/// named as the caller has reached it.
+std::string address_of(const api::node& node, std::string_view host_header) {
+  const auto& facts = node.facts();
+  const auto& ip = facts.advertised_ip;
+  if ((ip == "0.0.0.0" || ip == "::") && !host_header.empty())
+    return to_utf8(host_header.substr(0, 256));
+  return cluster::address_text(ip, facts.http_port);
+}
+
+awaitable<std::string> describe_node(std::string address, const hub& streams,
                                      std::string id_part) {
   client_list all;
   for (std::size_t i = 0; i < streams.loop_count(); ++i) {
@@ -71,14 +83,10 @@ awaitable<std::string> describe_node(api::node& node, const hub& streams,
   }
   std::ranges::sort(all.rows);
   all.rows.resize(std::min(all.rows.size(), clients_max));
-  const auto& facts = node.facts();
-  const bool is_ipv6 = facts.advertised_ip.contains(':');
   std::string json;
   json_out to(json);
   to.object()
-      .member("address",
-              (is_ipv6 ? "[" + facts.advertised_ip + "]" : facts.advertised_ip)
-                  + ":" + std::to_string(facts.http_port))
+      .member("address", address)
       .member("clientCount", all.matches)
       .key("clients")
       .array();
@@ -95,12 +103,17 @@ void write_problems(const registry_snapshot& of, json_out& to) {
       to.object().member("source", source).member("message", message).end();
   };
   to.key("problems").array();
-  for (const auto& [source, message] : *of.rule_problems)
-    add(source, message);
+  for (const auto& [space, rules] : of.rules)
+    for (const auto& one : rules->problems())
+      add(one.source, one.message);
   for (const auto& [service, messages] : of.service_problems)
     for (const auto& message : messages)
       add("service " + service, message);
-  to.end().member("problemCount", count);
+  to.end().member("problemCount", std::exchange(count, 0)).key("notes").array();
+  for (const auto& [space, rules] : of.rules)
+    for (const auto& one : rules->notes())
+      add(one.source, one.message);
+  to.end().member("noteCount", count);
 }
 
 awaitable<http::response> show(common::context& c) {
@@ -113,7 +126,8 @@ awaitable<http::response> show(common::context& c) {
       .member("ready", snapshot != nullptr)
       .member("services", snapshot ? snapshot->services.size() : 0);
   write_problems(snapshot ? *snapshot : registry_snapshot{}, to);
-  const auto own = co_await describe_node(c.node, *shared.streams, id_part);
+  const auto name = address_of(c.node, c.request.header("Host"));
+  const auto own = co_await describe_node(name, *shared.streams, id_part);
   api::front_end_answers others;
   if (!c.node.facts().standalone) {
     api::ask_front_ends message{c.request.meta,
@@ -139,17 +153,28 @@ awaitable<http::response> show(common::context& c) {
 awaitable<void> answer(api::node& node, std::shared_ptr<const hub> streams,
                        std::string id_part,
                        std::function<void(result<std::string>)> respond) {
-  respond(co_await describe_node(node, *streams, std::move(id_part)));
+  const auto address = address_of(node, {});
+  respond(co_await describe_node(address, *streams, std::move(id_part)));
 }
 
-/// For administrators only, because it names services of all namespaces.
+/// The handlers check the permissions for the config or the services.
+constexpr common::permission may_inspect{common::scope::open,
+                                         common::action::read,
+                                         common::resource::identity, "xds"};
+
+/// The status is for administrators, because it names services of all
+/// namespaces.
 constexpr common::route rows[] = {
     {http::method::get,
      "/v1/xds/status",
      {common::scope::accounts, common::action::read, common::resource::fixed,
       "console/xds"},
      common::compat_switch::none,
-     &show}};
+     &show},
+    {http::method::post, "/v1/xds/check", may_inspect,
+     common::compat_switch::none, &check_rule, check_body_bytes_max},
+    {http::method::post, "/v1/xds/explain", may_inspect,
+     common::compat_switch::none, &explain_request}};
 
 class collector final : public prometheus::Collectable {
 public:
@@ -171,17 +196,18 @@ public:
     }
     for (const auto& [reason, count] :
          {std::pair{"limit", &of_->streams_over_limit},
-          {"ack_timeout", &of_->ack_timeouts}})
+          {"ack_timeout", &of_->ack_timeouts},
+          {"no_majority", &of_->streams_without_majority}})
       out.counter("muster_xds_streams_dropped_total",
-                  "xDS streams ended by xds.streams-max or "
-                  "xds.ack-timeout-seconds",
+                  "xDS streams ended by xds.streams-max, "
+                  "xds.ack-timeout-seconds or a lost majority",
                   number(*count), {{"reason", reason}});
     const auto snapshot = of_->latest();
     const auto& shown = snapshot ? *snapshot : registry_snapshot{};
     out.gauge("muster_xds_services", "Services that xDS serves",
               number(shown.services.size()));
     for (const auto& [source, count] :
-         {std::pair{"rule", shown.rule_problems->size()},
+         {std::pair{"rule", shown.rule_problem_count},
           {"service", shown.service_problems.size()}})
       out.gauge("muster_xds_problems",
                 "Problems in routing rules, and services with ignored values",

@@ -10,7 +10,8 @@
 /// What operators see of xDS.
 namespace muster::xds {
 
-/// `GET /muster/v1/xds/status`, which covers the whole cluster.
+/// `GET /muster/v1/xds/status`, which covers the whole cluster, and the routes
+/// of rule_routes.hpp.
 common::product status_product(std::shared_ptr<const api_context> shared);
 
 /// Reports this node's clients to the member that serves that route.

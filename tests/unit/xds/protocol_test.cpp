@@ -54,7 +54,11 @@ struct server {
     const auto key = xds_test::key_named(name);
     next.services.insert_or_assign(
         name,
-        encode_service({key, xds_test::view_of(key, all), routing}, problems));
+        encode_service({key, xds_test::view_of(key, all),
+                        routing != nullptr
+                            ? std::make_shared<const service_routing>(*routing)
+                            : nullptr},
+                       problems));
     publish();
   }
   void erase(const std::string& name) {
@@ -417,4 +421,32 @@ TEST_CASE("equal subscriptions share their names, within a memory limit") {
   CHECK(pool.intern({"c"}).error().code == errc::resource_exhausted);
   first.reset();
   CHECK(pool.intern({"c"}));
+}
+
+TEST_CASE("a starting Envoy gets no cluster that changes from EDS to DNS") {
+  for (const bool asks_for_listeners : {true, false}) {
+    server one(stream_mode::state_of_the_world);
+    one.put("web", {xds_test::at("10.0.0.1")});
+    CHECK(one.replies().empty());
+    const auto first = one.ask({cluster}).at(0);
+    CHECK(one.ask({cluster, first.nonce}).empty());
+    one.put("web", {xds_test::at("web.example.test")});
+    CHECK(one.replies().empty());
+    if (asks_for_listeners)
+      one.take({listener, one.ask({listener}).at(0).nonce});
+    else
+      one.now += stream_state::start_timeout;
+    CHECK(one.replies().at(0).resources.at("web") != first.resources.at("web"));
+  }
+}
+
+TEST_CASE("a rejected listener is sent again, because its port may be free") {
+  server one(stream_mode::delta);
+  const auto first = one.ask({listener}).at(0);
+  CHECK(one.ask({listener, first.nonce, {}, {}, true}).empty());
+  one.now += stream_state::listener_retry_interval;
+  const auto second = one.replies().at(0);
+  CHECK(second.resources == first.resources);
+  one.now += stream_state::listener_retry_interval;
+  CHECK(one.ask({listener, second.nonce}).empty());
 }
