@@ -53,6 +53,8 @@ constexpr auto examples = std::to_array<std::string_view>({
     "tls init --dir tls --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "xds bootstrap envoy --node 10.0.0.1,10.0.0.2,10.0.0.3",
     "xds status",
+    "xds check web.yaml --namespace prod",
+    "xds explain http://web/orders --header 'x-user: ann'",
     "operator --image registry.example.com/muster:0.4.0",
     "config list --namespace prod --data-id 'app*'",
     "config get app.yml",

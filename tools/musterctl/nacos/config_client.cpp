@@ -13,8 +13,10 @@
 #include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/progress.hpp"
 #include "tools/musterctl/io/text_diff.hpp"
+#include "tools/musterctl/xds/rules.hpp"
 
 namespace muster::ctl {
 
@@ -214,8 +216,15 @@ result<std::string> put_config(const node_client& node,
     sent.form.emplace_back("validate", "true");
   if (!wanted.cas_md5.empty())
     sent.headers.emplace_back("casMd5", printable(wanted.cas_md5));
+  const auto rule = check_if_rule(node, wanted.space, group_of(wanted),
+                                  wanted.data_id, *content);
+  if (wanted.validates && !rule.error.empty())
+    return fail(errc::invalid_argument, rule.error);
   if (const auto done = ask_data(node, sent); !done)
     return std::unexpected(done.error());
+  show_remarks(rule);
+  if (!rule.error.empty())
+    warn(rule.error);
   return name_of(wanted) + ": done\n";
 }
 

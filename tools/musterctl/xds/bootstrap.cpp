@@ -4,6 +4,7 @@
 
 #include <boost/json/value.hpp>
 
+#include "actors/core/base/split.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 
 namespace muster::ctl {
@@ -72,10 +73,13 @@ object server_cluster(const bootstrap_options& wanted) {
   out["load_assignment"] = {
       {"cluster_name", cluster_name},
       {"endpoints", list_with(with("lb_endpoints", endpoints))}};
-  out["typed_extension_protocol_options"] =
-      with(options.c_str(), object{{"@type", "type.googleapis.com/" + options},
-                                   {"explicit_http_config",
-                                    with("http2_protocol_options", object{})}});
+  // The kernel of a frozen node still responds to TCP keepalives.
+  const auto pings = with("connection_keepalive",
+                          object{{"interval", "10s"}, {"timeout", "10s"}});
+  out["typed_extension_protocol_options"] = with(
+      options.c_str(),
+      object{{"@type", "type.googleapis.com/" + options},
+             {"explicit_http_config", with("http2_protocol_options", pings)}});
   // An idle stream would not notice that its node's machine has failed.
   out["upstream_connection_options"] =
       with("tcp_keepalive", object{{"keepalive_time", 10},
@@ -89,9 +93,24 @@ object server_cluster(const bootstrap_options& wanted) {
 object node_of(const bootstrap_options& wanted, object metadata) {
   if (!wanted.space.empty())
     metadata["NAMESPACE"] = wanted.space;
-  return {{"id", wanted.id},
-          {"cluster", "default"},
-          {"metadata", std::move(metadata)}};
+  object labels;
+  for (std::string_view value : wanted.labels) {
+    const auto key = take_until(value, '=');
+    labels[key] = value;
+  }
+  if (!labels.empty())
+    metadata["LABELS"] = std::move(labels);
+  object out{{"id", wanted.id},
+             {"cluster", "default"},
+             {"metadata", std::move(metadata)}};
+  object place;
+  std::string_view rest = wanted.locality;
+  for (const auto* part : {"region", "zone", "sub_zone"})
+    if (const auto name = take_until(rest, '/'); !name.empty())
+      place[part] = name;
+  if (!place.empty())
+    out["locality"] = std::move(place);
+  return out;
 }
 
 } // namespace xds_files

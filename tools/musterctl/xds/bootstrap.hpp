@@ -12,9 +12,11 @@ namespace muster::ctl {
 struct bootstrap_options {
   std::vector<host_port> servers; ///< xDS ports; never empty
   std::string id;
-  std::string space;         ///< may be empty
-  std::string authorization; ///< the header's value; may be empty
-  std::string ca_file;       ///< empty: no TLS
+  std::string space;               ///< may be empty
+  std::string authorization;       ///< the header's value; may be empty
+  std::string ca_file;             ///< empty: no TLS
+  std::vector<std::string> labels; ///< each `KEY=VALUE`
+  std::string locality;            ///< `REGION/ZONE/SUBZONE`; may be empty
 
   // These are for Envoy only.
   bool is_delta = false;

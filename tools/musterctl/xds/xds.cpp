@@ -12,9 +12,11 @@
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
+#include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/password_input.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 #include "tools/musterctl/xds/bootstrap.hpp"
+#include "tools/musterctl/xds/rules.hpp"
 
 namespace muster::ctl {
 
@@ -37,6 +39,9 @@ struct xds_request {
   std::string user;
   std::string listen = "127.0.0.1:15001";
   bootstrap_options file;
+
+  std::string rule_file, data_id;
+  explained_request explained;
 };
 
 /// Contacts no node, so that it also works while the cluster is down.
@@ -110,10 +115,12 @@ std::string status_as_text(const boost::json::value& status) {
   for (const auto& node : list_of(member(status, "silentNodes")))
     notes += "The node " + printable(conflux::text_of(node))
              + " did not report its clients.\n";
-  for (const auto& one : list_of(member(status, "problems")))
-    notes += printable("Problem in " + text_at(one, "source") + ": "
-                       + text_at(one, "message"))
-             + "\n";
+  for (const auto& [list, title] :
+       {std::pair{"problems", "Problem in "}, {"notes", "Note on "}})
+    for (const auto& one : list_of(member(status, list)))
+      notes += printable(title + text_at(one, "source") + ": "
+                         + text_at(one, "message"))
+               + "\n";
   return "Services: " + text_at(status, "services")
          + ". Clients: " + std::to_string(count)
          + ". Problems: " + text_at(status, "problemCount") + ".\n"
@@ -125,22 +132,98 @@ result<std::string> print_status(const xds_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
   if (!node)
     return std::unexpected(node.error());
-  const auto response = node->send(
-      {.path = "/muster/v1/xds/status", .query = {{"id", wanted.id_part}}});
-  if (!response)
-    return std::unexpected(response.error());
-  if (response->status == 404)
-    return fail(errc::failed_precondition,
-                "xDS is not enabled on " + node->name()
-                    + "; start the node with --xds.enabled=true");
-  if (response->status != 200)
-    return std::unexpected(node->failure(*response));
-  const auto status = object_in(response->body);
+  const auto status = call_xds(*node, {.path = "/muster/v1/xds/status",
+                                       .query = {{"id", wanted.id_part}}});
   if (!status)
     return std::unexpected(status.error());
   return wanted.format == "table"
              ? status_as_text(*status)
              : conflux::shown_as(wanted.format, *status, {});
+}
+
+result<std::string> print_check(const xds_request& wanted) {
+  const auto content = read_file(wanted.rule_file);
+  if (!content)
+    return content;
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto name = std::filesystem::path(wanted.rule_file).filename().string();
+  const auto found =
+      check_rule(*node, wanted.file.space,
+                 wanted.data_id.empty() ? name : wanted.data_id, *content);
+  if (!found)
+    return std::unexpected(found.error());
+  show_remarks(*found);
+  if (!found->error.empty())
+    return fail(errc::invalid_argument, found->error);
+  return printable(name + " is valid. It has rules for: " + found->services)
+         + "\n";
+}
+
+result<std::string> print_explanation(const xds_request& wanted) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto found =
+      explain(*node, wanted.explained, wanted.file.space, wanted.file.labels);
+  if (!found)
+    return std::unexpected(found.error());
+  return wanted.format == "table"
+             ? explanation_as_text(*found)
+             : conflux::shown_as(wanted.format, *found, {});
+}
+
+void add_label_option(CLI::App& command, xds_request& wanted) {
+  command
+      .add_option("--label", wanted.file.labels,
+                  "A KEY=VALUE label of the client, for rules with "
+                  "sourceLabels; can be repeated")
+      ->allow_extra_args(false)
+      ->check([](const std::string& text) {
+        return text.contains('=') && !text.starts_with('=')
+                   ? ""
+                   : "expected KEY=VALUE";
+      });
+}
+
+void add_rule_commands(CLI::App& group,
+                       const std::shared_ptr<xds_request>& wanted,
+                       action& chosen) {
+  auto* check = group.add_subcommand(
+      "check", "Check a routing rule against the node, without publishing it");
+  check->add_option("file", wanted->rule_file, "The rule; - is standard input")
+      ->required();
+  check->add_option("-n,--namespace", wanted->file.space,
+                    "Namespace ID (default: public)");
+  check->add_option(
+      "--data-id", wanted->data_id,
+      "The config that it would replace (default: the file name)");
+  check->callback([wanted, &chosen] {
+    chosen = [wanted] { return print_check(*wanted); };
+  });
+
+  auto& request = wanted->explained;
+  auto* explain =
+      group.add_subcommand("explain", "Show where a request would go, and why");
+  explain
+      ->add_option("url", request.url,
+                   "http://HOST/PATH for Envoy, or xds:///TARGET for gRPC")
+      ->required();
+  explain->add_option("-X,--method", request.method,
+                      "The HTTP method (default: GET), or gRPC's "
+                      "/SERVICE/METHOD");
+  explain
+      ->add_option("-H,--header", request.headers,
+                   "A header as 'NAME: VALUE'; can be repeated")
+      ->allow_extra_args(false);
+  explain->add_option("-n,--namespace", wanted->file.space,
+                      "The client's namespace");
+  add_label_option(*explain, *wanted);
+  add_output_option(*explain, wanted->format);
+  explain->callback([wanted, &chosen] {
+    chosen = [wanted] { return print_explanation(*wanted); };
+  });
 }
 
 void add_bootstrap_options(CLI::App& command, xds_request& wanted) {
@@ -156,6 +239,10 @@ void add_bootstrap_options(CLI::App& command, xds_request& wanted) {
                      "Use only the services of this namespace");
   command.add_option("--user", wanted.user,
                      "Include this user's password, read from standard input");
+  add_label_option(command, wanted);
+  command.add_option("--locality", wanted.file.locality,
+                     "The client's REGION/ZONE/SUBZONE, for rules with "
+                     "localityLbSetting");
   command.add_flag("--delta", wanted.file.is_delta,
                    "Envoy: use the incremental protocol");
   command.add_option("--listen", wanted.listen,
@@ -169,7 +256,8 @@ void add_bootstrap_options(CLI::App& command, xds_request& wanted) {
 
 void add_xds(CLI::App& app, action& chosen) {
   const auto wanted = std::make_shared<xds_commands::xds_request>();
-  auto* group = app.add_subcommand("xds", "Connect Envoy and gRPC clients");
+  auto* group = app.add_subcommand(
+      "xds", "Connect Envoy and gRPC clients, and check routing rules");
   group->require_subcommand(1);
   add_node_options(*group, wanted->at);
 
@@ -188,6 +276,7 @@ void add_xds(CLI::App& app, action& chosen) {
   status->callback([wanted, &chosen] {
     chosen = [wanted] { return xds_commands::print_status(*wanted); };
   });
+  xds_commands::add_rule_commands(*group, wanted, chosen);
 }
 
 } // namespace muster::ctl

@@ -1,0 +1,118 @@
+#include "tools/musterctl/xds/rules.hpp"
+
+#include <cstdio>
+#include <utility>
+
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/conflux/documents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
+
+namespace muster::ctl {
+
+namespace {
+namespace xds_rules {
+
+/// The node refuses a rule by its size, without needing the rest of it.
+constexpr std::size_t checked_bytes_max = (std::size_t{256} << 10U) + 1;
+
+std::vector<std::string> texts_at(const boost::json::value& in,
+                                  const char* name) {
+  std::vector<std::string> out;
+  for (const auto& one : conflux::list_of(conflux::member(in, name)))
+    out.push_back(conflux::text_of(one));
+  return out;
+}
+
+std::string joined(const std::vector<std::string>& all, const char* separator) {
+  std::string out;
+  for (const auto& one : all)
+    out.append(out.empty() ? "" : separator).append(one);
+  return out;
+}
+
+} // namespace xds_rules
+} // namespace
+
+result<boost::json::value> call_xds(const node_client& node,
+                                    const node_request& what) {
+  const auto response = node.send(what);
+  if (!response)
+    return std::unexpected(response.error());
+  if (response->status == 404)
+    return fail(errc::failed_precondition,
+                "xDS is not enabled on " + node.name()
+                    + ", or its version is too old; start the node with "
+                      "--xds.enabled=true");
+  if (response->status != 200)
+    return std::unexpected(node.failure(*response));
+  return object_in(response->body);
+}
+
+result<rule_findings> check_rule(const node_client& node,
+                                 const std::string& space,
+                                 const std::string& data_id,
+                                 const std::string& content) {
+  using namespace xds_rules;
+  const auto found = call_xds(
+      node, {.method = "POST",
+             .path = "/muster/v1/xds/check",
+             .form = {{"namespaceId", space},
+                      {"dataId", data_id},
+                      {"content", content.substr(0, checked_bytes_max)}}});
+  if (!found)
+    return std::unexpected(found.error());
+  return rule_findings{printable(joined(texts_at(*found, "errors"), ". ")),
+                       texts_at(*found, "warnings"), texts_at(*found, "notes"),
+                       joined(texts_at(*found, "services"), ", ")};
+}
+
+rule_findings check_if_rule(const node_client& node, const std::string& space,
+                            const std::string& group,
+                            const std::string& data_id,
+                            const std::string& content) {
+  if (group != "ISTIO")
+    return {};
+  auto found = check_rule(node, space, data_id, content);
+  if (!found && found.error().code != errc::failed_precondition)
+    return {{}, {"cannot check the rule: " + found.error().message}, {}, {}};
+  return std::move(found).value_or(rule_findings{});
+}
+
+void show_remarks(const rule_findings& found) {
+  for (const auto& one : found.warnings)
+    warn(one);
+  for (const auto& one : found.notes)
+    std::fputs(("note: " + printable(one) + "\n").c_str(), stderr);
+}
+
+result<boost::json::value> explain(const node_client& node,
+                                   const explained_request& what,
+                                   const std::string& space,
+                                   const std::vector<std::string>& labels) {
+  node_request sent{.method = "POST",
+                    .path = "/muster/v1/xds/explain",
+                    .form = {{"url", what.url},
+                             {"method", what.method},
+                             {"namespaceId", space}}};
+  for (const auto& one : what.headers)
+    sent.form.emplace_back("header", one);
+  for (const auto& one : labels)
+    sent.form.emplace_back("label", one);
+  return call_xds(node, sent);
+}
+
+std::string explanation_as_text(const boost::json::value& explanation) {
+  using conflux::text_at;
+  std::string out;
+  for (const auto& one : xds_rules::texts_at(explanation, "steps"))
+    out += printable(one) + "\n";
+  text_table table{{"cluster", "percent", "instances", "healthy"}, {}};
+  for (const auto& one :
+       conflux::list_of(conflux::member(explanation, "destinations")))
+    table.rows.push_back({text_at(one, "cluster"), text_at(one, "percent"),
+                          text_at(one, "instances"), text_at(one, "healthy")});
+  return out + (table.rows.empty() ? "" : "\n" + as_table(table));
+}
+
+} // namespace muster::ctl
