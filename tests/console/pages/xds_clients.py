@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, expect
 
 from console.cluster import MAX_WAIT_S, PASSWORD, running
 from console.desk import HOSTILE, Desk, Look
+from console.pages.configs import edit, key_of, put, stored
 from support.grpc_connection import (
     DATA,
     END_HEADERS,
@@ -61,6 +62,20 @@ class Proxy(GrpcConnection):
                       + field(ERROR_DETAIL, field(2, reason.encode())))
 
 
+def reports_an_invalid_rule(desk: Desk) -> None:
+    valid = "apiVersion: networking.istio.io/v1\nkind: DestinationRule\nspec: {host: web}\n"
+    key = put(desk, key_of("public", "web.yaml", "ISTIO"), valid)
+    edit(desk, key, valid.replace("host", "hots"))
+    desk.button("Review and publish").click()
+    desk.button("Publish", desk.dialog).click()
+    expect(desk.dialog.get_by_role("alert")).to_contain_text("spec.hots: this field is not")
+    assert stored(desk, key)["content"] == valid
+    desk.button("Publish", desk.dialog).click()
+    expect(desk.dialog).to_have_count(0)
+    desk.open("xds")
+    expect(desk.row("web.yaml")).to_contain_text("the last valid version stays in force")
+
+
 def a_rejecting_client_is_shown_until_it_leaves(browser: Browser) -> None:
     with contextlib.ExitStack() as stack:
         ports = PortFamily()
@@ -107,6 +122,7 @@ def a_rejecting_client_is_shown_until_it_leaves(browser: Browser) -> None:
         good.close()
         expect(empty).to_be_visible()
 
+        reports_an_invalid_rule(desk)
         cluster.add_user("guest", {})
         with desk.other("guest") as guest:
             guest.open("xds")

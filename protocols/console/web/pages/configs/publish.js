@@ -1,5 +1,6 @@
 // Publishes a formal version.
 import { call } from "../../lib/api.js";
+import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 import { configCommand, configPath, isEncrypted, options, types } from "./names.js";
 
@@ -49,6 +50,31 @@ export const callGuarded = (request) =>
   });
 
 /**
+ * Returns a function that throws on its first call if the config is a routing
+ * rule with problems. A rule may be published before what it refers to.
+ * @param {import("./names.js").Key} key
+ * @param {string} content
+ */
+function ruleCheck({ namespaceId, groupName, dataId }, content) {
+  let isDue = groupName === "ISTIO" && session.xdsPort !== 0;
+  return async () => {
+    if (!isDue) return;
+    isDue = false;
+    const form = { namespaceId, dataId, content };
+    const problems = await call({ method: "POST", path: "/muster/v1/xds/check", form }).then(
+      (found) => [...found.errors, ...found.warnings].join(". "),
+      (why) => why.message,
+    );
+    if (problems)
+      throw new Error(
+        t("This routing rule has problems: {problems}. Confirm again to publish it anyway.", {
+          problems,
+        }),
+      );
+  };
+}
+
+/**
  * The part of an action that publishes `version` only if it replaces exactly
  * `replaced`.
  * @param {import("./names.js").Key} key
@@ -82,6 +108,7 @@ export function publishing(key, replaced, version, remarks) {
   });
   const put =
     !isSecret && !empties && types.includes(remarks.type) && configCommand("put", key, ...flags);
+  const checkRule = ruleCheck(key, content);
   return {
     namespace: key.namespaceId,
     isWide: true,
@@ -94,7 +121,8 @@ export function publishing(key, replaced, version, remarks) {
       secrets: isSecret ? secretFields : [],
     }),
     musterctl: () => (put ? { ...put, input: content } : undefined),
-    perform: callGuarded,
+    /** @param {import("../../lib/api.js").Call} request */
+    perform: (request) => checkRule().then(() => callGuarded(request)),
     success: t("Published."),
   };
 }

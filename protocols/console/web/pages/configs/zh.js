@@ -1,5 +1,7 @@
 export default {
   "(empty)": "（空）",
+  "This routing rule has problems: {problems}. Confirm again to publish it anyway.":
+    "此路由规则存在问题：{problems}。如仍要发布，请再次确认。",
   "Change to {name}": "{name} 的一次变更",
   "A client receives the first gray version whose rule matches it, or the formal version if none does.":
     "客户端按顺序获取第一个规则匹配的灰度版本，都不匹配时获取正式版本。",
