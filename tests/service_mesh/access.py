@@ -1,20 +1,39 @@
 """Tokens, passwords, permissions and TLS."""
 
 import base64
+import contextlib
+import dataclasses
 import tempfile
 from typing import Any
 
 import grpc
 from service_mesh.grpc_clients import GrpcClients, grpc_backend
-from service_mesh.nodes import SHARED, nodes
-from service_mesh.proxies import Backend, Envoy
+from service_mesh.nodes import SHARED, Node, nodes
+from service_mesh.proxies import Backend, Envoy, one_stream_per_type
 from service_mesh.streams import CDS, EDS, RDS, Stream
+
+from support.api_nodes import MAX_WAIT_S
+from support.connection import Connection
+from support.server import wait_until
 
 PASSWORD = "Initial-pass-1"
 
 
 def basic(password: str) -> dict[str, str]:
     return {"authorization": "Basic " + base64.b64encode(f"ann:{password}".encode()).decode()}
+
+
+def rule_routes_follow_permissions(as_ann: Node) -> None:
+    def explained(url: str) -> Any:
+        return as_ann.call("POST", "/muster/v1/xds/explain", url=url)["service"]
+
+    wait_until(lambda: explained("web") == "web", MAX_WAIT_S, "the permission")
+    assert explained("secret") == ""
+    with contextlib.closing(Connection(as_ann.server.address, MAX_WAIT_S)) as to:
+        assert to.call("POST", "/muster/v1/xds/explain", url="web")[0] in (401, 403)
+        status, text = to.call("POST", "/muster/v1/xds/check",
+                               {"Authorization": f"Bearer {as_ann.token}"}, dataId="a", content="a")
+    assert status == 403 and "public:ISTIO:config/a" in text, text
 
 
 def a_client_sees_only_what_its_user_may_read() -> None:
@@ -44,6 +63,12 @@ def a_client_sees_only_what_its_user_may_read() -> None:
                     stream.send(CDS)
                     assert stream.failure()[0] == grpc.StatusCode.UNAUTHENTICATED, headers
 
+            # Anybody can use this node's Consul API.
+            node.consul.put("/v1/config", {"Kind": "service-resolver", "Name": "web",
+                                           "Redirect": {"Service": "secret"}})
+            node.wait_for_problem("service-resolver/web", "anybody could have written it")
+            rule_routes_follow_permissions(dataclasses.replace(node, token=log_in("ann")))
+
             login = ("--user", "ann", "--ca", f"{at}/ca.crt")
             with (Envoy(node, *login, typed=f"{PASSWORD}\n") as envoy,
                   GrpcClients(node, "rpc", *login, typed=PASSWORD) as clients):
@@ -51,6 +76,9 @@ def a_client_sees_only_what_its_user_may_read() -> None:
                 clients.wait_for("rpc")
                 assert "ssl.handshake: 1" in envoy.admin("/stats?filter=muster.ssl.handshake")
                 assert envoy.get("secret") == "404"
+                with Envoy(node, "--user", "ann", typed=PASSWORD,
+                           edit=one_stream_per_type) as separate:
+                    separate.wait_for("web", "web")
                 with Stream(node.xds_port, True,
                             headers={"authorization": f"Bearer {log_in('ann')}"}) as stream:
                     for url, name in ((CDS, "secret"), (EDS, "secret.DEFAULT_GROUP.public"),

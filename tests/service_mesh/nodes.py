@@ -50,10 +50,16 @@ class Node:
                   metadata=json.dumps(metadata or {}),
                   **{"ip": "127.0.0.1", "ephemeral": False, **more})
 
-    def put_rule(self, name: str, *documents: object) -> None:
+    def two_versions(self, service: str, v1: int, v2: int, **more: Any) -> None:
+        self.define(service, **more)
+        self.register(service, v1, {"version": "v1"}, **more)
+        self.register(service, v2, {"version": "v2"}, **more)
+
+    def put_rule(self, name: str, *documents: object, tenant: str = "") -> None:
         content = "\n---\n".join(one if isinstance(one, str) else json.dumps(one)
                                  for one in documents)
-        self.call("POST", "/nacos/v1/cs/configs", group="ISTIO", dataId=name, content=content)
+        self.call("POST", "/nacos/v1/cs/configs", group="ISTIO", dataId=name, content=content,
+                  tenant=tenant)
 
     def remove_rule(self, name: str) -> None:
         self.call("DELETE", "/nacos/v1/cs/configs", group="ISTIO", dataId=name)
@@ -71,10 +77,13 @@ class Node:
         lines = self.call("GET", "/nacos/actuator/prometheus").splitlines()
         return float(next(line for line in lines if line.startswith(f"{series} ")).split()[-1])
 
-    def musterctl(self, *words: str, typed: str = "") -> str:
+    def try_musterctl(self, *words: str, typed: str = "") -> subprocess.CompletedProcess[str]:
         program = Path(self.server.binary).with_name("musterctl")
-        done = subprocess.run([program, *words], input=typed, capture_output=True, text=True,
+        return subprocess.run([program, *words], input=typed, capture_output=True, text=True,
                               timeout=MAX_WAIT_S, check=False)
+
+    def musterctl(self, *words: str, typed: str = "") -> str:
+        done = self.try_musterctl(*words, typed=typed)
         assert done.returncode == 0, done.stderr
         return done.stdout
 

@@ -58,8 +58,9 @@ def metadata_and_rules_shape_the_cluster() -> None:
         whole, part = map(envoy.until(CDS, names, lambda known: len(known) == 2).get, names)
         assert whole and part
         assert (whole["lb_policy"], part["lb_policy"]) == ("RANDOM", "RING_HASH")
-        assert part["circuit_breakers"]["thresholds"] == [{"max_connections": 7, "max_requests": 9}]
-        assert whole["outlier_detection"] == {"interval": "1.500s"}
+        assert part["circuit_breakers"]["thresholds"] == [
+            {"max_connections": 7, "max_requests": 9, "max_retries": 2 ** 32 - 1}]
+        assert whole["outlier_detection"] == {"interval": "1.500s", "enforcing_success_rate": 0}
         assert whole["lb_subset_config"]["subset_selectors"] == [{"keys": ["a", "b"]},
                                                                  {"keys": ["c"]}]
         assert whole["health_checks"][0]["http_health_check"]["codec_client_type"] == "HTTP2"
@@ -145,24 +146,29 @@ def istio_gets_service_entries() -> None:
     node = SHARED.node
     node.define("for_istio")
     node.register("for_istio", 8080, {"protocol": "tri", "App": "shop", "bad label": "x"})
-    node.register("for_istio", 8081, healthy=False)
+    node.register("for_istio", 8079, healthy=False)
     url = "networking.istio.io/v1/ServiceEntry"
     name = b"public/for-istio.DEFAULT-GROUP.public"
     pilot = {"id": "sidecar~127.0.0.1~istiod~local", "metadata": {"NAMESPACE": "istio-system"}}
     with Stream(node.xds_port, node=pilot) as stream:
-        stream.send("core/v1alpha1/MeshConfig")
-        assert not stream.ask("networking.istio.io/v1/Gateway").resources
-        response = stream.ask(url)
+        # Istio puts the time into the nonce of its first requests, and acknowledges each response.
+        now, other = "2030-01-02 03:04:05.678 +0000 UTC", "networking.istio.io/v1/Gateway"
+        stream.send("core/v1alpha1/MeshConfig", response_nonce=now)
+        empty = stream.ask(other, response_nonce=now)
+        assert not empty.resources
+        stream.send(other, response_nonce=empty.nonce)
+        response = stream.ask(url, response_nonce=now)
         while not (found := [one for one in response.resources
                              if fields(one.value, 1, 1) == [name]]):
             response = stream.ask(url, response_nonce=response.nonce)
     assert found[0].type_url == "type.googleapis.com/istio.mcp.v1alpha1.Resource"
     entry = fields(found[0].value, 2, 2)[0]
     assert fields(entry, 1) == [b"for-istio.DEFAULT-GROUP.public.nacos"]
-    assert [fields(entry, 3, number) for number in (1, 2, 3)] == [[8080], [b"GRPC"], [b"grpc"]]
+    assert [fields(entry, 3, number) for number in (1, 2, 3)] == [[8079], [b"GRPC"], [b"grpc"]]
     assert (fields(entry, 4), fields(entry, 5)) == ([1], [1])
     assert (fields(entry, 6, 1), fields(entry, 6, 2, 2)) == ([b"127.0.0.1"], [8080])
     assert fields(entry, 6, 3, 1) == [b"app", b"cluster", b"protocol"]
+    node.wait_for_problem("service for_istio", "set the service metadata istio.port")
 
 
 def limits_and_bad_requests_end_the_stream() -> None:

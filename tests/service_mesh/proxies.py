@@ -19,10 +19,15 @@ from support.server import SDK_OFFSET, PortFamily, wait_until
 
 
 class Backend(http.server.ThreadingHTTPServer):
-    """`/fail-once` fails on every second request, and `/hang` never responds."""
+    """`/fail-once` fails on every second request, and `/hang` never responds. It accepts the
+    handshake of a WebSocket."""
 
-    def __init__(self, name: str) -> None:
+    request_queue_size = 128
+
+    def __init__(self, name: str, status: int = 200) -> None:
         self.name, self.failures, self.closing = name, 0, threading.Event()
+        self.status = status
+        self.paths: set[str] = set()
         super().__init__(("127.0.0.1", 0), BackendHandler)
         self.port = self.server_port
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
@@ -39,11 +44,16 @@ class BackendHandler(http.server.BaseHTTPRequestHandler):
     server: Backend
 
     def do_GET(self) -> None:
+        self.server.paths.add(self.path)
+        if self.headers["Upgrade"] == "websocket":
+            self.wfile.write(b"HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+            return
         if self.path == "/hang":
             self.server.closing.wait()
             return
         self.server.failures += self.path == "/fail-once"
-        self.send_response(500 if self.path == "/fail-once" and self.server.failures % 2 else 200)
+        fails = self.path == "/fail-once" and self.server.failures % 2
+        self.send_response(500 if fails else self.server.status)
         body = f"{self.server.name} {self.path} {self.headers.get('x-note', '')}".encode()
         self.send_header("Content-Length", str(len(body)))
         self.send_header("Connection", "close")
@@ -52,6 +62,16 @@ class BackendHandler(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *_: object) -> None:
         pass
+
+
+def one_stream_per_type(file: Any) -> None:
+    """Changes a bootstrap file. The streams that Envoy opens later have no header with the login."""
+    dynamic = file["dynamic_resources"]
+    source = dynamic.pop("ads_config")
+    dynamic["cds_config"] = dynamic["lds_config"] = {"api_config_source": source,
+                                                     "resource_api_version": "V3"}
+    for header in source["grpc_services"][0].get("initial_metadata", []):
+        file["node"]["metadata"]["AUTHORIZATION"] = header["value"]
 
 
 class Envoy(contextlib.ExitStack):
@@ -101,6 +121,10 @@ class Envoy(contextlib.ExitStack):
                    lambda: f"{backends}, not {self.count(host, 12)}\n{self._log.read_text()}"
                    + self.admin("/init_dump") + self.admin("/stats?filter=warming|fetch_timeout"))
 
+    def wait_for_body(self, host: str, path: str, wanted: str) -> None:
+        wait_until(lambda: self.get(host, path) == wanted, MAX_WAIT_S,
+                   lambda: f"{wanted}, not {self.get(host, path)}\n{self._log.read_text()}")
+
     def admin(self, path: str) -> str:
         return self.get("localhost", path, port=self.admin_port)
 
@@ -109,13 +133,13 @@ class Envoy(contextlib.ExitStack):
         assert counts and all(line.endswith(": 0") for line in counts), self._log.read_text()
 
     @contextlib.contextmanager
-    def without_failures(self, host: str, *backends: str) -> Iterator[None]:
+    def without_failures(self, host: str, *backends: str, pause_s: float = 0) -> Iterator[None]:
         """Sends requests for as long as the block runs."""
         seen: collections.Counter[str] = collections.Counter()
         done = threading.Event()
 
         def send() -> None:
-            while not done.is_set() and seen.total() < 1_000_000:
+            while not done.wait(pause_s) and seen.total() < 1_000_000:
                 seen.update(self.count(host, 1))
 
         sender = threading.Thread(target=send)

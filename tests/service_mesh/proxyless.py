@@ -38,6 +38,17 @@ def follow_routes(node: Node, clients: GrpcClients) -> None:
         counts = client.count(REQUESTS)
         assert counts["v2"] in TENTH and counts["v1"] == REQUESTS - counts["v2"], (
             client.describe(counts))
+    node.put_rule("rpc", versions("rpc"), rule("VirtualService", hosts=["rpc"], http=[
+        {"match": [{"method": {"exact": "GET"}}], "route": split("rpc", v2=1)},
+        {"match": [{"headers": {"x-user": {"exact": "eve"}}}], "route": split("rpc", v1=1),
+         "fault": {"abort": {"grpcStatus": "DATA_LOSS", "percentage": {"value": 100}}}},
+        {"match": [{"headers": {"x-user": {"exact": "bob"}}}],
+         "route": [{"destination": {"host": "later"}}]},
+        {"match": [{"withoutHeaders": {"x-beta": {"exact": "1"}}, "method": {"exact": "POST"}}],
+         "route": split("rpc", v1=1)},
+        {"route": split("rpc", v2=1)}]))
+    clients.wait_for("v1")
+    clients.wait_for("DATA_LOSS", user="eve")
     with clients.without_failures("v1", "v2"):
         node.remove_rule("rpc")
         clients.wait_for("v1", "v2", user="ann")
@@ -47,7 +58,7 @@ def grpc_clients_carry_traffic() -> None:
     # The clients use the first node of their bootstrap file.
     with (nodes(3, {}) as (first, second, third), NacosSdk(second) as sdk,
           grpc_backend("v1") as one, grpc_backend("v2") as two,
-          GrpcClients(first, "rpc.DEFAULT_GROUP.public") as clients):
+          GrpcClients(first, "rpc.default-group.public:8080") as clients):
         sdk.register("rpc", one, {"version": "v1"}, weight=0.5)
         register_in_consul(third, "rpc", "v2", two)
         second.call("PUT", "/nacos/v3/admin/ns/service", serviceName="rpc",
@@ -58,10 +69,10 @@ def grpc_clients_carry_traffic() -> None:
         with clients.without_failures("v1", "v2", "v3", "v4"):
             with contextlib.ExitStack() as stopping:
                 three = stopping.enter_context(grpc_backend("v3"))
-                sdk.register("rpc", three)
+                sdk.register("rpc", 1, {"gRPC_port": str(three)})
                 register_in_consul(third, "rpc", "v4", stopping.enter_context(grpc_backend("v4")))
                 clients.wait_for("v1", "v2", "v3", "v4")
-                sdk.deregister("rpc", three)
+                sdk.deregister("rpc", 1)
                 deregister_in_consul(third, "v4")
                 clients.wait_for("v1", "v2")
             clients.wait_for("v1", "v2")

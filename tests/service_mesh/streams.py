@@ -13,11 +13,13 @@ from google.protobuf import descriptor_pool, json_format, message_factory, unkno
 from support.api_nodes import MAX_WAIT_S
 
 for module in ("config.cluster.v3.cluster", "config.listener.v3.listener",
-               "extensions.filters.http.router.v3.router",
+               "extensions.filters.http.fault.v3.fault", "extensions.filters.http.router.v3.router",
                "extensions.filters.network.http_connection_manager.v3.http_connection_manager",
                "extensions.load_balancing_policies.least_request.v3.least_request",
                "extensions.load_balancing_policies.round_robin.v3.round_robin",
                "extensions.load_balancing_policies.wrr_locality.v3.wrr_locality",
+               "extensions.retry.host.previous_hosts.v3.previous_hosts",
+               "extensions.retry.priority.previous_priorities.v3.previous_priorities_config",
                "extensions.upstreams.http.v3.http_protocol_options"):
     importlib.import_module(f"envoy.{module}_pb2")
 

@@ -4,7 +4,7 @@ import contextlib
 from typing import Any
 
 from service_mesh.nodes import REQUESTS, SHARED, TENTH, Node, nodes, rule, split, versions
-from service_mesh.proxies import Backend, Envoy
+from service_mesh.proxies import Backend, Envoy, one_stream_per_type
 from service_mesh.registration import NacosSdk, register_in_consul
 from service_mesh.streams import CDS, EDS, Stream
 
@@ -76,10 +76,8 @@ def envoy_carries_traffic_by_delta() -> None:
 
 
 def envoy_works_without_an_aggregated_stream() -> None:
-    def one_stream_per_type(file: Any) -> None:
-        dynamic = file["dynamic_resources"]
-        dynamic["cds_config"] = dynamic["lds_config"] = {
-            "api_config_source": dynamic.pop("ads_config"), "resource_api_version": "V3"}
+    def for_one_service(file: Any) -> None:
+        one_stream_per_type(file)
         file["node"]["metadata"]["CLUSTERS"] = ["single"]
 
     node = SHARED.node
@@ -87,7 +85,7 @@ def envoy_works_without_an_aggregated_stream() -> None:
     with Backend("one") as backend:
         node.register("single", backend.port)
         for flags in ((), ("--delta",)):
-            with Envoy(node, *flags, edit=one_stream_per_type) as envoy:
+            with Envoy(node, *flags, edit=for_one_service) as envoy:
                 envoy.wait_for("single", "one")
                 envoy.assert_accepted_all()
 
@@ -128,9 +126,8 @@ def envoy_follows_consuls_config_entries() -> None:
 def no_value_makes_envoy_reject_an_update() -> None:
     node = SHARED.node
     with Backend("good") as backend, Envoy(node) as envoy:
-        # Envoy's startup can stall if a cluster with health checks changes during it.
-        wait_until(lambda: envoy.admin("/ready") == "LIVE", MAX_WAIT_S, "Envoy has started")
-        for name in ("Odd", "odd", "*", "a/b|c", "providers:a.B::", "odd.DEFAULT_GROUP"):
+        for name in ("Odd", "odd", "*", "a/b|c", "providers:a.B::", "odd.DEFAULT_GROUP",
+                     "xdstp:a"):
             node.define(name, {"lb_policy": "maglev", "health_check": "true",
                                "health_check_type": "grpc", "envoy.lb_subset_keys": "a,b;;c"})
         node.define("bad", {"lb_policy": "best", "connect_timeout_ms": "0", "max_requests": "-1",
@@ -165,9 +162,13 @@ def a_killed_node_fails_no_request() -> None:
         trio[1].register("web", two.port, {"version": "v2"})
         trio[2].put_rule("web", versions("web"), rule(
             "VirtualService", hosts=["web"], http=[{"route": split("web", v1=1)}]))
+        # The last valid text of the config has a misspelled subset.
+        trio[2].put_rule("web", versions("web"), rule(
+            "VirtualService", hosts=["web"], http=[{"route": split("web", vl=1)}]))
         trio[2].put_rule("web", "kind: [")
         for node in trio:
             node.wait_for_problem("invalid YAML", "the last valid version stays")
+            node.wait_for_problem('subset "vl"', "the last valid routes stay")
         for flags in ((), ("--delta",)):
             with Envoy(trio[0], *flags) as envoy:
                 envoy.wait_for("web", "v1")
