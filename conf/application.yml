@@ -931,6 +931,10 @@
 # The last label of host names, as in web.DEFAULT-GROUP.public.nacos.
 #xds.domain-suffix: nacos
 
+# Let the instance metadata istio.hostname name a Kubernetes Service of another
+# namespace, or another service's host. It then gets a share of those requests.
+#xds.allow-foreign-hostnames: false
+
 # Give Envoy a listener on this port, with a route to every service. The
 # listener needs the routes.
 #xds.generate-listeners: true
@@ -966,6 +970,10 @@
 # How often everything is listed and compared, in addition to the watches.
 #k8s.sync.resync-seconds: 300
 
+# Report problems as events on the Kubernetes objects. This needs the permission
+# to create events.
+#k8s.sync.events: false
+
 # Import Services: from these namespaces (all but kube-* if empty), and with
 # this label selector. Without by-default, only annotated ones are imported.
 #k8s.sync.services: true
@@ -980,10 +988,18 @@
 #k8s.sync.pod-labels: false
 #k8s.sync.external-names: false
 
+# pod: instances have the addresses of pods. external: NodePort and LoadBalancer
+# Services get addresses outside the pod network. This needs to read Nodes.
+#k8s.sync.addresses: pod
+
 # The services to export, as a list of
 # [NAMESPACE/][GROUP@@]SERVICE[=KUBERNETES_NAMESPACE], with * for any text.
 #k8s.sync.export: ""
 #k8s.sync.export-namespace: default
+
+# How long an exported Service keeps its cluster IP after its empty service has
+# been cleaned up.
+#k8s.sync.export-keep-seconds: 86400
 
 # Marks the exported objects. Two Muster clusters that export to one Kubernetes
 # namespace need different values.

@@ -22,6 +22,7 @@ struct api_settings {
   std::string contexts;
   std::string account_folder = "/var/run/secrets/kubernetes.io/serviceaccount";
   std::uint32_t resync_s = 300;
+  bool creates_events = false;
 
   bool imports_services = true;
   std::string namespaces;
@@ -30,10 +31,12 @@ struct api_settings {
   std::string namespace_map = "default=public";
   bool imports_pod_labels = false;
   bool imports_external_names = false;
+  std::string addresses = "pod";
 
   std::string exports;
   std::string export_namespace = "default";
   std::string owner = "muster";
+  std::uint32_t export_keep_s = 86'400;
 
   std::string config_namespaces;
   bool projects_secrets = false;
@@ -100,6 +103,7 @@ inline constexpr keys::row settings[] = {
                                      "names of letters, digits and -_."),
     text<&own::account_folder>("k8s.sync.service-account-dir"),
     number<&own::resync_s>("k8s.sync.resync-seconds", 1, second_max),
+    flag<&own::creates_events>("k8s.sync.events"),
     flag<&own::imports_services>("k8s.sync.services"),
     list<is_pattern, &own::namespaces>(
         "k8s.sync.namespaces", "a list of namespaces, which may contain *"),
@@ -110,11 +114,14 @@ inline constexpr keys::row settings[] = {
         "a list of KUBERNETES_NAMESPACE=NAMESPACE[/GROUP]")),
     flag<&own::imports_pod_labels>("k8s.sync.pod-labels"),
     flag<&own::imports_external_names>("k8s.sync.external-names"),
+    choice<&own::addresses>("k8s.sync.addresses", "pod|external"),
     list<is_export, &own::exports>(
         "k8s.sync.export",
         "a list of [NAMESPACE/][GROUP@@]SERVICE[=KUBERNETES_NAMESPACE]"),
     parsed<namespace_named, &own::export_namespace>("k8s.sync.export-namespace",
                                                     "a Kubernetes namespace"),
+    number<&own::export_keep_s>("k8s.sync.export-keep-seconds", 0,
+                                365 * second_max),
     parsed<label_value, &own::owner>("k8s.sync.owner",
                                      "a name of letters, digits and -_."),
     list<is_mapping<is_namespace>, &own::config_namespaces>(

@@ -122,6 +122,8 @@ def annotations_select_and_rename() -> None:
     WORLD.patch("services", "pay", {"metadata": {"annotations": {"muster.io/namespace": "public"}}},
                 "team")
     wait_for_problem(node, "team/pay", "does not let the namespace team use public/SHOP")
+    becomes(lambda: "does not let the namespace team" in WORLD.control.kubectl(
+        "describe", "service", "pay", "-n", "team"), True)
     assert hosts(node, "till", **moved) and not hosts(node, "till", groupName="SHOP")
 
     WORLD.create("services", service("db", type="ExternalName", clusterIP="",
@@ -129,6 +131,41 @@ def annotations_select_and_rename() -> None:
     becomes(lambda: addresses(node, "db"), ["db.example.test:80"])
     shown = node.musterctl("k8s", "--node", node.server.address, "status", "--filter", "pay")
     assert "shared/SHOP@@till" in shown and "does not let" in shown, shown
+
+
+def external_services_have_reachable_addresses() -> None:
+    def health() -> list[tuple[str, int, bool]]:
+        return [(one["ip"], one["port"], one["healthy"]) for one in hosts(node, "edge")]
+
+    def set_node_addresses(**by_type: str) -> None:
+        WORLD.control.api.call("PATCH", "/api/v1/nodes/n2/status", {"status": {"addresses": [
+            {"type": kind, "address": address} for kind, address in by_type.items()]}})
+
+    node = WORLD.nodes[0]
+    WORLD.control.api.call("POST", "/api/v1/nodes", {"metadata": {"name": "n2"}})
+    set_node_addresses(InternalIP="10.9.0.2")
+    WORLD.create("services", service("edge", type="NodePort", clusterIP="", ports=[
+        {"name": "http", "port": 80, "nodePort": 30080}]))
+    # Two slices have pods on the same Node, and only the second has a ready one.
+    for name, address in (("edge-a", "10.7.3.1"), ("edge-b", "10.7.3.2")):
+        made = endpoint_slice("edge", address, is_ready=name == "edge-b")
+        made["metadata"]["name"], made["endpoints"][0]["nodeName"] = name, "n2"
+        WORLD.create("endpointslices", made)
+    becomes(health, [("10.9.0.2", 30080, True)])
+    set_node_addresses(InternalIP="10.9.0.2", ExternalIP="192.0.2.2")
+    becomes(health, [("192.0.2.2", 30080, True)])
+    WORLD.patch("services", "edge", {"spec": {"type": "LoadBalancer"}})
+    WORLD.patch("services", "edge/status",
+                {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.80"}]}}})
+    becomes(health, [("192.0.2.80", 80, True)])
+    WORLD.delete("endpointslices", "edge-b")
+    becomes(health, [("192.0.2.80", 80, False)])
+    WORLD.annotate("services", "edge", addresses="pod")
+    becomes(health, [("10.7.3.1", 8080, False)])
+    WORLD.annotate("services", "edge", addresses=None)
+    becomes(health, [("192.0.2.80", 80, False)])
+    WORLD.delete("services", "edge")
+    becomes(health, [])
 
 
 def exported(name: str) -> list[tuple[str, int, bool]]:
@@ -185,4 +222,4 @@ def services_are_exported_without_an_echo() -> None:
 
 
 CHECKS = [pods_become_instances_for_every_api, annotations_select_and_rename,
-          services_are_exported_without_an_echo]
+          external_services_have_reachable_addresses, services_are_exported_without_an_echo]

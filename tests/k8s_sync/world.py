@@ -18,8 +18,8 @@ from kubernetes.control_plane import PORT, ControlPlane
 from kubernetes.network import Network
 
 VALUES: Object = {"sync": {
-    "enabled": True,
-    "services": {"podLabels": True, "externalNames": True,
+    "enabled": True, "events": True,
+    "services": {"podLabels": True, "externalNames": True, "addresses": "external",
                  "namespaceMap": ["default=public", "team=team", "team=shared"]},
     "export": {"services": ["*@@vm*"], "namespace": "default"},
     "configs": {"namespaces": ["default=public", "team=team/APP"], "secrets": True}}}

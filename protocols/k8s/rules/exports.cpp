@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include <boost/json/serialize.hpp>
@@ -11,6 +12,7 @@
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/md5.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 
@@ -20,6 +22,7 @@ namespace {
 namespace exporting {
 
 constexpr std::string_view source_annotation = "muster.io/service";
+constexpr std::string_view gone_annotation = "muster.io/gone-since";
 constexpr std::string_view port_name = "default";
 constexpr std::size_t label_bytes_max = 63;
 /// Addresses are spread by hash, which stays far below the limit of 1,000.
@@ -107,9 +110,70 @@ json::object service_for(const sync_rules& rules, const std::string& source,
       {"metadata", json::object{{"labels", labels_for(rules)},
                                 {"annotations",
                                  json::object{{source_annotation, source}}}}},
-      {"spec", json::object{{"selector", nullptr},
-                            {"ports", json::array(1, only)},
-                            {"ipFamilyPolicy", "PreferDualStack"}}}};
+      {"spec",
+       json::object{{"selector", nullptr}, {"ports", json::array(1, only)}}}};
+}
+
+/// kube-proxy refuses connections to a cluster IP without endpoints, so the
+/// Service gets only the families of its instances. Its first one cannot
+/// change.
+void set_families(const endpoint_groups& groups, const json::value* observed,
+                  json::object& spec, export_plan& out) {
+  std::set<std::string_view> used;
+  for (const auto& [kind, endpoints] : groups)
+    used.insert(kind.second ? "IPv6" : "IPv4");
+  if (used.empty())
+    return;
+  const auto has = observed != nullptr
+                       ? items_at(*observed, {"spec", "ipFamilies"})
+                       : std::span<const json::value>();
+  const auto first = has.empty() ? *used.begin() : text_at(has.front(), {});
+  if (!used.contains(first))
+    out.problems.push_back(
+        "the Service's first cluster IP is " + std::string(first)
+        + ", but no instance is; delete the Service to have it created again");
+  if (used.size() > 1 || !used.contains(first)) {
+    spec["ipFamilyPolicy"] = "PreferDualStack";
+  } else if (observed == nullptr || has.size() > 1) {
+    spec["ipFamilyPolicy"] = "SingleStack";
+    spec["ipFamilies"] = json::array(1, json::string(first));
+    if (observed != nullptr)
+      spec["clusterIPs"] =
+          json::array(1, value_at(*observed, {"spec", "clusterIP"}));
+  }
+}
+
+/// A service whose instances are all down is cleaned up after a minute. Its
+/// Service stays for longer, because pods remember the cluster IP. Returns a
+/// stand-in for the service during that time, and sets when it went.
+naming::service_view_ptr stand_in_for(const sync_rules& rules,
+                                      const export_input& from,
+                                      std::string_view source,
+                                      std::uint64_t& gone_since) {
+  auto out = std::make_shared<naming::service_view>();
+  out->key.space = take_until(source, '/');
+  const auto mark = source.find("@@");
+  if (from.was_defined || mark == std::string_view::npos)
+    return nullptr;
+  out->key.group = source.substr(0, mark);
+  out->key.service = source.substr(mark + 2);
+  gone_since = std::min(
+      from.now_s,
+      parse_number<std::uint64_t>(
+          text_at(*from.service, {"metadata", "annotations", gone_annotation}))
+          .value_or(from.now_s));
+  const bool stays = export_id(rules, out->key) == from.id
+                     && from.now_s - gone_since < rules.export_keep_s;
+  return stays ? out : nullptr;
+}
+
+void set_gone_since(std::optional<std::uint64_t> since,
+                    const json::value* observed, json::object& service) {
+  auto& annotations = service["metadata"].at("annotations").get_object();
+  if (since)
+    annotations[gone_annotation] = std::to_string(*since);
+  else if (observed != nullptr)
+    annotations[gone_annotation] = nullptr;
 }
 
 json::object slice_for(const sync_rules& rules, std::string_view service,
@@ -175,6 +239,22 @@ void reconcile(std::string path, std::string_view name,
   else if (!satisfies(*observed, *wanted))
     out.requests.push_back(
         patch_request(std::move(path), *observed, std::move(*wanted)));
+}
+
+/// New slices come before removals, so that no endpoint is missing meanwhile.
+void reconcile_slices(const export_input& from,
+                      std::map<std::string, json::object>& slices,
+                      export_plan& out) {
+  const auto path = slices_path(namespace_in(from.id));
+  std::map<std::string_view, const json::value*> observed;
+  for (const auto* one : from.slices)
+    observed[text_at(*one, {"metadata", "name"})] = one;
+  for (auto& [name, wanted] : slices) {
+    const auto was = observed.extract(name);
+    reconcile(path, name, was ? was.mapped() : nullptr, &wanted, out);
+  }
+  for (const auto& [name, one] : observed)
+    reconcile(path, name, one, nullptr, out);
 }
 
 } // namespace exporting
@@ -258,6 +338,15 @@ export_plan plan_export(const sync_rules& rules, const export_input& from) {
   auto candidates = from.candidates;
   std::ranges::stable_partition(
       candidates, [&](const auto& view) { return source_of(view) == present; });
+  std::optional<std::uint64_t> gone_since;
+  if (!present.empty()
+      && (candidates.empty() || source_of(candidates.front()) != present)) {
+    std::uint64_t since = 0;
+    if (auto kept = exporting::stand_in_for(rules, from, present, since)) {
+      candidates.insert(candidates.begin(), std::move(kept));
+      gone_since = since;
+    }
+  }
   std::optional<json::object> service;
   std::map<std::string, json::object> slices;
   for (const auto& view : candidates) {
@@ -277,6 +366,10 @@ export_plan plan_export(const sync_rules& rules, const export_input& from) {
     service = exporting::service_for(
         rules, out.exported,
         exporting::port_of(*view, found, from.service, out));
+    out.is_defined = view->definition.by_hand;
+    exporting::set_families(found.groups, from.service,
+                            (*service)["spec"].get_object(), out);
+    exporting::set_gone_since(gone_since, from.service, *service);
     if (from.service != nullptr)
       slices = exporting::slices_for(rules, name, found.groups);
     for (const auto& [kind, endpoints] : found.groups)
@@ -284,17 +377,7 @@ export_plan plan_export(const sync_rules& rules, const export_input& from) {
   }
   exporting::reconcile(services_path(space), name, from.service,
                        service ? &*service : nullptr, out);
-  // New slices come before removals, so that no endpoint is missing meanwhile.
-  std::map<std::string_view, const json::value*> observed;
-  for (const auto* one : from.slices)
-    observed[text_at(*one, {"metadata", "name"})] = one;
-  for (auto& [slice_name, wanted] : slices) {
-    const auto was = observed.extract(slice_name);
-    exporting::reconcile(slices_path(space), slice_name,
-                         was ? was.mapped() : nullptr, &wanted, out);
-  }
-  for (const auto& [slice_name, one] : observed)
-    exporting::reconcile(slices_path(space), slice_name, one, nullptr, out);
+  exporting::reconcile_slices(from, slices, out);
   return out;
 }
 

@@ -32,6 +32,9 @@ struct export_input {
   /// Muster's own objects. The Service may be null.
   const json::value* service = nullptr;
   std::vector<const json::value*> slices = {};
+  std::uint64_t now_s = 0; ///< since 1970
+  /// The Service's source was defined by hand, so it was deleted if it is gone.
+  bool was_defined = false;
 };
 
 struct export_plan {
@@ -40,6 +43,7 @@ struct export_plan {
   std::vector<api_request> requests;
   std::string exported; ///< the service's `text_of`; empty if there is none
   std::size_t endpoints = 0;
+  bool is_defined = false; ///< as `export_input::was_defined`
   std::vector<std::string> problems;
 };
 export_plan plan_export(const sync_rules& rules, const export_input& from);

@@ -20,6 +20,7 @@ namespace importing {
 
 constexpr std::string_view own_prefix = "muster.io/";
 constexpr std::string_view consul_prefix = "consul.hashicorp.com/service-";
+constexpr std::string_view addresses_annotation = "muster.io/addresses";
 constexpr std::size_t service_name_max = 512;
 constexpr std::size_t cluster_name_max = 64;
 constexpr std::size_t metadata_bytes_max = 8'192;
@@ -35,18 +36,35 @@ std::vector<named_port> read_ports(std::span<const json::value> from) {
         number > 0 && number <= 65'535)
       out.push_back({std::string(text_at(one, {"name"})),
                      static_cast<std::uint16_t>(number),
-                     text_at(one, {"protocol"}) == "TCP"});
+                     text_at(one, {"protocol"}) == "TCP",
+                     static_cast<std::uint16_t>(number_at(one, {"nodePort"}))});
   return out;
 }
 
 endpoint read_endpoint(const json::value& from, std::string_view address) {
   const bool is_pod = text_at(from, {"targetRef", "kind"}) == "Pod";
-  return {std::string(address),
-          flag_at(from, {"conditions", "ready"}, true),
-          flag_at(from, {"conditions", "terminating"}),
-          std::string(is_pod ? text_at(from, {"targetRef", "name"}) : ""),
-          std::string(text_at(from, {"nodeName"})),
-          std::string(text_at(from, {"zone"}))};
+  return {
+      std::string(address),
+      // With publishNotReadyAddresses, a failing pod is ready but not serving.
+      flag_at(from, {"conditions", "ready"}, true)
+          && flag_at(from, {"conditions", "serving"}, true),
+      flag_at(from, {"conditions", "terminating"}),
+      std::string(is_pod ? text_at(from, {"targetRef", "name"}) : ""),
+      std::string(text_at(from, {"nodeName"})),
+      std::string(text_at(from, {"zone"}))};
+}
+
+std::vector<std::string> read_external_addresses(const json::value& service) {
+  std::vector<std::string> out;
+  for (const auto& one : items_at(service, {"spec", "externalIPs"}))
+    out.emplace_back(text_at(one, {}));
+  if (!out.empty() || text_at(service, {"spec", "type"}) != "LoadBalancer")
+    return out;
+  for (const auto& one :
+       items_at(service, {"status", "loadBalancer", "ingress"}))
+    out.emplace_back(
+        text_at(one, {text_at(one, {"ip"}).empty() ? "hostname" : "ip"}));
+  return out;
 }
 
 slice_object read_endpoints_object(const json::value& from) {
@@ -87,6 +105,16 @@ result<bool> is_selected(const sync_rules& rules, std::string_view space,
                    rules.imports_by_default && !is_api_server);
 }
 
+/// In Consul's annotation, a number is the port to register. 0 if there is
+/// none.
+std::uint16_t exact_port_of(const service_object& service) {
+  const auto key = key_for(service, "port", "port");
+  const auto text = common::trim(label_of(service.annotations, key));
+  return key.starts_with(consul_prefix)
+             ? parse_number<std::uint16_t>(text).value_or(0)
+             : std::uint16_t{0};
+}
+
 /// One port by default, because clients would also send their requests to a
 /// port for metrics.
 result<std::vector<named_port>> chosen_ports(const service_object& service) {
@@ -104,6 +132,8 @@ result<std::vector<named_port>> chosen_ports(const service_object& service) {
     return std::vector{*found};
   if (wanted.empty())
     return std::vector{service.ports.front()};
+  if (exact_port_of(service) != 0)
+    return std::vector<named_port>();
   return fail(errc::invalid_argument,
               "the annotation " + key + " names no port of the Service");
 }
@@ -148,6 +178,51 @@ struct service_plan {
   label_map metadata;
 };
 
+/// The port of the Service, and the one that its instances get.
+using port_pair = std::pair<named_port, std::uint16_t>;
+
+/// A number in Consul's annotation that only the Service has means its target
+/// port, because no pod would accept connections on it.
+std::vector<port_pair> ports_in(const std::vector<named_port>& of_slice,
+                                const service_plan& plan,
+                                const service_object& service,
+                                bool is_external) {
+  std::vector<port_pair> out;
+  const auto exact = exact_port_of(service);
+  const auto same = std::ranges::find(of_slice, exact, &named_port::number);
+  if (exact != 0
+      && (plan.ports.empty() || is_external || same != of_slice.end())) {
+    const auto own =
+        same == of_slice.end()
+            ? service.ports.end()
+            : std::ranges::find(service.ports, same->name, &named_port::name);
+    out.emplace_back(own != service.ports.end() ? *own : named_port{{}, exact},
+                     exact);
+    return out;
+  }
+  for (const auto& wanted : plan.ports)
+    if (const auto port =
+            std::ranges::find(of_slice, wanted.name, &named_port::name);
+        port != of_slice.end())
+      out.emplace_back(wanted, port->number);
+  return out;
+}
+
+/// Fails if the Service asks for something that it cannot get.
+result<void> check_service(const service_object& service) {
+  if (const auto given =
+          common::trim(label_of(service.annotations, addresses_annotation));
+      !given.empty() && given != "pod")
+    return fail(errc::invalid_argument,
+                "the annotation muster.io/addresses can only be pod");
+  // Portless Services are common, so only one that is meant for Muster counts.
+  if (service.ports.empty() && !service.annotations.empty()
+      && exact_port_of(service) == 0)
+    return fail(errc::invalid_argument,
+                "the Service has no port, which an instance needs");
+  return {};
+}
+
 result<service_plan> plan_for(const sync_rules& rules, std::string_view space,
                               std::string_view name,
                               const service_object& service) {
@@ -162,8 +237,10 @@ result<service_plan> plan_for(const sync_rules& rules, std::string_view space,
   const auto failure = [](const auto& one) {
     return one ? nullptr : &one.error();
   };
-  for (const auto* cause : {failure(key), failure(own_name), failure(cluster),
-                            failure(ports), failure(metadata)})
+  const auto checked = check_service(service);
+  for (const auto* cause :
+       {failure(key), failure(own_name), failure(cluster), failure(ports),
+        failure(metadata), failure(checked)})
     if (cause != nullptr)
       return std::unexpected(*cause);
   const auto weight_key = key_for(service, "weight", "weight");
@@ -258,7 +335,9 @@ std::optional<service_object> read_service(const json::value& from) {
       importing::read_ports(items_at(from, {"spec", "ports"})),
       std::string(text_at(from, {"spec", "type"}) == "ExternalName"
                       ? text_at(from, {"spec", "externalName"})
-                      : "")};
+                      : ""),
+      std::string(text_at(from, {"spec", "type"})),
+      importing::read_external_addresses(from)};
   if (out.labels.contains(owner_label))
     return std::nullopt;
   std::erase_if(out.annotations, [](const auto& one) {
@@ -293,6 +372,53 @@ slice_object slice_of_external(std::string name,
   return {std::move(name), {{service.ports, {{std::move(host)}}}}};
 }
 
+bool has_external_addresses(const sync_rules& rules,
+                            const service_object& service) {
+  return rules.imports_external_addresses && service.external_name.empty()
+         && !service.annotations.contains(importing::addresses_annotation)
+         && (!service.external_addresses.empty() || service.type == "NodePort"
+             || service.type == "LoadBalancer");
+}
+
+std::optional<std::string> read_node_address(const json::value& from) {
+  for (const std::string_view type : {"ExternalIP", "InternalIP"})
+    for (const auto& one : items_at(from, {"status", "addresses"}))
+      if (text_at(one, {"type"}) == type)
+        return std::string(text_at(one, {"address"}));
+  return std::nullopt;
+}
+
+slice_object merged_slice(std::string name, const service_object& service,
+                          const std::vector<const slice_object*>& slices,
+                          const node_lookup& node_address) {
+  // A load balancer that has no address yet is reached through its node ports.
+  const bool uses_nodes = service.external_addresses.empty();
+  std::map<std::string, endpoint> by_node;
+  bool has_ready_pod = false;
+  for (const auto* slice : slices)
+    for (const auto& subset : slice->subsets)
+      for (const auto& pod : subset.endpoints) {
+        const bool is_ready = pod.is_ready && !pod.is_terminating;
+        has_ready_pod = has_ready_pod || is_ready;
+        const auto* address = uses_nodes ? node_address(pod.node) : nullptr;
+        if (address == nullptr)
+          continue;
+        const endpoint made{*address, false, false, {}, pod.node, pod.zone};
+        auto& known = by_node.try_emplace(pod.node, made).first->second;
+        known.is_ready = known.is_ready || is_ready;
+      }
+  slice_object out{std::move(name), {}};
+  auto& to = out.subsets.emplace_back();
+  for (const auto& port : service.ports)
+    if (const auto number = uses_nodes ? port.node_port : port.number)
+      to.ports.push_back({port.name, number, port.is_tcp});
+  for (auto& [node, one] : by_node)
+    to.endpoints.push_back(std::move(one));
+  for (const auto& address : service.external_addresses)
+    to.endpoints.push_back({address, has_ready_pod});
+  return out;
+}
+
 std::optional<label_map> read_pod_labels(const json::value& from) {
   return texts_at(from, {"metadata", "labels"});
 }
@@ -314,24 +440,19 @@ result<pb::SyncChange::Instances> instances_of(const sync_rules& rules,
   importing::instance_map found;
   const auto of_service = importing::with_metadata({}, service.labels);
   for (const auto& [ports, endpoints] : slice.subsets)
-    for (const auto& wanted : plan->ports) {
-      const auto port =
-          std::ranges::find(ports, wanted.name, &named_port::name);
-      if (port == ports.end())
-        continue;
+    for (const auto& [wanted, port] : importing::ports_in(
+             ports, *plan, service, has_external_addresses(rules, service))) {
       const auto shared = importing::shared_part(*plan, wanted, ports);
       for (const auto& one : endpoints) {
         auto record = of_service;
         if (const auto* labels = pod_labels(std::string(space) + '/' + one.pod))
           record += importing::with_metadata({}, *labels);
-        record.append(shared).append(
-            importing::own_part(*plan, one, port->number));
+        record.append(shared).append(importing::own_part(*plan, one, port));
         if (record.size() > importing::metadata_bytes_max)
           return fail(errc::resource_exhausted,
                       "the metadata of an instance is larger than 8 KiB");
         if (!one.address.empty())
-          found.emplace(std::pair(one.address, port->number),
-                        std::move(record));
+          found.emplace(std::pair(one.address, port), std::move(record));
         if (found.size() > importing::slice_instances_max)
           return fail(errc::resource_exhausted,
                       "one slice has more than 5000 instances");

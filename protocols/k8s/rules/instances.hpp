@@ -16,6 +16,7 @@ struct named_port {
   std::string name;
   std::uint16_t number = 0;
   bool is_tcp = true;
+  std::uint16_t node_port = 0;
   bool operator==(const named_port&) const = default;
 };
 
@@ -23,6 +24,9 @@ struct service_object {
   label_map labels, annotations;
   std::vector<named_port> ports;
   std::string external_name;
+  std::string type = {};
+  /// Its external IPs, or else the addresses of its load balancer.
+  std::vector<std::string> external_addresses = {};
   bool operator==(const service_object&) const = default;
 };
 /// Leaves out what a Muster cluster has exported.
@@ -51,6 +55,20 @@ struct slice_object {
 std::optional<slice_object> read_slice(const json::value& from);
 /// The only endpoint of an ExternalName Service is that name.
 slice_object slice_of_external(std::string name, const service_object& service);
+
+/// Whether its instances have addresses outside the pod network. They then come
+/// from `merged_slice`, and not from each of its slices.
+bool has_external_addresses(const sync_rules& rules,
+                            const service_object& service);
+/// A Node's external IP, or else its internal one.
+std::optional<std::string> read_node_address(const json::value& from);
+/// Takes a Node's name. Returns null if it is unknown.
+using node_lookup = std::function<const std::string*(const std::string&)>;
+/// The load balancer's addresses, or those of the Nodes that run the pods. Each
+/// is ready if a pod behind it is.
+slice_object merged_slice(std::string name, const service_object& service,
+                          const std::vector<const slice_object*>& slices,
+                          const node_lookup& node_address);
 
 std::optional<label_map> read_pod_labels(const json::value& from);
 /// Takes a pod's ID. Returns null if the labels are unknown or not wanted.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,7 @@ std::vector<export_rule> export_rules(std::string_view list,
 struct sync_rules {
   std::string cluster;
   std::string owner;
+  bool creates_events = false;
 
   bool imports_services = true;
   /// If empty, all namespaces except Kubernetes' own.
@@ -47,9 +49,12 @@ struct sync_rules {
   bool imports_by_default = true;
   bool imports_external_names = false;
   bool imports_pod_labels = false;
+  bool imports_external_addresses = false;
   std::vector<namespace_rule> namespace_map = {};
 
   std::vector<export_rule> exports = {};
+  /// How long a Service outlasts a service that was cleaned up.
+  std::uint64_t export_keep_s = 0;
 
   std::vector<namespace_rule> config_namespaces = {};
   bool projects_secrets = false;

@@ -53,6 +53,11 @@ private:
     on_change();
   }
 
+  event_subject subject_of(const std::string& id) const override {
+    return {id.starts_with("secrets/") ? "Secret" : "ConfigMap",
+            id.substr(id.find('/') + 1)};
+  }
+
   void take_changes() override {
     const bool is_listed = take_new_lists();
     if (is_listed)

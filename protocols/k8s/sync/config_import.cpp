@@ -36,6 +36,9 @@ private:
   };
 
   awaitable<result<void>> reconcile(frontend::job_round& round) override;
+  event_subject subject_of(const std::string& id) const override {
+    return {"ConfigMap", id};
+  }
   void read_object(const std::string& object, bool is_by_event);
   void set_clash(const std::string& object, const std::string& id,
                  std::string message);

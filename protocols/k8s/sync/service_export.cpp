@@ -47,12 +47,16 @@ private:
   }
 
   void on_resync() override { has_resynced_ = must_scan_ = true; }
+  event_subject subject_of(const std::string& id) const override {
+    return {"Service", id};
+  }
   void take_changes() override;
   awaitable<result<object_result>> plan(frontend::job_round& round,
                                         std::string id) override;
 
   std::map<std::string, target, std::less<>> targets_;
   std::map<std::string, std::set<service_key>> sources_; ///< by export ID
+  std::set<std::string> defined_; ///< the IDs whose source was defined by hand
   bool must_scan_ = true;
   bool has_resynced_ = false;
 };
@@ -109,7 +113,14 @@ service_export::plan(frontend::job_round& round, std::string id) {
   for (auto at = slices.lower_bound(prefix);
        at != slices.end() && at->first.starts_with(prefix); ++at)
     input.slices.push_back(&at->second);
+  input.now_s = to_unix_ms(round.node().time().wall()) / 1000;
+  input.was_defined = defined_.contains(id);
   auto made = plan_export(rules(), input);
+  // It is remembered until the Service is gone, because a deletion can fail.
+  if (made.is_defined)
+    defined_.insert(id);
+  else if (!made.exported.empty() || input.service == nullptr)
+    defined_.erase(id);
   co_return object_result{std::move(made.exported), made.endpoints,
                           std::move(made.problems), std::move(made.requests)};
 }

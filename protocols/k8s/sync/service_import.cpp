@@ -12,11 +12,12 @@ using boost::asio::awaitable;
 
 namespace {
 
-/// No object has a colon in its name.
+/// Marks the instances that stand for a whole Service: an ExternalName, or
+/// external addresses. No object has a colon in its name.
 constexpr std::string_view external_suffix = ":external";
 constexpr int batch_instances_min = 1'000;
 
-/// The slices that refer to each Service or pod.
+/// The slices that refer to each Service, pod or Node.
 class slice_index {
 public:
   void set(const std::string& slice, std::set<std::string> objects) {
@@ -37,6 +38,11 @@ public:
       to.insert(at->second);
   }
 
+  std::set<std::string> objects_of(const std::string& slice) const {
+    const auto found = objects_.find(slice);
+    return found != objects_.end() ? found->second : std::set<std::string>();
+  }
+
 private:
   std::map<std::string, std::set<std::string>> objects_;
   std::set<std::pair<std::string, std::string>> slices_;
@@ -54,10 +60,20 @@ public:
     if (rules().imports_pod_labels)
       pods_ = follow({.path = "/api/v1/pods", .is_metadata_only = true},
                      &read_pod_labels);
+    if (rules().imports_external_addresses)
+      nodes_ = follow({.path = "/api/v1/nodes", .page_size = 100},
+                      &read_node_address);
   }
 
 private:
   awaitable<result<void>> reconcile(frontend::job_round& round) override;
+  event_subject subject_of(const std::string& id) const override {
+    return {"Service", id};
+  }
+  void index_slice(const std::string& id);
+  bool is_merged(const std::string& service_id) const;
+  slice_object merge_slices(const std::string& service_id,
+                            std::set<std::string>& nodes) const;
   void take_events();
   void check_annotations(const std::string& id);
   void report(const std::string& service,
@@ -70,7 +86,8 @@ private:
   const std::shared_ptr<collection<service_object>> services_;
   const std::shared_ptr<collection<slice_object>> slices_;
   std::shared_ptr<collection<label_map>> pods_;
-  slice_index by_service_, by_pod_;
+  std::shared_ptr<collection<std::string>> nodes_;
+  slice_index by_service_, by_pod_, by_node_;
 
   /// The slices to look at. Those of watch events go first.
   std::set<std::string> changed_, listed_;
@@ -95,8 +112,47 @@ void service_import::check_annotations(const std::string& id) {
                                 {std::string(name_in(id)), {}}, {}));
 }
 
+void service_import::index_slice(const std::string& id) {
+  std::set<std::string> services;
+  if (const auto* slice = slices_->find(id))
+    services.insert(std::string(namespace_in(id)) + '/' + slice->service);
+  by_service_.set(id, std::move(services));
+}
+
+bool service_import::is_merged(const std::string& service_id) const {
+  const auto* service = services_->find(service_id);
+  return service != nullptr && has_external_addresses(rules(), *service);
+}
+
+/// Adds the names of the Nodes that the result depends on.
+slice_object service_import::merge_slices(const std::string& service_id,
+                                          std::set<std::string>& nodes) const {
+  std::set<std::string> ids;
+  by_service_.add_slices_of(service_id, ids);
+  std::vector<const slice_object*> slices;
+  for (const auto& id : ids)
+    if (const auto* slice = slices_->find(id))
+      slices.push_back(slice);
+  return merged_slice(std::string(name_in(service_id)),
+                      *services_->find(service_id), slices,
+                      [&](const std::string& node) {
+                        return nodes_->find(*nodes.insert(node).first);
+                      });
+}
+
 void service_import::take_events() {
-  changed_.merge(slices_->take_changed());
+  for (const auto& id : slices_->take_changed()) {
+    auto services = by_service_.objects_of(id);
+    index_slice(id);
+    services.merge(by_service_.objects_of(id));
+    for (const auto& one : services)
+      if (is_merged(one))
+        changed_.insert(one + std::string(external_suffix));
+    changed_.insert(id);
+  }
+  if (nodes_)
+    for (const auto& name : nodes_->take_changed())
+      by_node_.add_slices_of(name, changed_);
   for (const auto& id : services_->take_changed()) {
     by_service_.add_slices_of(id, changed_);
     changed_.insert(id + std::string(external_suffix));
@@ -108,10 +164,12 @@ void service_import::take_events() {
 }
 
 void service_import::mark_all() {
-  for (const auto& [id, one] : slices_->objects())
+  for (const auto& [id, one] : slices_->objects()) {
+    index_slice(id);
     listed_.insert(listed_.end(), id);
+  }
   for (const auto& [id, one] : services_->objects()) {
-    if (!one.external_name.empty())
+    if (!one.external_name.empty() || is_merged(id))
       listed_.insert(id + std::string(external_suffix));
     if (!one.annotations.empty())
       check_annotations(id);
@@ -131,16 +189,22 @@ void service_import::plan(const std::string& id, bool is_by_event) {
                               ? std::string(space) + '/' + slice->service
                               : std::string();
   const auto* service = services_->find(service_id);
-  by_service_.set(id, slice != nullptr ? std::set{service_id}
-                                       : std::set<std::string>());
-  std::set<std::string> pods;
+  index_slice(id);
+  std::set<std::string> pods, nodes;
   const pod_lookup labels_of = [&](const std::string& pod) {
     return pods_ ? pods_->find(*pods.insert(pod).first) : nullptr;
   };
   result<pb::SyncChange::Instances> wanted;
-  // An ExternalName Service may have slices from before it became one.
-  if (service != nullptr && is_external != service->external_name.empty()
-      && (!is_external || rules().imports_external_names)) {
+  if (is_merged(service_id)) {
+    if (is_external) {
+      wanted = instances_of(rules(), space, *service,
+                            merge_slices(service_id, nodes), labels_of);
+      report(service_id, wanted);
+    }
+  } else if (service != nullptr
+             // It may have slices from before it became an ExternalName.
+             && is_external != service->external_name.empty()
+             && (!is_external || rules().imports_external_names)) {
     wanted = instances_of(rules(), space, *service,
                           is_external ? slice_of_external(
                               std::string(name_in(service_id)), *service)
@@ -149,6 +213,7 @@ void service_import::plan(const std::string& id, bool is_by_event) {
     report(service_id, wanted);
   }
   by_pod_.set(id, std::move(pods));
+  by_node_.set(id, std::move(nodes));
   const bool is_missing =
       service == nullptr && (!is_by_event || stored().is_missing(id));
   stored().set_missing(id, is_missing);

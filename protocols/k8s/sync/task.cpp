@@ -22,6 +22,10 @@ constexpr milliseconds error_log_pause{60'000};
 /// The time between a list that lacks much and the one that can confirm it.
 constexpr milliseconds confirmation_delay{30'000};
 constexpr std::size_t status_rows_max = 200;
+/// Kubernetes deletes an event after an hour.
+constexpr milliseconds event_repeat_interval = std::chrono::minutes{30};
+constexpr std::size_t events_per_second_max = 5;
+constexpr milliseconds event_retry_delay{30'000};
 
 /// Objects supply the text, and could otherwise forge lines of the log.
 std::string for_log(std::string_view text) {
@@ -100,10 +104,49 @@ void task::set_problems(const std::string& subject,
     return;
   }
   auto& known = problems_[subject];
-  if (known != all)
-    spdlog::warn("Kubernetes cluster {}, {}: {}", rules().cluster, parts_.name,
-                 for_log(subject + ": " + all.front()));
+  if (known == all)
+    return;
+  spdlog::warn("Kubernetes cluster {}, {}: {}", rules().cluster, parts_.name,
+               for_log(subject + ": " + all.front()));
   known = std::move(all);
+  if (rules().creates_events)
+    unreported_.insert(subject);
+}
+
+/// Events are paced, and a failure only postpones them, so that they never keep
+/// the sync from its work.
+awaitable<void> task::create_events(frontend::job_round& round) {
+  if (now() >= repeat_events_at_) {
+    repeat_events_at_ = now() + event_repeat_interval;
+    for (const auto& [subject, messages] : problems_)
+      unreported_.insert(subject);
+  }
+  std::size_t count = 0;
+  while (!unreported_.empty() && now() >= next_events_at_) {
+    const auto subject = unreported_.extract(unreported_.begin()).value();
+    const auto found = problems_.find(subject);
+    if (found == problems_.end())
+      continue;
+    const warning_event event{subject_of(subject), found->second,
+                              parts_.node.time().wall()};
+    const auto done =
+        co_await create_event(*parts_.client, event, round.stop_token());
+    if (round.is_superseded())
+      co_return;
+    if (!done) {
+      note_error("cannot create an event for " + subject + ": "
+                 + done.error().message);
+      // A refusal may be for this namespace alone, and would block the others.
+      if (done.error().code == errc::unavailable)
+        unreported_.insert(subject);
+    }
+    if (!done && done.error().code == errc::unavailable)
+      next_events_at_ = now() + event_retry_delay;
+    else if (++count == events_per_second_max)
+      next_events_at_ = now() + std::chrono::seconds{1};
+  }
+  if (!unreported_.empty())
+    round.wake_after(next_events_at_ - now());
 }
 
 void task::forget_problems_unless(
@@ -136,6 +179,8 @@ awaitable<bool> task::run(frontend::job_round& round) {
     waiting_since_ = changed;
   const bool has_all = std::ranges::count(lists(), 0U) == 0;
   const auto done = co_await reconcile(round);
+  if (done && rules().creates_events)
+    co_await create_events(round);
   if (round.is_superseded())
     co_return true;
   has_failed_ = !done;

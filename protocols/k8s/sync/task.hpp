@@ -6,12 +6,14 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/k8s/client/follower.hpp"
 #include "protocols/k8s/rules/sync_rules.hpp"
+#include "protocols/k8s/sync/events.hpp"
 
 namespace muster::common {
 class json_out;
@@ -69,6 +71,8 @@ protected:
   reconcile(frontend::job_round& round) = 0;
   /// Precedes a periodic comparison of everything.
   virtual void on_resync() {}
+  /// The object that a subject of `set_problems` means.
+  virtual event_subject subject_of(const std::string& subject) const = 0;
   virtual void visit_items(const item_visitor& visit) const = 0;
   virtual std::size_t synced_count() const = 0;
   virtual std::size_t held_count() const { return 0; }
@@ -107,6 +111,7 @@ private:
 
   void add_follower(watched_objects what, std::shared_ptr<object_store> into,
                     std::function<std::uint64_t()> lists);
+  boost::asio::awaitable<void> create_events(frontend::job_round& round);
   std::string_view state() const;
   milliseconds lag() const;
   void update_counters() const;
@@ -126,6 +131,8 @@ private:
   wall_time last_error_at_{};
   std::optional<steady_time> logged_at_;
   std::map<std::string, std::vector<std::string>> problems_;
+  std::set<std::string> unreported_; ///< the subjects that need an event
+  steady_time next_events_at_{}, repeat_events_at_{};
 };
 
 std::shared_ptr<task> make_service_import(task_parts parts);

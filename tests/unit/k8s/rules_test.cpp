@@ -234,3 +234,76 @@ TEST_CASE("a projection restores and removes only its own keys") {
 }
 
 } // namespace
+
+TEST_CASE("a number in Consul's port annotation is the port to register") {
+  const auto port_for = [](const char* text) {
+    return ports_with({{"consul.hashicorp.com/service-port", text}});
+  };
+  CHECK(port_for("8080") == std::vector{8080U});
+  CHECK(port_for("9999") == std::vector{9999U});
+  // No pod listens on the Service's own port.
+  CHECK(port_for("80") == std::vector{8080U});
+  CHECK(!instances_with({{"muster.io/port", "9999"}}));
+}
+
+TEST_CASE("a pod that is published but not serving is unhealthy") {
+  const auto slice =
+      read_slice(json::parse(R"({"addressType":"IPv4","endpoints":[
+      {"addresses":["10.0.0.1"],"conditions":{"ready":true,"serving":false}}]})"));
+  CHECK(!slice.value().subsets.at(0).endpoints.at(0).is_ready);
+}
+
+TEST_CASE("an exported Service has the IP families of its instances") {
+  const auto plan = [](const std::vector<std::string>& addresses,
+                       const std::string& spec) {
+    auto view = std::make_shared<naming::service_view>();
+    view->key = {"public", "DEFAULT_GROUP", "web"};
+    for (const auto& address : addresses) {
+      auto one = std::make_shared<naming::instance>();
+      one->ip = address;
+      one->port = 80;
+      view->hosts.push_back(std::make_shared<const naming::hosted_instance>(
+          naming::hosted_instance{one, one, address}));
+    }
+    const auto observed =
+        json::parse(R"({"metadata":{},"spec":{)" + spec + "}}");
+    return plan_export(plain_rules,
+                       {"a/web", {view}, spec.empty() ? nullptr : &observed});
+  };
+  const auto families = [](const export_plan& made) {
+    auto spec = json::parse(made.requests.at(0).body).at("spec").get_object();
+    spec.erase("ports");
+    spec.erase("selector");
+    return json::serialize(spec);
+  };
+  const std::string dual =
+      R"("ipFamilies":["IPv4","IPv6"],"clusterIP":"10.1.1.1")";
+  CHECK(json::parse(families(plan({"fd00::1"}, "")))
+        == json::parse(
+            R"({"ipFamilyPolicy":"SingleStack","ipFamilies":["IPv6"]})"));
+  CHECK(families(plan({"10.0.0.1", "fd00::1"}, ""))
+        == R"({"ipFamilyPolicy":"PreferDualStack"})");
+  CHECK(families(plan({"10.0.0.1"}, dual))
+            .contains(R"("clusterIPs":["10.1.1.1"])"));
+  CHECK(plan({"fd00::1"}, dual)
+            .problems.at(0)
+            .contains("first cluster IP is IPv4"));
+}
+
+TEST_CASE("a Service outlasts a service that was cleaned up") {
+  auto rules = plain_rules;
+  rules.exports = export_rules("web", "a");
+  rules.export_keep_s = 100;
+  auto service = json::parse(R"({"metadata":{"annotations":{
+      "muster.io/service":"public/DEFAULT_GROUP@@web"}}})");
+  export_input input{"a/web", {}, &service, {}, 1'000};
+  service = json::parse(plan_export(rules, input).requests.at(0).body);
+  input.now_s = 1'099;
+  CHECK(plan_export(rules, input).requests.empty());
+  CHECK(plan_export(plain_rules, input).requests.at(0).method == "DELETE");
+  input.was_defined = true;
+  CHECK(plan_export(rules, input).requests.at(0).method == "DELETE");
+  input.was_defined = false;
+  input.now_s = 1'100;
+  CHECK(plan_export(rules, input).requests.at(0).method == "DELETE");
+}
