@@ -26,6 +26,16 @@ constexpr milliseconds accept_pause{100};
 constexpr int port_tries = 20;
 constexpr milliseconds port_retry{50};
 
+/// A listener on `::` sees an IPv4 client as `::ffff:a.b.c.d`, which would
+/// match no rule that names the client.
+std::string client_address(const tcp::endpoint& peer) {
+  const auto address = peer.address();
+  return address.is_v6() && address.to_v6().is_v4_mapped()
+             ? asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6())
+                   .to_string()
+             : address.to_string();
+}
+
 error cannot_listen(const std::string& address, std::uint16_t port,
                     const boost::system::error_code& ec) {
   return {errc::failed_precondition, "cannot listen on " + address + " port "
@@ -133,7 +143,7 @@ private:
       return; // the peer or the listener has closed
     try {
       if (auto place = guests_->take(is_unix_ ? std::string(unix_peer)
-                                              : peer.address().to_string())) {
+                                              : client_address(peer))) {
         if (!is_unix_)
           socket.set_option(tcp::no_delay(true), ec);
         events_.welcome(thread_, std::move(socket), std::move(*place));
