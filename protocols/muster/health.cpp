@@ -31,6 +31,7 @@ struct health_parts final : common::product_parts {
   common::io_pool* pool = nullptr;
   /// For each event loop, when its unanswered ping was posted, or zero.
   std::vector<std::shared_ptr<std::atomic<steady_time>>> asked_at;
+  outage_check is_outage;
 };
 
 const health_parts& parts_of(const context& c) {
@@ -156,7 +157,20 @@ awaitable<http::response> live(context& c) {
 }
 
 awaitable<http::response> ready(context& c) {
-  co_return verdict(c, first_trouble(c));
+  auto trouble = first_trouble(c);
+  const bool lacks_only_a_leader = !trouble.empty()
+                                   && pipeline::readiness_of(c.node).is_ready()
+                                   && loop_trouble(c).empty();
+  if (lacks_only_a_leader && c.request.params().get("stale") == "true") {
+    const auto& is_outage = parts_of(c).is_outage;
+    const auto others = c.node.members()->all.size() - 1;
+    bool is_needed = true;
+    if (is_outage)
+      is_needed = co_await is_outage(others);
+    if (is_needed)
+      trouble.clear();
+  }
+  co_return verdict(c, trouble);
 }
 
 awaitable<http::response> by_component(context& c) {
@@ -185,11 +199,12 @@ constexpr common::route foreign_rows[] = {
 } // namespace
 
 void add_health(std::vector<common::product>& to, common::io_pool* pool,
-                std::string console_path) {
+                std::string console_path, outage_check is_outage) {
   auto parts = std::make_shared<health_parts>();
   while (pool != nullptr && parts->asked_at.size() < pool->size())
     parts->asked_at.push_back(std::make_shared<std::atomic<steady_time>>());
   parts->pool = pool;
+  parts->is_outage = std::move(is_outage);
   to.push_back({.name = "muster",
                 .context_path = {},
                 .routes = own_rows,

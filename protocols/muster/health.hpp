@@ -1,7 +1,11 @@
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <string>
 #include <vector>
+
+#include <boost/asio/awaitable.hpp>
 
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/requests/route.hpp"
@@ -10,10 +14,15 @@
 /// actor.
 namespace muster::admin {
 
+/// Whether the other members, whose number it takes, are known to be down and
+/// not only unreachable. If it is set, `/health/ready?stale=true` requires it
+/// of a node without a leader.
+using outage_check = std::function<boost::asio::awaitable<bool>(std::size_t)>;
+
 /// Adds `/health` and its subpaths, and Batata's `/v3/console/health`, which is
 /// also served below `console_path`. `pool` must outlive the listener; it is
 /// null if the routes are only listed.
 void add_health(std::vector<common::product>& to, common::io_pool* pool,
-                std::string console_path);
+                std::string console_path, outage_check is_outage = {});
 
 } // namespace muster::admin

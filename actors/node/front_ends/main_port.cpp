@@ -12,6 +12,7 @@
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/module_ports.hpp"
+#include "actors/node/front_ends/ready_pods.hpp"
 #include "actors/node/front_ends/side_port.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/security/strict_routes.hpp"
@@ -42,7 +43,9 @@ void add_own_products(std::vector<common::product>& all,
   all.push_back(admin::http_product());
   all.push_back(admin::backup_product(std::move(backup)));
   all.push_back(admin::resume_product());
-  admin::add_health(all, from != nullptr ? &from->pool : nullptr, path);
+  admin::add_health(all, from != nullptr ? &from->pool : nullptr, path,
+                    from != nullptr ? ready_pods_check(from->chosen)
+                                    : admin::outage_check());
   all.push_back(
       admin::status_product([from] { return from->node.balancer(); }));
   all.push_back(admin::exposure_product(

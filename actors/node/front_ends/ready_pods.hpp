@@ -1,0 +1,17 @@
+#pragma once
+
+#include "actors/node/settings/settings.hpp"
+#include "protocols/muster/health.hpp"
+
+namespace muster {
+
+/// A node without a leader cannot know whether the others are down or it is cut
+/// off, but Kubernetes does. The chart and the operator therefore set
+/// CONTAINER_READY_PODS to a DNS name that lists the ready pods.
+///
+/// The check succeeds if two other members, or all others, are not listed. The
+/// disruption budget then allows no eviction, even though this pod is ready.
+/// Without the variable, the result is empty.
+admin::outage_check ready_pods_check(const settings& s);
+
+} // namespace muster
