@@ -20,15 +20,17 @@ security:
   mode: strict
 
 # A Secret of your own with the keys admin-password and join-token; with consul.enabled also
-# consul-token; with serviceMonitor.enabled also metrics-user and metrics-password. If empty, the
-# chart generates one. Set it if you use Argo CD or `helm template`, which cannot see the generated
-# Secret and would replace its contents each time.
+# consul-token; with dns.consulToken also dns-token; with serviceMonitor.enabled also metrics-user
+# and metrics-password. If empty, the chart generates one. Set it if you use Argo CD or
+# `helm template`, which cannot see the generated Secret and would replace its contents each time.
 existingSecret: ""
 
 # The Nacos API is always served. These are the other APIs.
 console: {enabled: true, port: 8081}
 consul: {enabled: false, port: 8500}
-dns: {enabled: false, port: 8600}
+# With Consul ACLs, as in strict mode, names such as billing.service.consul resolve only with
+# consulToken. A Job then creates a token with which DNS can read all services and nodes.
+dns: {enabled: false, port: 8600, consulToken: false}
 mcp: {enabled: false, port: 9080}
 xds: {enabled: false, port: 15010}
 apollo: {enabled: false}
@@ -44,7 +46,9 @@ sync:
   clusterName: default
   # With operator.enabled: the name of the one MusterCluster that syncs.
   musterCluster: ""
-  # Services become Muster services. This needs a ClusterRole.
+  # Report problems as Kubernetes events on the synced objects.
+  events: false
+  # Services become Muster services. This needs a ClusterRole, even for a few namespaces.
   services:
     enabled: true
     # Patterns. If empty, all namespaces except kube-*.
@@ -54,6 +58,9 @@ sync:
     byDefault: true
     # Other namespaces keep their name.
     namespaceMap: [default=public]
+    # external imports NodePort and LoadBalancer Services with addresses that a VM can reach, instead
+    # of those of their pods. Muster can then read the Nodes.
+    addresses: pod
     podLabels: false
     externalNames: false
   # Muster services become Services.
@@ -83,8 +90,10 @@ seed: []
 #      greeting: hello
 
 # Seconds that a pod has to hand over its data when the cluster is scaled down. The pods'
-# termination grace period is 30 seconds longer.
+# termination grace period is this value, stopDelay and 30 seconds.
 leaveTimeout: 120
+# Seconds that a deleted pod keeps serving, so that proxies and load balancers can stop using it first.
+stopDelay: 5
 # Seconds that a restarted pod must be ready before the next one is restarted.
 minReadySeconds: 10
 
@@ -106,6 +115,11 @@ service:
   port: 8848
   # 0 lets Kubernetes choose.
   nodePort: 0
+  # Fields of the Service. If one is empty, Kubernetes' default applies.
+  externalTrafficPolicy: ""
+  loadBalancerSourceRanges: []
+  ipFamilyPolicy: ""
+  ipFamilies: []
   annotations: {}
 
 ingress:
@@ -161,6 +175,9 @@ operator:
   leaseSeconds: 15
   # Image repositories that a MusterCluster can use, in addition to image.repository.
   allowedRepositories: []
+  # Accept spec.podTemplate. The author of a MusterCluster can then choose its pods' labels,
+  # annotations, user IDs, priority and tolerations.
+  allowPodTemplates: false
   resources:
     requests: {cpu: 20m, memory: 64Mi}
     limits: {memory: 256Mi}
@@ -172,6 +189,8 @@ jobResources:
 
 podDisruptionBudget:
   enabled: true
+  # With IfHealthyBudget, pods that never become ready block `kubectl drain`.
+  unhealthyPodEvictionPolicy: AlwaysAllow
 
 # ScheduleAnyway prefers different zones and hosts. DoNotSchedule requires an even spread.
 spread:
@@ -190,6 +209,7 @@ extraEnvFrom: []
 extraVolumes: []
 extraVolumeMounts: []
 
+# On OpenShift, set the three IDs to null. The operator then omits them from its clusters' pods too.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -204,7 +224,8 @@ securityContext:
   capabilities: {drop: [ALL]}
 
 # Only the readiness probe depends on the other nodes. A restart would not help a node that is
-# waiting for them or receiving its data.
+# waiting for them or receiving its data. With stale=true, a node without a leader stays ready while
+# two other pods, or all others, are not.
 startupProbe:
   httpGet: {path: /health/live, port: http}
   periodSeconds: 2
@@ -216,7 +237,7 @@ livenessProbe:
   timeoutSeconds: 6
   failureThreshold: 6
 readinessProbe:
-  httpGet: {path: /health/ready, port: http}
+  httpGet: {path: "/health/ready?stale=true", port: http}
   periodSeconds: 2
   timeoutSeconds: 6
   failureThreshold: 3

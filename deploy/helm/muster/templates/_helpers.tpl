@@ -134,7 +134,7 @@ spec:
         - -c
         - | {{- .script | trim | nindent 10 }}
       env:
-        - {name: XDG_CONFIG_HOME, value: /run/login}
+        - {name: XDG_CONFIG_HOME, value: /dev/shm}
         {{- range $name, $value := .env }}
         - {name: {{ $name }}, value: {{ $value | quote }}}
         {{- end }}
@@ -144,8 +144,8 @@ spec:
             secretKeyRef: {name: {{ include "muster.secretName" $.root | quote }}, key: {{ $key }}}
         {{- end }}
       resources: {{- toYaml .root.Values.jobResources | nindent 8 }}
+      {{- if or .secretFiles .claims }}
       volumeMounts:
-        - {name: login, mountPath: /run/login}
         {{- if .secretFiles }}
         - {name: secrets, mountPath: /run/secrets/muster, readOnly: true}
         {{- end }}
@@ -153,8 +153,6 @@ spec:
         - {name: {{ base $path }}, mountPath: {{ $path }}}
         {{- end }}
   volumes:
-    - name: login
-      emptyDir: {medium: Memory, sizeLimit: 1Mi}
     {{- with .secretFiles }}
     {{- include "muster.secretVolume" (dict "root" $.root "keys" .) | nindent 4 }}
     {{- end }}
@@ -162,4 +160,5 @@ spec:
     - name: {{ base $path }}
       persistentVolumeClaim: {claimName: {{ $claim | quote }}}
     {{- end }}
+  {{- end }}
 {{- end }}

@@ -48,6 +48,13 @@ k8s.sync.export: {{ join "," .export.services | quote }}
 k8s.sync.export-namespace: {{ include "muster.exportNamespace" $ | quote }}
 k8s.sync.config-namespaces: {{ join "," .configs.namespaces | quote }}
 k8s.sync.secrets: "{{ .configs.secrets }}"
+{{- /* Earlier images do not know these two. */}}
+{{- if .events }}
+k8s.sync.events: "true"
+{{- end }}
+{{- if eq (.services.addresses | default "pod") "external" }}
+k8s.sync.addresses: external
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -67,6 +74,9 @@ security.initial-admin-password: admin-password
 cluster.join-token: join-token
 {{- if .Values.consul.enabled }}
 consul.acl.tokens.initial-management: consul-token
+{{- end }}
+{{- if .Values.dns.consulToken }}
+consul.acl.tokens.dns: dns-token
 {{- end }}
 {{- end }}
 

@@ -104,11 +104,11 @@ spec:
                   default: {size: 10Gi}
                   x-kubernetes-validations:
                     - rule: >-
-                        self.size == oldSelf.size && has(self.storageClassName) == has(oldSelf.storageClassName) &&
+                        has(self.storageClassName) == has(oldSelf.storageClassName) &&
                         (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
-                      message: the size and the storage class cannot be changed
+                      message: the storage class cannot be changed
                   properties:
-                    size: {default: 10Gi, {{ $size }}}
+                    size: {description: It can grow if the storage class allows that., default: 10Gi, {{ $size }}}
                     storageClassName: { {{- $objectName -}} }
                     whenDeleted:
                       description: What happens to the members' claims when this resource is deleted.
@@ -134,6 +134,55 @@ spec:
                   type: object
                   maxProperties: 16
                   additionalProperties: {type: string, maxLength: 63}
+                podTemplate:
+                  description: Overrides for the pods. They need the chart's value operator.allowPodTemplates.
+                  type: object
+                  properties:
+                    metadata:
+                      type: object
+                      properties:
+                        labels:
+                          type: object
+                          maxProperties: 32
+                          additionalProperties: {type: string, maxLength: 63}
+                        annotations:
+                          type: object
+                          maxProperties: 32
+                          additionalProperties: {type: string, maxLength: 4096}
+                    spec:
+                      type: object
+                      properties:
+                        securityContext:
+                          description: Replaces the default IDs, 10001. Change fsGroup whenever you change runAsUser.
+                          type: object
+                          properties:
+                            {{- range list "runAsUser" "runAsGroup" "fsGroup" }}
+                            {{ . }}: {type: integer, format: int64, minimum: 1, maximum: 2147483647}
+                            {{- end }}
+                        priorityClassName: { {{- $objectName -}} }
+                        affinity:
+                          description: Jobs get only the nodeAffinity.
+                          type: object
+                          properties:
+                            {{- range list "nodeAffinity" "podAffinity" "podAntiAffinity" }}
+                            {{ . }}: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                            {{- end }}
+                        {{- range list "tolerations" "topologySpreadConstraints" }}
+                        {{ . }}:
+                          type: array
+                          maxItems: 32
+                          items: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                        {{- end }}
+                stopDelaySeconds:
+                  description: How long a deleted pod keeps serving, so that proxies can stop using it first.
+                  type: integer
+                  minimum: 0
+                  maximum: 300
+                  default: 5
+                ipFamilyPolicy:
+                  description: Of the Service for clients.
+                  type: string
+                  enum: [SingleStack, PreferDualStack, RequireDualStack]
                 tls:
                   description: TLS for clients. The members always use TLS between each other.
                   type: object

@@ -27,7 +27,8 @@ rules:
   - {apiGroups: [""], resources: [secrets], verbs: [get, create]}
   - {apiGroups: [""], resources: [configmaps, services], verbs: [get, create, patch]}
   - {apiGroups: [""], resources: [events], verbs: [create]}
-  - {apiGroups: [apps], resources: [statefulsets], verbs: [get, create, patch]}
+  # A larger storage.size needs a new StatefulSet.
+  - {apiGroups: [apps], resources: [statefulsets], verbs: [get, create, patch, delete]}
   - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch]}
   - {apiGroups: [batch], resources: [cronjobs], verbs: [get, create, patch, delete]}
   - {apiGroups: [batch], resources: [jobs], verbs: [get, create, delete]}
@@ -67,6 +68,14 @@ spec:
             - {{ printf "--image=%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
             - --cluster-domain={{ .Values.clusterDomain }}
             - --lease-duration={{ int .Values.operator.leaseSeconds }}
+            {{- range list "runAsUser" "runAsGroup" "fsGroup" }}
+            {{- if kindIs "invalid" (index ($.Values.podSecurityContext | default dict) .) }}
+            - --omit-pod-id={{ . }}
+            {{- end }}
+            {{- end }}
+            {{- if .Values.operator.allowPodTemplates }}
+            - --allow-pod-templates
+            {{- end }}
             {{- if (.Values.sync).enabled }}
             - {{ required "set sync.musterCluster to the name of the MusterCluster that syncs" .Values.sync.musterCluster | print "--sync-cluster=" | quote }}
             - --sync-account={{ include "muster.name" . }}-sync

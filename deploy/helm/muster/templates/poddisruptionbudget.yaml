@@ -5,8 +5,11 @@ metadata:
   name: {{ include "muster.name" . }}
   {{- include "muster.metadata" . | nindent 2 }}
 spec:
-  # A partition has three replicas however large the cluster is.
+  # A partition can have three replicas however large the cluster is.
   maxUnavailable: 1
+  {{- with .Values.podDisruptionBudget.unhealthyPodEvictionPolicy }}
+  unhealthyPodEvictionPolicy: {{ . }}
+  {{- end }}
   selector:
     matchLabels: {{- include "muster.serverLabels" . | nindent 6 }}
 {{- end }}

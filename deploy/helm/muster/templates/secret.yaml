@@ -5,6 +5,7 @@
   "admin-password" (print (randAlphaNum 24) "-Aa1")
   "join-token" (randAlphaNum 40)
   "consul-token" uuidv4
+  "dns-token" uuidv4
   "metrics-user" "prometheus"
   "metrics-password" (print (randAlphaNum 24) "-Aa1") -}}
 apiVersion: v1

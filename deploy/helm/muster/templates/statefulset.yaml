@@ -2,6 +2,8 @@
 {{- $name := include "muster.name" . }}
 {{- $secrets := include "muster.secretSettings" . | fromYaml }}
 {{- $ports := include "muster.clientPorts" . | fromYamlArray }}
+{{- /* With --reuse-values, the values of an earlier chart lack it. */}}
+{{- $stopDelay := ternary .Values.stopDelay 5 (hasKey .Values "stopDelay") | int }}
 {{- $taken := dict "9849/TCP" "cluster" }}
 {{- range $ports }}
 {{- $id := printf "%d/%s" (int .port) .protocol }}
@@ -34,7 +36,7 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: {{ $name }}
-      terminationGracePeriodSeconds: {{ add .Values.leaveTimeout 30 }}
+      terminationGracePeriodSeconds: {{ add .Values.leaveTimeout 30 $stopDelay }}
       {{- include "muster.podDefaults" . | nindent 6 }}
       {{- with .Values.affinity }}
       affinity: {{- toYaml . | nindent 8 }}
@@ -61,6 +63,12 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            # The image listens on IPv6 too if the pod has such an address.
+            - name: CONTAINER_POD_IPS
+              valueFrom:
+                fieldRef: {fieldPath: status.podIPs}
+            - name: CONTAINER_READY_PODS
+              value: {{ $name }}-ready-pods.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}.
             {{- range list "join" "bootstrap-expect" }}
             - name: {{ include "muster.variable" (print "cluster." .) }}
               valueFrom:
@@ -72,8 +80,9 @@ spec:
             {{- range $setting, $value := include "muster.managedSettings" . | fromYaml }}
             - {name: {{ include "muster.variable" $setting }}, value: {{ quote $value }}}
             {{- end }}
-            # Where `kubectl exec POD -- musterctl login` saves its token.
-            - {name: XDG_CONFIG_HOME, value: /run/login}
+            # Where `kubectl exec POD -- musterctl login` saves its token. An emptyDir would block
+            # `kubectl drain`.
+            - {name: XDG_CONFIG_HOME, value: /dev/shm}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -90,11 +99,15 @@ spec:
           {{ $field }}: {{- toYaml . | nindent 12 }}
           {{- end }}
           {{- end }}
+          {{- with $stopDelay }}
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "{{ . }}"]}
+          {{- end }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
             - {name: settings, mountPath: /etc/muster, readOnly: true}
             - {name: secrets, mountPath: /run/secrets/muster, readOnly: true}
-            - {name: login, mountPath: /run/login}
             {{- if .Values.seed }}
             - {name: seed, mountPath: /run/seed, readOnly: true}
             {{- end }}
@@ -105,8 +118,6 @@ spec:
         - name: settings
           configMap: {name: {{ $name }}}
         {{- include "muster.secretVolume" (dict "root" . "keys" (values $secrets | sortAlpha)) | nindent 8 }}
-        - name: login
-          emptyDir: {medium: Memory, sizeLimit: 1Mi}
         {{- with .Values.seed }}
         - name: seed
           configMap:

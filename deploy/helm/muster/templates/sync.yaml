@@ -25,6 +25,16 @@ rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list, watch]
+  {{- if eq (.addresses | default "pod") "external" }}
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list, watch]
+  {{- end }}
+  {{- if $.Values.sync.events }}
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create, patch]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -66,6 +76,11 @@ rules:
   - apiGroups: [""]
     resources: [configmaps{{ if $.Values.sync.configs.secrets }}, secrets{{ end }}]
     verbs: [list, watch, patch]
+  {{- end }}
+  {{- if $.Values.sync.events }}
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create, patch]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
