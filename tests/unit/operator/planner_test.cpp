@@ -155,6 +155,91 @@ TEST_CASE_FIXTURE(fixture, "a step that takes too long is reported") {
   CHECK(reason("Degraded") == "StepStalled");
 }
 
+TEST_CASE_FIXTURE(fixture, "a pod template needs permission and free keys") {
+  add_credentials();
+  spec()["podTemplate"] =
+      json::parse(R"({"metadata": {"labels": {"a": "b"}}})");
+  CHECK(reason("Degraded") == "InvalidSpec");
+  settings.allows_pod_templates = true;
+  CHECK(reason("Degraded") == "Healthy");
+  for (const auto* field : {"labels", "annotations"})
+    for (const auto* key :
+         {"muster.io/member-of", "app.kubernetes.io/instance",
+          "container.apparmor.security.beta.kubernetes.io/muster"}) {
+      spec()["podTemplate"].as_object()["metadata"] =
+          json::object{{field, json::object{{key, "a"}}}};
+      CHECK(cluster().refusal().contains(key));
+      CHECK(run().writes.empty());
+    }
+}
+
+TEST_CASE_FIXTURE(fixture, "every part of a pod template restarts the pods") {
+  const auto plain = pod_revision(cluster());
+  for (const auto* text :
+       {R"({"metadata": {"labels": {"a": "b"}}})",
+        R"({"metadata": {"annotations": {"a": "b"}}})",
+        R"({"spec": {"securityContext": {"fsGroup": 5}}})",
+        R"({"spec": {"tolerations": [{"operator": "Exists"}]}})",
+        R"({"spec": {"priorityClassName": "high"}})",
+        R"({"spec": {"affinity": {"podAntiAffinity": {}}}})",
+        R"({"spec": {"topologySpreadConstraints": []}})"}) {
+    spec()["podTemplate"] = json::parse(text);
+    CHECK_MESSAGE(pod_revision(cluster()) != plain, text);
+  }
+}
+
+TEST_CASE_FIXTURE(fixture, "Jobs get the members' IDs and nodes") {
+  settings.omitted_ids = {"runAsUser", "fsGroup"};
+  spec()["restore"] = json::object{{"archive", "a"}};
+  spec()["podTemplate"] = json::parse(R"({"spec": {
+    "securityContext": {"runAsGroup": 7},
+    "affinity": {"nodeAffinity": {}, "podAntiAffinity": {}}}})");
+  for (const auto& job : {restore_job(cluster()), binding_job(cluster())}) {
+    const auto text = json::serialize(job);
+    CHECK(!text.contains("10001"));
+    CHECK(text.contains(R"("runAsGroup":7)"));
+    CHECK(text.contains(R"("affinity":{"nodeAffinity":{}})"));
+  }
+}
+
+TEST_CASE_FIXTURE(fixture, "five replicas are recognized in any spelling") {
+  spec()["settings"] = json::object{{"cluster.replicas", "3"}};
+  CHECK(!state_of(cluster(), seen).has_five_replicas);
+  spec()["settings"] = json::object{{"Muster.cluster_replicas", "5"}};
+  auto pod = stateful_set(cluster(), 3, "1Gi").at("spec").at("template");
+  pod.at("metadata").as_object()["name"] = "db-0";
+  seen.pods.push_back(pod);
+  const auto state = state_of(cluster(), seen);
+  CHECK(state.has_five_replicas);
+  CHECK(state.at(0).pod.value_or(pod_state{}).has_five_replicas);
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "claims grow in an unhealthy cluster, but never shrink") {
+  add_credentials();
+  add_claim(0);
+  auto& claim = seen.claims.front().as_object();
+  claim["spec"] =
+      json::parse(R"({"resources": {"requests": {"storage": "1Gi"}}})");
+  claim["status"] = json::object{{"phase", "Bound"}};
+  const auto resize = [this](const char* size) {
+    spec()["storage"] = json::object{{"size", size}};
+    const auto patch = written("persistentvolumeclaims", "muster-data-db-0");
+    return std::string(
+        text_at(patch, {"spec", "resources", "requests", "storage"}));
+  };
+  // A new resource leaves retained claims as they are.
+  CHECK(resize("2Gi").empty());
+  seen.objects[api_path("team", "statefulsets", "db")] =
+      stateful_set(cluster(), 3, "1Gi");
+  CHECK(resize("1024Mi").empty());
+  CHECK(resize("1T") == "1T");
+  for (const auto& one : run().writes)
+    CHECK(one.request.method != "DELETE");
+  CHECK(resize("1G").empty());
+  CHECK(reason("Degraded") == "InvalidSpec");
+}
+
 TEST_CASE("a Lease is taken only when it has not changed for its duration") {
   const auto at = [](int second) { return steady_time(seconds(second)); };
   election first("a", 15);

@@ -26,14 +26,16 @@ int ordinal_of(node_id id) {
 
 class cluster_model {
 public:
-  cluster_model(std::uint64_t seed, int size) : random_(seed << 32U) {
+  cluster_model(std::uint64_t seed, int size, bool has_five_replicas)
+      : random_(seed << 32U) {
+    state.has_five_replicas = has_five_replicas;
     state.name = "db";
     state.size = state.replicas = size;
     state.is_formed = true;
     state.partitions = 4;
     for (int i = 0; i < size; ++i)
-      state.at(i) = {pod_state{true, true}, volume_state::present, true,
-                     member_state{}};
+      state.at(i) = {pod_state{true, true, false, false, has_five_replicas},
+                     volume_state::present, true, member_state{}};
     for (std::uint64_t number = 0; number < 4; ++number)
       groups_.push_back({partition_id{number}, id_of(0), {{id_of(0)}, {}, {}}});
     for (int round = 0; round < 30; ++round)
@@ -51,6 +53,7 @@ public:
       state.size = 1 + below(6);
       break;
     case 1:
+      state.has_five_replicas = below(2) == 0;
       for (auto& each : state.slots)
         if (each.pod)
           each.pod->is_outdated = true;
@@ -128,6 +131,14 @@ private:
     return out;
   }
 
+  /// The greatest value of all members applies.
+  std::size_t data_voters() const {
+    const bool is_five = std::ranges::any_of(state.slots, [](const slot& one) {
+      return one.member && one.pod && one.pod->has_five_replicas;
+    });
+    return is_five ? 5 : 3;
+  }
+
   void elect() {
     for (auto& group : groups_) {
       const auto& voters = group.members.voters;
@@ -166,7 +177,8 @@ private:
       group.settled = true;
       group.caught_up = alive;
     }
-    const auto steps = cluster::rebalance(nodes, groups_, {.changes_max = 2});
+    const auto steps = cluster::rebalance(
+        nodes, groups_, {.data_voters = data_voters(), .changes_max = 2});
     for (const auto& change : steps.changes)
       groups_.at(change.group.value).members = change.to;
     for (const auto& move : steps.moves)
@@ -188,7 +200,7 @@ private:
       if (one.member)
         is_empty_.insert(ordinal);
     } else if (!one.pod && ordinal < state.replicas) {
-      one.pod = pod_state{};
+      one.pod = pod_state{.has_five_replicas = state.has_five_replicas};
       if (one.volume == volume_state::absent)
         one.volume = volume_state::present;
     } else if (one.pod && !one.pod->is_running) {
@@ -240,7 +252,9 @@ private:
     auto& one = state.at(ordinal);
     const bool is_healthy = is_alive(ordinal) && one.pod->is_ready;
     // No partition gets fewer replicas than the spec gives it.
-    REQUIRE(others >= (is_healthy ? std::min(state.size, 3) : 1));
+    REQUIRE(others >= (is_healthy ? std::min(state.size,
+                                             state.has_five_replicas ? 5 : 3)
+                                  : 1));
     one.member->goal = goal;
   }
 
@@ -302,7 +316,7 @@ TEST_CASE("no step loses a majority, and the cluster reaches its spec") {
   std::set<action> actions;
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     CAPTURE(seed);
-    cluster_model world(seed, 1 + static_cast<int>(seed % 5));
+    cluster_model world(seed, 1 + static_cast<int>(seed % 5), seed % 2 == 0);
     for (int round = 0; round < 300; ++round) {
       world.disturb();
       world.advance();
@@ -363,6 +377,31 @@ TEST_CASE("the next step waits until the partitions have all their voters") {
   CHECK(decide(state).what == action::drain);
   state.at(0).member->votes = 0;
   CHECK(decide(state).what == action::wait);
+}
+
+TEST_CASE("a step waits for five voters once a member has that setting") {
+  auto state = healthy_cluster(6);
+  state.has_five_replicas = true;
+  state.partitions = 2;
+  state.at(0).member->votes = state.at(1).member->votes = 2;
+  state.at(4).pod->is_outdated = true;
+  CHECK(decide(state).what == action::drain);
+  state.at(5).pod->has_five_replicas = true;
+  CHECK(decide(state).what == action::wait);
+  state.at(2).member->votes = state.at(3).member->votes = 2;
+  CHECK(decide(state).what == action::drain);
+}
+
+TEST_CASE("a survivor that serves reads does not hold up a corrected spec") {
+  auto state = healthy_cluster(3);
+  state.has_quorum = false;
+  CHECK(!state.has_lost_quorum());
+  state.current = step{step::kind::restart, 0};
+  state.at(1).pod = state.at(2).pod = pod_state{.is_outdated = true};
+  CHECK(state.has_lost_quorum());
+  const auto next = decide(state);
+  CHECK(next.what == action::delete_pod);
+  CHECK(next.number == 2);
 }
 
 TEST_CASE("members get their pods back if the StatefulSet was scaled down") {

@@ -31,6 +31,14 @@ void add_operator(CLI::App& app, action& chosen) {
       ->add_option("--cluster-domain", settings.cluster_domain,
                    "DNS domain of Kubernetes (default: cluster.local)")
       ->option_text("DOMAIN");
+  command
+      ->add_option("--omit-pod-id", settings.omitted_ids,
+                   "runAsUser, runAsGroup or fsGroup, if the platform assigns "
+                   "it; repeatable")
+      ->check(CLI::IsMember({"runAsUser", "runAsGroup", "fsGroup"}))
+      ->option_text("FIELD");
+  command->add_flag("--allow-pod-templates", settings.allows_pod_templates,
+                    "Accept clusters that have a spec.podTemplate");
   auto* account =
       command
           ->add_option("--sync-account", settings.sync_account,

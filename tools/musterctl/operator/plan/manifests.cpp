@@ -24,6 +24,7 @@ constexpr const char* backup_script =
     ;
 constexpr int main_port = 8848;
 constexpr int group_readable = 0440;
+constexpr int default_stop_delay_s = 5, shutdown_time_s = 30;
 
 std::string digest(const json::value& of) {
   return std::to_string(stable_hash(json::serialize(of)));
@@ -77,6 +78,13 @@ json::object granted_metadata(const cluster_resource& cluster,
           {"annotations", json::object{{grant_annotation, cluster.name}}}};
 }
 
+/// Copies the members of `from`, if it is an object.
+void overlay(json::object& onto, const json::value& from) {
+  if (const auto* members = from.if_object())
+    for (const auto& one : *members)
+      onto[one.key()] = one.value();
+}
+
 json::object claim_spec(const json::value& section) {
   const json::object requests{{"storage", text_at(section, {"size"})}};
   json::object out{{"accessModes", json::array{"ReadWriteOnce"}},
@@ -110,10 +118,9 @@ public:
     container["resources"] = json::parse(R"({
       "requests": {"cpu": "50m", "memory": "64Mi"},
       "limits": {"memory": "512Mi"}})");
-    // Where `musterctl login` saves its token.
-    variable("XDG_CONFIG_HOME", "/run/login");
-    volume("login", "/run/login", "emptyDir",
-           {{"medium", "Memory"}, {"sizeLimit", "1Mi"}});
+    // Where `musterctl login` saves its token. An emptyDir would block
+    // `kubectl drain`.
+    variable("XDG_CONFIG_HOME", "/dev/shm");
   }
 
   void variable(const char* name, const std::string& value) {
@@ -161,6 +168,18 @@ public:
         "fsGroup": 10001, "fsGroupChangePolicy": "OnRootMismatch",
         "seccompProfile": {"type": "RuntimeDefault"}}})")
                    .as_object();
+    auto& security = out.at("securityContext").as_object();
+    for (const auto& field : cluster_.settings.omitted_ids)
+      security.erase(field);
+    const auto& custom = value_at(cluster_.spec, {"podTemplate", "spec"});
+    overlay(security, value_at(custom, {"securityContext"}));
+    for (const auto* field : {"tolerations", "priorityClassName"})
+      if (const auto& value = value_at(custom, {field}); !value.is_null())
+        out[field] = value;
+    // The rules that keep the members apart could leave no room for a Job.
+    if (const auto& nodes = value_at(custom, {"affinity", "nodeAffinity"});
+        !nodes.is_null())
+      out["affinity"] = json::object{{"nodeAffinity", nodes}};
     auto complete = container;
     complete["env"] = variables_;
     complete["volumeMounts"] = mounts_;
@@ -192,6 +211,11 @@ private:
 
 void add_node_settings(const cluster_resource& cluster, pod_builder& pod) {
   pod.variable_from("POD_NAME", "fieldRef", {{"fieldPath", "metadata.name"}});
+  pod.variable_from("CONTAINER_POD_IPS", "fieldRef",
+                    {{"fieldPath", "status.podIPs"}});
+  pod.variable("CONTAINER_READY_PODS",
+               cluster.ready_service() + '.' + cluster.settings.space + ".svc."
+                   + cluster.settings.cluster_domain + '.');
   for (const auto& [name, key] :
        {std::pair{"MUSTER_CLUSTER_BOOTSTRAP_EXPECT", "bootstrap-expect"},
         std::pair{"MUSTER_CLUSTER_INITIAL_STATE", "initial-state"}})
@@ -240,7 +264,38 @@ void add_probes(const cluster_resource& cluster, pod_builder& pod) {
   };
   pod.container["startupProbe"] = probe("/health/live", 1, 600);
   pod.container["livenessProbe"] = probe("/health/live", 10, 6);
-  pod.container["readinessProbe"] = probe("/health/ready", 1, 5);
+  pod.container["readinessProbe"] = probe("/health/ready?stale=true", 1, 5);
+}
+
+/// Proxies learn of a pod's deletion at the same time as the pod, which must
+/// accept connections until they have reacted. Returns the grace period.
+std::int64_t add_stop_delay(const cluster_resource& cluster, pod_builder& pod) {
+  // The definition of the resource can be older than the operator.
+  const auto& given = value_at(cluster.spec, {"stopDelaySeconds"});
+  const auto delay =
+      given.is_null() ? default_stop_delay_s : number_at(given, {});
+  const json::object hook{
+      {"command", json::array{"sleep", std::to_string(delay)}}};
+  if (delay != 0)
+    pod.container["lifecycle"] =
+        json::object{{"preStop", json::object{{"exec", hook}}}};
+  return delay + shutdown_time_s;
+}
+
+void add_placement(const cluster_resource& cluster, json::object& spec) {
+  json::array spread;
+  for (const auto* key :
+       {"topology.kubernetes.io/zone", "kubernetes.io/hostname"})
+    spread.emplace_back(json::object{{"topologyKey", key},
+                                     {"maxSkew", 1},
+                                     {"whenUnsatisfiable", "ScheduleAnyway"},
+                                     {"labelSelector", selector(cluster)}});
+  spec["topologySpreadConstraints"] = std::move(spread);
+  for (const auto* field : {"affinity", "topologySpreadConstraints"})
+    if (const auto& value =
+            value_at(cluster.spec, {"podTemplate", "spec", field});
+        !value.is_null())
+      spec[field] = value;
 }
 
 std::string settings_file(const cluster_resource& cluster) {
@@ -271,25 +326,26 @@ json::object node_template(const cluster_resource& cluster) {
     for (const auto& one : cluster.settings.sync_variables)
       pod.variable(one.substr(0, one.find('=')).c_str(),
                    one.substr(one.find('=') + 1));
+  const auto grace_s = add_stop_delay(cluster, pod);
   auto spec = pod.spec("Always");
+  spec["terminationGracePeriodSeconds"] = grace_s;
   if (syncs) {
     spec["serviceAccountName"] = cluster.settings.sync_account;
     spec["automountServiceAccountToken"] = true;
   }
-  json::array spread;
-  for (const auto* key :
-       {"topology.kubernetes.io/zone", "kubernetes.io/hostname"})
-    spread.emplace_back(json::object{{"topologyKey", key},
-                                     {"maxSkew", 1},
-                                     {"whenUnsatisfiable", "ScheduleAnyway"},
-                                     {"labelSelector", selector(cluster)}});
-  spec["topologySpreadConstraints"] = std::move(spread);
+  add_placement(cluster, spec);
+  const auto& custom = value_at(cluster.spec, {"podTemplate", "metadata"});
+  auto pod_labels = labels(cluster, "server");
+  overlay(pod_labels, value_at(custom, {"labels"}));
   json::object annotations{{"muster.io/settings", settings_file(cluster)}};
+  overlay(annotations, value_at(custom, {"annotations"}));
+  if (cluster.has_five_replicas())
+    annotations[replicas_annotation] = "true";
   if (const auto secret = cluster.tls_secret(); !secret.empty())
     annotations[tls_annotation] = secret;
-  const auto revision = digest(json::array{annotations, spec});
+  const auto revision = digest(json::array{pod_labels, annotations, spec});
   annotations[revision_annotation] = revision;
-  return {{"metadata", json::object{{"labels", labels(cluster, "server")},
+  return {{"metadata", json::object{{"labels", std::move(pod_labels)},
                                     {"annotations", std::move(annotations)}}},
           {"spec", std::move(spec)}};
 }
@@ -298,8 +354,12 @@ json::object node_template(const cluster_resource& cluster) {
 } // namespace
 
 json::value client_service(const cluster_resource& cluster) {
+  auto spec = manifest::service_spec(cluster);
+  if (const auto& policy = value_at(cluster.spec, {"ipFamilyPolicy"});
+      policy.is_string())
+    spec["ipFamilyPolicy"] = policy;
   return manifest::owned(cluster, {"v1", "Service"}, cluster.name,
-                         manifest::service_spec(cluster));
+                         std::move(spec));
 }
 
 json::value headless_service(const cluster_resource& cluster) {
@@ -311,11 +371,25 @@ json::value headless_service(const cluster_resource& cluster) {
                          std::move(spec));
 }
 
+json::value ready_service(const cluster_resource& cluster) {
+  const json::object port{{"name", "http"}, {"port", manifest::main_port}};
+  auto out =
+      manifest::owned(cluster, {"v1", "Service"}, cluster.ready_service(),
+                      {{"clusterIP", "None"},
+                       {"selector", manifest::labels(cluster, "server")},
+                       {"ports", json::array{port}}});
+  out.at("metadata").at("annotations").as_object()["muster.io/sync"] = "false";
+  return out;
+}
+
 json::value disruption_budget(const cluster_resource& cluster) {
-  // A partition has three replicas however large the cluster is.
-  return manifest::owned(
-      cluster, {"policy/v1", "PodDisruptionBudget"}, cluster.name,
-      {{"maxUnavailable", 1}, {"selector", manifest::selector(cluster)}});
+  // A partition can have three replicas however large the cluster is. A pod
+  // that is not ready serves no client, and must not block a drain.
+  return manifest::owned(cluster, {"policy/v1", "PodDisruptionBudget"},
+                         cluster.name,
+                         {{"maxUnavailable", 1},
+                          {"unhealthyPodEvictionPolicy", "AlwaysAllow"},
+                          {"selector", manifest::selector(cluster)}});
 }
 
 json::value join_config(const cluster_resource& cluster, int founders) {
@@ -328,10 +402,12 @@ json::value join_config(const cluster_resource& cluster, int founders) {
                           {"initial-state", is_new ? "new" : "existing"}});
 }
 
-json::value stateful_set(const cluster_resource& cluster, int replicas) {
-  const json::object claim{
-      {"metadata", json::object{{"name", data_volume}}},
-      {"spec", manifest::claim_spec(value_at(cluster.spec, {"storage"}))}};
+json::value stateful_set(const cluster_resource& cluster, int replicas,
+                         std::string_view claim_size) {
+  auto storage = value_at(cluster.spec, {"storage"});
+  storage.as_object()["size"] = claim_size;
+  const json::object claim{{"metadata", json::object{{"name", data_volume}}},
+                           {"spec", manifest::claim_spec(storage)}};
   // No node is ready before a majority runs, so the pods start together.
   auto out =
       manifest::owned(cluster, {"apps/v1", "StatefulSet"}, cluster.name,
@@ -339,8 +415,8 @@ json::value stateful_set(const cluster_resource& cluster, int replicas) {
                        {"podManagementPolicy", "Parallel"},
                        {"updateStrategy", json::object{{"type", "OnDelete"}}},
                        {"selector", manifest::selector(cluster)},
-                       {"template", manifest::node_template(cluster)},
-                       {"volumeClaimTemplates", json::array{claim}}});
+                       {"template", manifest::node_template(cluster)}});
+  out.at("spec").as_object()["volumeClaimTemplates"] = json::array{claim};
   out.at("spec").as_object()["replicas"] = replicas;
   return out;
 }
@@ -380,6 +456,14 @@ json::value backup_schedule(const cluster_resource& cluster) {
                          {{"schedule", text_at(backup, {"schedule"})},
                           {"concurrencyPolicy", "Forbid"},
                           {"jobTemplate", json::object{{"spec", job}}}});
+}
+
+json::value binding_job(const cluster_resource& cluster) {
+  manifest::pod_builder pod(cluster, "musterctl");
+  pod.container["command"] = json::array{"/bin/sh", "-c", "test -w /backup"};
+  pod.claim("backup", "/backup", cluster.backup_claim());
+  return manifest::owned(cluster, {"batch/v1", "Job"}, cluster.binding_job(),
+                         {{"template", pod.job_template()}});
 }
 
 json::value restore_job(const cluster_resource& cluster) {

@@ -32,7 +32,10 @@ pod_state read_pod(const json::value& pod, const std::string& revision) {
           .is_stopping = is_being_deleted(pod),
           .is_outdated =
               text_at(pod, {"metadata", "annotations", revision_annotation})
-              != revision};
+              != revision,
+          .has_five_replicas =
+              !text_at(pod, {"metadata", "annotations", replicas_annotation})
+                   .empty()};
 }
 
 void read_claim(const json::value& claim, slot& into) {
@@ -91,6 +94,8 @@ std::vector<std::string> paths_to_observe(const cluster_resource& cluster) {
       cluster.path("statefulsets", name),
       cluster.path("services", name),
       cluster.path("services", name + "-headless"),
+      cluster.path("services", cluster.ready_service()),
+      cluster.path("jobs", cluster.binding_job()),
       cluster.path("configmaps", name + "-join"),
       cluster.path("poddisruptionbudgets", name),
       cluster.path("cronjobs", name + "-backup"),
@@ -123,7 +128,8 @@ cluster_state state_of(const cluster_resource& cluster,
                     .has_quorum = shows_quorum(seen.members),
                     .partitions = std::clamp<std::int64_t>(
                         number_at(seen.members, {"groups"}), 0, 1 << 16),
-                    .current = read_step(value_at(cluster.status, {"step"}))};
+                    .current = read_step(value_at(cluster.status, {"step"})),
+                    .has_five_replicas = cluster.has_five_replicas()};
   const auto revision = pod_revision(cluster);
   for (const auto& pod : seen.pods)
     if (const auto ordinal = cluster.pod_ordinal(pod))

@@ -35,6 +35,10 @@ bool has_condition(const json::value& status, std::string_view type) {
                              });
 }
 
+std::string_view requested_size(const json::value& claim) {
+  return text_at(claim, {"spec", "resources", "requests", "storage"});
+}
+
 class planner {
 public:
   planner(const cluster_resource& cluster, const observation& seen)
@@ -112,11 +116,12 @@ private:
 
   /// This and `patch_metadata` fail if the object has changed since it was
   /// observed.
-  void erase(const char* plural, const json::value& object, event success) {
+  void erase(const char* plural, const json::value& object, event success,
+             const char* propagation = "Background") {
     const json::object preconditions{
         {"uid", text_at(object, {"metadata", "uid"})},
         {"resourceVersion", text_at(object, {"metadata", "resourceVersion"})}};
-    const json::object options{{"propagationPolicy", "Background"},
+    const json::object options{{"propagationPolicy", propagation},
                                {"preconditions", preconditions}};
     out_.writes.push_back({{.method = "DELETE",
                             .path = cluster_.path(plural, object_name(object)),
@@ -227,6 +232,10 @@ private:
   bool check_spec() {
     if (auto refusal = cluster_.refusal(); !refusal.empty())
       return block("InvalidSpec", std::move(refusal));
+    if (bytes_of(wanted_size()) < bytes_of(template_size()))
+      return block("InvalidSpec",
+                   "volumes cannot shrink; set spec.storage.size to at least "
+                       + std::string(template_size()));
     if (const auto tls = cluster_.tls_secret();
         !tls.empty()
         && !check_grant("secrets", tls, {"tls.crt", "tls.key", "ca.crt"}))
@@ -286,17 +295,65 @@ private:
     return state_.size;
   }
 
+  std::string_view wanted_size() const {
+    return text_at(cluster_.spec, {"storage", "size"});
+  }
+
+  /// The size of new claims, which cannot change while the StatefulSet exists.
+  std::string_view template_size() const {
+    const auto claims = items_at(set_, {"spec", "volumeClaimTemplates"});
+    return claims.empty() ? wanted_size() : requested_size(claims.front());
+  }
+
+  /// The claims grow at once, because a full disk may be why the cluster is
+  /// unhealthy. Until they all have, the spec can return to the former size.
+  void plan_expansion() {
+    const auto wanted = bytes_of(wanted_size());
+    if (wanted <= bytes_of(template_size()))
+      return;
+    bool is_complete = true;
+    for (const auto& claim : seen_.claims) {
+      if (!cluster_.claim_ordinal(claim) || is_being_deleted(claim)
+          || text_at(claim, {"status", "phase"}) != "Bound"
+          || bytes_of(requested_size(claim)) >= wanted)
+        continue;
+      is_complete = false;
+      const json::object requests{{"storage", wanted_size()}};
+      const json::object resources{{"requests", requests}};
+      const json::object patch{
+          {"spec", json::object{{"resources", resources}}}};
+      out_.writes.push_back(
+          {{.method = "PATCH",
+            .path = cluster_.path(claims_plural, object_name(claim)),
+            .body = json::serialize(patch)},
+           {"ExpandingVolume", "expanding the claim " + object_name(claim)
+                                   + " to " + std::string(wanted_size())}});
+    }
+    if (outcome_.next.what != action::done)
+      return;
+    outcome_.next = {action::wait, 0, {}, "expanding the volumes"};
+    // The pods keep running, and the next StatefulSet adopts them.
+    if (is_complete)
+      erase("statefulsets", set_, {}, "Orphan");
+  }
+
   void plan_members() {
+    if (is_being_deleted(set_)) {
+      wait("waiting for the deletion of the former StatefulSet");
+      return;
+    }
     auto replicas = state_.replicas != 0 ? state_.replicas : first_replicas();
     const auto join = join_config(cluster_, state_.is_formed ? 0 : replicas);
     apply("configmaps", join);
     apply("services", headless_service(cluster_));
+    apply("services", ready_service(cluster_));
     // A pod that is deleted must come back with the current spec.
     const bool is_current =
         state_.replicas != 0
         && revision_of(join)
                == revision_of(find("configmaps", object_name(join)))
-        && revision_of(set_) == revision_of(stateful_set(cluster_, replicas))
+        && revision_of(set_)
+               == revision_of(stateful_set(cluster_, replicas, template_size()))
         && number_at(set_, {"status", "observedGeneration"})
                == number_at(set_, {"metadata", "generation"});
     event scaled;
@@ -309,12 +366,14 @@ private:
                 outcome_.next.message};
       replicas = outcome_.next.number;
     }
-    apply("statefulsets", stateful_set(cluster_, replicas), std::move(scaled));
+    apply("statefulsets", stateful_set(cluster_, replicas, template_size()),
+          std::move(scaled));
     plan_action(outcome_.next);
     // These come last, so that their failure does not hold up the members.
     apply("poddisruptionbudgets", disruption_budget(cluster_));
     apply("services", client_service(cluster_));
     plan_backups();
+    plan_expansion();
     if (outcome_.next.what == action::done && has_new_revision())
       outcome_.next = {action::wait, 0, {}, "updating the cluster's objects"};
   }
@@ -338,6 +397,16 @@ private:
     const auto& schedule = find("cronjobs", cluster_.name + "-backup");
     if (claim.empty() && !schedule.is_null())
       erase("cronjobs", schedule, {});
+    const bool is_unbound =
+        !claim.empty()
+        && text_at(cluster_.spec, {"backup", "claimName"}).empty()
+        && text_at(find(claims_plural, claim), {"status", "phase"})
+               == "Pending";
+    const auto& binder = find("jobs", cluster_.binding_job());
+    if (is_unbound && binder.is_null())
+      create("jobs", binding_job(cluster_));
+    if (!is_unbound && !binder.is_null() && !is_being_deleted(binder))
+      erase("jobs", binder, {});
     if (claim.empty() || !state_.is_formed)
       return;
     if (find(claims_plural, claim).is_null())

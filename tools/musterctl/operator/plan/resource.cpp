@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
+#include <cstdint>
 #include <utility>
 
 #include "actors/core/base/ascii.hpp"
@@ -73,6 +75,31 @@ std::optional<int> ordinal_after(const std::string& prefix,
   return number;
 }
 
+/// These keys could make a pod count as part of another cluster, or lift its
+/// AppArmor profile.
+bool is_reserved_key(std::string_view key) {
+  static constexpr auto prefixes = std::to_array<std::string_view>(
+      {"muster.io/", "app.kubernetes.io/name", "app.kubernetes.io/instance",
+       "app.kubernetes.io/component", "app.kubernetes.io/managed-by",
+       "container.apparmor.security.beta.kubernetes.io/"});
+  return std::ranges::any_of(prefixes, [key](std::string_view prefix) {
+    return key.starts_with(prefix);
+  });
+}
+
+std::string template_refusal(const json::value& pod, bool is_allowed) {
+  if (!pod.is_null() && !is_allowed)
+    return "spec.podTemplate is not allowed; set the chart's value "
+           "operator.allowPodTemplates";
+  for (const auto* field : {"labels", "annotations"})
+    for (const auto& [key, value] : k8s::texts_at(pod, {"metadata", field}))
+      if (is_reserved_key(key))
+        return "the key " + key
+               + " is reserved; remove it from spec.podTemplate.metadata."
+               + field;
+  return {};
+}
+
 std::string text_or(std::string_view text, std::string fallback) {
   return text.empty() ? std::move(fallback) : std::string(text);
 }
@@ -121,6 +148,17 @@ bool is_pod_ready(const json::value& pod) {
                              });
 }
 
+double bytes_of(std::string_view quantity) {
+  const auto digits = quantity.substr(0, quantity.find_first_of("kKMGTPE"));
+  const auto number =
+      static_cast<double>(parse_number<std::uint64_t>(digits).value_or(0));
+  const auto unit = ascii::lower(quantity.substr(digits.size()));
+  if (unit.empty())
+    return number;
+  const auto power = std::string_view("kmgtpe").find(unit.front()) + 1;
+  return number * std::pow(unit.ends_with('i') ? 1024 : 1000, power);
+}
+
 std::string secret_value(const json::value& secret, std::string_view key) {
   const auto text = text_at(secret, {"data", key});
   return decode(base64::plain, text.substr(0, text.find('='))).value_or("");
@@ -139,6 +177,13 @@ std::string cluster_resource::image() const {
 std::string cluster_resource::domain() const {
   return name + "-headless." + settings.space + ".svc."
          + settings.cluster_domain;
+}
+
+bool cluster_resource::has_five_replicas() const {
+  return std::ranges::any_of(
+      k8s::texts_at(spec, {"settings"}), [](const auto& one) {
+        return setting_id(one.first) == "clusterreplicas" && one.second == "5";
+      });
 }
 
 std::string cluster_resource::member_address(int ordinal) const {
@@ -193,7 +238,8 @@ std::string cluster_resource::refusal() const {
         != 0)
       return "the operator sets " + setting
              + " itself; remove it from spec.settings";
-  return {};
+  return template_refusal(value_at(spec, {"podTemplate"}),
+                          settings.allows_pod_templates);
 }
 
 } // namespace muster::k8s_operator

@@ -22,6 +22,8 @@ inline constexpr const char* cluster_label = "muster.io/member-of";
 inline constexpr const char* grant_annotation = "muster.io/allowed-clusters";
 inline constexpr const char* has_data_annotation = "muster.io/has-data";
 inline constexpr const char* revision_annotation = "muster.io/revision";
+/// Only a pod with five replicas per partition has it.
+inline constexpr const char* replicas_annotation = "muster.io/five-replicas";
 inline constexpr const char* tls_annotation = "muster.io/tls-secret";
 inline constexpr std::string_view data_volume = "muster-data";
 /// Selects the pods and claims of all clusters' members.
@@ -38,6 +40,8 @@ std::string timestamp(wall_time time);
 
 bool is_being_deleted(const json::value& object);
 bool is_pod_ready(const json::value& pod);
+/// The bytes of a quantity such as `10Gi`; 0 if it has another form.
+double bytes_of(std::string_view quantity);
 /// Empty if the key is absent.
 std::string secret_value(const json::value& secret, std::string_view key);
 
@@ -58,6 +62,11 @@ struct cluster_resource {
   std::string image() const;
   /// The DNS name of the headless Service.
   std::string domain() const;
+  /// The headless Service that lists only the ready pods.
+  std::string ready_service() const { return name + "-ready-pods"; }
+  std::string binding_job() const { return name + "-backup-bind"; }
+  /// Whether the spec has the setting `cluster.replicas: 5`.
+  bool has_five_replicas() const;
   std::string member_address(int ordinal) const;
   std::string data_claim(int ordinal) const;
   /// The ordinal in the name of a member's pod or claim.

@@ -14,6 +14,9 @@ struct operator_settings {
   std::vector<std::string> repositories = {};
   std::vector<std::string> pull_secrets = {};
   std::string cluster_domain = "cluster.local";
+  /// Fields of the pods' security context that the platform assigns.
+  std::vector<std::string> omitted_ids = {};
+  bool allows_pod_templates = false;
 
   /// The members of this one cluster sync with Kubernetes. They run with the
   /// service account, and get the variables, which are `NAME=VALUE`.

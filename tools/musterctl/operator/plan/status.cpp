@@ -39,20 +39,13 @@ const json::value& stored(const cluster_resource& cluster,
   return absent;
 }
 
-/// One missing pod does not cost a majority, and the pods of a partition that
-/// stays without a leader become unready. Anything less is an election.
-bool has_lost_quorum(const cluster_state& state) {
-  const auto ready = state.ready_pods();
-  return !state.has_quorum && (ready == 0 || state.replicas - ready > 1);
-}
-
 condition available(const observation& seen, const cluster_state& state) {
   if (!state.is_formed)
     return {"Available", "False", "NotFormed", "no pod has been ready yet"};
   if (seen.members.is_null() && state.ready_pods() != 0)
     return {"Available", "Unknown", "MembersUnknown",
             "cannot read the member list: " + seen.members_failure};
-  if (has_lost_quorum(state))
+  if (state.has_lost_quorum())
     return {"Available", "False", "NoMajority",
             "a partition has no leader; " + std::to_string(state.ready_pods())
                 + " of " + std::to_string(state.replicas) + " pods are ready"};

@@ -12,6 +12,10 @@ namespace {
 constexpr int no_member = -1;
 constexpr cluster::placement_rules placement;
 
+std::size_t data_voters(bool has_five_replicas) {
+  return has_five_replicas ? 5 : placement.data_voters;
+}
+
 bool is_healthy(const member_state& member) {
   return member.goal == member_goal::active && member.is_up;
 }
@@ -90,7 +94,7 @@ private:
   /// receives them, so that no partition has fewer replicas than usual.
   int wanted_replicas() const {
     const bool is_small =
-        std::cmp_less_equal(state_.size, placement.data_voters);
+        std::cmp_less_equal(state_.size, data_voters(state_.has_five_replicas));
     for (int i = 0; is_small && i < state_.size; ++i)
       if (needs_restart(state_.at(i)))
         return state_.size + 1;
@@ -98,9 +102,9 @@ private:
   }
 
   /// Every member needs a pod, even if someone has scaled the StatefulSet.
-  /// While nothing is ready, any volume may be the one that a majority lacks.
+  /// Without a majority, any volume may be the one that it lacks.
   int needed_replicas() const {
-    const bool is_stalled = state_.is_formed && state_.ready_pods() == 0;
+    const bool is_stalled = state_.is_formed && state_.has_lost_quorum();
     for (int i = size_max; i-- > 0;)
       if (const auto& one = state_.at(i);
           one.member
@@ -140,7 +144,7 @@ private:
     // Without a majority, the volume may hold the only copy of some data.
     if (needs_volume(one))
       return state_.has_quorum || !state_.is_formed;
-    if (state_.ready_pods() == 0)
+    if (state_.ready_pods() == 0 || state_.has_lost_quorum())
       return true;
     // A crashed pod may recover by itself, but not with a broken spec.
     return state_.current ? state_.current->member == ordinal
@@ -173,9 +177,12 @@ private:
   std::string obstacle(int target) const {
     std::size_t healthy = 0;
     std::int64_t votes = 0;
+    // The greatest value of all members applies, and not that of the spec.
+    bool has_five_replicas = false;
     for (int i = 0; i < size_max; ++i) {
       const auto& one = state_.at(i);
       votes += one.member ? one.member->votes : 0;
+      has_five_replicas |= is_healthy(one) && one.pod->has_five_replicas;
       if (is_healthy(one))
         ++healthy;
       else if (i != target
@@ -194,7 +201,8 @@ private:
       return static_cast<std::int64_t>(std::min(healthy, most));
     };
     if (votes < voters(placement.meta_voters)
-                    + (state_.partitions - 1) * voters(placement.data_voters))
+                    + (state_.partitions - 1)
+                          * voters(data_voters(has_five_replicas)))
       return "some partitions are still being copied";
     return {};
   }
@@ -294,6 +302,13 @@ private:
 
 int cluster_state::ready_pods() const {
   return static_cast<int>(std::ranges::count_if(slots, &is_serving));
+}
+
+bool cluster_state::has_lost_quorum() const {
+  // One missing pod costs the majority only in a cluster of two members.
+  const bool is_pair = replicas == 2 && at(0).has_data && at(1).has_data;
+  const auto ready = ready_pods();
+  return !has_quorum && (ready == 0 || replicas - ready > (is_pair ? 0 : 1));
 }
 
 decision decide(const cluster_state& state) {

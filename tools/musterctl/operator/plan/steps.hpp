@@ -17,6 +17,7 @@ struct pod_state {
   bool is_ready = false;
   bool is_stopping = false;
   bool is_outdated = false;
+  bool has_five_replicas = false; ///< per partition, by its settings
 };
 
 enum class volume_state : std::uint8_t { absent, present, deleting, lost };
@@ -63,6 +64,7 @@ struct cluster_state {
   /// Members that are not pods of this cluster.
   std::vector<member_state> foreign = {};
   std::optional<step> current = {};
+  bool has_five_replicas = false; ///< per partition, by the spec
 
   const slot& at(int ordinal) const {
     return slots.at(static_cast<std::size_t>(ordinal));
@@ -72,6 +74,9 @@ struct cluster_state {
     return name + '-' + std::to_string(ordinal);
   }
   int ready_pods() const;
+  /// Whether so many pods are down that this is more than an election. The
+  /// remaining pods can be ready, because they still serve reads.
+  bool has_lost_quorum() const;
 };
 
 enum class action : std::uint8_t {
