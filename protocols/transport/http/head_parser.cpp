@@ -1,5 +1,6 @@
 #include "protocols/transport/http/head_parser.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include "actors/trace/propagation.hpp"
@@ -8,6 +9,8 @@ namespace muster::http {
 
 namespace beast_http = boost::beast::http;
 using common::refusal_kind;
+
+constexpr std::string_view shortest_chunked_end = "0\r\n\r\n";
 
 void raw_head::reset() noexcept {
   verb = method::get;
@@ -27,6 +30,8 @@ head_parser::head_parser(raw_head& head, std::string& body,
 }
 
 head_parser::step head_parser::read_head(const char* begin, std::size_t size) {
+  // Beast applies its limit to each call and each part of the head separately.
+  size = std::min(size, head_bytes_max_);
   begin_ = begin;
   size_ = size;
   error_code ec;
@@ -50,6 +55,10 @@ head_parser::step head_parser::read_chunks(const char* begin, std::size_t size,
   while (!is_done()) {
     if (consumed == size)
       return step::more; // Beast would make no progress and say no error
+    // Beast 1.81 fails an assertion if it resumes a last chunk with fewer bytes
+    // than the shortest end of a body. No body can end within them.
+    if (begin[consumed] == '0' && size - consumed < shortest_chunked_end.size())
+      return step::more;
     consumed += put(boost::asio::buffer(begin + consumed, size - consumed), ec);
     if (ec == beast_http::error::need_more)
       return step::more;
