@@ -6,6 +6,7 @@
 #include "actors/breakers/breaker.hpp"
 #include "actors/node/accounts.hpp"
 #include "protocols/outbound/client.hpp"
+#include "protocols/probing/networks.hpp"
 
 namespace muster {
 
@@ -41,6 +42,10 @@ result<std::optional<oidc_parts>> oidc_of(const settings& s) {
       .timeout = milliseconds{5'000},
       .body_bytes_max = 512U << 10U,
       .tls = {.trusted = std::move(*trusted)},
+      .redirects = outbound::redirect_policy::safe,
+      .redirect_allows =
+          [](const std::string& ip) { return probing::may_be_checked({}, ip); },
+      .body = outbound::body_use::self_delimiting,
       .breaker = std::make_shared<breakers::breaker>("oidc")};
   return oidc_parts{std::move(*from), [options](const oidc::http_request& what,
                                                 const std::stop_token& stop) {

@@ -281,6 +281,10 @@ public:
     if (!proxies)
       return std::unexpected(proxies.error());
     parts_->proxies = std::move(*proxies);
+    auto allowed = probing::networks::parse(own.check_networks);
+    if (!allowed)
+      return std::unexpected(allowed.error());
+    parts_->redirect_networks = std::move(*allowed);
     if (auto joined = join_datacenters(context); !joined)
       return joined;
     // Read now, so that the first login does not do it on an I/O thread.

@@ -35,6 +35,9 @@ public:
                                                   .path = to.target},
                                           .method = "POST"},
         options_{.tls = {.trusted = std::move(trusted)},
+                 // Any header can be a credential, so no other host is allowed.
+                 .redirects = outbound::redirect_policy::safe,
+                 .body = outbound::body_use::optional,
                  .breaker = std::make_shared<breakers::breaker>("collector")} {
     for (const auto& [name, value] : to.headers)
       sent_.set_header(name, value);

@@ -68,11 +68,25 @@ std::unexpected<error> error_of(const failure& why, const http_url& url) {
   return fail(code_of(why.what), text.append(why.detail), reason_of(why));
 }
 
+awaitable<outcome<void>> read_body(http_stream& from, std::size_t bytes_max,
+                                   std::string& into) {
+  while (into.size() <= bytes_max) {
+    const auto size = co_await from.read(into);
+    if (!size)
+      co_return std::unexpected(size.error());
+    if (*size == 0)
+      co_return outcome<void>();
+  }
+  const failure too_large{failure::kind::too_large, "body limit exceeded"};
+  co_return std::unexpected(too_large);
+}
+
 } // namespace
 
 http_stream::http_stream(const boost::asio::any_io_executor& executor,
                          request what, call_options how)
     : request_(std::move(what)), options_(std::move(how)),
+      first_host_(request_.url.host),
       link_(executor, options_.timeout, options_.stop) {}
 
 awaitable<outcome<void>> http_stream::open() {
@@ -80,15 +94,26 @@ awaitable<outcome<void>> http_stream::open() {
     co_return valid;
   for (unsigned redirects = 1;; ++redirects) {
     auto done = co_await exchange();
-    if (!done || !options_.follow_redirects || !is_redirect(head()))
+    if (!done || !follows_redirect(options_.redirects, request_, head()))
       co_return done;
     if (redirects == redirects_max)
       co_return link_.failed(failure::kind::redirect,
                              "stopped after 10 redirects");
-    if (!apply_redirect(request_, head()))
-      co_return link_.failed(failure::kind::redirect,
-                             "the Location header is not an http or https URL");
+    done = apply_redirect(options_.redirects, request_, head(), first_host_);
+    if (!done)
+      co_return link_.failed(done.error().what, done.error().detail);
+    if (request_.url.host != first_host_ && !allowed_addresses().allows)
+      co_return link_.failed(failure::kind::redirect, "refused a redirect from "
+                                                          + first_host_
+                                                          + " to another host");
   }
+}
+
+address_options http_stream::allowed_addresses() const {
+  auto out = options_.addresses;
+  if (!out.allows && request_.url.host != first_host_)
+    out.allows = options_.redirect_allows;
+  return out;
 }
 
 awaitable<outcome<void>> http_stream::exchange() {
@@ -104,7 +129,11 @@ awaitable<outcome<void>> http_stream::exchange() {
       request_head(request_, *proxy ? &**proxy : nullptr).append(request_.body);
   auto sent = co_await link_.write(bytes);
   // A server may respond and close before it has read the whole request.
-  auto received = co_await read_head(request_.method);
+  // Without a use for the body, even its framing headers do not matter.
+  std::string_view method = request_.method;
+  if (options_.body == body_use::none)
+    method = "HEAD";
+  auto received = co_await read_head(method);
   if (!received && !sent)
     co_return sent;
   co_return received;
@@ -122,8 +151,9 @@ awaitable<outcome<std::optional<http_url>>> http_stream::connect() {
   // A proxy could resolve the name to an address that the filter refuses. So a
   // filtered request resolves it here, and gives the proxy only the addresses.
   ip_addresses hosts(1, to.host);
-  if (!proxy || options_.addresses.allows) {
-    auto found = co_await link_.resolve(to.host, to.port, options_.addresses);
+  const auto allowed = allowed_addresses();
+  if (!proxy || allowed.allows) {
+    auto found = co_await link_.resolve(to.host, to.port, allowed);
     if (!found)
       co_return std::unexpected(found.error());
     hosts = std::move(*found);
@@ -173,7 +203,7 @@ awaitable<outcome<void>> http_stream::open_tunnel(const http_url& proxy,
 }
 
 awaitable<outcome<void>> http_stream::read_head(std::string_view method) {
-  parser_ = response_parser(method);
+  parser_ = response_parser(method, decodes_gzip(request_));
   input_.clear();
   std::string no_body;
   while (!parser_.has_head()) {
@@ -188,9 +218,12 @@ awaitable<outcome<void>> http_stream::read_head(std::string_view method) {
 
 awaitable<outcome<void>> http_stream::receive() {
   const auto size = co_await link_.read(input_);
-  if (!size)
+  // RFC 9112, 9.8: an attacker can cause this end, so it proves nothing.
+  const bool accepts_end = !size && size.error().lacks_close_notify
+                           && options_.body != body_use::whole;
+  if (!size && !accepts_end)
     co_return std::unexpected(size.error());
-  if (*size == 0)
+  if (size.value_or(0) == 0)
     if (const auto complete = parser_.finish(); !complete)
       co_return link_.failed(complete.error().what, complete.error().detail);
   co_return outcome<void>();
@@ -211,6 +244,7 @@ awaitable<outcome<std::size_t>> http_stream::read(std::string& into) {
 
 awaitable<result<response>> fetch(request what, call_options how) {
   const auto limit = how.body_bytes_max;
+  const bool is_body_optional = how.body == body_use::optional;
   const auto breaker = how.breaker;
   if (breaker)
     if (const auto admitted = breaker->admit(); !admitted)
@@ -227,15 +261,12 @@ awaitable<result<response>> fetch(request what, call_options how) {
   if (breaker)
     breaker->reached();
   auto out = stream.head();
-  while (out.body.size() <= limit) {
-    const auto size = co_await stream.read(out.body);
-    if (!size)
-      co_return error_of(size.error(), stream.url());
-    if (*size == 0)
-      co_return out;
-  }
-  const failure too_large{failure::kind::too_large, "body limit exceeded"};
-  co_return error_of(too_large, stream.url());
+  const auto read = co_await read_body(stream, limit, out.body);
+  if (read)
+    co_return out;
+  if (is_body_optional)
+    co_return stream.head();
+  co_return error_of(read.error(), stream.url());
 }
 
 result<response> fetch_blocking(request what, call_options how) {

@@ -28,7 +28,8 @@ public:
   /// Of the latest request, which differs from the first after a redirect.
   const http_url& url() const noexcept { return request_.url; }
 
-  /// Appends the next part of the body and returns its size; 0 at the end.
+  /// Appends the next part of the body and returns its size; 0 at the end. It
+  /// decodes gzip, so the caller must limit what it keeps.
   boost::asio::awaitable<outcome<std::size_t>> read(std::string& into);
 
   /// Moves the deadline. Called before each `read`, it is an idle timeout.
@@ -37,6 +38,8 @@ public:
 
 private:
   boost::asio::awaitable<outcome<void>> exchange();
+  /// The filter that applies to the current request's host.
+  address_options allowed_addresses() const;
   /// Returns the proxy if the request has to be addressed to it.
   boost::asio::awaitable<outcome<std::optional<http_url>>> connect();
   boost::asio::awaitable<outcome<void>> connect_to_proxy(const http_url& proxy);
@@ -47,6 +50,7 @@ private:
 
   request request_;
   call_options options_;
+  const std::string first_host_;
   connection link_;
   response_parser parser_;
   std::string input_; ///< received and not parsed yet

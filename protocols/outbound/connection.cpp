@@ -11,6 +11,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
+#include <boost/asio/ssl/error.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -174,7 +175,10 @@ struct connection::state : std::enable_shared_from_this<state> {
     if (ec == asio::error::operation_aborted)
       return failed(failure::kind::cancelled, "canceled");
     const bool is_errno = ec.category() == boost::system::system_category();
-    return failed(what, ec.message(), is_errno ? ec.value() : 0);
+    auto out = failed(what, ec.message(), is_errno ? ec.value() : 0);
+    out.error().lacks_close_notify =
+        !ended && ec == asio::ssl::error::stream_truncated;
+    return out;
   }
 
   asio::steady_timer deadline;

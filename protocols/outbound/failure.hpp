@@ -23,7 +23,7 @@ struct failure {
     closed,      ///< the connection ended early or broke
     malformed,
     too_large,
-    redirect, ///< too many redirects, or an invalid Location
+    redirect, ///< too many redirects, or an invalid or unsafe Location
     timeout,
     cancelled,
   };
@@ -34,6 +34,8 @@ struct failure {
   /// `ip:port` of the address that failed; `host:port` before the lookup ended.
   std::string address = {};
   bool was_connected = false; ///< the TCP connection had been established
+  /// The server closed the TCP connection without ending TLS first.
+  bool lacks_close_notify = false;
 };
 
 template <class T>

@@ -43,6 +43,19 @@ void append_credentials(std::string& out, std::string_view name,
     append_header(out, name, "Basic " + encode(base64::plain, of.credentials));
 }
 
+/// The zone of an IPv6 address can look like a domain.
+bool is_within_domain(std::string_view host, std::string_view domain) {
+  return host == domain
+         || (!host.contains(':') && host.ends_with(domain)
+             && host[host.size() - domain.size() - 1] == '.');
+}
+
+bool is_less_protected(const http_url& next, const http_url& current) {
+  return !next.is_secure
+         && (current.is_secure
+             || (current.is_loopback() && !next.is_loopback()));
+}
+
 } // namespace
 
 const std::string* find_header(const header_list& headers,
@@ -118,16 +131,34 @@ std::string tunnel_request(const std::string& target, const http_url& proxy) {
   return out.append("\r\n");
 }
 
-bool is_redirect(const response& got) {
-  return ((got.status >= 301 && got.status <= 303) || got.status == 307
-          || got.status == 308)
-         && !got.header("Location").empty();
+bool decodes_gzip(const request& what) {
+  return !find_header(what.headers, "Accept-Encoding")
+         && !find_header(what.headers, "Range");
 }
 
-bool apply_redirect(request& what, const response& got) {
+bool follows_redirect(redirect_policy policy, const request& what,
+                      const response& got) {
+  if (policy == redirect_policy::never || got.header("Location").empty())
+    return false;
+  if (got.status == 307 || got.status == 308)
+    return true;
+  // The success of a GET would pass for that of a POST that was never applied.
+  return got.status >= 301 && got.status <= 303
+         && (policy == redirect_policy::any || what.method == "GET"
+             || what.method == "HEAD");
+}
+
+outcome<void> apply_redirect(redirect_policy policy, request& what,
+                             const response& got, std::string_view first_host) {
+  const auto refused = [](std::string detail) {
+    return std::unexpected(failure{failure::kind::redirect, std::move(detail)});
+  };
   auto next = resolve_reference(what.url, got.header("Location"));
   if (!next)
-    return false;
+    return refused("the Location header is not an http or https URL");
+  if (policy == redirect_policy::safe && is_less_protected(*next, what.url))
+    return refused("refused a redirect to " + authority(next->host, next->port)
+                   + ", which does not use TLS");
   if (got.status <= 303) {
     if (what.method != "HEAD")
       what.method = std::string("GET");
@@ -135,13 +166,15 @@ bool apply_redirect(request& what, const response& got) {
     remove_headers(what, {"Content-Type", "Content-Encoding",
                           "Content-Language", "Content-Location"});
   }
-  if (next->host != what.url.host || (what.url.is_secure && !next->is_secure))
-    remove_headers(what, {"Authorization", "Proxy-Authorization",
-                          "WWW-Authenticate", "Cookie", "Cookie2"});
+  if (!is_within_domain(next->host, first_host)
+      || (what.url.is_secure && !next->is_secure))
+    remove_headers(what,
+                   {"Authorization", "Proxy-Authorization", "WWW-Authenticate",
+                    "Proxy-Authenticate", "Cookie", "Cookie2"});
   if (next->host != what.url.host || next->port != what.url.port)
     remove_headers(what, {"Host"});
   what.url = std::move(*next);
-  return true;
+  return {};
 }
 
 } // namespace muster::outbound

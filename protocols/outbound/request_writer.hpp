@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "protocols/outbound/failure.hpp"
 #include "protocols/outbound/message.hpp"
@@ -24,11 +25,18 @@ route choose_route(const request& what, const ip_addresses& hosts);
 /// Asks `proxy` for a tunnel to `target`, which is `host:port`.
 std::string tunnel_request(const std::string& target, const http_url& proxy);
 
-/// Whether `got` is a redirect that can be followed.
-bool is_redirect(const response& got);
+/// As in Go, a caller that asks for an encoding or a range gets the raw body.
+bool decodes_gzip(const request& what);
+
+/// Whether `got` is a redirect that `policy` follows for the request `what`.
+bool follows_redirect(redirect_policy policy, const request& what,
+                      const response& got);
 
 /// Turns `what` into the request that follows the redirect `got`, by the rules
-/// of Go's http.Client. False if the Location is not an http or https URL.
-bool apply_redirect(request& what, const response& got);
+/// of Go's http.Client: only `first_host` and its subdomains get credentials.
+/// Unlike in Go, a step from HTTPS to HTTP drops them too. If the Location is
+/// invalid or `policy` refuses it, `what` stays as it was.
+outcome<void> apply_redirect(redirect_policy policy, request& what,
+                             const response& got, std::string_view first_host);
 
 } // namespace muster::outbound

@@ -12,6 +12,10 @@ namespace muster::outbound {
 
 namespace {
 
+/// Deflate expands its input at most 1,032 times.
+constexpr std::size_t gzip_piece_bytes = 256;
+constexpr std::size_t decoded_bytes_enough = 64U << 10U;
+
 std::unexpected<failure> malformed(const char* detail) {
   return std::unexpected(failure{failure::kind::malformed, detail});
 }
@@ -20,11 +24,15 @@ std::unexpected<failure> malformed(const char* detail) {
 
 outcome<void> response_parser::parse(std::string& input, std::string& body) {
   const bool had_head = has_head();
+  const auto body_before = body.size();
   std::string_view rest = input;
   while (!rest.empty() && !is_done() && has_head() == had_head) {
     if (step_ == step::sized_body || step_ == step::body_until_close
         || step_ == step::chunk) {
-      take_body(rest, body);
+      if (gzip_ && body.size() - body_before >= decoded_bytes_enough)
+        break;
+      if (auto taken = take_body(rest, body); !taken)
+        return taken;
       continue;
     }
     // Another protocol's greeting may never end in a line feed.
@@ -45,30 +53,38 @@ outcome<void> response_parser::parse(std::string& input, std::string& body) {
       return accepted;
   }
   input.erase(0, input.size() - rest.size());
-  return {};
+  return is_done() ? finish() : outcome<void>();
 }
 
 outcome<void> response_parser::finish() {
   if (step_ == step::body_until_close)
     step_ = step::done;
   if (is_done())
-    return {};
+    return gzip_ ? gzip_->finish() : outcome<void>();
   const bool is_empty = step_ == step::status_line && line_bytes_ == 0;
   return std::unexpected(failure{
       failure::kind::closed, is_empty ? "end of stream" : "partial message"});
 }
 
-void response_parser::take_body(std::string_view& input, std::string& body) {
+outcome<void> response_parser::take_body(std::string_view& input,
+                                         std::string& body) {
   const bool is_counted = step_ != step::body_until_close;
-  const auto bytes = is_counted ? input.substr(0, remaining_) : input;
-  body += bytes;
+  auto bytes = is_counted ? input.substr(0, remaining_) : input;
+  if (gzip_) {
+    bytes = bytes.substr(0, gzip_piece_bytes);
+    if (auto decoded = gzip_->decode(bytes, body); !decoded)
+      return decoded;
+  } else {
+    body += bytes;
+  }
   input.remove_prefix(bytes.size());
   line_bytes_ = 0;
   if (!is_counted)
-    return;
+    return {};
   remaining_ -= bytes.size();
   if (remaining_ == 0)
     step_ = step_ == step::chunk ? step::chunk_end : step::done;
+  return {};
 }
 
 outcome<void> response_parser::on_line(std::string_view line) {
@@ -161,7 +177,20 @@ outcome<void> response_parser::on_head_end() {
     step_ = step::body_until_close;
   else
     step_ = remaining_ == 0 ? step::done : step::sized_body;
+  start_decoding();
   return {};
+}
+
+void response_parser::start_decoding() {
+  const auto coding = ascii::lower(head_.header("Content-Encoding"));
+  if (!decodes_gzip_ || (coding != "gzip" && coding != "x-gzip"))
+    return;
+  gzip_.emplace();
+  // These describe the encoded body, which the caller never sees.
+  std::erase_if(head_.headers, [](const auto& header) {
+    return ascii::equal_ignoring_case(header.first, "Content-Encoding")
+           || ascii::equal_ignoring_case(header.first, "Content-Length");
+  });
 }
 
 outcome<void> response_parser::on_chunk_size(std::string_view line) {

@@ -9,9 +9,9 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from conflux import shared
-from conflux.outside import Listener, Transit, listening
+from conflux.outside import Call, Listener, Transit, listening
 from conflux.shared import Config, create, ok, refused
-from support.api_nodes import Node
+from support.api_nodes import Node, nodes
 from support.stored_bytes import files_with
 
 REWRAP = "/api/v1/_config/rewrap"
@@ -114,6 +114,20 @@ def without_the_kms_only_its_unread_versions_wait() -> None:
     assert unread.fetch().text == content and len(keks(read)) == 1
 
 
+def a_standby_of_the_kms_redirects_to_the_active_server() -> None:
+    def redirect(call: Call) -> bytes:
+        target = f"http://localhost:{site().line.port}{call.path}"
+        return f"HTTP/1.1 307 Standby\r\nLocation: {target}\r\n\r\n".encode()
+
+    site()
+    with listening(redirect) as standby, nodes(1, {
+            **shared.SETTINGS, "conflux.kms.url": standby.url,
+            "conflux.kms.token": Transit.TOKEN}, name="conflux-standby") as (node,):
+        content = secret()
+        config = create(node, content, encryption={"enabled": True, "kek_id": "shop"})
+        assert config.fetch().text == content and standby.calls
+
+
 def a_rotated_key_of_the_kms_can_be_retired() -> None:
     content, kms = secret(), site().kms
     config, forgotten = sealed(content, "shop"), sealed(content, "shop")
@@ -163,4 +177,5 @@ def only_administrators_rewrap() -> None:
 
 CHECKS = [no_text_hash_or_key_is_stored, many_readers_ask_the_kms_once, a_kek_id_is_only_a_name,
           without_the_kms_only_its_unread_versions_wait, a_rotated_key_of_the_kms_can_be_retired,
-          a_rotated_key_of_the_file_can_be_removed, only_administrators_rewrap]
+          a_rotated_key_of_the_file_can_be_removed, only_administrators_rewrap,
+          a_standby_of_the_kms_redirects_to_the_active_server]

@@ -28,8 +28,8 @@ class Call:
         return json.loads(self.body)
 
 
-# Status and body; None hangs up.
-Reply = tuple[int, Any] | None
+# Status and body, or the bytes of a response; None hangs up.
+Reply = tuple[int, Any] | bytes | None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,7 +60,11 @@ def listening(answer: Callable[[Call], Reply]) -> Iterator[Listener]:
             call = Call(self.path, self.headers,
                         self.rfile.read(int(self.headers["Content-Length"])))
             calls.append(call)
-            if reply := answer(call):
+            reply = answer(call)
+            if isinstance(reply, bytes):
+                with contextlib.suppress(OSError):
+                    self.wfile.write(reply)
+            elif reply:
                 body = json.dumps(reply[1]).encode()
                 self.send_response(reply[0])
                 self.send_header("Content-Length", str(len(body)))

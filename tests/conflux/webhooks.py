@@ -145,6 +145,21 @@ def a_slow_target_holds_up_no_other_and_tries_end() -> None:
         assert len(outside.at("/broken")) == 2
 
 
+def a_2xx_is_final_whatever_follows_it() -> None:
+    endings = {"/cut": b"Content-Length: 9\r\n\r\nshort", "/length": b"Content-Length: x\r\n\r\n",
+               "/chunks": b"Transfer-Encoding: chunked\r\n\r\nno chunk\r\n",
+               "/large": b"\r\n" + b"x" * (2 << 20)}
+    config = guarded_config(shared.single())
+    with listening(lambda call: b"HTTP/1.1 200 OK\r\n" + endings[call.path]) as outside:
+        numbers = [hook(config, outside.url + path) for path in endings]
+        proposals = [propose(config), propose(config)]
+        # The second call of a webhook starts when the outcome of the first is logged.
+        for path in endings:
+            assert [call.json["proposal_id"] for call in outside.await_calls(path, 2)] == proposals
+        log = config.node.server.log_text()
+        assert not [number for number in numbers if f"webhook {number}:" in log], log
+
+
 def calls_stay_within_the_networks() -> None:
     settings = {**shared.SETTINGS, "conflux.webhooks.networks": "127.0.0.2/32"}
     with nodes(1, settings, name="conflux-networks") as (node,), \
@@ -245,6 +260,7 @@ def a_restored_cluster_calls_nobody_until_it_is_resumed() -> None:
 CHECKS = [an_approval_goes_its_whole_way_though_calls_fail, a_signature_is_good_for_one_decision,
           a_signature_is_a_credential_in_strict_mode, a_named_webhook_decides_also_without_accounts,
           a_slow_target_holds_up_no_other_and_tries_end, calls_stay_within_the_networks,
+          a_2xx_is_final_whatever_follows_it,
           unreachable_systems_open_their_breakers_and_use_every_try,
           administrators_keep_webhooks_and_see_no_secret,
           a_new_leader_makes_the_pending_call, a_restored_cluster_calls_nobody_until_it_is_resumed]

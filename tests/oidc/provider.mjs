@@ -41,6 +41,11 @@ function rotate() {
 
 const server = createServer({ cert: readFileSync(certificate), key: readFileSync(key) },
   (request, response) => {
+    // Every login needs these, so each one shows that the node follows redirects.
+    if (['/.well-known/openid-configuration', '/jwks', '/token'].includes(request.url)) {
+      const status = request.method === 'GET' ? 301 : 307;
+      return response.writeHead(status, { Location: `${request.url}?moved` }).end();
+    }
     if (request.url !== '/rotate') return answer(request, response);
     rotate();
     return response.end();

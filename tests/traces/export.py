@@ -78,6 +78,21 @@ def http_is_repeated_by_the_rules() -> None:
         _follows(HTTP, script, [Step(429, wait_s=1), Step(503)], [Step(400), Step(500)])
 
 
+def http_follows_redirects_and_the_status_decides() -> None:
+    with scripted.by_http() as script, exporting(HTTP, script.port) as node:
+        here = (("Location", "/moved"),)
+        elsewhere = (("Location", f"http://localhost:{script.port}/"),)
+        for step, calls, counted in (
+                (Step(headers=(("Content-Length", "99"),)), 1, {"exported": 1}),
+                (Step(307, headers=here), 3, {"exported": 2}),
+                (Step(302, headers=here), 4, {"exported": 2, "rejected": 1}),
+                (Step(307, headers=elsewhere), 5, {"exported": 2, "rejected": 2})):
+            script.steps = [step]
+            one_span(node)
+            becomes(partial(counts, node), counted)
+            same(len(script.calls), calls)
+
+
 def grpc_is_repeated_by_the_rules() -> None:
     invalid, exhausted, unavailable = 3, 8, 14
     with scripted.by_grpc() as script:
@@ -150,6 +165,7 @@ def both_protocols_carry_the_same_span() -> None:
 
 
 CHECKS = [a_collector_that_comes_late_gets_all, http_is_repeated_by_the_rules,
-          grpc_is_repeated_by_the_rules, a_silent_receiver_holds_nothing_up]
+          grpc_is_repeated_by_the_rules, a_silent_receiver_holds_nothing_up,
+          http_follows_redirects_and_the_status_decides]
 WITH_BACKEND = [both_protocols_carry_the_same_span, both_sides_show_certificates,
                 batatas_settings_work_and_the_rest_goes_at_the_end]

@@ -24,6 +24,7 @@ class Step:
     code: int = 0  # of HTTP or gRPC; 0: taken
     wait_s: int = 0
     rejected: int = 0
+    headers: tuple[tuple[str, str], ...] = ()  # only for HTTP
 
     def response(self) -> Any:
         return otlp.ExportTraceServiceResponse(partial_success={"rejected_spans": self.rejected})
@@ -102,6 +103,8 @@ def by_http(tls: Tls | None = None, gzipped: bool = False) -> Iterator[Script]:
             self.send_response_only(step.code or 200)
             if step.wait_s:
                 self.send_header("Retry-After", str(step.wait_s))
+            for name, value in step.headers:
+                self.send_header(name, value)
             self.end_headers()
             self.wfile.write(step.response().SerializeToString())
 

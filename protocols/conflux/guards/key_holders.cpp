@@ -13,6 +13,7 @@
 #include "protocols/common/formats/syntax.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/outbound/client.hpp"
+#include "protocols/probing/networks.hpp"
 
 namespace muster::conflux {
 
@@ -87,6 +88,12 @@ awaitable<result<outbound::response>> post_to_kms(const transit_engine& engine,
     what.headers.emplace_back("X-Vault-Token", engine.token);
   auto how = engine.options;
   how.body_bytes_max = read_bytes_max;
+  how.body = outbound::body_use::self_delimiting;
+  // A Vault standby redirects to the active server, which needs the token too.
+  how.redirects = outbound::redirect_policy::safe;
+  how.redirect_allows = [](const std::string& ip) {
+    return probing::may_be_checked({}, ip);
+  };
   return outbound::fetch(std::move(what), std::move(how));
 }
 

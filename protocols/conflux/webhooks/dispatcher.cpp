@@ -62,6 +62,7 @@ struct reach {
     if (to->is_secure && !trusted)
       co_return std::unexpected(trusted.error());
     how.timeout = call_timeout;
+    how.body = outbound::body_use::none;
     how.tls.trusted = trusted.value_or(nullptr);
     how.addresses.allows = [this](const std::string& ip) {
       return probing::may_be_checked(allowed, ip);

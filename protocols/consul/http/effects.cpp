@@ -17,6 +17,7 @@
 #include "protocols/consul/checks/heartbeat_channel.hpp"
 #include "protocols/consul/checks/runner.hpp"
 #include "protocols/consul/v1/acl/tokens.hpp"
+#include "protocols/consul/v1/base/json.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
@@ -297,7 +298,14 @@ awaitable<v1::outcome> effects::download(const v1::download& what) const {
     co_return v1::outcome{errc::invalid_argument,
                           "the JWKS address is not an http or https URL"};
   const outbound::request sent{.url = *url, .marker = "jwks"};
-  const outbound::call_options options{.stop = parts.downloads.get_token()};
+  const outbound::call_options options{
+      .redirects = outbound::redirect_policy::safe,
+      .redirect_allows =
+          [allowed = &parts.redirect_networks](const std::string& ip) {
+            return probing::may_be_checked(*allowed, ip);
+          },
+      .body = outbound::body_use::self_delimiting,
+      .stop = parts.downloads.get_token()};
   auto got = co_await outbound::fetch(sent, options);
   if (!got)
     co_return v1::outcome{got.error().code, got.error().message};
@@ -305,6 +313,10 @@ awaitable<v1::outcome> effects::download(const v1::download& what) const {
     co_return v1::outcome{errc::unavailable,
                           url->host + " responded with HTTP status "
                               + std::to_string(got->status)};
+  // Otherwise the login would blame the token's signature.
+  if (v1::parse_object(got->body).empty())
+    co_return v1::outcome{errc::unavailable,
+                          url->host + " did not respond with a JSON document"};
   co_return v1::outcome{.data = std::move(got->body)};
 }
 

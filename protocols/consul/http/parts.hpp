@@ -35,6 +35,8 @@ struct http_parts : common::product_parts {
   bool requires_token = false;
   /// The proxies whose `X-Forwarded-For` header is trusted.
   probing::networks proxies;
+  /// Where the downloads of auth methods may follow a redirect to another host.
+  probing::networks redirect_networks;
   /// Sends the node's log lines to a listener for as long as the listener
   /// exists.
   std::function<void(std::weak_ptr<const log_listener>)> listen_to_log;

@@ -83,7 +83,9 @@ awaitable<report> send_request(const request& what, const http& how,
                        .tls = what.tls,
                        .addresses = what.addresses,
                        .proxies = nullptr,
-                       .follow_redirects = how.follow_redirects,
+                       .redirects = how.follow_redirects
+                                        ? redirect_policy::any
+                                        : redirect_policy::never,
                        .stop = stop};
   const auto executor = co_await asio::this_coro::executor;
   http_stream stream(executor, std::move(sent), std::move(options));

@@ -18,6 +18,7 @@
 #include "actors/breakers/breaker.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/client.hpp"
+#include "tests/support/gzipped.hpp"
 
 using namespace muster;
 using namespace muster::outbound;
@@ -231,7 +232,7 @@ TEST_CASE("fetch: a redirect is followed on request, through the filter") {
         {.url = local(first.port), .marker = "check"},
         {.timeout = long_enough,
          .addresses = {.allows = [](auto& ip) { return ip == "127.0.0.1"; }},
-         .follow_redirects = true});
+         .redirects = redirect_policy::any});
     REQUIRE(got.has_value() == is_allowed);
     if (!got) {
       CHECK(got.error().code == errc::permission_denied);
@@ -243,13 +244,75 @@ TEST_CASE("fetch: a redirect is followed on request, through the filter") {
   }
 }
 
+TEST_CASE("fetch: a redirect to another host needs a filter that allows it") {
+  const auto follow = [](const std::string& host,
+                         decltype(call_options::redirect_allows) allows) {
+    one_answer second("HTTP/1.1 200 OK\r\n\r\nmoved");
+    one_answer first(redirect_to(host, second.port));
+    const auto got = ask(first.port, "/",
+                         {.timeout = long_enough,
+                          .addresses = {.lookup = resolving_to({"127.0.0.1"})},
+                          .redirects = redirect_policy::safe,
+                          .redirect_allows = std::move(allows)});
+    return got ? got->body : got.error().message;
+  };
+  const auto all = [](const std::string&) { return true; };
+  const auto none = [](const std::string&) { return false; };
+  CHECK(follow("127.0.0.1", nullptr) == "moved");
+  CHECK(follow("127.0.0.1", none) == "moved");
+  CHECK(follow("localhost", all) == "moved");
+  CHECK(follow("localhost", none).ends_with("is in an allowed network"));
+  CHECK(follow("localhost", nullptr).ends_with("to another host"));
+}
+
+TEST_CASE("fetch: where the status decides, no body can undo it") {
+  const std::string ok = "HTTP/1.1 200 OK\r\n";
+  const auto status_of = [](const std::string& text, body_use use,
+                            bool stays_open = false) {
+    const one_answer server(text, stays_open);
+    const auto got =
+        ask(server.port, "/",
+            {.timeout = long_enough, .body_bytes_max = 9, .body = use});
+    CHECK((!got || got->body.empty()));
+    return got ? got->status : 0U;
+  };
+  for (const auto& text :
+       {ok + "Content-Length: 9\r\n\r\nshort", ok + "\r\nlonger than the limit",
+        ok + "Transfer-Encoding: chunked\r\n\r\nno chunk\n",
+        ok + "Content-Encoding: gzip\r\n\r\n\x1f corrupt"}) {
+    CAPTURE(text);
+    CHECK(status_of(text, body_use::whole) == 0);
+    CHECK(status_of(text, body_use::optional) == 200);
+    CHECK(status_of(text, body_use::none) == 200);
+  }
+  CHECK(status_of(ok + "\r\nendless", body_use::none, true) == 200);
+  CHECK(status_of(ok + "Content-Length: x\r\n\r\n", body_use::none) == 200);
+}
+
+TEST_CASE("fetch: the limit counts decoded bytes") {
+  const std::string text(100'000, 'x');
+  const auto packed = test::gzipped(text);
+  const auto get = [&packed](std::size_t limit, header_list headers = {}) {
+    const one_answer server("HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\n\r\n"
+                            + packed);
+    const auto got = fetch_blocking(
+        {.url = local(server.port), .headers = std::move(headers)},
+        {.timeout = long_enough, .body_bytes_max = limit});
+    return got ? got->body : got.error().message;
+  };
+  CHECK((get(text.size()) == text));
+  CHECK(get(text.size() - 1).ends_with("body limit exceeded"));
+  CHECK((get(text.size(), {{"Accept-Encoding", "gzip"}}) == packed));
+}
+
 TEST_CASE("fetch: the tenth redirect is not followed") {
   std::deque<one_answer> chain;
   chain.emplace_back("HTTP/1.1 200 OK\r\n\r\n");
   while (chain.size() <= 10)
     chain.emplace_back(redirect_to("127.0.0.1", chain.back().port));
-  const auto got = ask(chain.back().port, "/",
-                       {.timeout = long_enough, .follow_redirects = true});
+  const auto got =
+      ask(chain.back().port, "/",
+          {.timeout = long_enough, .redirects = redirect_policy::any});
   REQUIRE_FALSE(got);
   CHECK(got.error().message.ends_with("stopped after 10 redirects"));
 }

@@ -195,6 +195,27 @@ TEST_CASE("tls: an answer that was cut off is none") {
   CHECK(got.error().code == errc::unavailable);
 }
 
+TEST_CASE("tls: only a self-delimiting body may end without close_notify") {
+  const test_authority ca;
+  const auto trusted = test::made(trust_store::read("ca", ca.own_file()));
+  const auto identity = ca.signs({"server", {"127.0.0.1"}});
+  const auto body_of = [&](const std::string& rest) {
+    const tls_server server(ca, identity, "HTTP/1.1 200 OK\r\n" + rest);
+    const auto got =
+        fetch_blocking({.url = {.host = "127.0.0.1", .port = server.port()},
+                        .method = "POST",
+                        .body = std::string(end_of_request)},
+                       {.timeout = std::chrono::minutes{1},
+                        .tls = {trusted},
+                        .body = body_use::self_delimiting});
+    return got ? got->body : got.error().message;
+  };
+  CHECK(body_of("\r\n{}") == "{}");
+  for (const char* rest : {"Header: cut", "Content-Length: 3\r\n\r\n{}",
+                           "Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n"})
+    CHECK(body_of(rest).ends_with("partial message"));
+}
+
 TEST_CASE("tls: a file without certificates is told by its setting") {
   const test_authority ca;
   for (const auto& file :

@@ -2,10 +2,12 @@
 #include <doctest/doctest.h>
 
 #include <string>
+#include <tuple>
 
 #include "protocols/outbound/request_writer.hpp"
 #include "protocols/outbound/response_parser.hpp"
 #include "protocols/outbound/urls.hpp"
+#include "tests/support/gzipped.hpp"
 
 using namespace muster;
 using namespace muster::outbound;
@@ -35,6 +37,12 @@ http_url url_of(std::string_view text) {
 
 response redirect(unsigned status, const std::string& location) {
   return {.status = status, .headers = {{"location", location}}};
+}
+
+outcome<void> follow(request& what, const std::string& location,
+                     redirect_policy policy = redirect_policy::any,
+                     unsigned status = 307) {
+  return apply_redirect(policy, what, redirect(status, location), "a.test");
 }
 
 } // namespace
@@ -128,21 +136,105 @@ TEST_CASE("redirects: methods, bodies and credentials") {
                       .body = "text"};
   for (const unsigned status : {301U, 302U, 303U, 307U, 308U}) {
     auto next = first;
-    REQUIRE(apply_redirect(next, redirect(status, "/next")));
+    REQUIRE(follow(next, "/next", redirect_policy::any, status));
     CHECK(next.method == (status < 307 ? "GET" : "POST"));
     CHECK(next.body == (status < 307 ? "" : "text"));
     CHECK(next.headers.size() == 2);
     CHECK(next.url.credentials == "ann:pw");
   }
-  for (const char* location : {"https://b.test/", "http://a.test/"}) {
+  for (const char* location :
+       {"https://b.test/", "http://a.test/", "https://xa.test/",
+        "https://a.test.b.test/", "https://test/"}) {
     auto next = first;
-    REQUIRE(apply_redirect(next, redirect(307, location)));
+    REQUIRE(follow(next, location));
     REQUIRE(next.headers.size() == 1);
     CHECK(next.headers.front().first == "X-Kept");
     CHECK(next.url.credentials.empty());
   }
-  CHECK_FALSE(is_redirect(redirect(304, "/next")));
-  CHECK_FALSE(is_redirect({.status = 302}));
+  const auto any = redirect_policy::any;
+  CHECK_FALSE(follows_redirect(any, first, redirect(304, "/next")));
+  CHECK_FALSE(follows_redirect(any, first, {.status = 302}));
+}
+
+TEST_CASE("redirects: credentials stay within the first host's domain") {
+  request next{.url = url_of("https://a.test/"),
+               .headers = {{"Authorization", "secret"}}};
+  for (const char* location : {"https://x.a.test/", "https://y.a.test:81/"}) {
+    REQUIRE(follow(next, location));
+    CHECK(next.headers.size() == 1);
+  }
+  for (const char* location : {"https://b.test/", "https://a.test/"}) {
+    REQUIRE(follow(next, location));
+    CHECK(next.headers.empty());
+  }
+}
+
+TEST_CASE("redirects: a safe one loses neither protection nor the body") {
+  const auto safe = redirect_policy::safe;
+  const std::tuple<std::string, std::string, bool> rows[] = {
+      {"https://a.test/", "https://b.test/", true},
+      {"http://a.test/", "https://a.test/", true},
+      {"http://a.test/", "http://b.test/", true},
+      {"http://localhost/", "http://127.0.0.2/", true},
+      {"https://a.test/", "http://a.test/", false},
+      {"https://a.test/", "http://localhost/", false},
+      {"http://localhost/", "http://a.test/", false}};
+  for (const auto& [from, to, is_followed] : rows) {
+    request next{.url = url_of(from)};
+    CHECK(follow(next, to, safe).has_value() == is_followed);
+    CHECK(outbound::to_string(next.url) == (is_followed ? to : from));
+  }
+  const request get{.url = url_of("https://a.test/")};
+  const request post{.url = get.url, .method = "POST"};
+  for (const unsigned status : {301U, 302U, 303U, 307U, 308U}) {
+    const auto got = redirect(status, "/next");
+    CHECK(follows_redirect(safe, get, got));
+    CHECK(follows_redirect(safe, post, got) == (status >= 307));
+    CHECK(follows_redirect(redirect_policy::any, post, got));
+    CHECK_FALSE(follows_redirect(redirect_policy::never, get, got));
+  }
+}
+
+TEST_CASE("responses: gzip is decoded and checked, in any pieces") {
+  const std::string head = "HTTP/1.1 200 OK\r\nContent-Encoding: GZip\r\n";
+  const auto sized = [&head](const std::string& body) {
+    return head + "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n"
+           + body;
+  };
+  const auto one = test::gzipped("one");
+  const auto cut = one.substr(0, one.size() - 1);
+  const std::pair<std::string, std::string> rows[] = {
+      {sized(one), "200 one"},
+      {head + "\r\n" + one + test::gzipped("two"), "200 onetwo"},
+      {head + "Transfer-Encoding: chunked\r\n\r\n10\r\n" + one.substr(0, 16)
+           + "\r\n7\r\n" + one.substr(16) + "\r\n0\r\n\r\n",
+       "200 one"},
+      {sized(""), "200 "},
+      {sized("mislabeled"), "200 mislabeled"},
+      {"HTTP/1.1 200 OK\r\n\r\n" + one, "200 " + one},
+      {sized(cut), "the gzip body is incomplete"},
+      {head + "\r\n" + cut, "the gzip body is incomplete"},
+      {sized(cut + 'x'), "the gzip body is corrupt"},
+      {sized(one + "more"), "the gzip body is corrupt"}};
+  for (const auto& row : rows)
+    for (const std::size_t size : {1U, 7U, 1'000U})
+      CHECK(parsed(row.first, size) == row.second);
+}
+
+TEST_CASE("responses: one step decodes only a part of a gzip bomb") {
+  const std::string zeros(4U << 20U, '\0');
+  auto input = "HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\n\r\n"
+               + test::gzipped(zeros);
+  response_parser parser;
+  std::string body;
+  while (!input.empty()) {
+    const auto before = body.size();
+    REQUIRE(parser.parse(input, body));
+    REQUIRE(body.size() - before < response_parser::decoded_bytes_max);
+  }
+  CHECK(parser.finish());
+  CHECK((body == zeros));
+  CHECK(parser.head().headers.empty());
 }
 
 TEST_CASE("proxies: which URLs use one") {
