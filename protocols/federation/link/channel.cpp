@@ -7,13 +7,13 @@
 #include <unistd.h>
 
 #include "actors/tls/certificates.hpp"
+#include "protocols/federation/link/frames.hpp"
 
 namespace muster::federation {
 
 namespace {
 namespace framing {
 
-constexpr std::size_t head_bytes = 4;
 constexpr std::size_t stranger_bytes_max = std::size_t{16} << 10U;
 constexpr std::size_t message_bytes_max = 2 * entry_bytes_max;
 constexpr std::size_t piece_bytes = std::size_t{64} << 10U;
@@ -50,22 +50,6 @@ result<outbound::trust_store_ptr> context_of(const wire::Site& own) {
   kept = {own.certificate(),
           std::make_shared<const outbound::trust_store>(std::move(context))};
   return kept.second;
-}
-
-std::size_t length_in(std::string_view frame) {
-  std::size_t out = 0;
-  for (const char byte : frame.substr(0, head_bytes))
-    out = (out << 8U) | static_cast<unsigned char>(byte);
-  return out;
-}
-
-std::string framed(const google::protobuf::MessageLite& message) {
-  std::string out(head_bytes, '\0');
-  message.AppendToString(&out);
-  const auto length = out.size() - head_bytes;
-  for (std::size_t i = 0; i < head_bytes; ++i)
-    out[i] = static_cast<char>(length >> (8 * (head_bytes - 1 - i)));
-  return out;
 }
 
 } // namespace framing
@@ -132,7 +116,7 @@ async<void> channel::accept(int socket, const wire::Site& own) {
 }
 
 async<void> channel::send(const google::protobuf::MessageLite& message) {
-  const auto frame = framing::framed(message);
+  const auto frame = to_frame(message);
   for (std::size_t at = 0; at < frame.size(); at += framing::piece_bytes) {
     allow(framing::write_time);
     const auto piece = std::string_view(frame).substr(at, framing::piece_bytes);
@@ -146,11 +130,13 @@ async<void> channel::send(const google::protobuf::MessageLite& message) {
 async<void> channel::receive(google::protobuf::MessageLite& into,
                              milliseconds silence) {
   using namespace framing;
-  // A part of the head gives a length that is too small, but never too large.
-  while (input_.size() < head_bytes + length_in(input_)) {
-    if (length_in(input_)
-        > (is_trusted_ ? message_bytes_max : stranger_bytes_max))
-      co_return fail(errc::data_loss, "a message is too large");
+  for (;;) {
+    const auto is_taken = take_frame(
+        input_, is_trusted_ ? message_bytes_max : stranger_bytes_max, into);
+    if (!is_taken)
+      co_return std::unexpected(is_taken.error());
+    if (*is_taken)
+      break;
     allow(silence);
     const auto size = co_await link_.read(input_);
     if (!size || *size == 0)
@@ -159,13 +145,6 @@ async<void> channel::receive(google::protobuf::MessageLite& into,
                : size.error());
   }
   allow(no_deadline);
-  const auto length = length_in(input_);
-  if (!into.ParseFromArray(input_.data() + head_bytes,
-                           static_cast<int>(length)))
-    co_return fail(errc::data_loss, "a message is malformed");
-  input_.erase(0, head_bytes + length);
-  if (length > piece_bytes)
-    input_.shrink_to_fit();
   co_return result<void>{};
 }
 
