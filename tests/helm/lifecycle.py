@@ -11,7 +11,7 @@ from pathlib import Path
 
 from helm.load import Load, stored_configs
 from helm.manifests import ALL_APIS
-from helm.release import MUSTERCTL, QUICK, Release, request
+from helm.release import ASSIGNED_ID, MUSTERCTL, NO_IDS, QUICK, Release, request
 from kubernetes.api import Object, path_of
 from kubernetes.control_plane import ControlPlane
 from kubernetes.pod import Node
@@ -99,6 +99,34 @@ def check_scraping(release: Release) -> None:
                  == 403, "the metrics account is denied a config")
 
 
+def check_consul_names(release: Release) -> None:
+    """DNS resolves Consul's names, with a token that cannot write."""
+    address = release.addresses()[0]
+    query = ["dig", "+short", "+time=2", f"@{address}", "-p", "8600", "consul.service.consul"]
+    release.wait(lambda: release.domain in subprocess.run(
+        query, capture_output=True, text=True, check=False).stdout, "DNS lists the members")
+    token = {"X-Consul-Token": release.secret()["dns-token"]}
+    assert request(address, 8500, "PUT", "/v1/kv/a", token, "b")[0] == 403
+
+
+def check_lost_majority(release: Release, load: Load) -> None:
+    """The last pod stays in the Service, and the budget protects it."""
+    with release.killed("muster-1", "muster-2"):
+        release.await_probe("muster-0", 200)
+        [address] = release.endpoints()
+        assert load.configs[0] in stored_configs(address, 8848, release.credentials())
+        release.wait(lambda: release.control.attempt(
+            "kubectl", "-n", release.namespace, "get", "pdb", "muster",
+            "-o=jsonpath={.status.currentHealthy}").stdout == "1", "the budget is up to date")
+        eviction = release.control.attempt(
+            "kubectl", "create", "-f", "-", "--raw",
+            path_of("pods", release.namespace, "muster-0") + "/eviction",
+            text='{"apiVersion": "policy/v1", "kind": "Eviction",'
+                 '"metadata": {"name": "muster-0"}}')
+        assert "disruption budget" in eviction.stderr, eviction
+    release.settle(3)
+
+
 def check_backup(release: Release, load: Load) -> None:
     """The new archive has every write, and older files are deleted as backup.keep says."""
     folder = release.backup_folder()
@@ -118,13 +146,16 @@ def check_backup(release: Release, load: Load) -> None:
 
 
 def scale_upgrade_and_back_up(control: ControlPlane, node: Node) -> None:
-    values = CONSUL | {"seed": SEED, "serviceMonitor": {"enabled": True},
-                       "backup": {"enabled": True, "keep": 2}}
+    values = CONSUL | NO_IDS | {"seed": SEED, "serviceMonitor": {"enabled": True},
+                                "backup": {"enabled": True, "keep": 2},
+                                "dns": {"enabled": True, "consulToken": True}}
+    node.assigned_ids["main"] = ASSIGNED_ID
     with Release(control, node, "main", values) as release:
         assert "muster.main.svc.cluster.local:8848" in release.apply("--wait")
         release.settle(3)
         check_installation(release)
         check_scraping(release)
+        check_consul_names(release)
         secret = release.secret()
         with Load(release) as load:
             scale(release, load, 5)
@@ -133,11 +164,13 @@ def scale_upgrade_and_back_up(control: ControlPlane, node: Node) -> None:
                 settings=QUICK["settings"] | {"log.format": "json"}))
             assert len(restarted) == 3, f"a settings change restarted only {restarted}"
             assert release.log("muster-0").count("\n{"), "the new setting has no effect"
+            assert "preStop ended with 0" in release.log("muster-0")
             under_load(release, load, 3, "a lost claim",
                        lambda: delete_pods(release, "muster-0", claims=True))
             check_backup(release, load)
         load.verify()
         assert release.secret() == secret, "an upgrade changed the Secret"
+        check_lost_majority(release, load)
 
 
 def retained_claims(control: ControlPlane, node: Node) -> None:
@@ -177,6 +210,17 @@ def single_node(control: ControlPlane, node: Node) -> None:
             under_load(release, load, 1, "a restart", lambda: delete_pods(release, "muster-0"))
             for replicas in (3, 1, 3):
                 scale(release, load, replicas)
+
+
+def cut_off_pod(control: ControlPlane, node: Node) -> None:
+    """Unlike the last pod of a cluster, one that cannot reach the others leaves the Service."""
+    with Release(control, node, "cut-off", {}) as release:
+        release.apply()
+        release.settle(3)
+        with node.network.isolated(release.pods()["muster-0"]["status"]["podIP"]):
+            release.await_probe("muster-0", 503)
+            assert len(release.endpoints()) == 2, release.endpoints()
+        release.settle(3)
 
 
 def no_second_cluster(control: ControlPlane, node: Node) -> None:

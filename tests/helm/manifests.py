@@ -10,6 +10,9 @@ from support.server import wait_until
 
 ALL_APIS: Object = {api: {"enabled": True}
                     for api in ("consul", "dns", "mcp", "xds", "apollo", "conflux", "memquorum")}
+SERVICE_FIELDS: Object = {
+    "externalTrafficPolicy": "Local", "loadBalancerSourceRanges": ["192.0.2.0/24"],
+    "ipFamilyPolicy": "PreferDualStack", "ipFamilies": ["IPv4"]}
 VALUE_SETS: dict[str, Object] = {
     "defaults": {},
     "everything": ALL_APIS | {
@@ -17,7 +20,9 @@ VALUE_SETS: dict[str, Object] = {
         "sync": {"enabled": True, "export": {"services": ["a", "b=default"]},
                  "configs": {"namespaces": ["default=public"], "secrets": True}},
         "serviceMonitor": {"enabled": True, "labels": {"release": "prometheus"}},
-        "service": {"type": "NodePort", "port": 80, "nodePort": 30848, "annotations": {"a": "b"}},
+        "dns": {"enabled": True, "consulToken": True},
+        "service": {"type": "LoadBalancer", "port": 80, "nodePort": 30848,
+                    "annotations": {"a": "b"}, **SERVICE_FIELDS},
         "ingress": {"enabled": True, "className": "nginx", "annotations": {"a": "b"},
                     "hosts": [{"host": "ui.test"}, {"host": "*.api.test", "port": "http"}],
                     "tls": [{"hosts": ["ui.test"], "secretName": "tls"}]},
@@ -32,8 +37,8 @@ VALUE_SETS: dict[str, Object] = {
         "extraVolumes": [{"name": "tls", "secret": {"secretName": "tls"}}],
         "extraVolumeMounts": [{"name": "tls", "mountPath": "/run/tls"}]},
     "minimal": {
-        "replicas": 1, "security": {"mode": "compatible"}, "existingSecret": "mine",
-        "fullnameOverride": "n" * 40, "console": {"enabled": False},
+        "stopDelay": 0, "replicas": 1, "security": {"mode": "compatible"},
+        "existingSecret": "mine", "fullnameOverride": "n" * 40, "console": {"enabled": False},
         "networkPolicy": {"enabled": False}, "podDisruptionBudget": {"enabled": False},
         "spread": {"zone": "", "host": ""}, "serviceMonitor": {"enabled": True},
         "backup": {"enabled": True, "existingClaim": "archives"},
@@ -46,8 +51,12 @@ INVALID = {
     "backup.schedule=daily": "schedule", "persistence.size=10GB": "size",
     "leaveTimeout=0": "leaveTimeout", "ingress.enabled=true": "hosts", "xds.port=80": "xds",
     "seed[0].dataId=../a,seed[0].content=a": "dataId", "restore.archive=../a": "archive",
+    "sync.services.addresses=node": "addresses", "stopDelay=-1": "stopDelay",
 }
 CONTRADICTORY = {
+    "dns.consulToken=true": "needs dns.enabled and consul.enabled",
+    "service.externalTrafficPolicy=Local": "needs the service.type NodePort or LoadBalancer",
+    "service.loadBalancerSourceRanges={192.0.2.0/24}": "needs the service.type LoadBalancer",
     "settings.nacos.server.main.port=80": "the chart sets nacos.server.main.port itself",
     "consul.enabled=true,consul.port=8081": "the ports console and consul are both 8081/TCP",
     "xds.enabled=true,xds.port=8081": "the ports console and xds are both 8081/TCP",
@@ -123,11 +132,43 @@ def assert_xds(objects: dict[str, Object], enabled: bool) -> None:
         assert (15010 in numbers) == enabled, ports
 
 
+def sync_options(control: ControlPlane) -> None:
+    """Events and node addresses get their settings and permissions only on request."""
+    def rendered(*values: str) -> list[str]:
+        return control.run("helm", "template", str(CHART), "--set", ",".join((
+            "sync.enabled=true,sync.export.services={a=shop},sync.configs.namespaces={web=public}",
+            *values))).split("\n---\n")
+
+    def kinds_with(text: str, objects: list[str]) -> list[str]:
+        return [re.findall(r"(?m)^kind: (\w+)", each)[0] for each in objects if text in each]
+
+    events = "resources: [events]\n    verbs: [create, patch]"
+    nodes = "resources: [nodes]\n    verbs: [list, watch]"
+    for text in (events, nodes, "SYNC_EVENTS", "SYNC_ADDRESSES"):
+        assert not kinds_with(text, rendered()), text
+    objects = rendered("sync.events=true,sync.services.addresses=external")
+    assert kinds_with(events, objects) == ["ClusterRole", "Role", "Role"]
+    assert kinds_with(nodes, objects) == ["ClusterRole"]
+    for variable in ('MUSTER_K8S_SYNC_EVENTS, value: "true"',
+                     'MUSTER_K8S_SYNC_ADDRESSES, value: "external"'):
+        assert kinds_with(variable, objects) == ["StatefulSet"], variable
+
+
+def stable_output(control: ControlPlane) -> None:
+    """Argo CD renders the chart again and again, and applies every difference."""
+    for values in (VALUE_SETS["everything"] | {"existingSecret": "mine"},
+                   {"operator": {"enabled": True}}):
+        first, second = (control.run("helm", "template", str(CHART), "-f", "-",
+                                     text=json.dumps(values)) for _ in range(2))
+        assert first == second, values
+
+
 def value_sets(control: ControlPlane) -> None:
     control.create_namespace("dry-run")
     accepted = {name: submit(control, values) for name, values in VALUE_SETS.items()}
     assert not any(name.startswith("Secret/") for name in accepted["minimal"])
     assert "/data --original-is-gone" in str(accepted["minimal"])
+    assert "preStop" in str(accepted["defaults"]) and "preStop" not in str(accepted["minimal"])
     assert_xds(accepted["defaults"], enabled=False)
     assert_xds(accepted["everything"], enabled=True)
 
@@ -135,6 +176,7 @@ def value_sets(control: ControlPlane) -> None:
     ports = {port["name"]: port for port in objects["Service/muster"]["spec"]["ports"]}
     assert (ports["grpc"]["port"], ports["grpc"]["nodePort"]) == (1080, 31848), ports
     assert "cluster" not in ports
+    assert SERVICE_FIELDS.items() <= objects["Service/muster"]["spec"].items()
     settings = objects["ConfigMap/muster"]["data"]["application.yml"].splitlines()
     assert settings[1:] == ["limits.requests-per-user: 10000000", 'log.format: "json"'], settings
 
@@ -144,6 +186,9 @@ def value_sets(control: ControlPlane) -> None:
                    if 9849 in [port["port"] for port in rule.get("ports", [{"port": 9849}])]]
         assert sources == [[{"podSelector": members}]], sources
         assert objects["PodDisruptionBudget/muster"]["spec"]["selector"] == members
+        assert objects["PodDisruptionBudget/muster"]["spec"]["unhealthyPodEvictionPolicy"] == (
+            "AlwaysAllow")
+        assert "emptyDir" not in str(objects), "kubectl drain refuses pods with an emptyDir"
 
     # This shows that the dry runs above would have noticed a violation.
     try:

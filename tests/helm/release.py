@@ -1,5 +1,6 @@
 """One release of the chart in a namespace of its own, and the ways to observe it."""
 
+import contextlib
 import http.client
 import json
 import os
@@ -7,7 +8,7 @@ import re
 import shutil
 import subprocess
 import urllib.parse
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, Self
 
@@ -21,8 +22,11 @@ CHART = ROOT / "deploy/helm/muster"
 MUSTERD = Path(os.environ.get("MUSTERD") or ROOT / "build/release/musterd").absolute()
 MUSTERCTL = MUSTERD.with_name("musterctl")
 DEADLINE_S = 240
-# Few partitions and no pause between restarts keep the test short.
-QUICK: Object = {"settings": {"storage.partitions": 4}, "minReadySeconds": 0}
+# Few partitions and short pauses around restarts keep the test short.
+QUICK: Object = {"settings": {"storage.partitions": 4}, "minReadySeconds": 0, "stopDelay": 1}
+# The values for OpenShift, and an ID of the kind that it assigns.
+NO_IDS: Object = {"podSecurityContext": dict.fromkeys(("runAsUser", "runAsGroup", "fsGroup"))}
+ASSIGNED_ID = 1000650000
 
 
 def server_version() -> str:
@@ -169,6 +173,26 @@ class Release:
             return True
 
         self.wait(settled, lambda: f"a cluster of {replicas}; last seen: {seen}")
+
+    @contextlib.contextmanager
+    def killed(self, *pods: str) -> Iterator[None]:
+        """SIGKILL, and no restart until the block ends."""
+        names = {f"{self.namespace}/{pod}" for pod in pods}
+        self.node.killed.update(names)
+        self.wait(lambda: all("waiting" in self.get("pods", pod)["status"]["containerStatuses"][0]
+                              ["state"] for pod in pods), f"{pods} are killed")
+        yield
+        self.node.killed.difference_update(names)
+
+    def await_probe(self, pod: str, status: int) -> None:
+        """Waits until the pod has no leader, and its readiness probe gets this status."""
+        found = self.get("pods", pod)
+        address = found["status"]["podIP"]
+        path = found["spec"]["containers"][0]["readinessProbe"]["httpGet"]["path"]
+        self.wait(lambda: "no leader" in request(address, 8848, "GET", "/health/ready", {})[1]
+                  and request(address, 8848, "GET", path, {})[0] == status
+                  and (address in self.endpoints()) == (status == 200),
+                  f"{pod} has no leader, and its probe gets {status}")
 
     def run_backup(self, name: str) -> list[Path]:
         """Runs the CronJob's Job now, and returns the files in the backup claim."""

@@ -10,7 +10,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from cluster.network import missing_for_namespaces
-from helm import lifecycle, manifests
+from helm import lifecycle, listening, manifests
 from helm.release import images
 from kubernetes import programs
 from kubernetes.control_plane import ControlPlane
@@ -18,10 +18,12 @@ from kubernetes.kubelet import Kubelet
 from kubernetes.network import Network
 from support.checks import run_checks
 
-MANIFESTS = [manifests.lint, manifests.bad_values, manifests.value_sets]
+MANIFESTS = [manifests.lint, manifests.bad_values, manifests.value_sets,
+             manifests.sync_options, manifests.stable_output]
 DEFAULT = [lifecycle.scale_upgrade_and_back_up]
 LONG = [lifecycle.retained_claims, lifecycle.single_node, lifecycle.no_second_cluster,
-        lifecycle.restore, lifecycle.compatible_mode, lifecycle.a_pod_calls_a_vm]
+        lifecycle.cut_off_pod, lifecycle.restore, lifecycle.compatible_mode,
+        lifecycle.a_pod_calls_a_vm]
 
 
 def bound(check: Callable[..., None], *arguments: object) -> Callable[[], None]:
@@ -38,7 +40,8 @@ def main() -> int:
         with (ControlPlane(Path(scratch, "control"), network.gateway) as control,
               Kubelet(control, network, images(), Path(scratch, "node")) as kubelet):
             manifests.install_service_monitor_kind(control)
-            return run_checks([*(bound(check, control) for check in MANIFESTS),
+            return run_checks([listening.listen_address, listening.ipv4_client_of_a_dual_stack_node,
+                               *(bound(check, control) for check in MANIFESTS),
                                *(bound(check, control, kubelet.node)
                                  for check in DEFAULT + LONG * long)])
 

@@ -13,10 +13,10 @@ INVALID: list[tuple[str, Object, str]] = [
     ("a", {"tls": {"secretName": "../a"}}, "spec.tls.secretName"),
     ("a", {"restore": {"archive": "../a"}}, "spec.restore.archive"),
     ("a", {"backup": {"schedule": "daily"}}, "spec.backup.schedule"),
+    ("a", {"podTemplate": {"spec": {"securityContext": {"runAsUser": 0}}}}, "runAsUser"),
     ("a", {"ports": [{"name": "peers", "port": 9849}]}, "are reserved")]
-IMMUTABLE: list[Object] = [{"partitions": 5}, {"storage": {"size": "1Gi"}},
-                           {"storage": {"storageClassName": "a"}}, {"credentialsSecret": "a"},
-                           {"restore": {"archive": "a"}}]
+IMMUTABLE: list[Object] = [{"partitions": 5}, {"storage": {"storageClassName": "a"}},
+                           {"credentialsSecret": "a"}, {"restore": {"archive": "a"}}]
 RBAC = "rbac.authorization.k8s.io"
 
 
@@ -34,6 +34,9 @@ def check_schema(cluster: Managed) -> None:
     for spec in IMMUTABLE:
         message = refusal(cluster, "PATCH", "muster", {"spec": spec})
         assert re.search("cannot be changed|only when the resource is created", message), message
+    unsafe = {"spec": {"hostNetwork": True, "serviceAccountName": "muster-operator"}}
+    assert cluster.call("POST", "musterclusters", "?dryRun=All", resource(
+        "a", {"podTemplate": unsafe}))["spec"]["podTemplate"] == {"spec": {}}
     defaults = cluster.call("POST", "musterclusters", "?dryRun=All", resource("a", {}))["spec"]
     assert (defaults["size"], defaults["securityMode"], defaults["storage"]["whenDeleted"]) == (
         3, "strict", "Retain"), defaults
@@ -82,6 +85,8 @@ def check_refused_specs(cluster: Managed) -> None:
     cases: dict[str, tuple[Object, str]] = {
         "image": ({"image": "other:1"}, "InvalidSpec"),
         "setting": ({"settings": {"nacos.server.main.port": "80"}}, "InvalidSpec"),
+        "label": ({"podTemplate": {"metadata": {"labels": {"muster.io/member-of": "muster"}}}},
+                  "InvalidSpec"),
         "tls": ({"tls": {"secretName": "private"}}, "ReferenceNotAllowed"),
         "login": ({"credentialsSecret": "muster-credentials"}, "ReferenceNotAllowed"),
         "backup": ({"backup": {"claimName": "private"}}, "ReferenceNotAllowed"),

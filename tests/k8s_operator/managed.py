@@ -14,7 +14,8 @@ from support.server import wait_until
 
 DEFINITION = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/musterclusters.muster.io"
 SETTINGS = {"consul.enabled": "true"}
-SPEC: Object = {"partitions": QUICK["settings"]["storage.partitions"], "settings": SETTINGS}
+SPEC: Object = {"partitions": QUICK["settings"]["storage.partitions"], "settings": SETTINGS,
+                "stopDelaySeconds": QUICK["stopDelay"]}
 GRANT = {"muster.io/allowed-clusters": "muster"}
 
 
@@ -26,9 +27,11 @@ def resource(name: str, spec: Object) -> Object:
 class Managed(Release):
     """The cluster's pods and Services have the names that those of the chart have."""
 
-    def __init__(self, control: ControlPlane, node: Node, namespace: str) -> None:
-        super().__init__(control, node, namespace, {"operator": {
-            "enabled": True, "leaseSeconds": 4, "installCRD": not control.api.find(DEFINITION)}})
+    def __init__(self, control: ControlPlane, node: Node, namespace: str,
+                 values: Object | None = None) -> None:
+        super().__init__(control, node, namespace, (values or {}) | {"operator": {
+            "enabled": True, "leaseSeconds": 4, "allowPodTemplates": True,
+            "installCRD": not control.api.find(DEFINITION)}})
         # Problems of the stand-in that contain one of these texts are expected.
         self.tolerated: list[str] = []
         # The pods that were stopped within `one_at_a_time`.
@@ -118,16 +121,6 @@ class Managed(Release):
             if sum(row["leaderCount"] for row in rows) == SPEC["partitions"] + 1:
                 return {row["address"].split(".")[0]: row for row in rows}
         return {}
-
-    @contextlib.contextmanager
-    def killed(self, *pods: str) -> Iterator[None]:
-        """SIGKILL, and no restart until the block ends."""
-        names = {f"{self.namespace}/{pod}" for pod in pods}
-        self.node.killed.update(names)
-        self.wait(lambda: all("waiting" in self.get("pods", pod)["status"]["containerStatuses"][0]
-                              ["state"] for pod in pods), f"{pods} are killed")
-        yield
-        self.node.killed.difference_update(names)
 
     @contextlib.contextmanager
     def one_at_a_time(self) -> Iterator[None]:

@@ -21,7 +21,8 @@ DEFAULT = [scenarios.upgrade_through_failures]
 # The controllers need a while to recover from the last one.
 LONG = [scenarios.scaling, scenarios.lost_volumes, scenarios.broken_spec,
         scenarios.backup_and_restore, scenarios.single_member_with_tls, scenarios.deletion,
-        scenarios.one_cluster_syncs, scenarios.api_server_failures]
+        scenarios.larger_volumes, scenarios.five_replicas, scenarios.one_cluster_syncs,
+        scenarios.api_server_failures]
 
 
 def main() -> int:

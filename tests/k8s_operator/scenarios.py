@@ -9,13 +9,15 @@ import tempfile
 from pathlib import Path
 
 from helm.load import Load, stored_configs
-from helm.release import request
+from helm.release import ASSIGNED_ID, NO_IDS, request
 from k8s_operator import limits
-from k8s_operator.managed import GRANT, SETTINGS, Managed
+from k8s_operator.managed import GRANT, SETTINGS, SPEC, Managed
 from kubernetes.control_plane import ControlPlane
 from kubernetes.pod import Node
 
 CLAIMS = [f"muster-data-muster-{ordinal}" for ordinal in range(3)]
+POD_TEMPLATE = {"metadata": {"labels": {"team": "a"}, "annotations": {"note": "b"}},
+                "spec": {"tolerations": [{"operator": "Exists"}]}}
 
 
 def await_held_restart(cluster: Managed, pod: str) -> None:
@@ -40,8 +42,9 @@ def leading_member(cluster: Managed) -> str:
 
 def upgrade_through_failures(control: ControlPlane, node: Node) -> None:
     """The cluster grows at the same time, so only one member needs the time for a restart.
-    Also: the limits of a spec, and a deletion that keeps the claims."""
-    with Managed(control, node, "upgrade") as cluster:
+    Also: the limits of a spec, assigned user IDs, and a deletion that keeps the claims."""
+    node.assigned_ids["upgrade"] = ASSIGNED_ID
+    with Managed(control, node, "upgrade", NO_IDS) as cluster:
         cluster.create(size=1)
         limits.check_schema(cluster)
         limits.check_chart(cluster)
@@ -50,7 +53,8 @@ def upgrade_through_failures(control: ControlPlane, node: Node) -> None:
         limits.check_permissions(cluster)
         with Load(cluster) as load, cluster.one_at_a_time(), cluster.changing("upgrade", load, 3):
             node.unschedulable.add("upgrade/muster-0")
-            cluster.change(size=3, image="muster:next", settings=SETTINGS | {"log.format": "json"})
+            cluster.change(size=3, image="muster:next", settings=SETTINGS | {"log.format": "json"},
+                           podTemplate=POD_TEMPLATE)
             limits.check_refused_specs(cluster)
             await_held_restart(cluster, "muster-0")
             operator = cluster.leading_operator()
@@ -65,7 +69,11 @@ def upgrade_through_failures(control: ControlPlane, node: Node) -> None:
         assert cluster.stopped == ["muster-0", "muster-3"], cluster.stopped
         for name, pod in cluster.pods().items():
             assert pod["spec"]["containers"][0]["image"] == "muster:next", name
+            assert pod["metadata"]["labels"]["team"] == "a", name
+            assert pod["metadata"]["annotations"]["note"] == "b", name
+            assert {"operator": "Exists"} in pod["spec"]["tolerations"], name
             assert "\n{" in cluster.log(name), f"the new setting has no effect on {name}"
+        assert "preStop ended with 0" in cluster.log("muster-0")
         assert not cluster.ignored_settings(), cluster.ignored_settings()
         assert {"ScalingUp", "DrainingMember", "RestartingMember", "ActivatingMember",
                 "MemberUnhealthy", "RemovingMember", "ScalingDown", "UpToDate"} <= {
@@ -108,6 +116,7 @@ def scaling(control: ControlPlane, node: Node) -> None:
             assert cluster.uids() == first and sorted(cluster.claims()) == CLAIMS
             with cluster.changing("a lost majority", load, 3), cluster.killed("muster-1",
                                                                               "muster-2"):
+                cluster.await_probe("muster-0", 200)
                 cluster.await_condition("Available", "False", "NoMajority")
             with cluster.changing("3 to 1", load, 1):
                 cluster.change(size=1)
@@ -237,6 +246,54 @@ def single_member_with_tls(control: ControlPlane, node: Node) -> None:
             secure.sendall(b"GET /health/ready HTTP/1.1\r\nHost: muster\r\n\r\n")
             assert secure.recv(100).startswith(b"HTTP/1.1 200")
         assert len(cluster.run_backup("backup-now")) == 1
+
+
+def larger_volumes(control: ControlPlane, node: Node) -> None:
+    """Also: the backup claim is bound before the first backup."""
+    classes = "/apis/storage.k8s.io/v1/storageclasses"
+    control.api.call("POST", classes, {"metadata": {"name": "disk"}, "provisioner": "test"})
+    with Managed(control, node, "growing") as cluster:
+        def sizes() -> list[str]:
+            return [each["spec"]["resources"]["requests"]["storage"]
+                    for each in cluster.get("persistentvolumeclaims")["items"]
+                    if each["metadata"]["name"] in CLAIMS]
+
+        cluster.create(size=1, storage={"storageClassName": "disk"},
+                       backup={"schedule": "0 0 29 2 *"})
+        cluster.await_ready()
+        cluster.wait(lambda: cluster.get("persistentvolumeclaims", "muster-backup")["status"]
+                     ["phase"] == "Bound" and not cluster.get("jobs")["items"],
+                     "the backup claim is bound, and its Job is gone")
+        first = cluster.uids()
+        for size, reason in (("9Gi", "InvalidSpec"), ("20Gi", "RequestFailed")):
+            cluster.change(storage={"size": size})
+            cluster.await_condition("Degraded", "True", reason)
+            cluster.change(storage={"size": "10Gi"})
+            cluster.await_ready()
+        control.api.call("PATCH", f"{classes}/disk", {"allowVolumeExpansion": True})
+        cluster.change(storage={"size": "20480Mi"})
+        cluster.await_ready()
+        assert sizes() == ["20Gi"] and cluster.uids() == first, sizes()
+        cluster.change(size=2)
+        cluster.await_ready()
+        assert sizes() == ["20Gi"] * 2 and cluster.uids()["muster-0"] == first["muster-0"], sizes()
+        assert [reason for reason, _ in cluster.events()].count("ExpandingVolume") == 1
+        cluster.delete()
+
+
+def five_replicas(control: ControlPlane, node: Node) -> None:
+    """The setting is added to a running cluster, which then tolerates two failures."""
+    with Managed(control, node, "five") as cluster:
+        cluster.create(size=5)
+        cluster.await_ready()
+        with Load(cluster) as load:
+            with cluster.one_at_a_time(), cluster.changing("five replicas", load, 5):
+                cluster.change(settings={"cluster.replicas": "5"})
+            assert cluster.stopped == [f"muster-{n}" for n in (4, 3, 2, 1, 0, 5)], cluster.stopped
+            with cluster.changing("two failures", load, 5), cluster.killed("muster-0", "muster-1"):
+                cluster.wait(lambda: [row["voterCount"] for row in cluster.member_rows().values()]
+                             == [SPEC["partitions"] + 1] * 5, "every partition has a leader")
+                load.progress()
 
 
 def one_cluster_syncs(control: ControlPlane, node: Node) -> None:

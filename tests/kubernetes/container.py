@@ -38,8 +38,9 @@ def build_root(spec: dict[str, Any]) -> Path:
     root = Path(spec["root"])
     mount("none", Path("/"), flags=MS_REC | MS_PRIVATE)
     mount("tmpfs", root, "tmpfs", options="mode=755")
-    for folder in ("etc", "proc", "run", "var"):
-        (root / folder).mkdir()
+    for folder in ("dev/shm", "etc", "proc", "run", "var"):
+        (root / folder).mkdir(parents=True)
+    mount("tmpfs", root / "dev/shm", "tmpfs")
     mount("proc", root / "proc", "proc")
     (root / "var/run").symlink_to("../run")
     (root / "etc/hosts").symlink_to("/run/dns/hosts")
@@ -64,6 +65,7 @@ def become_command(spec: dict[str, Any]) -> None:
     check(LIBC.unshare(CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC), "unshare")
     socket.sethostname(spec["hostname"])
     os.umask(0o022)
+    os.get_exec_path()  # It imports a module, which is impossible in the new root.
     os.chroot(build_root(spec))
     os.chdir("/")
     os.setgroups(spec["groups"])
@@ -73,7 +75,7 @@ def become_command(spec: dict[str, Any]) -> None:
     prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
     signal.signal(signal.SIGPIPE, signal.SIG_DFL)
     signal.pthread_sigmask(signal.SIG_SETMASK, [])
-    os.execve(spec["command"][0], spec["command"], spec["environment"])
+    os.execvpe(spec["command"][0], spec["command"], spec["environment"])
 
 
 def main() -> int:

@@ -1,8 +1,9 @@
 """A stand-in for the scheduler, the kubelet, a storage class and the cluster's DNS.
 
 It runs every pod from its spec in the API server: command, variables, volumes, host name, user,
-read-only root, HTTP probes and grace period. It ignores placement rules, resource limits, seccomp
-profiles and NetworkPolicies, and it does not refresh mounted Secrets and ConfigMaps.
+read-only root, HTTP probes, preStop command and grace period. It ignores placement rules, resource
+limits, seccomp profiles and NetworkPolicies, and it does not refresh mounted Secrets and
+ConfigMaps.
 """
 
 import contextlib

@@ -1,9 +1,10 @@
 """The pod network and the cluster's DNS. No route leads out of it."""
 
+import contextlib
 import ipaddress
 import subprocess
 import threading
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from cluster.network import enter_own_network, run
@@ -54,6 +55,18 @@ class Network:
             number, address = next(self._addresses)
         return Sandbox(address, f"pod{number}")
 
+    @contextlib.contextmanager
+    def isolated(self, address: str) -> Iterator[None]:
+        """The pod reaches no other pod, but the kubelet still reaches it."""
+        number = int(ipaddress.ip_address(address)) - int(SUBNET.network_address) - 1
+        run("nft", "-f", "-", text=f"""table bridge cut {{ chain forward {{
+            type filter hook forward priority 0; iifname pod{number} drop; oifname pod{number} drop
+            }}; }}""")
+        try:
+            yield
+        finally:
+            run("nft", "delete", "table", "bridge", "cut")
+
     def resolve(self, name: str) -> list[str]:
         return self._names.get(name, [])
 
@@ -73,7 +86,7 @@ class Network:
                     if "hostname" in endpoint:
                         names[f"{endpoint['hostname']}.{service}"] = endpoint["addresses"]
         draft = self.folder / "hosts.new"
-        draft.write_text("".join(f"{address} {name}\n" for name, addresses in names.items()
+        draft.write_text("".join(f"{address} {name} {name}.\n" for name, addresses in names.items()
                                  for address in addresses))
         draft.replace(self.folder / "hosts")
         self._names = names

@@ -49,6 +49,8 @@ class Node:
     killed: set[str] = dataclasses.field(default_factory=set)
     # By namespace: called with a pod's name just before its container gets SIGTERM.
     before_stop: dict[str, Callable[[str], None]] = dataclasses.field(default_factory=dict)
+    # By namespace: the user ID and fsGroup that all pods get, as on OpenShift.
+    assigned_ids: dict[str, int] = dataclasses.field(default_factory=dict)
     stopping: threading.Event = dataclasses.field(default_factory=threading.Event)
 
     def problems_in(self, namespace: str) -> list[str]:
@@ -103,6 +105,7 @@ class Pod:
         self._log = LOGS / f"{about['namespace']}-{about['name']}.log"
         self._container = pod["spec"]["containers"][0]
         self._kill_at: float | None = None
+        self._runtime_spec: Object = {}
 
     def terminate(self, grace_s: float) -> None:
         self._kill_at = min(self._kill_at or float("inf"), time.monotonic() + grace_s)
@@ -110,6 +113,7 @@ class Pod:
     def run(self) -> None:
         try:
             self._refuse_unsupported()
+            self._assign_ids()
             if self._schedule():
                 with contextlib.closing(self._node.network.new_sandbox()) as sandbox:
                     code = self._run_container(sandbox)
@@ -124,13 +128,20 @@ class Pod:
     def _refuse_unsupported(self) -> None:
         spec = self._pod["spec"]
         found = [*({"initContainers", "hostNetwork"} & spec.keys()),
-                 *({"envFrom", "lifecycle", "workingDir"} & self._container.keys()),
+                 *({"envFrom", "workingDir"} & self._container.keys()),
+                 *(self._container.get("lifecycle", {}).keys() - {"preStop"}),
                  *(["several containers"] if len(spec["containers"]) > 1 else []),
                  *(["enableServiceLinks"] if spec["enableServiceLinks"] else []),
                  *("subPath" for each in self._container.get("volumeMounts", [])
                    if "subPath" in each)]
         if found:
             raise NotImplementedError(f"the kubelet stand-in lacks: {', '.join(found)}")
+
+    def _assign_ids(self) -> None:
+        if number := self._node.assigned_ids.get(self._pod["metadata"]["namespace"]):
+            context = self._pod["spec"]["securityContext"]
+            assert not {"runAsUser", "fsGroup"} & context.keys(), f"fixed IDs in {context}"
+            context |= {"runAsUser": number, "runAsGroup": 0, "fsGroup": number}
 
     def _ending(self) -> bool:
         return self._kill_at is not None or self._node.stopping.is_set()
@@ -169,6 +180,7 @@ class Pod:
         volumes = {volume["name"]: self._node.volumes.prepare(self._pod, volume)
                    for volume in self._pod["spec"].get("volumes", [])}
         policy = self._pod["spec"]["restartPolicy"]
+        self._pod["status"]["podIPs"] = [{"ip": sandbox.address}]
         while True:
             process = self._start(sandbox, volumes)
             try:
@@ -188,6 +200,12 @@ class Pod:
                 return code
             self._node.stopping.wait(1)
 
+    def _pre_stop(self) -> None:
+        if hook := self._container.get("lifecycle", {}).get("preStop"):
+            code = self._spawn(self._runtime_spec | {"command": hook["exec"]["command"]}).wait()
+            self._note(f"preStop ended with {code}")
+            assert code == 0, f"the preStop command failed; see {self._log}"
+
     def _supervise(self, process: subprocess.Popen[bytes], address: str) -> None:
         """Returns when the process has exited or must be killed."""
         startup, liveness, readiness = (Probe(self._container, f"{kind}Probe", address)
@@ -197,6 +215,7 @@ class Pod:
             if self.name in self._node.killed:
                 return
             if self._kill_at is not None and not signalled:
+                self._pre_stop()
                 namespace, name = self.name.split("/")
                 if observe := self._node.before_stop.get(namespace):
                     observe(name)
@@ -237,16 +256,20 @@ class Pod:
             source, read_only = volumes[each["name"]]
             mounts[each["mountPath"]] = (str(source), read_only or each.get("readOnly", False))
         command = container.get("command", image.entrypoint) + container.get("args", [])
-        spec = node.folder / f"{about['uid']}.json"
-        spec.write_text(json.dumps({
+        self._runtime_spec = {
             "command": [expand(word, variables) for word in command], "environment": variables,
             "hostname": hostname, "network": sandbox.namespace, "mounts": mounts,
             "root": str(node.folder / "root"),
             "read_only": security.get("readOnlyRootFilesystem", False),
             "uid": security.get("runAsUser", image.uid),
             "gid": security.get("runAsGroup", image.uid),
-            "groups": [security["fsGroup"]] if "fsGroup" in security else []}))
+            "groups": [security["fsGroup"]] if "fsGroup" in security else []}
         self._note(f"starting at {sandbox.address}")
+        return self._spawn(self._runtime_spec)
+
+    def _spawn(self, contents: Object) -> subprocess.Popen[bytes]:
+        spec = self._node.folder / f"{self._pod['metadata']['uid']}.json"
+        spec.write_text(json.dumps(contents))
         with self._log.open("ab") as log:
             return subprocess.Popen(
                 [sys.executable, "-I", "-S", Path(__file__).with_name("container.py"), spec],

@@ -19,6 +19,8 @@ def read_data(api: Api, resource: str, namespace: str, name: str) -> dict[str, s
 def field_of(pod: Object, path: str) -> str:
     if key := re.fullmatch(r"metadata\.(annotations|labels)\['(.+)'\]", path):
         return pod["metadata"][key[1]][key[2]]
+    if path == "status.podIPs":
+        return ",".join(each["ip"] for each in pod["status"]["podIPs"])
     section, name = path.split(".")
     return pod[section][name]
 

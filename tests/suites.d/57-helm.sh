@@ -2,7 +2,8 @@
 # about: the Helm chart on a real Kubernetes API server: scaling and upgrades under load, and backups
 # needs: release kubernetes
 # cpu: 0.5
-# seconds: 80
+# seconds: 100
 # minutes: 20
+# covers: deploy/container/entrypoint protocols/muster/health.cpp
 # covers: deploy/helm/ tests/helm/ tests/kubernetes/ tests/cluster/network.py tools/musterctl/ actors/node/
 exec python3 "$ROOT/tests/helm/run.py" "$@"
