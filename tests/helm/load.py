@@ -34,7 +34,7 @@ class Load:
         # The acknowledged names. Each is also the value that was written.
         self.configs: list[str] = []
         self.keys: list[str] = []
-        self.unacknowledged = 0
+        self.unacknowledged = self.refused = 0
         self._stop = threading.Event()
         self._threads = [threading.Thread(target=self._write, args=(names,))
                          for names in (self.configs, self.keys)]
@@ -94,3 +94,4 @@ class Load:
                 acknowledged.append(name)
             else:
                 self.unacknowledged += 1
+                self.refused += "ConnectionRefusedError" in response[1]

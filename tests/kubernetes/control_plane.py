@@ -24,8 +24,11 @@ class ControlPlane:
     """It uses fixed ports, so the process must be in a network namespace of its own."""
 
     def __init__(self, folder: Path, address: str,
-                 controllers: Sequence[str] = CONTROLLERS) -> None:
+                 controllers: Sequence[str] = CONTROLLERS, api_flags: Sequence[str] = (),
+                 more_addresses: Sequence[str] = ()) -> None:
         self.folder, self.address, self._controllers = folder, address, controllers
+        self._api_flags, self._addresses = api_flags, [address, *more_addresses]
+        self._url = f"https://[{address}]:{PORT}" if ":" in address else f"https://{address}:{PORT}"
         self._processes: dict[str, subprocess.Popen[bytes]] = {}
         # With a HOME of their own, helm and kubectl see none of the user's clusters or plugins.
         self._environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "GOGC": "300",
@@ -80,13 +83,14 @@ class ControlPlane:
         self._start_api_server()
 
     def _create_credentials(self) -> Api:
+        names = ",".join(f"IP:{address}" for address in self._addresses)
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
                         "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj", "/CN=kube",
-                        "-addext", f"subjectAltName=IP:{self.address}", "-keyout", "key.pem",
+                        "-addext", f"subjectAltName={names}", "-keyout", "key.pem",
                         "-out", "ca.pem"], cwd=self.folder, capture_output=True, check=True)
         token, ca = secrets.token_hex(16), self.folder / "ca.pem"
         (self.folder / "tokens.csv").write_text(f"{token},admin,1,system:masters\n")
-        cluster = {"server": f"https://{self.address}:{PORT}", "certificate-authority": str(ca)}
+        cluster = {"server": self._url, "certificate-authority": str(ca)}
         (self.folder / "kubeconfig").touch(0o600)
         (self.folder / "kubeconfig").write_text(json.dumps({
             "apiVersion": "v1", "kind": "Config", "current-context": "test",
@@ -110,13 +114,13 @@ class ControlPlane:
                     "--tls-cert-file=ca.pem", "--tls-private-key-file=key.pem",
                     "--token-auth-file=tokens.csv", "--client-ca-file=ca.pem",
                     "--authorization-mode=RBAC",
-                    f"--service-account-issuer=https://{self.address}:{PORT}",
+                    f"--service-account-issuer={self._url}",
                     "--service-account-key-file=ca.pem",
-                    "--service-account-signing-key-file=key.pem")
+                    "--service-account-signing-key-file=key.pem", *self._api_flags)
         self._wait_for("/readyz")
 
     def _start(self, name: str, *arguments: str) -> None:
-        with (LOGS / f"{name}.log").open("ab") as log:
+        with (LOGS / f"{Path(name).name}.log").open("ab") as log:
             self._processes[name] = subprocess.Popen(
                 [programs.find(name), *arguments], cwd=self.folder, env=self._environment,
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
@@ -124,7 +128,7 @@ class ControlPlane:
     def _wait_for(self, path: str) -> None:
         def exists() -> bool:
             for name, process in self._processes.items():
-                assert process.poll() is None, f"{name} exited; see {LOGS}/{name}.log"
+                assert process.poll() is None, f"{name} exited; see its log in {LOGS}"
             try:
                 self.api.get(path)
             except OSError:
