@@ -11,7 +11,11 @@ foreach(source ${sources})
     muster_filter
     muster_protocols_nacos_dns muster_protocols_consul_dns
     muster_options)
-  muster_use_pch(fuzz_${name} json)
+  if(name STREQUAL "http2_session")
+    muster_use_pch(fuzz_${name} net)
+  else()
+    muster_use_pch(fuzz_${name} json)
+  endif()
   target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
   add_dependencies(fuzz_targets fuzz_${name})
 endforeach()
@@ -37,3 +41,24 @@ foreach(part syntax schema plan)
   target_sources(fuzz_graphql PRIVATE
     "${PROJECT_SOURCE_DIR}/protocols/conflux/graphql/${part}.cpp")
 endforeach()
+
+# fuzz_parsers(TARGET FOLDER FILES… DEPS …): these files of protocols/FOLDER are compiled
+# into the target, because their library is built without the coverage that guides a fuzzer.
+function(fuzz_parsers target folder)
+  cmake_parse_arguments(ARG "" "" "FILES;DEPS" ${ARGN})
+  list(TRANSFORM ARG_FILES PREPEND "${PROJECT_SOURCE_DIR}/protocols/${folder}/")
+  list(TRANSFORM ARG_FILES APPEND ".cpp")
+  target_sources(${target} PRIVATE ${ARG_FILES})
+  # One compiler run instead of one for each file.
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ${MUSTER_UNITY}
+    LINK_LIBRARIES "${ARG_DEPS};muster_options")
+endfunction()
+fuzz_parsers(fuzz_http1_request transport/http FILES head_parser
+  DEPS muster_protocols_common)
+fuzz_parsers(fuzz_http2_session transport/http2 FILES byte_queue callbacks session stream
+  DEPS muster_protocols_net PkgConfig::NGHTTP2)
+fuzz_parsers(fuzz_http_response outbound
+  FILES gzip_decoder proxy request_writer response_parser urls DEPS muster_protocols_common)
+fuzz_parsers(fuzz_grpc_framing transport/grpc FILES framing DEPS muster_protocols_http2)
+fuzz_parsers(fuzz_k8s_watch k8s/client FILES object watch_state DEPS muster_protocols_common)
+fuzz_parsers(fuzz_federation_frames federation/link FILES frames DEPS muster_protocols_common)

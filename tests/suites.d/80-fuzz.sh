@@ -2,9 +2,9 @@
 # check: yes
 # needs: asan-tests
 # cpu: 1
-# seconds: 180
+# seconds: 250
 # minutes: 15
-# long-minutes: 120
+# long-minutes: 160
 # covers: protocols/ tests/fuzz/ tests/unit/consul_filter/
 seconds=10
 [ "${MUSTER_TEST_LONG:-0}" = 0 ] || { seconds=600 && export FUZZ_JOBS=2; }
