@@ -13,7 +13,8 @@ from support.server import wait_until
 
 def usual_requests_arrive() -> None:
     node, envoy = SHARED.node, Envoy(SHARED.node)
-    with Backend("usual") as backend, socket.create_server(("127.0.0.1", envoy.port)) as busy, envoy:
+    busy = socket.create_server(("127.0.0.1", envoy.port))
+    with Backend("usual") as backend, busy, envoy:
         # The bootstrap file's own cluster has the second name.
         for name in ("usual", "muster"):
             node.define(name)
@@ -23,11 +24,13 @@ def usual_requests_arrive() -> None:
         for host in ("muster", "usual", "usual.service.consul", "usual.default.svc.cluster.local"):
             envoy.wait_for(host, "usual")
         for protocol, response in (("websocket", "101"), ("TLS/1.2", "usual /")):
-            assert envoy.get("usual", "/", {"Connection": "Upgrade", "Upgrade": protocol}) == response
+            offer = {"Connection": "Upgrade", "Upgrade": protocol}
+            assert envoy.get("usual", "/", offer) == response
         with socket.create_connection(("127.0.0.1", envoy.port), MAX_WAIT_S) as link:
             link.sendall(b"GET / HTTP/1.0\r\nHost: usual\r\n\r\n")
             assert b" 200 " in link.makefile("rb").readline()
-        assert '"stream_idle_timeout": "0s"' in envoy.admin("/config_dump?resource=dynamic_listeners")
+        listeners = envoy.admin("/config_dump?resource=dynamic_listeners")
+        assert '"stream_idle_timeout": "0s"' in listeners
 
 
 def failing_instances_are_avoided() -> None:

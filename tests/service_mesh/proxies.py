@@ -46,7 +46,8 @@ class BackendHandler(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self.server.paths.add(self.path)
         if self.headers["Upgrade"] == "websocket":
-            self.wfile.write(b"HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+            self.wfile.write(b"HTTP/1.1 101 OK\r\nConnection: Upgrade\r\n"
+                             b"Upgrade: websocket\r\n\r\n")
             return
         if self.path == "/hang":
             self.server.closing.wait()
@@ -65,7 +66,7 @@ class BackendHandler(http.server.BaseHTTPRequestHandler):
 
 
 def one_stream_per_type(file: Any) -> None:
-    """Changes a bootstrap file. The streams that Envoy opens later have no header with the login."""
+    """Changes a bootstrap file. The streams that Envoy opens later lack the login header."""
     dynamic = file["dynamic_resources"]
     source = dynamic.pop("ads_config")
     dynamic["cds_config"] = dynamic["lds_config"] = {"api_config_source": source,

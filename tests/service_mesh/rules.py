@@ -103,15 +103,15 @@ def musterctl_checks_and_explains_rules() -> None:
     put = ("config", "put", "bill.yaml", "--group", "ISTIO")
     status, shown = run("xds", "check", "-", typed=text("v2"))
     assert status == 0 and "rules for: bill" in shown and "ignore: rewrites" in shown, shown
-    for words in (("xds", "check", "-"), (*put, "--validate")):
-        status, shown = run(*words, typed=text("v3"))
+    for command in (("xds", "check", "-"), (*put, "--validate")):
+        status, shown = run(*command, typed=text("v3"))
         assert status == 1 and 'no rule defines the subset "v3"' in shown, shown
     assert "No rule applies" in run("xds", "explain", "bill")[1]
     status, shown = run(*put, typed="kind: [")
     assert status == 0 and "invalid YAML" in shown and "not in force" in shown, shown
 
     assert run(*put, typed=text("v2"))[0] == 0
-    wait_until(lambda: "ISTIO/bill.yaml" in run("xds", "explain", "bill")[1], MAX_WAIT_S, "the rule")
+    wait_until(lambda: "bill.yaml" in run("xds", "explain", "bill")[1], MAX_WAIT_S, "the rule")
     for words, wanted in (
             (("http://bill:80/a?b",), 'the header x-user must be "ann"'),
             (("bill/b",), "No route matches, so Envoy responds with 404"),

@@ -22,7 +22,7 @@ NUMBERS = (0, 1, 100, 599, 65_536, 10 ** 9)
 SPANS = ("1ms", "0s", "9h", "8760h")
 
 
-def random_match(chance: random.Random) -> dict[str, object]:
+def random_match(chance: random.Random) -> object:
     def condition() -> dict[str, str]:
         # Some of these are just below the limit for the size of an expression.
         unit = chance.choice(("a", "[a-z]", "[0-9a-f]", "(a|bc)", ".", r"\w", "(?i:k)"))
@@ -52,7 +52,7 @@ def random_route(chance: random.Random) -> dict[str, object]:
         {**forward, "headers": {"response": {"add": {"x": pick(TEXTS) + pick(TEXTS)}}}}))}
 
 
-def random_policy(chance: random.Random) -> dict[str, object]:
+def random_policy(chance: random.Random) -> object:
     pick = chance.choice
     return pick((
         {"loadBalancer": {"simple": pick(("RANDOM", "LEAST_REQUEST", "ROUND_ROBIN")),
@@ -72,17 +72,19 @@ def random_policy(chance: random.Random) -> dict[str, object]:
 def change(node: Node, chance: random.Random, port: int, defined: set[tuple[str, ...]]) -> None:
     space = chance.choice(SPACES)
     if chance.random() < 0.6:
-        node.put_rule(chance.choice("ab"), chance.choice((
+        document = chance.choice((
             rule("VirtualService", hosts=[chance.choice(NAMES[:8])], http=[random_route(chance)]),
-            rule("DestinationRule", host="web", trafficPolicy=random_policy(chance)))), tenant=space)
+            rule("DestinationRule", host="web", trafficPolicy=random_policy(chance))))
+        node.put_rule(chance.choice("ab"), document, tenant=space)
         return
     name, group = chance.choice(NAMES), chance.choice(GROUPS)
     where: dict[str, Any] = {"namespaceId": space, "groupName": group}
     if (name, group, space) not in defined:
         defined.add((name, group, space))
         node.define(name, **where)
-    node.register(name, port, {"zone": chance.choice(TEXTS), "priority": str(chance.choice(NUMBERS))},
-                  ip=chance.choice(("127.0.0.1", "::1", "localhost")), **where)
+    metadata = {"zone": chance.choice(TEXTS), "priority": str(chance.choice(NUMBERS))}
+    address = chance.choice(("127.0.0.1", "::1", "localhost"))
+    node.register(name, port, metadata, ip=address, **where)
 
 
 def no_change_affects_another_namespace() -> None:
@@ -110,7 +112,7 @@ def no_change_affects_another_namespace() -> None:
             node.put_rule("marker", rule("VirtualService", hosts=["marker"], http=[
                 {"directResponse": {"status": 200, "body": {"string": str(step)}}}]))
             wait_until(lambda step=step: envoy.get("marker") == str(step), MAX_WAIT_S,
-                       lambda step=step: f"seed {seed}, step {step}: {node.status(envoy.id)['nodes']}")
+                       lambda: f"seed {seed}: {node.status(envoy.id)['nodes']}")
             assert victims() == before, f"seed {seed}, step {step}: {victims()}"
         assert len(before) == 4 and envoy.get("web.SHOP.prod.nacos") == "own /"
         envoy.assert_accepted_all()

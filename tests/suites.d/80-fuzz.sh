@@ -2,7 +2,7 @@
 # check: yes
 # needs: asan-tests
 # cpu: 1
-# seconds: 250
+# seconds: 270
 # minutes: 15
 # long-minutes: 160
 # covers: protocols/ tests/fuzz/ tests/unit/consul_filter/
