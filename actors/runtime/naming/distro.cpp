@@ -72,6 +72,7 @@ private:
   void note_stall();
   void find_shown();
   void follow_members();
+  void hold_expiry();
   void follow_majority();
   void later();
   /// Runs `job` with a service's actor, which is made if need be. The jobs of
@@ -141,13 +142,20 @@ void distro_state::follow_members() {
   if (!members || members == members_)
     return;
   members_ = std::move(members);
+  if (parts_.share.holds_expiry)
+    hold_expiry();
   auto ring = distro::ring_of(*members_);
   parts_.share.ring.store(ring);
   core_.set_members(std::move(ring), now());
 }
 
-/// After the majority is back, distro needs a comparison or two to learn what
-/// the other side has heard.
+/// Once members are back, distro needs a comparison to learn what they have
+/// heard.
+void distro_state::hold_expiry() {
+  expiry_held_until_ =
+      parts_.context.time.steady() + parts_.share.settings.verify_every;
+}
+
 void distro_state::follow_majority() {
   const auto at = parts_.context.time.steady();
   const auto& partitions = parts_.handles.figures.partitions;
@@ -155,7 +163,7 @@ void distro_state::follow_majority() {
       partitions.empty() ? 0 : partitions.front().leaderless_since.get();
   if (ready_ && since != 0
       && at - steady_time{milliseconds{since}} >= majority_lost_after)
-    expiry_held_until_ = at + 2 * parts_.share.settings.verify_every;
+    hold_expiry();
   const bool holds = at < expiry_held_until_;
   if (parts_.share.holds_expiry.exchange(holds) == holds)
     return;
@@ -237,8 +245,14 @@ void distro_state::carry_out_now() {
   carry_sent_ = false;
   auto out = core_.take_output(now());
   orders_by_service orders;
-  for (auto& o : out.orders)
+  for (auto& o : out.orders) {
+    // The majority takes these clients over. A claim by this node would bring
+    // back those that have ended there. The core repeats the order later.
+    if (o.kind == distro::order::what::adopt && parts_.share.holds_expiry
+        && o.publication->from.owner != parts_.share.sharing.self)
+      o.kind = distro::order::what::abandon;
     orders[*o.publication->service].push_back(std::move(o));
+  }
   for (auto& [key, all] : orders)
     give(key, std::move(all));
   for (auto& in : out.calls)

@@ -18,6 +18,12 @@ namespace muster::runtime {
 
 /// Ticks closer together than this are merged into one.
 constexpr milliseconds service_tick_min{500};
+/// While expiry is held, clients stay overdue and would cause a tick each time.
+constexpr milliseconds held_tick_min{2'000};
+
+static bool holds_expiry(const distro_share* of) {
+  return of != nullptr && of->holds_expiry;
+}
 
 service::service(service_impl::pointer self, service_parts parts)
     : self_(self), parts_(std::move(parts)),
@@ -318,9 +324,9 @@ void service::schedule() {
   const auto at = now();
   // A new service is idle until its first registration, which is about to come.
   // Its first timer is short, or it would take memory for a minute.
-  const auto wait = tick_generation_ == 0
-                        ? service_tick_min
-                        : std::max(*due - at, service_tick_min);
+  const auto least = holds_expiry(sharing()) ? held_tick_min : service_tick_min;
+  const auto wait =
+      tick_generation_ == 0 ? service_tick_min : std::max(*due - at, least);
   if (tick_at_ <= at + wait)
     return;
   tick_at_ = at + wait;
@@ -332,7 +338,8 @@ void service::tick(const service_tick& m) {
     return;
   tick_at_ = steady_time::max();
   await_clients();
-  core_.expire(now());
+  if (!holds_expiry(sharing()))
+    core_.expire(now());
   tidy(now());
   changed();
 }
@@ -340,7 +347,7 @@ void service::tick(const service_tick& m) {
 /// However long a node's start takes, nobody can come back before it serves:
 /// until then the time of clients does not run. In a cluster they go to others.
 void service::await_clients() {
-  if (api::naming_paused().expiry || (sharing() && sharing()->holds_expiry))
+  if (api::naming_paused().expiry)
     core_.await_clients(now());
   if (!early_)
     return;
