@@ -37,7 +37,7 @@ void check_resources(const rule_set& rules) {
     for (const auto& one : made->clusters)
       existing.insert(one.name);
     // Without its routes for other clients, a name leads to its own service.
-    if (made->has_hosts() && !made->client_route_policy)
+    if (made->has_hosts() && !made->has_routes_by_client)
       for (const auto& routes : made->routes)
         named.merge(clusters_of_routes(routes->bytes));
   }

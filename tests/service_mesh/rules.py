@@ -106,21 +106,23 @@ def musterctl_checks_and_explains_rules() -> None:
     for command in (("xds", "check", "-"), (*put, "--validate")):
         status, shown = run(*command, typed=text("v3"))
         assert status == 1 and 'no rule defines the subset "v3"' in shown, shown
-    assert "No rule applies" in run("xds", "explain", "bill")[1]
+    assert "No rule has routes" in run("xds", "explain", "bill")[1]
     status, shown = run(*put, typed="kind: [")
     assert status == 0 and "invalid YAML" in shown and "not in force" in shown, shown
 
     assert run(*put, typed=text("v2"))[0] == 0
     wait_until(lambda: "bill.yaml" in run("xds", "explain", "bill")[1], MAX_WAIT_S, "the rule")
+    status, shown = run("xds", "check", "-", "--data-id", "a.yaml", typed=text("v1"))
+    assert status == 1 and "bill.yaml: another rule already defines the routes" in shown, shown
     for words, wanted in (
             (("http://bill:80/a?b",), 'the header x-user must be "ann"'),
             (("bill/b",), "No route matches, so Envoy responds with 404"),
             (("xds:///bill", "-H", "X-User: ann"), "spec.http[0] matches"),
-            (("missing",), 'has the host "missing"')):
+            (("missing",), '"missing" leads to no service')):
         assert wanted in run("xds", "explain", *words)[1], run("xds", "explain", *words)
     found = json.loads(run("xds", "explain", "bill/a", "--output", "json")[1])["destinations"]
-    assert found == [{"cluster": f"bill|{name}", "percent": percent, "instances": 1, "healthy": 1}
-                     for name, percent in (("v1", 75), ("v2", 25))], found
+    assert found == [{"cluster": f"bill|{name}", "share": share, "instances": 1, "healthy": 1}
+                     for name, share in (("v1", "75%"), ("v2", "25%"))], found
 
 
 CHECKS = [envoy_follows_istios_fields, musterctl_checks_and_explains_rules]

@@ -26,13 +26,6 @@ std::string describe(const text_match& wanted) {
          + (wanted.how == kind::present ? "" : filter::quote(wanted.value));
 }
 
-std::string percent_of(double share) {
-  auto out = std::to_string(std::round(share * 1e6) / 1e4);
-  out.erase(out.find_last_not_of('0') + 1);
-  out.erase(out.find_last_not_of('.') + 1);
-  return out + "%";
-}
-
 bool matches_path(const route_match& wanted, std::string_view whole) {
   // Only a prefix is compared with the query too.
   const auto path = wanted.path.how == kind::prefix
@@ -141,12 +134,19 @@ std::optional<route> choose_route(const service_resources& service,
   }
   if (has_routes)
     return std::nullopt;
-  steps.emplace_back("No rule applies, so it gets all requests.");
+  steps.emplace_back("No rule has routes for it, so it gets all requests.");
   return route{.targets = {{service.key}}};
 }
 
 } // namespace explaining
 } // namespace
+
+std::string percent_of(double share) {
+  auto out = std::to_string(std::round(share * 1e6) / 1e4);
+  out.erase(out.find_last_not_of('0') + 1);
+  out.erase(out.find_last_not_of('.') + 1);
+  return out + "%";
+}
 
 result<example_request> parse_example(std::string_view url,
                                       std::string_view method,
@@ -159,8 +159,10 @@ result<example_request> parse_example(std::string_view url,
     if (!has_colon || name.empty())
       return fail(errc::invalid_argument,
                   "invalid header: expected NAME: VALUE");
-    auto& known = out.headers[name];
-    known.append(known.empty() ? "" : ",").append(common::trim(value));
+    // Envoy's versions differ in how they match a repeated header.
+    if (!out.headers.emplace(name, common::trim(value)).second)
+      return fail(errc::invalid_argument, "the header " + filter::quote(name)
+                                              + " can be given only once");
   }
   auto rest = common::trim(url);
   if (rest.starts_with(grpc_scheme)) {
@@ -181,7 +183,8 @@ result<example_request> parse_example(std::string_view url,
         {{":method", method.empty() ? "GET" : ascii::upper(method)},
          {":authority", out.host},
          {":path", out.path},
-         {":scheme", "http"}});
+         {":scheme", "http"},
+         {"x-forwarded-proto", "http"}});
   }
   if (out.host.empty())
     return fail(errc::invalid_argument,
@@ -200,9 +203,10 @@ explanation explain(snapshot_ptr snapshot, const scope_ptr& scope,
   explanation out;
   const auto* service = view.service_at(request.host);
   if (service == nullptr) {
-    out.steps.push_back("No service that you can read has the host " + host
-                        + " for a client in the namespace "
-                        + filter::quote(view.home()) + failure);
+    out.steps.push_back("The host " + host + " leads to no service" + failure);
+    out.steps.push_back("Either none has it in the namespace "
+                        + filter::quote(view.home())
+                        + ", several groups have it, or you cannot read it.");
     return out;
   }
   out.service = service->name;
@@ -219,6 +223,9 @@ explanation explain(snapshot_ptr snapshot, const scope_ptr& scope,
     auto& made = out.destinations.emplace_back(
         cluster_name(goal.service, goal.subset), goal.share);
     if (const auto* found = view.find_cluster(made.cluster)) {
+      if (found->by_locality)
+        out.steps.push_back(made.cluster
+                            + " prefers instances by the client's locality.");
       made.instances = found->instances;
       made.healthy_instances = found->healthy_instances;
     }

@@ -26,6 +26,9 @@ result<example_request> parse_example(std::string_view url,
                                       std::string_view method,
                                       const std::vector<std::string>& headers);
 
+/// A share from 0 to 1 as a text such as `12.5%`.
+std::string percent_of(double share);
+
 struct explanation {
   struct destination {
     std::string cluster;

@@ -32,6 +32,7 @@ struct precedence {
   kind what = kind::full;
   std::uint64_t since = 0;
   bool is_derived = false; ///< it is not the service's own name
+  bool has_capitals = false;
   auto operator<=>(const precedence&) const = default;
 };
 
@@ -51,10 +52,13 @@ std::vector<claim> claims_of(const service_resources& service,
       !is_default
       && (ascii::equal_ignoring_case(key.group, default_group)
           || ascii::equal_ignoring_case(key.group, "default-group"));
+  const bool has_capitals = ascii::lower(key.service) != key.service
+                            || ascii::lower(key.space) != key.space;
   std::vector<claim> out;
   const auto add = [&](std::string_view host, kind what, bool is_derived) {
     if (ascii::is_made_of(host, "-._"))
-      out.push_back({ascii::lower(host), {what, service.since, is_derived}});
+      out.push_back({ascii::lower(host),
+                     {what, service.since, is_derived, has_capitals}});
   };
   for (const bool with_dash : {false, true}) {
     if (with_dash && !is_default)
@@ -168,7 +172,8 @@ namesake_index::namesakes_of(const service_resources& service) const {
 void settle_clashes(service_resources& service,
                     std::span<const service_resources* const> others,
                     const mapping_settings& settings, bool serves_istio,
-                    std::vector<std::string>& problems) {
+                    std::vector<std::string>& problems,
+                    std::vector<std::string>& notes) {
   const auto* const in_istio = hosts::istio_rival(service, others);
   service.yields_service_entry = in_istio != nullptr;
   if (in_istio != nullptr && serves_istio)
@@ -185,22 +190,28 @@ void settle_clashes(service_resources& service,
           best.try_emplace(std::move(one.domain), rival).first->second;
       known = std::min(known, rival);
     }
+  // The shortest host is the one that people use.
+  const decltype(best)::value_type* lost = nullptr;
   for (const auto& own : hosts::claims_of(service, service.key.space, suffix)) {
     const auto found = best.find(own.domain);
-    if (found == best.end()
-        || std::pair(own.rank, service.name) < found->second)
+    if (found == best.end())
       continue;
     const auto& [rank, name] = found->second;
-    if (own.rank.what != hosts::kind::without_group)
-      return problems.push_back("the host " + own.domain + " leads to " + name
-                                + "; rename one of the services");
-    // Otherwise the name is the default group's or nobody's, as documented.
-    if (rank.what == own.rank.what && rank.since != own.rank.since)
-      return problems.push_back(
-          "the host " + own.domain + " leads to the older " + name
-          + ", but to neither after a restart; publish a VirtualService for "
-            "this host, or rename one of the services");
+    const bool is_shared = own.rank.what == hosts::kind::without_group;
+    if (is_shared && rank == own.rank)
+      notes.push_back("the host " + own.domain + " leads nowhere, because "
+                      + name + " has it too; add the group to the host");
+    // Otherwise a name without its group is the default group's, as documented.
+    else if (std::pair(own.rank, service.name) > found->second
+             && (!is_shared || rank.what == own.rank.what)
+             && (!lost || own.domain.size() < lost->first.size()))
+      lost = &*found;
   }
+  if (lost)
+    problems.push_back("the host " + lost->first + " leads to "
+                       + lost->second.second
+                       + ", which can change when a node restarts; rename one "
+                         "of the services");
 }
 
 } // namespace muster::xds

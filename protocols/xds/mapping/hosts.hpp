@@ -36,6 +36,7 @@ private:
 void settle_clashes(service_resources& service,
                     std::span<const service_resources* const> others,
                     const mapping_settings& settings, bool serves_istio,
-                    std::vector<std::string>& problems);
+                    std::vector<std::string>& problems,
+                    std::vector<std::string>& notes);
 
 } // namespace muster::xds

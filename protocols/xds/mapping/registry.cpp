@@ -125,6 +125,11 @@ service_resources::find_cluster(std::string_view subset) const {
   return found != clusters.end() && found->subset == subset ? &*found : nullptr;
 }
 
+bool has_same_rule(const service_resources& a, const service_resources& b) {
+  return a.routing == b.routing && a.route_policy && b.route_policy
+         && *a.route_policy == *b.route_policy;
+}
+
 encoded_ptr encode_endpoints(std::span<const endpoint> all) {
   wire::ClusterLoadAssignment out;
   if (std::ranges::none_of(all, &endpoint::is_host_name)) {
@@ -173,12 +178,17 @@ encode_service(const service_input& from, std::vector<std::string>& problems) {
                           : rules.policy;
   if (!exists && rules.routes.empty())
     return out;
-  for (const auto client : all_clients)
-    out->routes[std::to_underlying(client)] =
-        encode_routes_for(client, *out, policy, {}, {});
-  if (std::ranges::any_of(rules.routes, &route_match::depends_on_client,
-                          &route::match))
-    out->client_route_policy = std::make_shared<const traffic_policy>(policy);
+  if (!rules.routes.empty())
+    out->route_policy = std::make_shared<const traffic_policy>(policy);
+  out->has_routes_by_client = std::ranges::any_of(
+      rules.routes, &route_match::depends_on_client, &route::match);
+  // A large rule would otherwise make every change of an instance expensive.
+  if (from.previous && has_same_rule(*from.previous, *out))
+    out->routes = from.previous->routes;
+  else
+    for (const auto client : all_clients)
+      out->routes[std::to_underlying(client)] =
+          encode_routes_for(client, *out, policy, {}, {});
   return out;
 }
 

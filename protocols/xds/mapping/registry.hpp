@@ -61,8 +61,9 @@ struct service_resources {
   routing_ptr routing; ///< may be null
   /// For a client without labels. Null if it is only a destination.
   std::array<encoded_ptr, client_kind_count> routes;
-  /// Set if other clients get other routes, which are encoded with it.
-  std::shared_ptr<const traffic_policy> client_route_policy;
+  /// The policy with which a rule's routes were encoded; null without any.
+  std::shared_ptr<const traffic_policy> route_policy;
+  bool has_routes_by_client = false; ///< other clients get other routes
 
   bool has_hosts() const noexcept { return routes.front() != nullptr; }
   const cluster_resources* find_cluster(std::string_view subset) const;
@@ -75,6 +76,7 @@ struct service_input {
   naming::service_view_ptr view; ///< may be null
   routing_ptr routing;           ///< may be null
   std::uint64_t since = 0;
+  service_ptr previous = {}; ///< may be null
   /// The client IDs of the instances whose checks warn.
   std::set<std::string> warned = {};
 };
@@ -84,6 +86,8 @@ struct service_input {
 std::shared_ptr<service_resources>
 encode_service(const service_input& from, std::vector<std::string>& problems);
 
+/// Whether both have the routes of one rule, encoded with the same policy.
+bool has_same_rule(const service_resources& a, const service_resources& b);
 /// The routes that a client with these labels and this namespace gets.
 encoded_ptr encode_routes_for(client_kind client, const service_resources& of,
                               const traffic_policy& policy,
@@ -102,6 +106,7 @@ struct registry_snapshot {
   shared_map<service_ptr> services; ///< by canonical name
 
   shared_map<std::vector<std::string>> service_problems; ///< likewise
+  shared_map<std::vector<std::string>> service_notes;    ///< likewise
   shared_map<std::shared_ptr<const rule_set>> rules;     ///< by namespace
   std::size_t rule_problem_count = 0;
 };

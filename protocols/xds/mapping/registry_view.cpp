@@ -247,13 +247,12 @@ encoded_ptr registry_view::endpoints_of(const cluster_resources& one) const {
 }
 
 encoded_ptr registry_view::routes_of(const service_resources& service) const {
-  if (!service.client_route_policy)
+  if (!service.has_routes_by_client)
     return service.routes[std::to_underlying(scope_->kind)];
   auto& known = encoded_for_scope_[&service];
   if (!known)
-    known =
-        encode_routes_for(scope_->kind, service, *service.client_route_policy,
-                          scope_->labels, home());
+    known = encode_routes_for(scope_->kind, service, *service.route_policy,
+                              scope_->labels, home());
   return known;
 }
 
@@ -396,10 +395,8 @@ bool registry_view::has_same_routes(const service_resources& a,
   if (a.since != b.since
       || !has_same_content(a.routes[client], b.routes[client]))
     return false;
-  if (!a.client_route_policy || !b.client_route_policy)
-    return a.client_route_policy == b.client_route_policy;
-  return a.routing == b.routing
-         && *a.client_route_policy == *b.client_route_policy;
+  return (!a.has_routes_by_client && !b.has_routes_by_client)
+         || has_same_rule(a, b);
 }
 
 void registry_view::note_change(const service_resources* was,

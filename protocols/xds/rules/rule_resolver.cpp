@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "protocols/frontend/filter/literals.hpp"
 #include "protocols/xds/rules/names.hpp"
 #include "protocols/xds/rules/rule_reader.hpp"
@@ -79,13 +80,18 @@ std::optional<std::uint64_t> rule_resolver::age_of(const service_key& service) {
 /// A service's own name can have dots, so the oldest service among the readings
 /// of a host counts. A newcomer then cannot capture a rule.
 service_key rule_resolver::service_meant_by(const service_key& host) {
-  if (host.group != default_group || !host.service.contains('.'))
+  if (host.group != default_group)
     return host;
   auto readings = parse_short_host(host.service, host.space);
   const auto on_platform = parse_platform_host(host.service);
   const bool is_here = on_platform && on_platform->space == host.space;
   if (is_here)
     readings = {*on_platform};
+  // Host headers ignore case.
+  if (auto plain = ascii::lower(host.service); plain != host.service)
+    readings.push_back({host.space, host.group, std::move(plain)});
+  if (readings.empty())
+    return host;
   auto oldest = age_of(host);
   auto out = !oldest && is_here ? *on_platform : host;
   for (auto& one : readings)
@@ -109,17 +115,21 @@ void rule_resolver::add(const std::string& source,
         goal.service = service_meant_by(goal.service);
       });
     }
-    merge(source, rule);
+    // Istio's rules are meant to take precedence over Consul's entries.
+    merge(source, rule, document.names_hosts);
   }
 }
 
-void rule_resolver::merge(const std::string& source, const service_rule& rule) {
+void rule_resolver::merge(const std::string& source, const service_rule& rule,
+                          bool is_conflict_an_error) {
   auto& to = merged_.try_emplace(rule.service, merged{{rule.service}, source})
                  .first->second;
   to.all_sources.insert(source);
   const auto overridden = [&](const std::string& what) {
-    problems.push_back({source, "another rule already defines the " + what
-                                    + " of " + canonical_name(rule.service)});
+    problems.push_back({source,
+                        "another rule already defines the " + what + " of "
+                            + canonical_name(rule.service),
+                        is_conflict_an_error});
   };
   const auto take = [&](auto member, const char* what) {
     if ((to.rule.*member).empty())
@@ -272,9 +282,12 @@ void rule_resolver::check_destinations(routings& all) {
   }
   for (const auto& [service, of] : merged_)
     if (const auto& routing = all.at(service);
-        routing.routes.empty() && !routing.is_target && !age_of(service))
-      notes.push_back({of.source, describe_missing(service)
-                                      + ", so its rule has no effect yet"});
+        !routing.is_target && !age_of(service))
+      notes.push_back(
+          {of.source,
+           describe_missing(service)
+               + (routing.routes.empty() ? ", so its rule has no effect yet"
+                                         : ", so its name is only an alias")});
 }
 
 std::map<service_key, service_routing>

@@ -52,7 +52,8 @@ private:
 
   std::optional<std::uint64_t> age_of(const service_key& service);
   service_key service_meant_by(const service_key& host);
-  void merge(const std::string& source, const service_rule& rule);
+  void merge(const std::string& source, const service_rule& rule,
+             bool is_conflict_an_error);
   const service_rule* rule_of(const service_key& service) const;
   void check_subset(const target& goal) const;
   void expand(target from, bool may_split, std::size_t depth,

@@ -245,7 +245,7 @@ struct service_routing {
 struct problem {
   std::string source;
   std::string message;
-  /// A whole document, or all routes of a service, are not in force.
+  /// A document, or a rule of it for one service, is not in force.
   bool is_error = false;
   auto operator<=>(const problem&) const = default;
 };

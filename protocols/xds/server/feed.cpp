@@ -44,12 +44,16 @@ bool exists(const api::node& node, const service_key& key) {
   return view && view->kind_fixed;
 }
 
+/// Null if the snapshot lacks the service.
+service_ptr published(const registry_snapshot& in, const service_key& key) {
+  const auto found = in.services.find(canonical_name(key));
+  return found != in.services.end() ? found->second : nullptr;
+}
+
 /// When the service was first published, or else when it will be.
 std::uint64_t since_in(const registry_snapshot& of, const service_key& key) {
-  const auto found = of.services.find(canonical_name(key));
-  return found != of.services.end() && found->second->has_hosts()
-             ? found->second->since
-             : of.serial;
+  const auto found = published(of, key);
+  return found && found->has_hosts() ? found->since : of.serial;
 }
 
 } // namespace
@@ -359,6 +363,7 @@ awaitable<bool> feed::encode(service_key key) {
   const auto slot = context_.node.services().find(key.view());
   service_input input{key, slot ? slot->view() : nullptr, routing,
                       since_in(next_, key)};
+  input.previous = published(next_, key);
   checked_.erase(key);
   if (routing && std::ranges::any_of(routing->subsets, [](const auto& each) {
         return each.second.is_only_passing;
@@ -388,9 +393,7 @@ void feed::store(const service_key& key,
                  std::shared_ptr<service_resources> made,
                  std::vector<std::string> problems) {
   const auto name = canonical_name(key);
-  const auto found = next_.services.find(name);
-  const service_ptr old =
-      found != next_.services.end() ? found->second : nullptr;
+  const auto old = published(next_, key);
   // A subscription to a service that does not exist also creates a view.
   if (!made && !old)
     return;
@@ -404,8 +407,10 @@ void feed::store(const service_key& key,
   std::vector<const service_resources*> others;
   for (const auto& one : namesakes_.namesakes_of(made ? *made : *old))
     others.push_back(next_.services.find(one)->second.get());
+  std::vector<std::string> notes;
   if (has_hosts && !others.empty())
-    settle_clashes(*made, others, *next_.settings, serves_istio_, problems);
+    settle_clashes(*made, others, *next_.settings, serves_istio_, problems,
+                   notes);
   if (has_hosts != had_hosts || (has_hosts && !made->view != !old->view))
     for (const auto* one : others) {
       changed_services_.insert(one->key);
@@ -416,10 +421,12 @@ void feed::store(const service_key& key,
     next_.services.insert_or_assign(name, std::move(made));
   else
     next_.services.erase(name);
-  if (problems.empty())
-    next_.service_problems.erase(name);
-  else
-    next_.service_problems.insert_or_assign(name, std::move(problems));
+  for (const auto& [texts, to] : {std::pair{&problems, &next_.service_problems},
+                                  {&notes, &next_.service_notes}})
+    if (texts->empty())
+      to->erase(name);
+    else
+      to->insert_or_assign(name, std::move(*texts));
 }
 
 awaitable<bool> feed::publish(frontend::job_round& round) {

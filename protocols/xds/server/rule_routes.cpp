@@ -1,6 +1,5 @@
 #include "protocols/xds/server/rule_routes.hpp"
 
-#include <cmath>
 #include <functional>
 #include <string>
 #include <utility>
@@ -77,7 +76,7 @@ void write_explanation(const explanation& found, json_out& to) {
   for (const auto& one : found.destinations)
     to.object()
         .member("cluster", one.cluster)
-        .member("percent", std::round(one.share * 1e4) / 100)
+        .member("share", percent_of(one.share))
         .member("instances", one.instances)
         .member("healthy", one.healthy_instances)
         .end();

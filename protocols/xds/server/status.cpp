@@ -113,6 +113,9 @@ void write_problems(const registry_snapshot& of, json_out& to) {
   for (const auto& [space, rules] : of.rules)
     for (const auto& one : rules->notes())
       add(one.source, one.message);
+  for (const auto& [service, messages] : of.service_notes)
+    for (const auto& message : messages)
+      add("service " + service, message);
   to.end().member("noteCount", count);
 }
 

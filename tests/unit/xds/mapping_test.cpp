@@ -82,10 +82,10 @@ TEST_CASE("a newer service never takes a host of an older one") {
     CHECK(index.namesakes_of(*newer) == std::vector{older->name});
     std::vector<std::string> problems;
     settle_clashes(*older, std::vector<const service_resources*>{newer.get()},
-                   {}, false, problems);
+                   {}, false, problems, problems);
     CHECK(problems.empty());
     settle_clashes(*newer, std::vector<const service_resources*>{older.get()},
-                   {}, false, problems);
+                   {}, false, problems, problems);
     CHECK_MESSAGE(problems.size() == 1, one.host);
   }
 }
@@ -94,9 +94,21 @@ TEST_CASE("a name that two groups have had equally long is nobody's") {
   std::vector<service_ptr> all{encoded_service({"public", "ADS", "cart"}),
                                encoded_service({"public", "SHOP", "cart"})};
   CHECK(owner_of("cart", all).empty());
+  std::vector<std::string> problems, notes;
+  settle_clashes(*encoded_service(all[0]->key),
+                 std::vector<const service_resources*>{all[1].get()}, {}, false,
+                 problems, notes);
+  CHECK(problems.empty());
+  CHECK(notes.at(0).contains("leads nowhere, because SHOP@@cart has it too"));
   CHECK(owner_of("cart.shop", all) == "SHOP@@cart");
   all.push_back(encoded_service(xds_test::key_named("cart"), 9));
   CHECK(owner_of("cart", all) == "cart");
+}
+
+TEST_CASE("of two equally old spellings, the one in lower case has the host") {
+  CHECK(owner_of("web", {encoded_service(xds_test::key_named("Web")),
+                         encoded_service(xds_test::key_named("web"))})
+        == "web");
 }
 
 TEST_CASE("the protocol follows the healthy instances") {
@@ -193,11 +205,27 @@ TEST_CASE("of two services with one ServiceEntry, only one gets it") {
   std::vector<std::string> problems;
   settle_clashes(*hyphen,
                  std::vector<const service_resources*>{underscore.get()}, {},
-                 true, problems);
+                 true, problems, problems);
   settle_clashes(*underscore,
                  std::vector<const service_resources*>{hyphen.get()}, {}, true,
-                 problems);
+                 problems, problems);
   CHECK(!hyphen->yields_service_entry);
   CHECK(underscore->yields_service_entry);
   CHECK(problems.size() == 1);
+}
+
+TEST_CASE("a rule's routes are encoded again only if they can differ") {
+  const auto key = xds_test::key_named("web");
+  auto routing = std::make_shared<service_routing>();
+  routing->routes.push_back({.targets = {{key}}});
+  const auto after = [&](const service_ptr& previous, const char* balancer) {
+    auto view = std::make_shared<naming::service_view>();
+    view->kind_fixed = true;
+    view->definition.metadata = {{"lb_policy", balancer}};
+    std::vector<std::string> problems;
+    return encode_service({key, view, routing, 0, previous}, problems);
+  };
+  const auto first = after(nullptr, "random");
+  CHECK(after(first, "random")->routes == first->routes);
+  CHECK(!has_same_content(after(first, "maglev")->routes[0], first->routes[0]));
 }

@@ -201,7 +201,7 @@ TEST_CASE("a rule's host can be a Kubernetes name or a short one") {
   };
   for (const std::string host :
        {"api.default.svc.cluster.local", "api.public.svc", "api.default",
-        "api.service.consul", "api.DEFAULT_GROUP"})
+        "api.service.consul", "API", "api.DEFAULT_GROUP"})
     CHECK(target_for(host, {key_named("api")}) == "api=100 ");
   CHECK(target_for("api.SHOP", {in_shop}) == "SHOP@@api=100 ");
   CHECK(target_for("api.SHOP", {in_shop, key_named("api.SHOP")})
@@ -318,4 +318,16 @@ TEST_CASE("a node without memory finds the last valid routes in the history") {
   CHECK(targets_of(rules, "web") == "web|v1=100 ");
   CHECK(rules.routing_of(key_named("web"))->subsets.at("v1").labels.at("a")
         == "new");
+}
+
+TEST_CASE("a rule that another config overrides is an error") {
+  rule_set rules;
+  rules.put("config a", web_to("{host: web}"));
+  rules.put("config b", web_to("{host: api}"));
+  rules.put("consul", read_consul_entry("service-router", "web", "{}"));
+  rules.resolve();
+  REQUIRE(rules.problems().size() == 2);
+  CHECK(rules.problems()[0].source == "config b");
+  CHECK(rules.problems()[0].is_error);
+  CHECK(!rules.problems()[1].is_error);
 }

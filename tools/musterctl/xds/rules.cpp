@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "actors/core/base/utf8.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
@@ -54,6 +55,10 @@ result<rule_findings> check_rule(const node_client& node,
                                  const std::string& data_id,
                                  const std::string& content) {
   using namespace xds_rules;
+  // The node would take a form in another encoding, which a config cannot have.
+  if (!is_utf8(content))
+    return fail(errc::invalid_argument,
+                "the rule is not UTF-8; save it in that encoding");
   const auto found = call_xds(
       node, {.method = "POST",
              .path = "/muster/v1/xds/check",
@@ -71,6 +76,8 @@ rule_findings check_if_rule(const node_client& node, const std::string& space,
                             const std::string& group,
                             const std::string& data_id,
                             const std::string& content) {
+  if (group != "ISTIO" && content.contains("networking.istio.io/"))
+    return {{}, {}, {"only configs of the group ISTIO are routing rules"}, {}};
   if (group != "ISTIO")
     return {};
   auto found = check_rule(node, space, data_id, content);
@@ -107,10 +114,10 @@ std::string explanation_as_text(const boost::json::value& explanation) {
   std::string out;
   for (const auto& one : xds_rules::texts_at(explanation, "steps"))
     out += printable(one) + "\n";
-  text_table table{{"cluster", "percent", "instances", "healthy"}, {}};
+  text_table table{{"cluster", "share", "instances", "healthy"}, {}};
   for (const auto& one :
        conflux::list_of(conflux::member(explanation, "destinations")))
-    table.rows.push_back({text_at(one, "cluster"), text_at(one, "percent"),
+    table.rows.push_back({text_at(one, "cluster"), text_at(one, "share"),
                           text_at(one, "instances"), text_at(one, "healthy")});
   return out + (table.rows.empty() ? "" : "\n" + as_table(table));
 }
