@@ -14,6 +14,7 @@ from backup.survivors import (
     has_configs,
     offline,
 )
+from support.server import wait_until
 
 SIZE = "--storage.partitions=1"
 NEEDS_NEWER = "needs command set 99, but this version supports only sets up to"
@@ -29,7 +30,9 @@ def append_entry(node: Node, command: bytes) -> None:
 
 def exits_with(node: Node, text: str, code: int = 1) -> None:
     before = len(node.log_text())
-    assert node.start(wait=False).process.wait(MAX_WAIT_S) == code, node.log_tail()
+    process = node.start(wait=False).process
+    wait_until(lambda: not node.running(), MAX_WAIT_S, lambda: f"the exit\n{node.log_tail()}")
+    assert process.returncode == code, node.log_tail()
     logged = node.log_text()[before:]
     assert text in logged and "run a newer version" in logged, logged
 

@@ -55,6 +55,10 @@ public:
   static constexpr const char* actor_name = "distro";
 
   distro_state(distro_impl::pointer self, distro_parts parts);
+  distro_state(const distro_state&) = delete;
+  distro_state& operator=(const distro_state&) = delete;
+  /// The supervisor may have cleared the handle before this actor stored it.
+  ~distro_state() { parts_.handles.distro.store({}); }
 
   void changed(const publications_changed& m);
   caf::result<distro::call_answer> call(const call_elsewhere& m);

@@ -111,6 +111,11 @@ public:
     shown_.writer.store(self_);
     wake();
   }
+  journal_writer(const journal_writer&) = delete;
+  journal_writer& operator=(const journal_writer&) = delete;
+  /// The supervisor may have cleared the handle before this thread started. The
+  /// actor system waits forever for a detached actor that is still referenced.
+  ~journal_writer() { shown_.writer.store({}); }
 
   void wake();
   void write();

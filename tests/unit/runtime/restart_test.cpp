@@ -176,6 +176,18 @@ TEST_CASE("restart: what ended before the node served is not kept") {
   CHECK(shown.open_since() == node.context.serving.now());
 }
 
+TEST_CASE("restart: a journal that has stopped leaves no handle behind") {
+  naming_node node;
+  memory_records file;
+  runtime::shown_services shown{{.file = &file}};
+  runtime::node_figures figures{1};
+  const auto writer = runtime::spawn_instance_journal(node.system, node.context,
+                                                      shown, figures);
+  caf::anon_send_exit(writer, caf::exit_reason::user_shutdown);
+  node.asker->wait_for(writer);
+  CHECK(!shown.writer.load());
+}
+
 TEST_CASE("restart: who does not come back goes in time") {
   memory_records file;
   runtime::shown_services shown{{.file = &file}};
