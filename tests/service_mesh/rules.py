@@ -125,4 +125,39 @@ def musterctl_checks_and_explains_rules() -> None:
                      for name, share in (("v1", "75%"), ("v2", "25%"))], found
 
 
-CHECKS = [envoy_follows_istios_fields, musterctl_checks_and_explains_rules]
+def explanations_agree_with_envoy() -> None:
+    matches: list[dict[str, object]] = [
+        {"uri": {"exact": "/e"}}, {"uri": {"prefix": "/P"}, "ignoreUriCase": True},
+        {"uri": {"regex": "/r/[0-9]+"}}, {"queryParams": {"q": {"exact": "a b"}}},
+        {"queryParams": {"n": {"regex": "[0-9]"}}}, {"headers": {"x-a": {"prefix": "on"}}},
+        {"headers": {"x-b": {}}}, {"authority": {"exact": "map:81"}},
+        {"uri": {"prefix": "/w"}, "withoutHeaders": {"x-c": {"exact": "no"}}}]
+    paths = ("/", "/e", "/e?x", "/e/", "/E", "/pa", "/r/12", "/r/12?x", "/r/12x", "/?q=a%20b",
+             "/?q=a+b", "/?n=1", "/?n=12", "/?n=x&n=1", "/w")
+    headers = ({"x-a": "one"}, {"x-a": "On"}, {"X-B": "1"}, {"x-c": "no"}, {"x-c": "yes"})
+    requests = [*(("map", path, {}) for path in paths),
+                *(("map", path, one) for one in headers for path in ("/", "/w")),
+                *((host, "/", {}) for host in ("map:81", "MAP", "map.", "map.:82", "map.."))]
+    node = SHARED.node
+    with Backend("v1") as one, Backend("v2") as two, Envoy(node) as envoy:
+        node.two_versions("map", one.port, two.port)
+        subsets: Any = versions("map")
+        subsets["spec"]["subsets"].append({"name": "v3", "labels": {"vresion": "v1"}})
+        node.put_rule("map", subsets, rule("VirtualService", hosts=["map"], http=[
+            {"match": matches, "route": split("map", v2=1)}, {"route": split("map", v1=1)}]))
+        envoy.wait_for("map", "v1")
+        differences = []
+        for host, path, sent in requests:
+            found = json.loads(node.musterctl(
+                "xds", "explain", f"http://{host}{path}", "--node", node.server.address,
+                "--output=json", *(f"--header={name}: {text}" for name, text in sent.items())))
+            explained = [each["cluster"][-2:] for each in found["destinations"]] or ["404"]
+            if explained != envoy.get(host, path, sent).split()[:1]:
+                differences.append((host, path, sent, explained))
+        assert not differences, differences
+        assert envoy.get("map.") == "v1 /"
+        assert "no instance belongs to the subset v3" in json.dumps(node.status()["notes"])
+
+
+CHECKS = [envoy_follows_istios_fields, musterctl_checks_and_explains_rules,
+          explanations_agree_with_envoy]

@@ -1,6 +1,7 @@
 #include "actors/core/catalog/reads.hpp"
 
 #include "actors/core/catalog/check_notes.hpp"
+#include "actors/core/catalog/internal_documents.hpp"
 #include "actors/core/model/catalog/changes.hpp"
 #include "actors/core/model/catalog/tables.hpp"
 #include "actors/core/model/draft_state.hpp"
@@ -81,7 +82,8 @@ pb::CatalogImage image_of(const table_snapshot& from) {
   });
   from.documents().visit({}, [&](const document& one) {
     // A restore resets the indexes that show whether a note is outdated.
-    if (one.name.starts_with(tables::document_key(check_notes)))
+    if (one.name.starts_with(tables::document_key(check_notes))
+        || one.name.starts_with(internal_kinds))
       return true;
     auto& made = *out.add_documents();
     made.set_key(one.name);

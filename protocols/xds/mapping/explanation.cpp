@@ -178,6 +178,9 @@ result<example_request> parse_example(std::string_view url,
     rest.remove_prefix(host.size());
     const auto named = out.headers.extract("host");
     out.host = named ? named.mapped() : std::string(host);
+    // The listener removes a final dot.
+    if (const auto name = without_port(out.host); name.ends_with('.'))
+      out.host.erase(name.size() - 1, 1);
     out.path = (rest.starts_with('/') ? "" : "/") + std::string(rest);
     out.headers.insert(
         {{":method", method.empty() ? "GET" : ascii::upper(method)},

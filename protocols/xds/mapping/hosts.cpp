@@ -209,9 +209,7 @@ void settle_clashes(service_resources& service,
   }
   if (lost)
     problems.push_back("the host " + lost->first + " leads to "
-                       + lost->second.second
-                       + ", which can change when a node restarts; rename one "
-                         "of the services");
+                       + lost->second.second + "; rename one of the services");
 }
 
 } // namespace muster::xds

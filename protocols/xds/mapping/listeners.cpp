@@ -36,6 +36,8 @@ void accept_ordinary_traffic(wire::HttpConnectionManager& to) {
   to.add_upgrade_configs()->set_upgrade_type("websocket");
   // The default ends a stream after 5 quiet minutes.
   to.mutable_stream_idle_timeout();
+  // A final dot spares a client the search domains of its resolver.
+  to.set_strip_trailing_host_dot(true);
   auto& http1 = *to.mutable_http_protocol_options();
   // nginx uses HTTP/1.0 for its upstream requests.
   http1.set_accept_http_10(true);

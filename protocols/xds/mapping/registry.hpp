@@ -52,7 +52,7 @@ struct service_resources {
   std::string permission; ///< the resource that a caller must be able to read
   /// Null for a name that only routes have: as their host or their destination.
   naming::service_view_ptr view;
-  /// When this node first saw it. The older of two services keeps a name.
+  /// The older of two services, which has the lower number, keeps a name.
   std::uint64_t since = 0;
   /// Another service has the name that its ServiceEntry would get.
   bool yields_service_entry = false;
@@ -107,8 +107,10 @@ struct registry_snapshot {
 
   shared_map<std::vector<std::string>> service_problems; ///< likewise
   shared_map<std::vector<std::string>> service_notes;    ///< likewise
+  shared_map<std::vector<std::string>> namesakes;        ///< likewise
   shared_map<std::shared_ptr<const rule_set>> rules;     ///< by namespace
   std::size_t rule_problem_count = 0;
+  std::size_t record_count = 0; ///< see records.hpp
 };
 using snapshot_ptr = std::shared_ptr<const registry_snapshot>;
 

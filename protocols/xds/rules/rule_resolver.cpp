@@ -94,11 +94,19 @@ service_key rule_resolver::service_meant_by(const service_key& host) {
     return host;
   auto oldest = age_of(host);
   auto out = !oldest && is_here ? *on_platform : host;
-  for (auto& one : readings)
-    if (const auto age = age_of(one); age && (!oldest || *age < *oldest)) {
+  std::vector<service_key> existing(oldest ? 1 : 0, host);
+  for (auto& one : readings) {
+    const auto age = age_of(one);
+    if (!age)
+      continue;
+    existing.push_back(one);
+    if (!oldest || *age < *oldest) {
       oldest = age;
       out = std::move(one);
     }
+  }
+  if (existing.size() > 1)
+    rivals.insert(std::move(existing));
   return out;
 }
 
@@ -258,12 +266,33 @@ std::vector<route> rule_resolver::routes_of(const service_rule& rule) {
 }
 
 void rule_resolver::note_broken(const merged& of) {
-  broken_sources.insert(of.all_sources.begin(), of.all_sources.end());
-  visit_destinations(of.rule.routes, [this](const target& goal) {
-    if (const auto found = merged_.find(goal.service); found != merged_.end())
-      broken_sources.insert(found->second.all_sources.begin(),
-                            found->second.all_sources.end());
-  });
+  broken_services.push_back(of.rule.service);
+  std::vector open{of.rule.service};
+  const auto follow = [&open](const target& goal) {
+    open.push_back(goal.service);
+  };
+  while (!open.empty()) {
+    const auto found = merged_.find(open.back());
+    const bool is_new = behind_broken_routes_.insert(open.back()).second;
+    open.pop_back();
+    if (!is_new || found == merged_.end())
+      continue;
+    const auto& [rule, source, all_sources] = found->second;
+    broken_sources.insert(all_sources.begin(), all_sources.end());
+    visit_destinations(rule.routes, follow);
+    std::ranges::for_each(rule.splits, follow);
+    if (rule.redirect)
+      follow(*rule.redirect);
+  }
+}
+
+bool rule_resolver::affects_broken_routes(const rule_document& document) {
+  return !broken_services.empty()
+         && std::ranges::any_of(document.rules, [&](const service_rule& rule) {
+              return behind_broken_routes_.contains(
+                  document.names_hosts ? service_meant_by(rule.service)
+                                       : rule.service);
+            });
 }
 
 void rule_resolver::check_destinations(routings& all) {

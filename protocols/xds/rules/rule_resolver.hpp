@@ -36,11 +36,19 @@ public:
   std::map<service_key, service_routing>
   resolve(std::initializer_list<const routing_map*> earlier);
 
+  /// After `resolve`: whether the document has a rule for a service whose
+  /// routes are broken, or that they lead to.
+  bool affects_broken_routes(const rule_document& document);
+
   std::vector<problem> problems, notes;
   /// The services that the result depends on.
   std::map<service_key, bool> existence;
   /// Those of broken routes, and of the rules for their destinations.
   std::set<std::string> broken_sources;
+  /// The services whose own routes cannot be resolved.
+  std::vector<service_key> broken_services;
+  /// Each has the services that one host can mean. Their ages have decided.
+  std::set<std::vector<service_key>> rivals;
 
 private:
   struct merged {
@@ -65,6 +73,7 @@ private:
 
   const service_ages ages_;
   std::map<service_key, merged> merged_;
+  std::set<service_key> behind_broken_routes_;
   std::size_t route_bytes_ = 0;
 };
 

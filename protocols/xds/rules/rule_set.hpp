@@ -17,8 +17,16 @@ struct past_version {
   std::uint64_t order = 0; ///< when it was published
   std::string source;
   /// Null for the version that is in force.
-  std::shared_ptr<const rule_document> document;
+  document_ptr document;
 };
+
+/// Why an earlier version of a source is still needed.
+enum class version_use : std::uint8_t {
+  last_valid,    ///< the current version is invalid
+  last_routable, ///< the current version, or its absence, breaks routes
+};
+/// By use and source.
+using version_map = std::map<std::pair<version_use, std::string>, document_ptr>;
 
 /// The rules of one namespace, and what they mean for each service. An invalid
 /// rule is reported, and the last valid one stays in force. Pure. Copies share
@@ -29,6 +37,16 @@ public:
   /// kind of thing about a service, the first in alphabetical order counts.
   void put(const std::string& source, result<rule_document> read);
   void erase(const std::string& source);
+  /// Says that the calls so far have loaded the sources, and not changed them.
+  void finish_loading() { replaced_.clear(); }
+
+  /// The earlier versions that the last `resolve` needed, and that a restarted
+  /// node would not find in the history of a config.
+  const version_map& needed_versions() const noexcept { return needed_; }
+  /// Passes in such a version from any node, or removes it if it is null. It
+  /// counts unless this node knows a later one.
+  void set_stored(version_use use, const std::string& source,
+                  document_ptr version);
 
   /// Applies the changes of the sources. Returns the services whose routing has
   /// changed.
@@ -52,17 +70,31 @@ public:
   const routing_map& all() const { return routings_; }
   const std::vector<problem>& problems() const noexcept { return problems_; }
   const std::vector<problem>& notes() const noexcept { return notes_; }
+  /// See `rule_resolver::rivals`.
+  const std::set<std::vector<service_key>>& rivals() const { return rivals_; }
 
 private:
   struct source_state {
-    std::shared_ptr<const rule_document> in_force;
+    document_ptr in_force;
     std::size_t size = 0;
     std::string rejection; ///< empty if the newest version is in force
   };
 
+  using documents = std::map<std::string, document_ptr>; ///< by source
+
+  /// These return null if there is none.
+  document_ptr stored(version_use use, const std::string& source) const;
+  document_ptr valid_version(const std::string& source) const;
+
   void add_sources(rule_resolver& to) const;
+  documents versions_before_breakage(rule_resolver& resolved);
+  routing_map recover_routes(rule_resolver& resolved, const service_ages& ages);
 
   std::map<std::string, source_state> sources_;
+  /// The versions before the changes that may have broken routes.
+  documents replaced_;
+  version_map stored_, needed_;
+  std::set<std::vector<service_key>> rivals_;
   std::size_t size_ = 0;
   routing_map routings_, replayed_;
   std::map<service_key, bool> existence_;

@@ -82,7 +82,7 @@ std::size_t size_of(const route& one) {
 }
 
 std::size_t size_of(const rule_document& one) {
-  auto out = sizes::of(one.warnings) + sizes::of(one.notes);
+  auto out = sizes::of(one.warnings) + sizes::of(one.notes) + one.text.size();
   for (const auto& rule : one.rules) {
     const auto policy = sizes::of(rule.policy);
     out += sizeof(service_rule) + rule.service.service.size() + policy

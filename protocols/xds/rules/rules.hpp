@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -227,7 +228,14 @@ struct rule_document {
   std::vector<std::string> notes;
   /// Its names are host names, which can have several readings.
   bool names_hosts = false;
+
+  /// The version of the source that was read. Revision 0 stands for the time
+  /// before the source existed.
+  std::uint64_t revision = 0;
+  std::string text = {};
+  bool has_history = false; ///< it is a config
 };
+using document_ptr = std::shared_ptr<const rule_document>;
 
 /// The result of all rules for one service.
 struct service_routing {

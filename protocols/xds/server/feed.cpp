@@ -50,10 +50,29 @@ service_ptr published(const registry_snapshot& in, const service_key& key) {
   return found != in.services.end() ? found->second : nullptr;
 }
 
-/// When the service was first published, or else when it will be.
-std::uint64_t since_in(const registry_snapshot& of, const service_key& key) {
+/// The stored age. Without one, it is when this node first published the
+/// service, or else when it will.
+std::uint64_t since_in(const registry_snapshot& of,
+                       const api::catalog_ptr& records,
+                       const service_key& key) {
+  if (const auto age = records ? stored_age(*records, key) : std::nullopt)
+    return *age;
   const auto found = published(of, key);
-  return found && found->has_hosts() ? found->since : of.serial;
+  return found && found->has_hosts() ? std::max(found->since, unstored_ages)
+                                     : unstored_ages + of.serial;
+}
+
+/// A misspelled label would otherwise show only as failed requests.
+std::vector<std::string> notes_on_subsets(const service_resources& of) {
+  std::vector<std::string> out;
+  for (const auto& one : of.clusters)
+    if (one.instances == 0 && of.clusters.front().instances > 0)
+      out.push_back("no instance belongs to the subset " + one.subset);
+  return out;
+}
+
+std::string entry_source_prefix(std::string_view kind) {
+  return "consul " + std::string(kind) + "/";
 }
 
 } // namespace
@@ -107,7 +126,8 @@ feed::feed(frontend::job_context context, api::row_watches& watches,
       watchers_(std::make_shared<frontend::watch_group>(watches)),
       hub_(std::move(to)), consul_entries_(entries), pause_(pause),
       rules_job_(context, feed_job("xds-rules")),
-      resources_job_(context, feed_job("xds-resources")) {
+      resources_job_(context, feed_job("xds-resources")),
+      records_(std::make_shared<record_store>(context)) {
   next_.settings =
       std::make_shared<const mapping_settings>(std::move(settings));
 }
@@ -126,9 +146,11 @@ void feed::start() {
   resources_job_.start(
       [self](frontend::job_round& round) { return self->publish(round); },
       thread_);
+  records_->start(thread_);
 }
 
 void feed::stop() {
+  records_->stop();
   rules_job_.stop();
   resources_job_.stop();
   hub_->on_loop(thread_, [self = shared_from_this()](event_loop& /*loop*/) {
@@ -162,20 +184,7 @@ awaitable<bool> feed::load_rules(frontend::job_round& round) {
   for (const auto& space : due) {
     if (round.is_superseded())
       break;
-    auto read = co_await read_rule_configs(context_.node, space,
-                                           namespace_named(space).revisions,
-                                           next_.settings->domain_suffix);
-    result<void> done;
-    if (read) {
-      apply(space, std::move(*read));
-      done = co_await replay_history(space);
-      auto& state = namespace_named(space);
-      state.has_configs = state.has_configs || done;
-      unresolved_namespaces_.insert(space);
-      resources_job_.wake();
-    } else {
-      done = std::unexpected(std::move(read.error()));
-    }
+    const auto done = co_await load_namespace(space);
     if (done)
       continue;
     spdlog::warn("cannot read the routing rules of namespace {}, and will "
@@ -185,6 +194,65 @@ awaitable<bool> feed::load_rules(frontend::job_round& round) {
     has_all = false;
   }
   co_return has_all;
+}
+
+awaitable<result<void>> feed::load_namespace(std::string space) {
+  if (auto done = co_await load_stored_versions(space); !done)
+    co_return done;
+  auto read = co_await read_rule_configs(context_.node, space,
+                                         namespace_named(space).revisions,
+                                         next_.settings->domain_suffix);
+  if (!read)
+    co_return std::unexpected(std::move(read.error()));
+  apply(space, std::move(*read));
+  auto done = co_await replay_history(space);
+  auto& state = namespace_named(space);
+  state.has_configs = state.has_configs || done;
+  unresolved_namespaces_.insert(space);
+  resources_job_.wake();
+  co_return done;
+}
+
+awaitable<result<void>> feed::load_stored_versions(std::string space) {
+  const auto now = context_.node.catalog();
+  if (!now)
+    co_return fail(errc::unavailable, "the catalog is not loaded yet");
+  auto& state = namespace_named(space);
+  const auto all = stored_versions(*now, space);
+  std::erase_if(state.version_indexes, [&](const auto& each) {
+    if (all.contains(each.first))
+      return false;
+    state.rules.set_stored(each.first.use.value(), each.first.name, nullptr);
+    return true;
+  });
+  for (const auto& each : all) {
+    const auto& key = each.first;
+    if (state.version_indexes[key] == each.second.index)
+      continue;
+    document_ptr version;
+    std::function<void()> work = [&] {
+      if (auto read = read_stored(key, each.second.body))
+        version = std::make_shared<const rule_document>(std::move(*read));
+    };
+    if (auto ran = co_await common::offload(std::move(work)); !ran)
+      co_return ran;
+    state.rules.set_stored(key.use.value(), key.name, std::move(version));
+    state.version_indexes[key] = each.second.index;
+  }
+  co_return result<void>{};
+}
+
+/// Any thread.
+result<rule_document> feed::read_stored(const record_key& key,
+                                        const record_body& body) const {
+  if (body.number == 0)
+    return rule_document{};
+  for (const auto kind : consul_rule_kinds)
+    if (const auto prefix = entry_source_prefix(kind);
+        key.name.starts_with(prefix))
+      return read_entry(kind, key.name.substr(prefix.size()), body);
+  return read_config_version(body.text, body.number, key.space,
+                             next_.settings->domain_suffix);
 }
 
 void feed::apply(const std::string& space, rule_configs read) {
@@ -211,8 +279,10 @@ void feed::apply(const std::string& space, rule_configs read) {
 
 /// The function can be called on any thread.
 service_ages feed::ages() const {
-  return [&node = context_.node, known = next_](const service_key& key) {
-    return exists(node, key) ? std::optional(since_in(known, key))
+  return [&node = context_.node, known = next_,
+          records = catalog_ ? catalog_ : context_.node.catalog()](
+             const service_key& key) {
+    return exists(node, key) ? std::optional(since_in(known, records, key))
                              : std::nullopt;
   };
 }
@@ -245,9 +315,16 @@ awaitable<result<void>> feed::replay_history(std::string space) {
 }
 
 result<rule_document> feed::read_entry(std::string_view kind,
-                                       const catalog::document& one) const {
-  if (consul_entries_ == consul_entries::apply)
-    return read_consul_entry(kind, one.own_name(), one.record.body());
+                                       std::string_view name,
+                                       const record_body& version) const {
+  if (consul_entries_ == consul_entries::apply) {
+    auto read = read_consul_entry(kind, name, version.text);
+    if (read) {
+      read->revision = version.number;
+      read->text = version.text;
+    }
+    return read;
+  }
   rule_document out;
   if (consul_entries_ == consul_entries::separate)
     out.notes.emplace_back(
@@ -269,13 +346,19 @@ void feed::follow_catalog() {
   const auto note = [&](const catalog::document* was,
                         const catalog::document* is) {
     const auto& one = is != nullptr ? *is : *was;
+    if (const auto key = key_of_record(one)) {
+      next_.record_count += is != nullptr ? 1 : 0;
+      next_.record_count -= was != nullptr ? 1 : 0;
+      return follow_record(*key);
+    }
     for (const auto kind : consul_rule_kinds) {
       if (!one.name.starts_with("config:" + std::string(kind) + "/"))
         continue;
-      const auto source =
-          "consul " + std::string(kind) + "/" + std::string(one.own_name());
+      const auto source = entry_source_prefix(kind).append(one.own_name());
       if (is != nullptr)
-        rules.put(source, read_entry(kind, one));
+        rules.put(source,
+                  read_entry(kind, one.own_name(),
+                             {one.record.modify_index(), one.record.body()}));
       else
         rules.erase(source);
       unresolved_namespaces_.insert(home);
@@ -288,6 +371,19 @@ void feed::follow_catalog() {
   for (const auto& [key, known] : checked_)
     if (now->find_service(catalog::name_in_catalog(key.view())) != known)
       changed_services_.insert(key);
+}
+
+void feed::follow_record(const record_key& key) {
+  may_records_differ_ = is_next_new_ = true;
+  const auto& state = namespace_named(key.space);
+  if (key.use) {
+    unread_namespaces_.insert(key.space);
+    rules_job_.wake();
+    return;
+  }
+  changed_services_.insert(parse_name(key.name, public_namespace));
+  if (!state.rules.rivals().empty())
+    unresolved_namespaces_.insert(key.space);
 }
 
 /// What a rule's host means, and whether it is reported, depends on the
@@ -310,6 +406,8 @@ void feed::resolve_rules() {
     const std::set before(state.rules.problems().begin(),
                           state.rules.problems().end());
     next_.rule_problem_count -= state.rules.problems().size();
+    if (!state.is_loaded)
+      state.rules.finish_loading();
     for (auto& key : state.rules.resolve(known))
       changed_services_.insert(std::move(key));
     next_.rule_problem_count += state.rules.problems().size();
@@ -325,7 +423,7 @@ void feed::resolve_rules() {
       state.waiting.clear();
     }
   }
-  is_next_new_ = true;
+  may_records_differ_ = is_next_new_ = true;
 }
 
 // -- resources ----------------------------------------------------------------
@@ -362,7 +460,7 @@ awaitable<bool> feed::encode(service_key key) {
   const auto routing = space.rules.routing_of(key);
   const auto slot = context_.node.services().find(key.view());
   service_input input{key, slot ? slot->view() : nullptr, routing,
-                      since_in(next_, key)};
+                      since_in(next_, catalog_, key)};
   input.previous = published(next_, key);
   checked_.erase(key);
   if (routing && std::ranges::any_of(routing->subsets, [](const auto& each) {
@@ -405,24 +503,33 @@ void feed::store(const service_key& key,
   else if (had_hosts && !has_hosts)
     namesakes_.remove(*old);
   std::vector<const service_resources*> others;
-  for (const auto& one : namesakes_.namesakes_of(made ? *made : *old))
+  auto names = namesakes_.namesakes_of(made ? *made : *old);
+  for (const auto& one : names)
     others.push_back(next_.services.find(one)->second.get());
-  std::vector<std::string> notes;
+  auto notes = made ? notes_on_subsets(*made) : std::vector<std::string>();
   if (has_hosts && !others.empty())
     settle_clashes(*made, others, *next_.settings, serves_istio_, problems,
                    notes);
-  if (has_hosts != had_hosts || (has_hosts && !made->view != !old->view))
+  const bool has_other_age =
+      has_hosts && had_hosts && made->since != old->since;
+  if (has_hosts != had_hosts || has_other_age
+      || (has_hosts && !made->view != !old->view))
     for (const auto* one : others) {
       changed_services_.insert(one->key);
+      may_records_differ_ = true;
+      are_hosts_unsettled_ = are_hosts_unsettled_ || has_other_age;
       resources_job_.wake();
     }
+  if (!has_hosts)
+    names.clear();
 
   if (made)
     next_.services.insert_or_assign(name, std::move(made));
   else
     next_.services.erase(name);
   for (const auto& [texts, to] : {std::pair{&problems, &next_.service_problems},
-                                  {&notes, &next_.service_notes}})
+                                  {&notes, &next_.service_notes},
+                                  {&names, &next_.namesakes}})
     if (texts->empty())
       to->erase(name);
     else
@@ -464,11 +571,15 @@ awaitable<bool> feed::publish(frontend::job_round& round) {
     slice_end = time.steady() + encoding_slice;
   }
   // A first snapshot that lacked services would make clients drop them.
-  if (!is_next_new_ || !has_all || (next_.serial == 0 && unloaded_count_ != 0))
+  if (std::exchange(are_hosts_unsettled_, false) || !is_next_new_ || !has_all
+      || (next_.serial == 0 && unloaded_count_ != 0))
     co_return has_all;
   is_next_new_ = false;
   ++next_.serial;
-  hub_->publish(std::make_shared<const registry_snapshot>(next_));
+  auto snapshot = std::make_shared<const registry_snapshot>(next_);
+  hub_->publish(snapshot);
+  records_->follow(std::move(snapshot), catalog_,
+                   std::exchange(may_records_differ_, false));
   // Expensive changes merge for longer, to leave the loop time for requests.
   const auto ended = time.steady();
   paused_until_ =

@@ -12,6 +12,7 @@
 #include "protocols/xds/mapping/hosts.hpp"
 #include "protocols/xds/rules/rule_set.hpp"
 #include "protocols/xds/server/hub.hpp"
+#include "protocols/xds/server/record_store.hpp"
 #include "protocols/xds/server/rule_configs.hpp"
 
 namespace muster::catalog {
@@ -52,6 +53,8 @@ private:
   struct namespace_state {
     rule_set rules;
     config_revisions revisions;
+    /// The indexes of the stored versions that `rules` has.
+    std::map<record_key, std::uint64_t> version_indexes;
     bool has_configs = false; ///< they have been read
     bool is_loaded = false;   ///< and resolved
     /// Services that are held back until the rules are loaded.
@@ -60,6 +63,10 @@ private:
 
   void listen();
   boost::asio::awaitable<bool> load_rules(frontend::job_round& round);
+  boost::asio::awaitable<result<void>> load_namespace(std::string space);
+  boost::asio::awaitable<result<void>> load_stored_versions(std::string space);
+  result<rule_document> read_stored(const record_key& key,
+                                    const record_body& body) const;
   void apply(const std::string& space, rule_configs read);
   boost::asio::awaitable<result<void>> replay_history(std::string space);
   service_ages ages() const;
@@ -68,8 +75,9 @@ private:
   boost::asio::awaitable<bool> publish(frontend::job_round& round);
   void mark_all_services();
   void follow_catalog();
-  result<rule_document> read_entry(std::string_view kind,
-                                   const catalog::document& one) const;
+  void follow_record(const record_key& key);
+  result<rule_document> read_entry(std::string_view kind, std::string_view name,
+                                   const record_body& version) const;
   void note_changed_destinations();
   void resolve_rules();
   std::set<std::string> warned_instances(const service_key& key);
@@ -84,6 +92,7 @@ private:
   const consul_entries consul_entries_;
   const milliseconds pause_;
   frontend::job rules_job_, resources_job_;
+  const std::shared_ptr<record_store> records_;
   std::unique_ptr<change_listener> listener_;
 
   // The work that is due.
@@ -104,6 +113,9 @@ private:
 
   registry_snapshot next_;
   bool is_next_new_ = true;
+  bool may_records_differ_ = true;
+  /// A service's age has changed, and its namesakes have yet to follow.
+  bool are_hosts_unsettled_ = false;
   steady_time paused_until_{};
 };
 

@@ -41,9 +41,10 @@ struct config_reader {
   }
 
   awaitable<result<void>> parse(const std::string& content,
+                                std::uint64_t revision,
                                 result<rule_document>& to) const {
-    return common::offload([this, &content, &to] {
-      to = read_istio_rules(content, space, domain_suffix);
+    return common::offload([this, &content, revision, &to] {
+      to = read_config_version(content, revision, space, domain_suffix);
     });
   }
 
@@ -75,7 +76,7 @@ struct config_reader {
       if (row.op() != "U" || size > namespace_size_max)
         break;
       result<rule_document> read;
-      if (auto ran = co_await parse(row.content(), read); !ran)
+      if (auto ran = co_await parse(row.content(), 0, read); !ran)
         co_return ran;
       if (!read)
         continue;
@@ -87,7 +88,9 @@ struct config_reader {
     co_return result<void>{};
   }
 
-  awaitable<result<void>> find_last_valid(changed_config& of) const {
+  /// What it finds stands in for the current `revision`.
+  awaitable<result<void>> find_last_valid(changed_config& of,
+                                          std::uint64_t revision) const {
     const auto found = co_await read_history(of.data_id);
     if (!found)
       co_return std::unexpected(found.error());
@@ -97,7 +100,7 @@ struct config_reader {
       if (row.op() == "D")
         break;
       result<rule_document> read;
-      if (auto ran = co_await parse(row.content(), read); !ran)
+      if (auto ran = co_await parse(row.content(), revision, read); !ran)
         co_return ran;
       if (read)
         of.last_valid = std::move(*read);
@@ -118,8 +121,10 @@ struct config_reader {
                         fail(errc::invalid_argument,
                              "the config is larger than 256 KiB; split it")};
     if (!values.rows().empty()) {
-      to.revisions[data_id] = values.rows(0).revision();
-      if (auto ran = co_await parse(values.rows(0).content(), made.read); !ran)
+      const auto& row = values.rows(0);
+      to.revisions[data_id] = row.revision();
+      if (auto ran = co_await parse(row.content(), row.revision(), made.read);
+          !ran)
         co_return ran;
     } else if (!values.is_too_much()) { // it was deleted meanwhile
       to.revisions.erase(data_id);
@@ -130,7 +135,8 @@ struct config_reader {
       made.read =
           fail(errc::resource_exhausted, std::string(namespace_size_message));
     else if (!made.read)
-      if (auto done = co_await find_last_valid(made); !done)
+      if (auto done = co_await find_last_valid(made, to.revisions[data_id]);
+          !done)
         co_return done;
     to.size += made.read         ? size_of(*made.read)
                : made.last_valid ? size_of(*made.last_valid)
@@ -149,6 +155,19 @@ config_reader reader_for(api::node& node, std::string space,
 }
 
 } // namespace
+
+result<rule_document> read_config_version(std::string_view content,
+                                          std::uint64_t revision,
+                                          std::string_view space,
+                                          std::string_view domain_suffix) {
+  auto out = read_istio_rules(content, space, domain_suffix);
+  if (out) {
+    out->revision = revision;
+    out->text = content;
+    out->has_history = true;
+  }
+  return out;
+}
 
 awaitable<result<rule_configs>> read_rule_configs(api::node& node,
                                                   std::string space,

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <boost/asio/awaitable.hpp>
@@ -38,6 +39,12 @@ struct rule_configs {
   /// The configs cannot even be listed, so none counts as changed.
   bool are_too_many = false;
 };
+
+/// Pure. It can take tens of milliseconds.
+result<rule_document> read_config_version(std::string_view content,
+                                          std::uint64_t revision,
+                                          std::string_view space,
+                                          std::string_view domain_suffix);
 
 /// Reads the rule configs of a namespace that differ from `known`. It needs no
 /// leader. On a thread with an actor bridge.

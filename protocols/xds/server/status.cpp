@@ -209,6 +209,9 @@ public:
     const auto& shown = snapshot ? *snapshot : registry_snapshot{};
     out.gauge("muster_xds_services", "Services that xDS serves",
               number(shown.services.size()));
+    out.gauge("muster_xds_records",
+              "Stored ages of namesakes, and stored last valid rules",
+              number(shown.record_count));
     for (const auto& [source, count] :
          {std::pair{"rule", shown.rule_problem_count},
           {"service", shown.service_problems.size()}})

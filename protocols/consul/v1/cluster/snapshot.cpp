@@ -1,4 +1,7 @@
 // Saves and restores everything that was stored through the Consul API.
+#include <algorithm>
+
+#include "actors/core/catalog/internal_documents.hpp"
 #include "actors/core/catalog/reads.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/json.hpp"
@@ -49,6 +52,25 @@ void refuse_planted_acls(const call& c, const pb::CatalogImage& image) {
   }
 }
 
+void keep_internal_documents(const call& c, pb::CatalogImage& image) {
+  using catalog::internal_kinds;
+  auto& all = *image.mutable_documents();
+  all.erase(std::remove_if(all.begin(), all.end(),
+                           [](const pb::CatalogImage::Document& each) {
+                             return each.key().starts_with(internal_kinds);
+                           }),
+            all.end());
+  c.stored->documents().visit(internal_kinds,
+                              [&](const catalog::document& one) {
+                                if (!one.name.starts_with(internal_kinds))
+                                  return false;
+                                auto& kept = *all.Add();
+                                kept.set_key(one.name);
+                                *kept.mutable_record() = one.record;
+                                return true;
+                              });
+}
+
 reply restore(call& c) {
   return {.effect = slow_work(
               [file = std::string(c.body)] { return unpack_snapshot(file); }),
@@ -59,6 +81,7 @@ reply restore(call& c) {
             if (!change.mutable_restore()->ParseFromString(state.data))
               refuse(500, "failed to read snapshot file: state.bin is corrupt");
             refuse_planted_acls(now, change.restore());
+            keep_internal_documents(now, *change.mutable_restore());
             return after(std::move(change), text_reply());
           }};
 }
