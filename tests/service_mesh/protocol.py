@@ -158,8 +158,10 @@ def istio_gets_service_entries() -> None:
         assert not empty.resources
         stream.send(other, response_nonce=empty.nonce)
         response = stream.ask(url, response_nonce=now)
+        # The port shows that the entry is not from before the second registration.
         while not (found := [one for one in response.resources
-                             if fields(one.value, 1, 1) == [name]]):
+                             if fields(one.value, 1, 1) == [name]
+                             and fields(one.value, 2, 2, 3, 1) == [8079]]):
             response = stream.ask(url, response_nonce=response.nonce)
     assert found[0].type_url == "type.googleapis.com/istio.mcp.v1alpha1.Resource"
     entry = fields(found[0].value, 2, 2)[0]
