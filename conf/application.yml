@@ -981,6 +981,9 @@
 #k8s.sync.selector: ""
 #k8s.sync.by-default: true
 
+# Watch each of k8s.sync.namespaces by itself, so that a Role in each is enough.
+#k8s.sync.namespaced: false
+
 # A list of KUBERNETES_NAMESPACE=NAMESPACE[/GROUP]. Others keep their name.
 #k8s.sync.namespace-map: default=public
 

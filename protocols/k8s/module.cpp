@@ -28,8 +28,11 @@ std::vector<cluster_settings> clusters_in(const api_settings& own,
                    .config_namespaces = namespace_rules(own.config_namespaces),
                    .projects_secrets = own.projects_secrets,
                    .config_bytes_max = config_bytes_max};
-  for (const auto one : parts_of(own.namespaces))
+  for (const auto one : parts_of(own.namespaces)) {
     rules.namespaces.push_back(access::pattern::glob(one));
+    if (own.is_namespaced)
+      rules.watched_namespaces.emplace_back(one);
+  }
   std::vector<cluster_settings> out{
       {rules, {own.is_outside ? own.kubeconfig : "", {}, own.account_folder}}};
   for (auto context : parts_of(own.contexts)) {

@@ -26,6 +26,7 @@ struct api_settings {
 
   bool imports_services = true;
   std::string namespaces;
+  bool is_namespaced = false;
   std::string selector;
   bool imports_by_default = true;
   std::string namespace_map = "default=public";
@@ -107,6 +108,7 @@ inline constexpr keys::row settings[] = {
     flag<&own::imports_services>("k8s.sync.services"),
     list<is_pattern, &own::namespaces>(
         "k8s.sync.namespaces", "a list of namespaces, which may contain *"),
+    flag<&own::is_namespaced>("k8s.sync.namespaced"),
     text<&own::selector>("k8s.sync.selector"),
     flag<&own::imports_by_default>("k8s.sync.by-default"),
     may_be_empty(list<is_mapping<is_pattern>, &own::namespace_map>(
@@ -139,6 +141,11 @@ inline bool is_enabled(const keys::setting_groups& all) {
 inline std::vector<frontend::setting_error>
 check(const frontend::settings_context& node) {
   const auto& chosen = node.settings.of<own>();
+  if (chosen.is_namespaced
+      && (chosen.namespaces.find_first_not_of(", \t") == std::string::npos
+          || chosen.namespaces.contains('*')))
+    return {{"k8s.sync.namespaced",
+             "k8s.sync.namespaces must name each namespace, without *"}};
   std::vector<std::string_view> names{chosen.cluster};
   for (auto one : values::split(chosen.contexts, ',')) {
     const auto name = values::trim(take_until(one, '='));

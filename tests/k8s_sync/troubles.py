@@ -2,6 +2,7 @@
 
 import base64
 import json
+import shutil
 from collections import Counter
 
 from k8s_sync.objects import (
@@ -96,5 +97,43 @@ def a_kubeconfig_can_have_a_client_certificate() -> None:
         wait_for_error(node, 'User "kube" cannot list')
 
 
+def roles_are_enough_for_named_namespaces() -> None:
+    def render(*templates: str) -> str:
+        return WORLD.render(*templates, release="muster-small", values={"sync": {
+            "enabled": True, "events": True,
+            "services": {"namespaces": ["east", "west"], "namespaced": True, "podLabels": True}}})
+
+    def imported() -> list[list[str]]:
+        return [addresses(node, "small", namespaceId=space) for space in spaces]
+
+    spaces = {"east": "10.9.0.1", "west": "10.9.0.2", "north": "10.9.0.3"}
+    for space, address in spaces.items():
+        WORLD.control.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": space}})
+        WORLD.create("services", service("small"), space)
+        WORLD.create("endpointslices", endpoint_slice("small", address), space)
+    permissions = render("rbac", "sync")
+    assert "ClusterRole" not in permissions
+    WORLD.control.kubectl("apply", "-f", "-", text=permissions)
+    account = WORLD.folder / "small"
+    account.mkdir()
+    shutil.copy(WORLD.control.folder / "ca.pem", account / "ca.crt")
+    (account / "namespace").write_text("muster")
+    (account / "token").write_text(
+        WORLD.control.kubectl("create", "token", "muster-small", "-n", "muster"))
+    with nodes(1, {"k8s.sync.service-account-dir": account},
+               WORLD.sync_environment(render("statefulset"))) as (node,):
+        becomes(imported, [["10.9.0.1:8080"], ["10.9.0.2:8080"], []])
+        WORLD.delete("services", "small", "west")
+        becomes(imported, [["10.9.0.1:8080"], [], []])
+        # All instances are gone from the lists, but no operator has to confirm that.
+        node.server.stop()
+        node.server.env["MUSTER_K8S_SYNC_NAMESPACES"] = "west"
+        node.server.start()
+        becomes(imported, [[], [], []])
+        becomes(lambda: states(node), {"synced"})
+    for space in ("east", "north"):
+        WORLD.delete("services", "small", space)
+
+
 CHECKS = [a_kubeconfig_can_have_a_client_certificate, a_new_leader_writes_only_what_has_changed,
-          the_sync_outlasts_a_restart_and_a_revoked_token]
+          the_sync_outlasts_a_restart_and_a_revoked_token, roles_are_enough_for_named_namespaces]

@@ -39,10 +39,15 @@ class World(contextlib.ExitStack):
             control.api.call("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
         return control
 
-    def render(self, *templates: str) -> str:
+    def render(self, *templates: str, release: str = "muster", values: Object = VALUES) -> str:
         chosen = [f"--show-only=templates/{name}.yaml" for name in templates]
-        return self.control.run("helm", "template", "muster", str(CHART), "-n", "muster", "-f", "-",
-                                *chosen, text=json.dumps(VALUES))
+        return self.control.run("helm", "template", release, str(CHART), "-n", "muster", "-f", "-",
+                                *chosen, text=json.dumps(values))
+
+    def sync_environment(self, manifest: str) -> dict[str, str]:
+        """That of the pods in a rendered StatefulSet."""
+        return {**dict(re.findall(r'name: (MUSTER_K8S_\w+), value: "(.*)"}', manifest)),
+                "KUBERNETES_SERVICE_HOST": self.address, "KUBERNETES_SERVICE_PORT": str(PORT)}
 
     def issue_token(self, secret: str) -> None:
         """Deleting that Secret revokes it."""
@@ -58,11 +63,8 @@ class World(contextlib.ExitStack):
         self.issue_token("first")
         shutil.copy(self.control.folder / "ca.pem", self.folder / "ca.crt")
         (self.folder / "namespace").write_text("muster")
-        variables = dict(re.findall(r'name: (MUSTER_K8S_\w+), value: "(.*)"}',
-                                    self.render("statefulset")))
-        variables |= {"KUBERNETES_SERVICE_HOST": self.address, "KUBERNETES_SERVICE_PORT": str(PORT)}
         made = self.enter_context(nodes(3, {"k8s.sync.service-account-dir": self.folder},
-                                        variables))
+                                        self.sync_environment(self.render("statefulset"))))
         becomes(lambda: states(made[0]), {"synced"})
         return made
 

@@ -48,11 +48,13 @@ sync:
   musterCluster: ""
   # Report problems as Kubernetes events on the synced objects.
   events: false
-  # Services become Muster services. This needs a ClusterRole, even for a few namespaces.
+  # Services become Muster services.
   services:
     enabled: true
     # Patterns. If empty, all namespaces except kube-*.
     namespaces: []
+    # Use a Role in each of those namespaces instead of a ClusterRole. They cannot be patterns then.
+    namespaced: false
     selector: ""
     # If false, only Services with the annotation muster.io/sync: "true".
     byDefault: true

@@ -45,6 +45,8 @@ struct sync_rules {
   bool imports_services = true;
   /// If empty, all namespaces except Kubernetes' own.
   std::vector<access::pattern> namespaces = {};
+  /// Each is watched by itself. If empty, one watch covers the whole cluster.
+  std::vector<std::string> watched_namespaces = {};
   std::string selector = {};
   bool imports_by_default = true;
   bool imports_external_names = false;

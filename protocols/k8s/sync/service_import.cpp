@@ -48,18 +48,43 @@ private:
   std::set<std::pair<std::string, std::string>> slices_;
 };
 
+/// The objects of one kind, from one watch or from one for each namespace.
+template <class Object>
+class watched_kind {
+public:
+  /// The empty namespace stands for all.
+  std::map<std::string, std::shared_ptr<collection<Object>>, std::less<>> parts;
+
+  /// Null if the object's namespace is not watched.
+  const collection<Object>* part_of(std::string_view id) const {
+    auto found = parts.find(std::string_view());
+    if (found == parts.end())
+      found = parts.find(namespace_in(id));
+    return found != parts.end() ? found->second.get() : nullptr;
+  }
+
+  const Object* find(std::string_view id) const {
+    const auto* part = part_of(id);
+    return part != nullptr ? part->find(id) : nullptr;
+  }
+
+  std::set<std::string> take_changed() {
+    std::set<std::string> out;
+    for (const auto& [space, part] : parts)
+      out.merge(part->take_changed());
+    return out;
+  }
+};
+
 class service_import final : public import_task {
 public:
   explicit service_import(task_parts with)
-      : import_task(std::move(with), false),
-        services_(
-            follow({"/api/v1/services", rules().selector}, &read_service)),
-        slices_(follow({.path = "/apis/discovery.k8s.io/v1/endpointslices",
-                        .fallback_path = "/api/v1/endpoints"},
-                       &read_slice)) {
-    if (rules().imports_pod_labels)
-      pods_ = follow({.path = "/api/v1/pods", .is_metadata_only = true},
-                     &read_pod_labels);
+      : import_task(std::move(with), false) {
+    if (rules().watched_namespaces.empty())
+      follow_namespace({});
+    for (const auto& space : rules().watched_namespaces)
+      if (!services_.parts.contains(space))
+        follow_namespace(space);
     if (rules().imports_external_addresses)
       nodes_ = follow({.path = "/api/v1/nodes", .page_size = 100},
                       &read_node_address);
@@ -70,6 +95,7 @@ private:
   event_subject subject_of(const std::string& id) const override {
     return {"Service", id};
   }
+  void follow_namespace(const std::string& space);
   void index_slice(const std::string& id);
   bool is_merged(const std::string& service_id) const;
   slice_object merge_slices(const std::string& service_id,
@@ -83,9 +109,9 @@ private:
   awaitable<result<void>> flush(frontend::job_round& round,
                                 std::set<std::string>& to_repeat);
 
-  const std::shared_ptr<collection<service_object>> services_;
-  const std::shared_ptr<collection<slice_object>> slices_;
-  std::shared_ptr<collection<label_map>> pods_;
+  watched_kind<service_object> services_;
+  watched_kind<slice_object> slices_;
+  watched_kind<label_map> pods_;
   std::shared_ptr<collection<std::string>> nodes_;
   slice_index by_service_, by_pod_, by_node_;
 
@@ -94,6 +120,20 @@ private:
   pb::SyncChange batch_;
   int batch_weight_ = 0;
 };
+
+void service_import::follow_namespace(const std::string& space) {
+  const auto scope = space.empty() ? "" : "/namespaces/" + space;
+  const auto core = "/api/v1" + scope;
+  services_.parts[space] =
+      follow({core + "/services", rules().selector}, &read_service);
+  slices_.parts[space] =
+      follow({.path = "/apis/discovery.k8s.io/v1" + scope + "/endpointslices",
+              .fallback_path = core + "/endpoints"},
+             &read_slice);
+  if (rules().imports_pod_labels)
+    pods_.parts[space] = follow(
+        {.path = core + "/pods", .is_metadata_only = true}, &read_pod_labels);
+}
 
 void service_import::report(const std::string& service,
                             const result<pb::SyncChange::Instances>& wanted) {
@@ -105,7 +145,7 @@ void service_import::report(const std::string& service,
 
 /// A Service may have no slice yet.
 void service_import::check_annotations(const std::string& id) {
-  const auto* service = services_->find(id);
+  const auto* service = services_.find(id);
   report(id, service == nullptr
                  ? pb::SyncChange::Instances()
                  : instances_of(rules(), namespace_in(id), *service,
@@ -114,13 +154,13 @@ void service_import::check_annotations(const std::string& id) {
 
 void service_import::index_slice(const std::string& id) {
   std::set<std::string> services;
-  if (const auto* slice = slices_->find(id))
+  if (const auto* slice = slices_.find(id))
     services.insert(std::string(namespace_in(id)) + '/' + slice->service);
   by_service_.set(id, std::move(services));
 }
 
 bool service_import::is_merged(const std::string& service_id) const {
-  const auto* service = services_->find(service_id);
+  const auto* service = services_.find(service_id);
   return service != nullptr && has_external_addresses(rules(), *service);
 }
 
@@ -131,17 +171,17 @@ slice_object service_import::merge_slices(const std::string& service_id,
   by_service_.add_slices_of(service_id, ids);
   std::vector<const slice_object*> slices;
   for (const auto& id : ids)
-    if (const auto* slice = slices_->find(id))
+    if (const auto* slice = slices_.find(id))
       slices.push_back(slice);
   return merged_slice(std::string(name_in(service_id)),
-                      *services_->find(service_id), slices,
+                      *services_.find(service_id), slices,
                       [&](const std::string& node) {
                         return nodes_->find(*nodes.insert(node).first);
                       });
 }
 
 void service_import::take_events() {
-  for (const auto& id : slices_->take_changed()) {
+  for (const auto& id : slices_.take_changed()) {
     auto services = by_service_.objects_of(id);
     index_slice(id);
     services.merge(by_service_.objects_of(id));
@@ -153,46 +193,48 @@ void service_import::take_events() {
   if (nodes_)
     for (const auto& name : nodes_->take_changed())
       by_node_.add_slices_of(name, changed_);
-  for (const auto& id : services_->take_changed()) {
+  for (const auto& id : services_.take_changed()) {
     by_service_.add_slices_of(id, changed_);
     changed_.insert(id + std::string(external_suffix));
     check_annotations(id);
   }
-  if (pods_)
-    for (const auto& id : pods_->take_changed())
-      by_pod_.add_slices_of(id, changed_);
+  for (const auto& id : pods_.take_changed())
+    by_pod_.add_slices_of(id, changed_);
 }
 
 void service_import::mark_all() {
-  for (const auto& [id, one] : slices_->objects()) {
-    index_slice(id);
-    listed_.insert(listed_.end(), id);
-  }
-  for (const auto& [id, one] : services_->objects()) {
-    if (!one.external_name.empty() || is_merged(id))
-      listed_.insert(id + std::string(external_suffix));
-    if (!one.annotations.empty())
-      check_annotations(id);
-  }
+  for (const auto& [space, part] : slices_.parts)
+    for (const auto& [id, one] : part->objects()) {
+      index_slice(id);
+      listed_.insert(listed_.end(), id);
+    }
+  for (const auto& [space, part] : services_.parts)
+    for (const auto& [id, one] : part->objects()) {
+      if (!one.external_name.empty() || is_merged(id))
+        listed_.insert(id + std::string(external_suffix));
+      if (!one.annotations.empty())
+        check_annotations(id);
+    }
   for (const auto& [id, one] : stored().entries())
     listed_.insert(id);
   forget_problems_unless(
-      [this](const auto& id) { return services_->find(id) != nullptr; });
+      [this](const auto& id) { return services_.find(id) != nullptr; });
 }
 
 void service_import::plan(const std::string& id, bool is_by_event) {
   const bool is_external = id.ends_with(external_suffix);
   const auto space = namespace_in(id);
-  const auto* slice = slices_->find(id);
+  const auto* slice = slices_.find(id);
   const auto service_id = is_external ? id.substr(0, id.rfind(':'))
                           : slice != nullptr
                               ? std::string(space) + '/' + slice->service
                               : std::string();
-  const auto* service = services_->find(service_id);
+  const auto* service = services_.find(service_id);
   index_slice(id);
   std::set<std::string> pods, nodes;
   const pod_lookup labels_of = [&](const std::string& pod) {
-    return pods_ ? pods_->find(*pods.insert(pod).first) : nullptr;
+    return rules().imports_pod_labels ? pods_.find(*pods.insert(pod).first)
+                                      : nullptr;
   };
   result<pb::SyncChange::Instances> wanted;
   if (is_merged(service_id)) {
@@ -214,8 +256,9 @@ void service_import::plan(const std::string& id, bool is_by_event) {
   }
   by_pod_.set(id, std::move(pods));
   by_node_.set(id, std::move(nodes));
-  const bool is_missing =
-      service == nullptr && (!is_by_event || stored().is_missing(id));
+  // A namespace that has left the settings is not missing from any list.
+  const bool is_missing = service == nullptr && services_.part_of(id) != nullptr
+                          && (!is_by_event || stored().is_missing(id));
   stored().set_missing(id, is_missing);
   const auto* known = stored().find(id);
   if (is_missing || !wanted

@@ -48,7 +48,13 @@ k8s.sync.export: {{ join "," .export.services | quote }}
 k8s.sync.export-namespace: {{ include "muster.exportNamespace" $ | quote }}
 k8s.sync.config-namespaces: {{ join "," .configs.namespaces | quote }}
 k8s.sync.secrets: "{{ .configs.secrets }}"
-{{- /* Earlier images do not know these two. */}}
+{{- /* Earlier images do not know these three. */}}
+{{- if .services.namespaced }}
+{{- if or (not .services.namespaces) (contains "*" (join "," .services.namespaces)) }}
+{{- fail "with sync.services.namespaced, sync.services.namespaces must name each namespace, without *" }}
+{{- end }}
+k8s.sync.namespaced: "true"
+{{- end }}
 {{- if .events }}
 k8s.sync.events: "true"
 {{- end }}

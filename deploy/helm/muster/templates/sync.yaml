@@ -1,3 +1,11 @@
+{{- define "muster.importRules" }}
+  - apiGroups: [""]
+    resources: [services, endpoints{{ if .podLabels }}, pods{{ end }}]
+    verbs: [list, watch]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list, watch]
+{{- end }}
 {{- if (.Values.sync).enabled }}
 {{- $name := printf "%s-sync" (include "muster.name" .) }}
 {{- $global := printf "%s.%s" $name .Release.Namespace }}
@@ -10,8 +18,13 @@ metadata:
   name: {{ $name }}
   {{- include "muster.metadata" . | nindent 2 }}
 {{- end }}
+{{- $importFrom := list }}
 {{- with .Values.sync.services }}
-{{- if .enabled }}
+{{- $readsNodes := eq (.addresses | default "pod") "external" }}
+{{- if and .enabled .namespaced }}
+{{- $importFrom = .namespaces }}
+{{- end }}
+{{- if and .enabled (or $readsNodes (not .namespaced)) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -19,18 +32,15 @@ metadata:
   name: {{ $global }}
   labels: {{- include "muster.releaseLabels" $ | nindent 4 }}
 rules:
-  - apiGroups: [""]
-    resources: [services, endpoints{{ if .podLabels }}, pods{{ end }}]
-    verbs: [list, watch]
-  - apiGroups: [discovery.k8s.io]
-    resources: [endpointslices]
-    verbs: [list, watch]
-  {{- if eq (.addresses | default "pod") "external" }}
+  {{- if not .namespaced }}
+  {{- include "muster.importRules" . }}
+  {{- end }}
+  {{- if $readsNodes }}
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list, watch]
   {{- end }}
-  {{- if $.Values.sync.events }}
+  {{- if and $.Values.sync.events (not .namespaced) }}
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
@@ -55,7 +65,7 @@ subjects: {{ toJson $subjects }}
 {{- range .Values.sync.configs.namespaces }}
 {{- $configsIn = append $configsIn (splitList "=" . | first | trim) }}
 {{- end }}
-{{- range $namespace := concat $exportTo $configsIn | uniq }}
+{{- range $namespace := concat $importFrom $exportTo $configsIn | uniq }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -64,6 +74,9 @@ metadata:
   namespace: {{ quote $namespace }}
   labels: {{- include "muster.releaseLabels" $ | nindent 4 }}
 rules:
+  {{- if has $namespace $importFrom }}
+  {{- include "muster.importRules" $.Values.sync.services }}
+  {{- end }}
   {{- if has $namespace $exportTo }}
   - apiGroups: [""]
     resources: [services]
