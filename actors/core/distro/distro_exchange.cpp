@@ -151,7 +151,8 @@ void distro_core::on_pull(node_id from, std::uint64_t boot,
       }
     };
     table_.each_in(part, consider);
-    if (m.all())
+    // The response of an informed node passes for current knowledge.
+    if (m.all() && !informed_)
       remembered_.each_in(part, consider);
     if (complete)
       out.add_parts(part);

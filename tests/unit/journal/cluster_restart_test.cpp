@@ -155,6 +155,28 @@ TEST_CASE("cluster: nodes that were there know better than who remembers") {
     }
 }
 
+TEST_CASE("cluster: a majority that returns does not revive what has ended") {
+  nodes all(5);
+  all.meet();
+  all.pass(31s);
+  for (const std::size_t i : {2U, 3U, 4U})
+    all.end(i);
+  all.meet();
+  all.pass(35s);
+  for (const std::size_t i : {2U, 3U, 4U}) {
+    all.begin(i, 21 + i);
+    all[i].remember({earlier(beating(1), 3), earlier(connected(2), 1)}, died);
+  }
+  all.meet();
+  all.pass(10s);
+  for (const std::size_t i : {0U, 1U, 2U, 3U, 4U})
+    for (const auto& gone : {beating(1), connected(2)}) {
+      CAPTURE(i);
+      CHECK(all[i].loaded());
+      CHECK(!all.was_reported(i, order::what::apply, gone));
+    }
+}
+
 TEST_CASE("cluster: all nodes restart at once, and show what all remember") {
   nodes all(3);
   all[0].remember({earlier(connected(1), 1), earlier(beating(1), 2)}, died);
