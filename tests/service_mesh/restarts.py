@@ -11,12 +11,18 @@ from support.api_nodes import MAX_WAIT_S
 from support.server import wait_until
 
 # Requests that reach the backend v1 only by what is no longer in the current data.
-HOSTS = ("Shop", "cart", "till", "pay", "bank", "dock")
-RECORDS = 8  # the ages of four services, and versions of four rules
+HOSTS = ("Shop", "cart", "till", "pay", "bank", "dock", "gate", "yard")
+RECORDS = 10  # the ages of four services, and versions of six rules
+HISTORY_ROWS = 16
 
 
 def entry(node: Node, kind: str, name: str, **fields: object) -> None:
     node.consul.put("/v1/config", {"Kind": f"service-{kind}", "Name": name, **fields})
+
+
+def put_split(node: Node, name: str, subset: str) -> None:
+    node.put_rule(name, versions(name), rule("VirtualService", hosts=[name], http=[
+        {"route": split(name, **{subset: 1})}]))
 
 
 def publish_valid_data(node: Node, v1: int, v2: int) -> None:
@@ -27,8 +33,10 @@ def publish_valid_data(node: Node, v1: int, v2: int) -> None:
     node.register("store", v1)
     node.put_rule("cart", rule("VirtualService", hosts=["cart"], http=[
         {"route": [{"destination": {"host": "store.public"}}]}]))
-    for name in ("till", "pay", "bank", "dock"):
+    for name in HOSTS[2:]:
         node.two_versions(name, v1, v2)
+    for name in ("gate", "yard"):
+        put_split(node, name, "v1")
     node.put_rule("till-subsets", versions("till"))
     node.put_rule("till", rule("VirtualService", hosts=["till"], http=[
         {"route": split("till", v1=1)}]))
@@ -44,6 +52,9 @@ def break_everything(node: Node, v2: int) -> None:
         node.define(name)
         node.register(name, v2)
     node.remove_rule("till-subsets")
+    for number in range(HISTORY_ROWS + 2):
+        put_split(node, "gate", f"typo{number}")
+        node.put_rule("yard", f"kind: [{number}")
     entry(node, "splitter", "pay", Splits=[{"Weight": 50}])
     node.consul.ok("DELETE", "/v1/config/service-resolver/bank")
     entry(node, "router", "dock", Routes=[{"Destination": {"ServiceSubset": "v3"}}])

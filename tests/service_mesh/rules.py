@@ -156,7 +156,12 @@ def explanations_agree_with_envoy() -> None:
                 differences.append((host, path, sent, explained))
         assert not differences, differences
         assert envoy.get("map.") == "v1 /"
-        assert "no instance belongs to the subset v3" in json.dumps(node.status()["notes"])
+        assert "no instance belongs to the subset v3" in node.musterctl(
+            "xds", "status", "--node", node.server.address)
+        done = node.try_musterctl(
+            "xds", "check", "-", "--node", node.server.address, typed=json.dumps(rule(
+                "VirtualService", hosts=["atlas"], http=[{"route": split("map", v3=1)}])))
+        assert "subset map|v3, so its routes fail" in done.stdout + done.stderr, done
 
 
 CHECKS = [envoy_follows_istios_fields, musterctl_checks_and_explains_rules,

@@ -86,6 +86,9 @@ struct service_input {
 std::shared_ptr<service_resources>
 encode_service(const service_input& from, std::vector<std::string>& problems);
 
+/// Whether the service has instances, but none in that subset.
+bool is_subset_empty(const naming::service_view& view, const subset& wanted);
+
 /// Whether both have the routes of one rule, encoded with the same policy.
 bool has_same_rule(const service_resources& a, const service_resources& b);
 /// The routes that a client with these labels and this namespace gets.

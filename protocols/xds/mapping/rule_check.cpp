@@ -8,6 +8,30 @@
 
 namespace muster::xds {
 
+namespace {
+
+/// Of the services that a config has rules for, and of their destinations.
+void warn_of_empty_subsets(const registry_snapshot& in, const rule_set& rules,
+                           const std::set<service_key>& own, rule_check& to) {
+  std::set<std::pair<service_key, std::string>> used;
+  for (const auto& [service, routing] : rules.all())
+    for (const auto& one : routing->routes)
+      for (const auto& goal : one.targets)
+        if (!goal.subset.empty() && goal.share > 0
+            && (own.contains(service) || own.contains(goal.service)))
+          used.emplace(goal.service, goal.subset);
+  for (const auto& [service, name] : used)
+    if (const auto found = in.services.find(canonical_name(service));
+        found != in.services.end() && found->second->view
+        && is_subset_empty(*found->second->view,
+                           rules.routing_of(service)->subsets.at(name)))
+      to.warnings.push_back("no instance belongs to the subset "
+                            + cluster_name(service, name)
+                            + ", so its routes fail");
+}
+
+} // namespace
+
 rule_check check_rule_config(const registry_snapshot& in,
                              std::string_view space, std::string_view data_id,
                              std::string_view content) {
@@ -25,11 +49,14 @@ rule_check check_rule_config(const registry_snapshot& in,
   const bool is_valid = read.has_value();
 
   rule_check out;
+  std::set<service_key> own;
   if (is_valid) {
     rule_resolver alone(ages);
     alone.add(source, *read);
-    for (const auto& service : alone.services())
+    for (const auto& service : alone.services()) {
       out.services.push_back(canonical_name(service));
+      own.insert(service);
+    }
   }
   rules.put(source, std::move(read));
   rules.resolve(ages);
@@ -39,6 +66,7 @@ rule_check check_rule_config(const registry_snapshot& in,
       (one.is_error ? out.errors : out.warnings)
           .push_back((one.source == source ? "" : one.source + ": ")
                      + one.message);
+  warn_of_empty_subsets(in, rules, own, out);
   for (const auto& one : rules.notes())
     if (is_valid && one.source == source)
       out.notes.push_back(one.message);

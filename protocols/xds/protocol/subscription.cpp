@@ -384,6 +384,7 @@ void subscription::sync(const sync_input& in) {
   auto found = is_all ? compare_with_client(in, forced) : compare(in, forced);
   const auto initial_versions = std::exchange(initial_versions_, {});
   const auto earlier = std::exchange(synced_, in.wanted);
+  status_.is_resumed = status_.is_resumed || !initial_versions.empty();
 
   // Envoy uses a new or changed cluster only after a new endpoints response.
   if (auto* endpoints = in.endpoints)

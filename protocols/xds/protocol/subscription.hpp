@@ -65,6 +65,7 @@ struct subscription_status {
   std::optional<std::uint64_t> acked_version;
   std::unique_ptr<nack> last_nack;
   bool is_rejected = false; ///< the newest reply was a NACK
+  bool is_resumed = false;  ///< it had resources from an earlier stream
 };
 
 /// What a request turned out to be.

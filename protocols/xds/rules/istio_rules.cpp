@@ -20,7 +20,9 @@ namespace muster::xds {
 namespace istio {
 
 service_key service_of(const rule_field& host, const config& in) {
-  const auto text = host.required().text();
+  std::string text(host.required().text());
+  if (text.ends_with('.'))
+    text.pop_back();
   if (text.contains('*'))
     host.reject("wildcard hosts are not supported");
   auto out = parse_name(text, in.space);
@@ -116,6 +118,18 @@ result<rule_document> checked(rule_document read) {
 } // namespace
 } // namespace istio
 
+/// Concatenated files have one at the start of each.
+static std::string without_byte_order_marks(std::string_view content) {
+  std::string out;
+  while (!content.empty()) {
+    const auto line =
+        content.substr(0, std::min(content.find('\n'), content.size() - 1) + 1);
+    out += common::without_byte_order_mark(line);
+    content.remove_prefix(line.size());
+  }
+  return out;
+}
+
 result<rule_document> read_istio_rules(std::string_view content,
                                        std::string_view space,
                                        std::string_view domain_suffix) {
@@ -124,10 +138,10 @@ result<rule_document> read_istio_rules(std::string_view content,
                 "the config is larger than 256 KiB; split it");
   if (!is_utf8(content))
     return fail(errc::invalid_argument, "the config is not UTF-8 text");
-  if (const auto fault = common::check_syntax(common::syntax::yaml, content))
+  const auto text = without_byte_order_marks(content);
+  if (const auto fault = common::check_syntax(common::syntax::yaml, text))
     return fail(errc::invalid_argument, "invalid YAML: " + fault->text());
-  const auto documents =
-      frontend::yaml_as_values(common::without_byte_order_mark(content));
+  const auto documents = frontend::yaml_as_values(text);
   if (!documents)
     return std::unexpected(documents.error());
   if (documents->size() > rule_items_max)

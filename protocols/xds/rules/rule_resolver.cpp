@@ -105,8 +105,10 @@ service_key rule_resolver::service_meant_by(const service_key& host) {
       out = std::move(one);
     }
   }
-  if (existing.size() > 1)
+  if (existing.size() > 1) {
+    ambiguous_hosts_[host.service] = out;
     rivals.insert(std::move(existing));
+  }
   return out;
 }
 
@@ -126,6 +128,11 @@ void rule_resolver::add(const std::string& source,
     // Istio's rules are meant to take precedence over Consul's entries.
     merge(source, rule, document.names_hosts);
   }
+  for (const auto& [host, meant] : std::exchange(ambiguous_hosts_, {}))
+    notes.push_back(
+        {source, "the host " + filter::quote(host)
+                     + " fits several services, and means the oldest, "
+                     + canonical_name(meant)});
 }
 
 void rule_resolver::merge(const std::string& source, const service_rule& rule,

@@ -73,6 +73,7 @@ private:
 
   const service_ages ages_;
   std::map<service_key, merged> merged_;
+  std::map<std::string, service_key> ambiguous_hosts_; ///< of one document
   std::set<service_key> behind_broken_routes_;
   std::size_t route_bytes_ = 0;
 };

@@ -105,19 +105,12 @@ rule_set::versions_before_breakage(rule_resolver& resolved) {
   std::erase_if(replaced_, [&](const auto& each) {
     return !is_relevant(each.first, *each.second);
   });
-  documents out;
-  // `replay` covers the configs that still have a part in the routes.
-  for (const auto& [source, version] : replaced_)
-    if (!version->has_history || !resolved.broken_sources.contains(source))
-      out.emplace(source, version);
+  auto out = replaced_;
   size = 0;
   for (const auto& [name, version] : stored_)
     if (const auto& [use, source] = name;
-        use == version_use::last_routable && is_relevant(source, *version)) {
-      const auto own = replaced_.find(source);
-      out[source] = own != replaced_.end() ? later_version(own->second, version)
-                                           : version;
-    }
+        use == version_use::last_routable && is_relevant(source, *version))
+      out[source] = later_version(out[source], version);
   return out;
 }
 
@@ -153,15 +146,25 @@ std::vector<service_key> rule_set::resolve(const service_ages& ages) {
   needed_.clear();
   for (const auto& [source, state] : sources_)
     if (!state.rejection.empty())
-      if (auto valid = valid_version(source); valid && !valid->has_history)
+      if (auto valid = valid_version(source))
         needed_[{version_use::last_valid, source}] = std::move(valid);
   std::optional<rule_resolver> combined(std::in_place, ages);
   add_sources(*combined);
   auto resolved = combined->resolve({&replayed_, &routings_});
   if (const auto recovered = recover_routes(*combined, ages);
       !recovered.empty()) {
+    // A history also has the versions that were replaced before any node had
+    // read them. But only configs that still have a part in a route are
+    // replayed.
+    const bool is_history_complete =
+        std::ranges::all_of(replaced_, [&](const auto& each) {
+          return each.second->has_history
+                 && combined->broken_sources.contains(each.first);
+        });
     add_sources(combined.emplace(ages));
-    resolved = combined->resolve({&recovered, &replayed_, &routings_});
+    resolved = is_history_complete
+                   ? combined->resolve({&replayed_, &recovered, &routings_})
+                   : combined->resolve({&recovered, &replayed_, &routings_});
   }
   if (combined->broken_sources.empty())
     replayed_.clear();

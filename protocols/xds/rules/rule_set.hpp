@@ -40,8 +40,8 @@ public:
   /// Says that the calls so far have loaded the sources, and not changed them.
   void finish_loading() { replaced_.clear(); }
 
-  /// The earlier versions that the last `resolve` needed, and that a restarted
-  /// node would not find in the history of a config.
+  /// The earlier versions that the last `resolve` needed. A restarted node
+  /// might not find them: only configs have a history, and it is limited.
   const version_map& needed_versions() const noexcept { return needed_; }
   /// Passes in such a version from any node, or removes it if it is null. It
   /// counts unless this node knows a later one.

@@ -245,12 +245,16 @@ awaitable<result<void>> feed::load_stored_versions(std::string space) {
 /// Any thread.
 result<rule_document> feed::read_stored(const record_key& key,
                                         const record_body& body) const {
-  if (body.number == 0)
-    return rule_document{};
+  rule_document absent;
   for (const auto kind : consul_rule_kinds)
     if (const auto prefix = entry_source_prefix(kind);
         key.name.starts_with(prefix))
-      return read_entry(kind, key.name.substr(prefix.size()), body);
+      return body.number != 0
+                 ? read_entry(kind, key.name.substr(prefix.size()), body)
+                 : absent;
+  absent.has_history = true;
+  if (body.number == 0)
+    return absent;
   return read_config_version(body.text, body.number, key.space,
                              next_.settings->domain_suffix);
 }

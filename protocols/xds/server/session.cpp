@@ -29,10 +29,10 @@ constexpr std::string_view default_source_cluster = "muster";
 void write_subscription(const subscription& one, wall_time opened_wall,
                         steady_time opened, common::json_out& to) {
   const auto& status = one.status();
-  to.member("state", status.is_rejected    ? "rejected"
-                     : one.waiting_since() ? "pending"
-                     : status.sent_version ? "synced"
-                                           : "not sent")
+  to.member("state", status.is_rejected                         ? "rejected"
+                     : one.waiting_since()                      ? "pending"
+                     : status.sent_version || status.is_resumed ? "synced"
+                                                                : "not sent")
       .member("wildcard", one.is_wildcard())
       .member("names", one.name_count());
   if (status.sent_version)

@@ -290,6 +290,27 @@ TEST_CASE("a short rule cannot expand without a limit") {
   CHECK(rules.problems().empty());
 }
 
+TEST_CASE("concatenated Windows files and final dots are read") {
+  const std::string file = "\xEF\xBB\xBF"
+                           "apiVersion: networking.istio.io/v1\r\n"
+                           "kind: DestinationRule\r\nspec: {host: web.}\r\n";
+  const auto read =
+      read_istio_rules(file + "---\r\n" + file, "public", "nacos");
+  REQUIRE(read);
+  REQUIRE(read->rules.size() == 2);
+  CHECK(read->rules.back().service == key_named("web"));
+}
+
+TEST_CASE("a host that fits several services is reported") {
+  rule_set rules;
+  rules.put("routes", web_to("{host: pay.public}"));
+  rules.resolve(
+      only({key_named("web"), key_named("pay"), key_named("pay.public")}));
+  REQUIRE(rules.notes().size() == 1);
+  CHECK(rules.notes().front().message.ends_with("means the oldest, pay"));
+  CHECK(rules.rivals().size() == 1);
+}
+
 TEST_CASE("a node without memory finds the last valid routes in the history") {
   const auto subsets = [](const std::string& list) {
     return istio("DestinationRule", "{host: web, subsets: [" + list + "]}");

@@ -87,10 +87,13 @@ void add_client(const boost::json::value& client, const std::string& node,
   row.resize(to.names.size(), "-");
   for (const auto& one : list_of(member(client, "types"))) {
     const auto type = text_at(one, "type");
+    auto version = text_at(one, "sentVersion").substr(0, 8);
+    // That is the version of a response without resources.
+    if (version == "00000000")
+      version.clear();
     for (auto at = first_type; at < row.size(); ++at)
       if (to.names[at] == type)
-        row[at] = text_at(one, "state") + " "
-                  + text_at(one, "sentVersion").substr(0, 8);
+        row[at] = text_at(one, "state") + " " + version;
     if (const auto& nack = member(one, "lastNack"); !nack.is_null())
       notes += printable("Last NACK of " + id + " for " + type + ": "
                          + text_at(nack, "message"))
