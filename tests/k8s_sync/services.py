@@ -138,8 +138,9 @@ def external_services_have_reachable_addresses() -> None:
         return [(one["ip"], one["port"], one["healthy"]) for one in hosts(node, "edge")]
 
     def set_node_addresses(**by_type: str) -> None:
+        addresses = [("InternalIP", "fd00::2"), *by_type.items()]
         WORLD.control.api.call("PATCH", "/api/v1/nodes/n2/status", {"status": {"addresses": [
-            {"type": kind, "address": address} for kind, address in by_type.items()]}})
+            {"type": kind, "address": address} for kind, address in addresses]}})
 
     node = WORLD.nodes[0]
     WORLD.control.api.call("POST", "/api/v1/nodes", {"metadata": {"name": "n2"}})
@@ -154,6 +155,13 @@ def external_services_have_reachable_addresses() -> None:
     becomes(health, [("10.9.0.2", 30080, True)])
     set_node_addresses(InternalIP="10.9.0.2", ExternalIP="192.0.2.2")
     becomes(health, [("192.0.2.2", 30080, True)])
+    WORLD.create("endpointslices", {
+        **made, "metadata": {**made["metadata"], "name": "edge-6"}, "addressType": "IPv6",
+        "endpoints": [{"addresses": ["fd00:7::1"], "nodeName": "n2"}]})
+    becomes(lambda: sorted(health()), [("192.0.2.2", 30080, True), ("fd00::2", 30080, True)])
+    WORLD.delete("endpointslices", "edge-6")
+    WORLD.annotate("services", "edge", wieght="2")
+    wait_for_problem(node, "default/edge", "did you mean muster.io/weight?")
     WORLD.patch("services", "edge", {"spec": {"type": "LoadBalancer"}})
     WORLD.patch("services", "edge/status",
                 {"status": {"loadBalancer": {"ingress": [{"ip": "192.0.2.80"}]}}})

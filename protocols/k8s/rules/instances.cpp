@@ -7,6 +7,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "actors/core/base/edit_distance.hpp"
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/catalog/names.hpp"
@@ -380,31 +381,38 @@ bool has_external_addresses(const sync_rules& rules,
              || service.type == "LoadBalancer");
 }
 
-std::optional<std::string> read_node_address(const json::value& from) {
+std::optional<node_addresses> read_node_addresses(const json::value& from) {
+  node_addresses out;
   for (const std::string_view type : {"ExternalIP", "InternalIP"})
-    for (const auto& one : items_at(from, {"status", "addresses"}))
-      if (text_at(one, {"type"}) == type)
-        return std::string(text_at(one, {"address"}));
-  return std::nullopt;
+    for (const auto& one : items_at(from, {"status", "addresses"})) {
+      const auto address = text_at(one, {"address"});
+      auto& known = address.contains(':') ? out.ipv6 : out.ipv4;
+      if (known.empty() && text_at(one, {"type"}) == type)
+        known = address;
+    }
+  return out;
 }
 
 slice_object merged_slice(std::string name, const service_object& service,
                           const std::vector<const slice_object*>& slices,
-                          const node_lookup& node_address) {
+                          const node_lookup& addresses_of) {
   // A load balancer that has no address yet is reached through its node ports.
   const bool uses_nodes = service.external_addresses.empty();
-  std::map<std::string, endpoint> by_node;
+  std::map<std::string, endpoint> by_address;
   bool has_ready_pod = false;
   for (const auto* slice : slices)
     for (const auto& subset : slice->subsets)
       for (const auto& pod : subset.endpoints) {
         const bool is_ready = pod.is_ready && !pod.is_terminating;
         has_ready_pod = has_ready_pod || is_ready;
-        const auto* address = uses_nodes ? node_address(pod.node) : nullptr;
-        if (address == nullptr)
+        const auto* node = uses_nodes ? addresses_of(pod.node) : nullptr;
+        if (node == nullptr)
           continue;
-        const endpoint made{*address, false, false, {}, pod.node, pod.zone};
-        auto& known = by_node.try_emplace(pod.node, made).first->second;
+        // A node port is open only for the IP families of the endpoints.
+        const auto& address =
+            pod.address.contains(':') ? node->ipv6 : node->ipv4;
+        const endpoint made{address, false, false, {}, pod.node, pod.zone};
+        auto& known = by_address.try_emplace(address, made).first->second;
         known.is_ready = known.is_ready || is_ready;
       }
   slice_object out{std::move(name), {}};
@@ -412,10 +420,25 @@ slice_object merged_slice(std::string name, const service_object& service,
   for (const auto& port : service.ports)
     if (const auto number = uses_nodes ? port.node_port : port.number)
       to.ports.push_back({port.name, number, port.is_tcp});
-  for (auto& [node, one] : by_node)
+  for (auto& [address, one] : by_address)
     to.endpoints.push_back(std::move(one));
   for (const auto& address : service.external_addresses)
     to.endpoints.push_back({address, has_ready_pod});
+  return out;
+}
+
+std::vector<std::string> misspelled_annotations(const service_object& service) {
+  constexpr std::size_t typos_max = 2;
+  constexpr std::string_view names[] = {"addresses",    "cluster",   "group",
+                                        "metadata",     "namespace", "port",
+                                        "service-name", "sync",      "weight"};
+  std::vector<std::string> out;
+  for (const auto& [key, value] : service.annotations)
+    for (const auto name : names)
+      if (const auto meant = std::string(importing::own_prefix).append(name);
+          key != meant && edit_distance(key, meant, typos_max) <= typos_max)
+        out.push_back("the annotation " + key + " has no effect; did you mean "
+                      + meant + "?");
   return out;
 }
 

@@ -60,15 +60,22 @@ slice_object slice_of_external(std::string name, const service_object& service);
 /// from `merged_slice`, and not from each of its slices.
 bool has_external_addresses(const sync_rules& rules,
                             const service_object& service);
-/// A Node's external IP, or else its internal one.
-std::optional<std::string> read_node_address(const json::value& from);
+/// Each is the Node's external IP, or else its internal one, or else empty.
+struct node_addresses {
+  std::string ipv4, ipv6;
+  bool operator==(const node_addresses&) const = default;
+};
+std::optional<node_addresses> read_node_addresses(const json::value& from);
 /// Takes a Node's name. Returns null if it is unknown.
-using node_lookup = std::function<const std::string*(const std::string&)>;
+using node_lookup = std::function<const node_addresses*(const std::string&)>;
 /// The load balancer's addresses, or those of the Nodes that run the pods. Each
 /// is ready if a pod behind it is.
 slice_object merged_slice(std::string name, const service_object& service,
                           const std::vector<const slice_object*>& slices,
-                          const node_lookup& node_address);
+                          const node_lookup& addresses_of);
+
+/// Describes the annotations that resemble one of Muster's.
+std::vector<std::string> misspelled_annotations(const service_object& service);
 
 std::optional<label_map> read_pod_labels(const json::value& from);
 /// Takes a pod's ID. Returns null if the labels are unknown or not wanted.

@@ -87,7 +87,7 @@ public:
         follow_namespace(space);
     if (rules().imports_external_addresses)
       nodes_ = follow({.path = "/api/v1/nodes", .page_size = 100},
-                      &read_node_address);
+                      &read_node_addresses);
   }
 
 private:
@@ -112,7 +112,7 @@ private:
   watched_kind<service_object> services_;
   watched_kind<slice_object> slices_;
   watched_kind<label_map> pods_;
-  std::shared_ptr<collection<std::string>> nodes_;
+  std::shared_ptr<collection<node_addresses>> nodes_;
   slice_index by_service_, by_pod_, by_node_;
 
   /// The slices to look at. Those of watch events go first.
@@ -137,10 +137,13 @@ void service_import::follow_namespace(const std::string& space) {
 
 void service_import::report(const std::string& service,
                             const result<pb::SyncChange::Instances>& wanted) {
-  set_problems(service, wanted
-                            ? std::vector<std::string>()
-                            : std::vector{wanted.error().message
-                                          + "; its instances are not updated"});
+  const auto* found = services_.find(service);
+  auto all = found != nullptr ? misspelled_annotations(*found)
+                              : std::vector<std::string>();
+  if (!wanted)
+    all.insert(all.begin(),
+               wanted.error().message + "; its instances are not updated");
+  set_problems(service, std::move(all));
 }
 
 /// A Service may have no slice yet.
