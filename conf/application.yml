@@ -261,6 +261,10 @@
 # if there are enough of them. 0 means never.
 #cluster.replace-after: 1800
 
+# Seconds for which a member that is being removed keeps serving although it is
+# not ready, so that load balancers can stop using it first.
+#cluster.removal-delay: 0
+
 # Number of failed probes (one every 2 seconds) after which a member is
 # considered down.
 #core.member.fail-access-cnt: 3

@@ -115,6 +115,7 @@ runtime::cluster_options cluster_of(const settings& s,
   o.security = security_settings_of(s);
   o.failures_max = s.cluster.failures_max;
   o.placement.replace_after = s.cluster.replace_after;
+  o.placement.removal_delay = s.cluster.removal_delay;
   o.comparisons.rules.every = s.cluster.compare_every;
   return o;
 }

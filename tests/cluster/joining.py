@@ -210,6 +210,22 @@ def joins_at_once_and_during_an_election() -> None:
         s.expect_members(1, 2, 3)
 
 
+def serves_during_the_removal_delay() -> None:
+    with site("delay") as s:
+        for number in (1, 2, 3, 4):
+            s.start(number, *s.join(1), "--bootstrap-expect", "3", "--cluster.removal-delay=3600")
+        s.fill(1)
+        s.expect_members(1, 2, 3, 4)
+        musterctl(s.nodes[1], "remove", s.address(4))
+        wait_until(lambda: int(members(s.nodes[1])[s.address(4)]["votes"]) == 0
+                   and "being removed" in readiness(s.nodes[4]), READY_S, "the node is drained")
+        write_often(s.nodes[4], 200)
+        assert "being removed" in readiness(s.nodes[4])
+        # Nothing waits for a member that has stopped.
+        s.nodes[4].kill9()
+        s.expect_members(1, 2, 3)
+
+
 def accepts_only_valid_tokens() -> None:
     with site("tokens") as s:
         first = s.start(1, token="")
@@ -347,7 +363,7 @@ def follows_names_whose_addresses_change() -> None:
 def main() -> int:
     checks = [founds_once_and_replaces_lost_disks, joins_at_once_and_during_an_election,
               accepts_only_valid_tokens, is_ready_only_with_its_administrator,
-              joins_with_certificates, returns_to_a_cluster_of_one]
+              joins_with_certificates, returns_to_a_cluster_of_one, serves_during_the_removal_delay]
     if subprocess.run(["unshare", "--map-root-user", "--mount", "true"], check=False).returncode:
         print("SKIP: changing DNS names needs mount namespaces")
         return run_checks(checks, skipped=1)

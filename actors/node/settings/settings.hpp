@@ -75,6 +75,7 @@ struct settings : keys::setting_groups {
     /// A member that is silent for so long gives its votes to others, if there
     /// are enough; 0 = never.
     seconds replace_after{1800};
+    seconds removal_delay{0};
     /// Members compare a partition's tables after so many writes; 0 = never.
     std::uint32_t compare_every = 10'000;
     std::string datacenter, region, zone; ///< of this node

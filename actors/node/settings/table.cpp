@@ -80,6 +80,8 @@ constexpr row rows[] = {
     "core.member.fail-access-cnt", 1, 100),
   number<&s::cluster, &s::cluster_group::replace_after>(
     "cluster.replace-after", 0, second_max),
+  number<&s::cluster, &s::cluster_group::removal_delay>(
+    "cluster.removal-delay", 0, second_max),
   number<&s::cluster, &s::cluster_group::compare_every>(
     "cluster.compare-every", 0, 1'000'000'000),
   text<&s::cluster, &s::cluster_group::datacenter>("datacenter"),

@@ -27,6 +27,8 @@ struct placement_settings {
   /// How long a member can be unresponsive before another one, if there is any,
   /// takes over its votes. 0 means never.
   milliseconds replace_after{1'800'000};
+  /// How long a running member stays after its removal has begun.
+  milliseconds removal_delay{0};
 };
 
 /// How a node finds its cluster without a member list (joiner.hpp).

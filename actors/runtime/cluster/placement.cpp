@@ -40,7 +40,8 @@ namespace muster::runtime {
 
 namespace {
 
-using placement_impl = placement_actor::extend<caf::reacts_to<look_around>, caf::reacts_to<check_own_votes>>;
+using placement_impl = placement_actor::extend<caf::reacts_to<look_around>,
+                                               caf::reacts_to<check_own_votes>>;
 
 constexpr milliseconds replica_timeout{2'000};
 constexpr milliseconds propose_timeout{10'000};
@@ -135,6 +136,7 @@ private:
   std::vector<cluster::placed_node>
   nodes_of(const pb::MembershipRecord& record) const;
   void warn_of_zones(const cluster::member_list& members, const reported& now);
+  void delay_removals(std::vector<cluster::placed_node>& nodes);
   bool go_on(const record_ptr& record, const reported& now);
   void obey(const pb::GroupOrder& what, const owed_reply& to);
   void dismissed(partition_id partition,
@@ -155,8 +157,9 @@ private:
   std::optional<placement_parts> parts_;
   /// Looks in a row that ordered something.
   unsigned hurried_ = 0;
-  unsigned vote_checks_ = 0; ///< in a row that found votes missing
+  unsigned vote_checks_ = 0;             ///< in a row that found votes missing
   std::set<std::string> critical_zones_; ///< as last logged
+  std::map<node_id, steady_time> leaving_since_; ///< as this leader has seen
 };
 
 // -- what this node knows -----------------------------------------------------
@@ -492,9 +495,26 @@ void placement_state::warn_of_zones(const cluster::member_list& members,
   critical_zones_ = std::move(zones);
 }
 
+/// A drained member serves all requests, but one that has left lets them wait
+/// until it has noticed that.
+void placement_state::delay_removals(std::vector<cluster::placed_node>& nodes) {
+  using wish = cluster::placed_node::wish;
+  const auto now = parts_->context.time.steady();
+  auto earlier = std::exchange(leaving_since_, {});
+  for (auto& each : nodes) {
+    if (each.wants != wish::leave)
+      continue;
+    const auto since = earlier.try_emplace(each.id, now).first->second;
+    leaving_since_.emplace(each.id, since);
+    if (each.alive && now - since < parts_->settings.removal_delay)
+      each.wants = wish::drain;
+  }
+}
+
 /// True if something was ordered.
 bool placement_state::go_on(const record_ptr& record, const reported& now) {
   auto nodes = nodes_of(*record);
+  delay_removals(nodes);
   const auto of = [](const auto& all, node_id node) {
     const auto found = all.find(node);
     return found != all.end() ? found->second : std::set<partition_id>{};

@@ -174,7 +174,7 @@ spec:
                           items: {type: object, x-kubernetes-preserve-unknown-fields: true}
                         {{- end }}
                 stopDelaySeconds:
-                  description: How long a deleted pod keeps serving, so that proxies can stop using it first.
+                  description: How long a pod that is deleted or removed keeps serving, so that proxies can stop using it first.
                   type: integer
                   minimum: 0
                   maximum: 300

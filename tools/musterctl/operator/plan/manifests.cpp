@@ -25,6 +25,7 @@ constexpr const char* backup_script =
 constexpr int main_port = 8848;
 constexpr int group_readable = 0440;
 constexpr int default_stop_delay_s = 5, shutdown_time_s = 30;
+constexpr int readiness_failures = 5; // one probe per second
 
 std::string digest(const json::value& of) {
   return std::to_string(stable_hash(json::serialize(of)));
@@ -264,7 +265,8 @@ void add_probes(const cluster_resource& cluster, pod_builder& pod) {
   };
   pod.container["startupProbe"] = probe("/health/live", 1, 600);
   pod.container["livenessProbe"] = probe("/health/live", 10, 6);
-  pod.container["readinessProbe"] = probe("/health/ready?stale=true", 1, 5);
+  pod.container["readinessProbe"] =
+      probe("/health/ready?stale=true", 1, readiness_failures);
 }
 
 /// Proxies learn of a pod's deletion at the same time as the pod, which must
@@ -276,9 +278,13 @@ std::int64_t add_stop_delay(const cluster_resource& cluster, pod_builder& pod) {
       given.is_null() ? default_stop_delay_s : number_at(given, {});
   const json::object hook{
       {"command", json::array{"sleep", std::to_string(delay)}}};
-  if (delay != 0)
+  if (delay != 0) {
     pod.container["lifecycle"] =
         json::object{{"preStop", json::object{{"exec", hook}}}};
+    // A member that is removed stays in the Service until its probe has failed.
+    pod.variable("MUSTER_CLUSTER_REMOVAL_DELAY",
+                 std::to_string(readiness_failures + delay));
+  }
   return delay + shutdown_time_s;
 }
 

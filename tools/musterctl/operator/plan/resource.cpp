@@ -27,6 +27,7 @@ constexpr auto managed_settings =
                                      "cluster.join",
                                      "cluster.join-token",
                                      "cluster.leave-on-shutdown",
+                                     "cluster.removal-delay",
                                      "consul.acl.tokens.initial-management",
                                      "consul.node-name",
                                      "data.dir",
