@@ -46,17 +46,20 @@ void rule_set::put(const std::string& source, result<rule_document> read) {
 void rule_set::erase(const std::string& source) {
   if (auto before = valid_version(source))
     replaced_.try_emplace(source, std::move(before));
-  stored_.erase({version_use::last_valid, source});
+  set_stored(version_use::last_valid, source, nullptr);
   if (const auto found = sources_.extract(source))
     size_ -= found.mapped().size;
 }
 
 void rule_set::set_stored(version_use use, const std::string& source,
                           document_ptr version) {
-  if (version)
-    stored_[{use, source}] = std::move(version);
-  else
-    stored_.erase({use, source});
+  if (const auto old = stored_.extract({use, source}))
+    stored_size_ -= size_of(*old.mapped());
+  // Each use can need a namespace's worth, and as much may await its removal.
+  if (!version || stored_size_ + size_of(*version) > 4 * namespace_size_max)
+    return;
+  stored_size_ += size_of(*version);
+  stored_[{use, source}] = std::move(version);
 }
 
 document_ptr rule_set::stored(version_use use,

@@ -95,7 +95,7 @@ private:
   documents replaced_;
   version_map stored_, needed_;
   std::set<std::vector<service_key>> rivals_;
-  std::size_t size_ = 0;
+  std::size_t size_ = 0, stored_size_ = 0;
   routing_map routings_, replayed_;
   std::map<service_key, bool> existence_;
   std::vector<problem> problems_, notes_;
