@@ -508,6 +508,7 @@ void feed::store(const service_key& key,
     namesakes_.remove(*old);
   std::vector<const service_resources*> others;
   auto names = namesakes_.namesakes_of(made ? *made : *old);
+  others.reserve(names.size());
   for (const auto& one : names)
     others.push_back(next_.services.find(one)->second.get());
   auto notes = made ? notes_on_subsets(*made) : std::vector<std::string>();
