@@ -130,6 +130,13 @@ TEST_CASE("comparer: who has another row is rebuilt, the leader too") {
     whole_node::wait([&] { return c.all_equal(); });
     for (std::size_t at = 0; at < 3; ++at)
       whole_node::wait([&] { return c.content(at, key) == "right"; });
+    // Two voters could not decide which of them has the next wrong row.
+    for (std::size_t at = 0; at < 3; ++at)
+      whole_node::wait([&] {
+        const auto voters =
+            c.figures(at).partitions[c.group.value].voters.load();
+        return voters && voters->size() == 3;
+      });
   }
   CHECK(c.total(&runtime::node_figures::tables_undecided) == 0);
 }
