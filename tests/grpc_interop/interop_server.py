@@ -16,9 +16,10 @@ class Counts(NamedTuple):
 
 class InteropServer:
     def __init__(self, certificate: Path, key: Path) -> None:
+        # The server must ignore SIGPIPE as musterd does, so it inherits that from Python.
         self._process = subprocess.Popen(
             [PROGRAM, certificate, key], text=True, stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE)
+            stdout=subprocess.PIPE, restore_signals=False)
         self.port = int(self._line())
 
     @property
