@@ -38,6 +38,10 @@ inline bool is_server(const client_info& client) {
   });
 }
 
+inline bool is_go_sdk(const client_info& client) {
+  return client.version.starts_with("Nacos-Go-Client");
+}
+
 /// One message of a fuzzy watch's synchronisation: what the client lacks
 /// (`added`) or knows too much. Immutable.
 struct name_batch {

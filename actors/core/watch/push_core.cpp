@@ -66,11 +66,21 @@ push_core::output push_core::answered(std::uint64_t request_id, bool ok,
   if (found == requests_.end())
     return out;
   auto& n = *found->second;
-  if (ok) {
+  if (ok && !policy(n).needs_confirmation) {
     out.done.push_back(n.first);
     erase(n);
-  } else if (!n.second.failed) {
+  } else if (!ok && !n.second.failed) {
     fail(n, out, now);
+  }
+  return out;
+}
+
+push_core::output push_core::confirm(std::string_view key) {
+  output out;
+  if (const auto found = entries_.find(key);
+      found != entries_.end() && found->second.request_id != 0) {
+    out.done.push_back(found->first);
+    erase(*found);
   }
   return out;
 }

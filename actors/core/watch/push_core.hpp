@@ -32,6 +32,8 @@ struct push_policy {
   std::uint32_t tries_max = 50;
   enum class limit : std::uint8_t { disconnect, give_up };
   limit at_limit = limit::disconnect;
+  /// Only `confirm` completes a push; a successful response does not.
+  bool needs_confirmation = false;
 };
 
 /// By `push_kind`.
@@ -89,6 +91,10 @@ public:
   /// An answer came, or (with `ok` false) the push could not be sent. Unknown
   /// and outdated ids do nothing.
   output answered(std::uint64_t request_id, bool ok, steady_time now);
+
+  /// The client has acted on the push of `key`. This does nothing if no such
+  /// push was sent.
+  output confirm(std::string_view key);
 
   output tick(steady_time now);
 

@@ -53,12 +53,16 @@ caf::error too_many_services() {
 
 config_key group_of(const config_key& key) { return {key.space, key.group, {}}; }
 
-watch::push_core::limits push_limits(const naming_settings& rules) {
+watch::push_core::limits push_limits(const naming_settings& rules,
+                                     bool is_go_sdk) {
   watch::push_core::limits out;
   const auto probe = static_cast<std::size_t>(watch::push_kind::probe);
   const auto config = static_cast<std::size_t>(watch::push_kind::config);
   out.policies[probe].answer_timeout = rules.probe_timeout;
   out.policies[config].tries_max = rules.config_push_tries_max;
+  // The Go SDK acknowledges a push, but forgets it if it is still processing a
+  // listen response. Only its next listen request shows that the push worked.
+  out.policies[config].needs_confirmation = is_go_sdk;
   out.keys_max = rules.pushes_per_connection_max;
   return out;
 }
@@ -82,7 +86,8 @@ connection::connection(connection_impl::pointer self, node_context& node,
     services_(self, service_hooks()),
     groups_(self, group_hooks()),
     space_links_(self, space_hooks()),
-    pushes_(push_limits(rules_), now() + settle_time),
+    is_go_sdk_(api::is_go_sdk(info)),
+    pushes_(push_limits(rules_, is_go_sdk_), now() + settle_time),
     liveness_({rules_.idle_before_probe, rules_.probe_timeout}, now()) {
   schedule();
 }
@@ -313,6 +318,9 @@ caf::result<api::done> connection::listen(const api::client_listen& m) {
   listened_at_ = now();
   for (const auto& key : m.add)
     spdlog::debug("client {} listens to {}", id_.view(), key);
+  if (is_go_sdk_ && !items_.empty())
+    for (const auto& key : m.add)
+      carry_out(pushes_.confirm(push_key_of(key)));
   std::map<config_key, std::pair<listened, std::vector<std::string>>> by_group;
   for (std::size_t i = 0; i < m.add.size(); ++i)
     by_group[group_of(m.add[i])].first[m.add[i].data_id] =

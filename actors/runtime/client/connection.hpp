@@ -255,6 +255,7 @@ private:
   group_links groups_;
   space_links space_links_;
 
+  const bool is_go_sdk_;
   watch::push_core pushes_;
   /// What the keys in `pushes_` stand for.
   std::unordered_map<std::string, open_push> items_;

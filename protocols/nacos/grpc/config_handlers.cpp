@@ -344,7 +344,7 @@ bool is_moving_go_sdk(const request& r) {
   const auto asked = r.from.asked_to_move();
   return asked != steady_time{}
          && r.node.time().steady() - asked < move_time_max
-         && r.from.info().version.starts_with("Nacos-Go-Client");
+         && api::is_go_sdk(r.from.info());
 }
 
 } // namespace

@@ -17,8 +17,7 @@ void ask_to_move(client& one, std::string_view target, steady_time now) {
 /// These SDKs try a member that they are sent to until it responds, and never
 /// another one.
 bool retries_target_forever(const api::client_info& sdk) {
-  return sdk.version.starts_with("Nacos-Go-Client")
-         || sdk.version.starts_with("Nacos-Python-Client");
+  return api::is_go_sdk(sdk) || sdk.version.starts_with("Nacos-Python-Client");
 }
 
 bool is_draining(const api::node& node) {

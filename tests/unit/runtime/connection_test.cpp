@@ -190,6 +190,32 @@ TEST_CASE("connection: listens are pushed without content, until removed") {
   CHECK(f.pushed(1).config == y);
 }
 
+TEST_CASE("connection: the Go SDK gets a push again until it listens") {
+  runtime::naming_settings settings;
+  settings.idle_before_probe = 1h;
+  fixture f(settings);
+  std::size_t expected = 1;
+  SUBCASE("another SDK gets it once") {}
+  SUBCASE("the Go SDK") {
+    f.conn = f.connect("go", f.sink, "Nacos-Go-Client:v2.3.5");
+    expected = 2;
+  }
+  const config_key x{"public", "g", "x"};
+  const config_key y{"public", "g", "y"};
+  REQUIRE(f.listen({x, y}));
+  f.change(x);
+  f.pass(30ms);
+  f.answer(0);
+  REQUIRE(f.listen({y}));
+  f.pass(6s);
+  REQUIRE(f.sink->pushes.size() == expected);
+  CHECK(f.pushed(expected - 1).config == x);
+  REQUIRE(f.listen({x}));
+  f.pass(1min);
+  CHECK(f.sink->pushes.size() == expected);
+  CHECK(!f.sink->closed);
+}
+
 TEST_CASE("connection: unanswered changes of configs cut off, as many as set") {
   runtime::naming_settings settings;
   settings.config_push_tries_max = 2;

@@ -240,9 +240,11 @@ public:
   }
 
   api::connection_actor connect(const std::string& id,
-                                std::shared_ptr<api::push_sink> sink) {
+                                std::shared_ptr<api::push_sink> sink,
+                                const std::string& version = {}) {
     api::client_info info;
     info.connection_id = id;
+    info.version = version;
     auto c = runtime::spawn_connection(system, context, std::move(info),
                                        std::move(sink));
     extra.push_back(caf::actor_cast<caf::actor>(c));
