@@ -60,6 +60,7 @@ CONTRADICTORY = {
     "settings.nacos.server.main.port=80": "the chart sets nacos.server.main.port itself",
     "consul.enabled=true,consul.port=8081": "the ports console and consul are both 8081/TCP",
     "xds.enabled=true,xds.port=8081": "the ports console and xds are both 8081/TCP",
+    "sync.enabled=true,sync.services.namespaced=true": "must name each namespace",
     "settings.xds.enabled=true": "the chart sets xds.enabled itself",
     "ingress.enabled=true,ingress.hosts[0].host=a.test,console.enabled=false":
         "needs the port console",

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import subprocess
 from collections.abc import Iterator
 
 from k8s_sync.objects import (
@@ -21,6 +22,7 @@ from service_mesh.nodes import Node, nodes
 
 from kubernetes.api import Object
 from support.restoring import replace_by_backup, resume, wait_for_suspension
+from support.server import Server
 
 NAMES = ("a", "b", "c")
 
@@ -160,6 +162,17 @@ def a_restored_cluster_waits_for_the_operator() -> None:
         becomes(lambda: present(node), ["c"])
 
 
+def roles_need_named_namespaces() -> None:
+    with contextlib.closing(Server()) as node:
+        for namespaces, is_valid in (("east,west", True), ("*", False), ("east,team-*", False)):
+            done = subprocess.run(
+                [node.binary, "--check-config", "--k8s.sync.enabled=true",
+                 "--k8s.sync.namespaced=true", f"--k8s.sync.namespaces={namespaces}"],
+                capture_output=True, text=True, timeout=60, check=False)
+            assert (done.returncode == 0) == is_valid, done
+            assert ("must name each namespace" in done.stdout + done.stderr) != is_valid, done
+
+
 CHECKS = [lists_and_watches_follow_the_protocol, a_list_never_empties_the_registry,
           several_clusters_feed_one_service, unusable_credentials_are_reported_and_read_again,
-          a_restored_cluster_waits_for_the_operator]
+          a_restored_cluster_waits_for_the_operator, roles_need_named_namespaces]
