@@ -6,3 +6,4 @@ muster_library(muster_xds_core PCH json BATCH 16 SOURCES ${pure} COLD rules/
 file(GLOB serving CONFIGURE_DEPENDS *.cpp server/*.cpp)
 muster_library(muster_protocols_xds PCH net SOURCES ${serving}
   DEPS muster_xds_core muster_protocols_grpc muster_frontend_watch muster_frontend_store)
+target_link_libraries(muster_protocols_xds PRIVATE absl::hash)

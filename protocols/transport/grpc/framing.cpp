@@ -14,6 +14,7 @@ namespace {
 /// grpc-java rejects responses with more than 8 KiB of headers, or closes the
 /// connection.
 constexpr std::size_t status_text_max = 4 << 10;
+constexpr std::size_t reserved_bytes_max = 256 << 10;
 constexpr std::size_t inflate_step = 64 << 10;
 /// The messages of a stream are inflated on the I/O thread.
 constexpr std::size_t inflated_in_stream_max = std::size_t{4} << 20U;
@@ -118,6 +119,11 @@ result<void> message_reader::hold(std::size_t bytes) {
 result<void> message_reader::store(std::string_view piece) {
   if (auto held = hold(piece.size()); !held)
     return held;
+  // Doubling would copy a message of a few frames twice. A client must still
+  // send an eighth of the memory that it makes the server reserve.
+  if (kept_.size() + piece.size() > kept_.capacity()
+      && size_ <= reserved_bytes_max)
+    kept_.reserve(std::min(size_, 8 * (kept_.size() + piece.size())));
   kept_ += piece;
   return {};
 }

@@ -5,6 +5,9 @@
 #include <cmath>
 #include <utility>
 
+#include <absl/hash/hash.h>
+#include <absl/strings/string_view.h>
+
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
@@ -76,14 +79,19 @@ std::string_view from_first_name(std::string_view bytes) {
   return {};
 }
 
+/// Abseil's hash is several times faster than `std::hash` on long texts.
+std::size_t hash_of_names(std::string_view encoded) {
+  // With a `std::string_view`, some builds of Abseil would call `std::hash`.
+  return absl::HashOf(absl::string_view(encoded.data(), encoded.size()));
+}
+
 /// Only for a request whose type and nonce follow its names, as they do when a
 /// protobuf library has written it.
 std::optional<discovery_request> parse_repeated(std::string_view bytes,
                                                 encoded_names known) {
   const auto rest = from_first_name(bytes);
   if (rest.size() < known.size
-      || std::hash<std::string_view>{}(rest.substr(0, known.size))
-             != known.hash)
+      || hash_of_names(rest.substr(0, known.size)) != known.hash)
     return std::nullopt;
   auto out =
       parse_request(stream_mode::state_of_the_world, rest.substr(known.size));
@@ -262,7 +270,7 @@ parse_request(stream_mode mode, std::string_view bytes, encoded_names known) {
     const auto sent = from_first_name(bytes).substr(0, size);
     if (sent.data() + sent.size()
         == to.names.back().data() + to.names.back().size())
-      out.names_as_sent = {size, std::hash<std::string_view>{}(sent)};
+      out.names_as_sent = {size, hash_of_names(sent)};
   }
   return out;
 }
