@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"sync"
 	"sync/atomic"
@@ -56,7 +57,8 @@ type xdsStream struct {
 	id       uint32
 	isDelta  bool
 	names    []byte // as fields of a request
-	unsent   []byte
+	unsent   [][]byte
+	pieces   net.Buffers
 	sent     int // bytes on this stream, for flow control
 	received []byte
 }
@@ -84,16 +86,21 @@ func openXDS(o options, isDelta bool, names []byte) (*xdsStream, error) {
 	return s, err
 }
 
+// queue does not copy the names, because the generator shares its cores with the server.
 func (s *xdsStream) queue(names, rest []byte) {
-	s.unsent = binary.BigEndian.AppendUint32(append(s.unsent, 0), uint32(len(names)+len(rest)))
-	s.unsent = append(append(s.unsent, names...), rest...)
+	head := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(names)+len(rest)))
+	s.unsent = append(s.unsent, head, names, rest)
 }
 
 // flush sends as much as the connection's and the stream's windows allow.
 func (s *xdsStream) flush() error {
-	out, rest := s.output[:0], s.unsent
+	left := 0
+	for _, piece := range s.unsent {
+		left += len(piece)
+	}
+	out := s.pieces[:0]
 	for {
-		size := len(rest)
+		size := left
 		for _, limit := range [...]int{frameBytesMax, s.credit, s.streamWindow + s.streamCredit - s.sent} {
 			if limit < size {
 				size = limit
@@ -102,14 +109,27 @@ func (s *xdsStream) flush() error {
 		if size <= 0 {
 			break
 		}
-		out = append(appendFrame(out, frameData, 0, s.id, size), rest[:size]...)
-		rest, s.credit, s.sent = rest[size:], s.credit-size, s.sent+size
+		out = s.moveUnsent(append(out, appendFrame(nil, frameData, 0, s.id, size)), size)
+		left, s.credit, s.sent = left-size, s.credit-size, s.sent+size
 	}
-	if s.output = out; len(out) == 0 {
+	if s.pieces = out; len(out) == 0 {
 		return nil
 	}
-	s.unsent = s.unsent[:copy(s.unsent, rest)]
-	return s.raw(out)
+	_, err := out.WriteTo(s.conn)
+	return err
+}
+
+func (s *xdsStream) moveUnsent(to net.Buffers, size int) net.Buffers {
+	for size > 0 {
+		piece := s.unsent[0]
+		if len(piece) > size {
+			piece, s.unsent[0] = piece[:size], piece[size:]
+		} else {
+			s.unsent = s.unsent[1:]
+		}
+		to, size = append(to, piece), size-len(piece)
+	}
+	return to
 }
 
 // next returns the next response. It is valid until the following call.
