@@ -41,10 +41,12 @@ void distro_core::changed(publication_ptr p, steady_time now) {
   if (p->removed()) {
     if (mine)
       table_.erase(name_of(*mine));
+    deregistered_.add(p);
     // Orders that were on the way to the service may have brought it back.
     put_order(order::what::remove, p);
   } else {
     table_.put(p);
+    deregistered_.erase(name);
     // Whom the service let it go to may have ended meanwhile.
     settle(p);
   }
@@ -160,8 +162,9 @@ void distro_core::merge(const publication_ptr& p, node_id from) {
       to_wire(*mine, *out_.direct(from, bytes_of(*mine)).add_changes());
     return;
   }
-  if (mine && is_weak(*p, *mine, from))
+  if (mine ? is_weak(*p, *mine, from) : repeat_deregistration(*p, from))
     return;
+  deregistered_.erase(name_of(*p));
   put_order(order::what::apply, p);
   if (mine && mine->from.owner == self_) {
     if (const auto claim = claims_.find(name_of(*p));
@@ -173,8 +176,26 @@ void distro_core::merge(const publication_ptr& p, node_id from) {
   settle(p);
 }
 
+/// Returns false unless the client has deregistered since the registration of
+/// `p`. A later change of its owner or health does not matter.
+bool distro_core::repeat_deregistration(const publication& p, node_id from) {
+  const auto known = deregistered_.find(name_of(p));
+  const auto registered =
+      p.from.registered != 0 ? p.from.registered : p.from.revision;
+  if (!known || known->from.revision < registered)
+    return false;
+  auto removal = *known;
+  // The next registration there must win, even if that node's clock is behind.
+  removal.from = {std::max(known->from.revision, p.from.revision + 1), self_};
+  revisions_.observe(removal.from.revision);
+  to_wire(removal, *out_.direct(from, bytes_of(removal)).add_changes());
+  return true;
+}
+
 void distro_core::merge_removal(const publication_ptr& p,
                                 const publication_ptr& mine) {
+  if (!mine || mine->from <= p->from)
+    deregistered_.add(p);
   const bool may = mine && (p->asked || mine->from.owner == p->from.owner);
   if (!may || p->from < mine->from)
     return;

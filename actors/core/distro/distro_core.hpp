@@ -13,6 +13,7 @@
 #include "actors/core/distro/pulls.hpp"
 #include "actors/core/distro/ring.hpp"
 #include "actors/core/distro/table.hpp"
+#include "actors/core/distro/tombstones.hpp"
 #include "actors/core/distro/types.hpp"
 
 namespace muster::distro {
@@ -128,6 +129,7 @@ private:
   bool is_weak(const publication& p, const publication& mine,
                node_id from) const;
   void merge(const publication_ptr& p, node_id from);
+  bool repeat_deregistration(const publication& p, node_id from);
   void merge_removal(const publication_ptr& p, const publication_ptr& mine);
   void resolve_claim(const publication& decided);
   void put_order(order::what kind, publication_ptr p);
@@ -157,6 +159,7 @@ private:
   naming::revision_clock& revisions_;
   table table_;
   key_pool keys_;
+  tombstones deregistered_;
   /// The newest claims of other nodes on publications of this node, until the
   /// service has decided on them.
   table claims_;

@@ -15,12 +15,6 @@ publication_name wire_name(const pb::DistroName& n) {
   return {{s.space(), s.group(), s.service()}, n.client_id()};
 }
 
-struct name_hash {
-  std::size_t operator()(const publication_name& n) const noexcept {
-    return hash_of(n);
-  }
-};
-
 /// Every message has at least so many bytes that no field accounts for.
 constexpr std::size_t small = 64;
 
@@ -118,7 +112,8 @@ void distro_core::pump(node_id to, steady_time now) {
 
 void distro_core::on_pull(node_id from, std::uint64_t boot,
                           const pb::DistroPull& m, steady_time now) {
-  std::unordered_map<publication_name, std::uint64_t, name_hash> have;
+  std::unordered_map<publication_name, std::uint64_t, publication_name_hash>
+      have;
   for (const auto& n : m.have())
     have.emplace(wire_name(n), n.revision());
   pb::DistroPulled out;

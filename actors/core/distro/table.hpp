@@ -31,6 +31,12 @@ inline publication_name name_of(const publication& p) {
 /// The same on every node.
 std::uint64_t hash_of(const publication_name& name) noexcept;
 
+struct publication_name_hash {
+  std::size_t operator()(const publication_name& name) const noexcept {
+    return hash_of(name);
+  }
+};
+
 /// Parts in which tables of two nodes are compared.
 inline constexpr std::size_t bucket_count = 256;
 

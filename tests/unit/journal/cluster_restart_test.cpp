@@ -99,6 +99,9 @@ public:
     return all_[i].core->known().find({key->view(), client}) != nullptr;
   }
 
+  /// The messages from and to this node are lost.
+  std::optional<std::size_t> cut_off;
+
 private:
   struct node {
     std::uint64_t boot = 0;
@@ -116,6 +119,8 @@ private:
       std::ranges::move(out.orders, std::back_inserter(all_[i].orders));
       for (const auto& m : out.messages) {
         any = true;
+        if (cut_off == i || cut_off == m.to.value - 1)
+          continue;
         if (auto& to = all_[m.to.value - 1].core)
           to->receive(node_id{i + 1}, *m.body, now_);
         else
@@ -175,6 +180,66 @@ TEST_CASE("cluster: a majority that returns does not revive what has ended") {
       CHECK(all[i].loaded());
       CHECK(!all.was_reported(i, order::what::apply, gone));
     }
+}
+
+TEST_CASE("cluster: an owner that missed a deregistration gets it later") {
+  nodes all(3);
+  all.meet();
+  all.pass(31s);
+  const auto state_at = [](std::uint64_t node, std::uint64_t revision) {
+    auto p = std::make_shared<publication>(*earlier(beating(1), node));
+    p->from = {revision, {node_id{node}, 10 + node}, false, revision};
+    return p;
+  };
+  all[2].changed(state_at(3, 7), start);
+  all.pass(1s);
+  REQUIRE(all.knows(0, beating(1)));
+
+  all.cut_off = 2;
+  const auto removal = state_at(1, 20);
+  removal->instances.clear();
+  removal->asked = true;
+  all[0].changed(removal, start);
+  all.pass(1s);
+  REQUIRE(!all.knows(1, beating(1)));
+  REQUIRE(all.knows(2, beating(1)));
+
+  bool returns = false;
+  SUBCASE("nothing else happens") {}
+  SUBCASE("the other side finds the client unhealthy") {
+    const auto silent = state_at(3, 30);
+    silent->from.registered = 7;
+    silent->health = naming::beat_health::sick;
+    all[2].changed(silent, start);
+  }
+  SUBCASE("the client registers again on the other side") {
+    all[2].changed(state_at(3, 30), start);
+    returns = true;
+  }
+  all.pass(1s);
+  all.cut_off.reset();
+  for (int step = 0; step < 110; ++step) {
+    all.pass(100ms);
+    CHECK((returns || !all.knows(0, beating(1))));
+    CHECK((returns || !all.knows(1, beating(1))));
+  }
+  for (const std::size_t i : {0U, 1U, 2U})
+    CHECK(all.knows(i, beating(1)) == returns);
+}
+
+TEST_CASE("tombstones: the oldest deregistration makes room") {
+  const auto removal = [](std::size_t number) {
+    auto p = std::make_shared<publication>();
+    p->service = key;
+    p->client_id = beating(static_cast<int>(number));
+    p->asked = true;
+    return p;
+  };
+  tombstones all;
+  for (std::size_t i = 0; i <= tombstones::count_max; ++i)
+    all.add(removal(i));
+  CHECK(!all.find(name_of(*removal(0))));
+  CHECK(all.find(name_of(*removal(1))));
 }
 
 TEST_CASE("cluster: all nodes restart at once, and show what all remember") {
