@@ -107,6 +107,10 @@ bool client::push(const api::push_item& item, std::uint64_t request_id) {
             "reading this resource");
     return false;
   }
+  if (item.kind == api::push_item::what::config && api::is_go_sdk(info_)) {
+    const std::lock_guard lock(mutex_);
+    unconfirmed_.insert(item.config);
+  }
   const auto blank = item.kind == api::push_item::what::config
                      && left_tenant_blank(item.config);
   auto rendered =
@@ -140,6 +144,16 @@ cache_reader client::take_reader(std::uint64_t request_id) {
   return found ? std::move(found.mapped()) : nullptr;
 }
 
+std::vector<config_key>
+client::unconfirmed_pushes(std::span<const key_view> listened) {
+  const std::lock_guard lock(mutex_);
+  for (const auto& key : listened)
+    if (!unconfirmed_.empty())
+      unconfirmed_.erase({std::string(key.space), std::string(key.group),
+                          std::string(key.name)});
+  return {unconfirmed_.begin(), unconfirmed_.end()};
+}
+
 void client::note_tenant(const config_key& key, bool blank) {
   if (key.space != public_namespace)
     return;
@@ -154,9 +168,10 @@ void client::note_tenant(const config_key& key, bool blank) {
     unusual_.insert(hash_of(key));
 }
 
-void client::forget_tenant(const config_key& key) {
+void client::forget_config(const config_key& key) {
   const std::lock_guard lock(mutex_);
   unusual_.erase(hash_of(key));
+  unconfirmed_.erase(key);
 }
 
 bool client::left_tenant_blank(const config_key& key) const {

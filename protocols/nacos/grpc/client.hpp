@@ -4,9 +4,12 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_set>
+#include <vector>
 
 #include "actors/api/connection.hpp"
 #include "actors/core/base/atomic_ptr.hpp"
@@ -74,11 +77,15 @@ public:
   /// Who waits for that answer; empty: it is one to a push.
   cache_reader take_reader(std::uint64_t request_id);
 
+  /// Only for the Go SDK: returns the configs that were pushed and that it has
+  /// not listened to since. `listened` are those of its current request.
+  std::vector<config_key> unconfirmed_pushes(std::span<const key_view> listened);
+
   // -- how this client spells the public namespace ----------------------------
 
   /// It listens to this config and left the namespace blank, or did not.
   void note_tenant(const config_key& key, bool blank);
-  void forget_tenant(const config_key& key);
+  void forget_config(const config_key& key);
   bool left_tenant_blank(const config_key& key) const;
 
 private:
@@ -108,6 +115,7 @@ private:
   bool usually_blank_ = true;
   /// Hashes of the keys that are spelled unlike the first one was.
   std::unordered_set<std::size_t> unusual_;
+  std::set<config_key> unconfirmed_;
   std::map<std::uint64_t, cache_reader> readers_;
   /// Beyond the ids that the actor will ever give.
   std::uint64_t last_question_ = 1ULL << 52U;

@@ -328,7 +328,7 @@ awaitable<result<void>> register_watches(request& r,
     if (listen)
       r.from.note_tenant(one.key, one.tenant_blank);
     else
-      r.from.forget_tenant(one.key);
+      r.from.forget_config(one.key);
   }
   const auto done = co_await ask_client(r, std::move(message));
   if (!done)
@@ -345,6 +345,16 @@ bool is_moving_go_sdk(const request& r) {
   return asked != steady_time{}
          && r.node.time().steady() - asked < move_time_max
          && api::is_go_sdk(r.from.info());
+}
+
+/// After a listen response, Go's SDK counts all configs as current except those
+/// that the response names. It would forget the pushes that it has just got.
+void write_unconfirmed_pushes(common::json_out& json, client& to,
+                              std::span<const key_view> listened) {
+  for (const auto& key : to.unconfirmed_pushes(listened)) {
+    const bool is_blank = to.left_tenant_blank(key);
+    write_changed(json, {key, is_blank, is_blank ? "" : key.space, {}});
+  }
 }
 
 } // namespace
@@ -385,6 +395,8 @@ awaitable<reply> listen_configs(request& r) {
   json.key("changedConfigs").array();
   for (const auto i : *stale)
     write_changed(json, all[i]);
+  if (listen && api::is_go_sdk(r.from.info()))
+    write_unconfirmed_pushes(json, r.from, keys);
   json.end();
   co_return good(r, changed);
 }

@@ -31,10 +31,12 @@ namespace {
 /// A client as the SDKs are one: a stream and unary calls on one connection.
 struct sdk_client {
   explicit sdk_client(served_node& to, std::string module = "config",
-                      bool ability = true)
+                      bool ability = true, const char* version = nullptr)
       : wire(to.sdk->port()), stream(wire.open(bidi)) {
     json::object setup{
         {"labels", {{"source", "sdk"}, {"module", json::string(module)}}}};
+    if (version != nullptr)
+      setup["clientVersion"] = version;
     if (ability)
       setup["abilityTable"] = json::object{};
     send("ConnectionSetupRequest", setup);
@@ -298,6 +300,39 @@ TEST_CASE("a listener is told, in the spelling it uses") {
     CHECK(told->body.at("dataId") == name);
     CHECK(told->body.contains("tenant") == (std::string_view{name} == "named"));
     listener.acknowledge(*told);
+  }
+}
+
+TEST_CASE("a listen response names the pushes that the Go SDK could forget") {
+  served_node node;
+  sdk_client writer(node);
+  for (const std::string sdk : {"Nacos-Go-Client", "Nacos-Java-Client"}) {
+    CAPTURE(sdk);
+    sdk_client listener(node, "config", true, sdk.c_str());
+    const auto changed = [&](const char* data_id) {
+      const auto context =
+          with(config_of(data_id), {{"tenant", ""}, {"md5", ""}});
+      return listener
+          .ask("ConfigBatchListenRequest",
+               {{"listen", true},
+                {"configListenContexts", json::array{context}}})
+          .body.at("changedConfigs")
+          .as_array();
+    };
+    REQUIRE(changed(sdk.c_str()).empty());
+    writer.ask("ConfigPublishRequest",
+               with(config_of(sdk.c_str()), {{"content", "x"}}));
+    const auto pushed = listener.push();
+    REQUIRE(pushed);
+    listener.acknowledge(*pushed);
+    const auto others = changed("absent");
+    REQUIRE(others.size() == (sdk == "Nacos-Go-Client" ? 1 : 0));
+    for (const auto& one : others) {
+      CHECK(one.at("dataId") == sdk.c_str());
+      CHECK(one.at("tenant") == "");
+    }
+    CHECK(changed(sdk.c_str()).size() == 1);
+    CHECK(changed("absent").empty());
   }
 }
 

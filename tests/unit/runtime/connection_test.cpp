@@ -197,6 +197,7 @@ TEST_CASE("connection: the Go SDK gets a push again until it listens") {
   std::size_t expected = 1;
   SUBCASE("another SDK gets it once") {}
   SUBCASE("the Go SDK") {
+    f.sink = std::make_shared<recording_sink>();
     f.conn = f.connect("go", f.sink, "Nacos-Go-Client:v2.3.5");
     expected = 2;
   }
