@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <compare>
 #include <map>
+#include <set>
 #include <tuple>
 #include <unordered_map>
 
@@ -183,12 +184,14 @@ void settle_clashes(service_resources& service,
 
   const auto& suffix = settings.domain_suffix;
   std::map<std::string, std::pair<hosts::precedence, std::string>> best;
+  std::set<std::pair<std::string, hosts::precedence>> tied;
   for (const auto* other : others)
     for (auto& one : hosts::claims_of(*other, other->key.space, suffix)) {
       const std::pair rival(one.rank, other->name);
-      auto& known =
-          best.try_emplace(std::move(one.domain), rival).first->second;
-      known = std::min(known, rival);
+      const auto [at, is_new] = best.try_emplace(one.domain, rival);
+      if (!is_new && rival.first == at->second.first)
+        tied.emplace(one.domain, one.rank);
+      at->second = std::min(at->second, rival);
     }
   // The shortest host is the one that people use.
   const decltype(best)::value_type* lost = nullptr;
@@ -198,7 +201,8 @@ void settle_clashes(service_resources& service,
       continue;
     const auto& [rank, name] = found->second;
     const bool is_shared = own.rank.what == hosts::kind::without_group;
-    if (is_shared && rank == own.rank)
+    if (is_shared && rank.what == own.rank.what && rank <= own.rank
+        && (rank == own.rank || tied.contains({own.domain, rank})))
       notes.push_back("the host " + own.domain + " leads nowhere, because "
                       + name + " has it too; add the group to the host");
     // Otherwise a name without its group is the default group's, as documented.

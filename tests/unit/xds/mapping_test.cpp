@@ -100,6 +100,13 @@ TEST_CASE("a name that two groups have had equally long is nobody's") {
                  problems, notes);
   CHECK(problems.empty());
   CHECK(notes.at(0).contains("leads nowhere, because SHOP@@cart has it too"));
+  // It does not lead to one of them for a later service either.
+  settle_clashes(
+      *encoded_service({"public", "WEB", "cart"}, 9),
+      std::vector<const service_resources*>{all[0].get(), all[1].get()}, {},
+      false, problems, notes);
+  CHECK(problems.empty());
+  CHECK(notes.at(1).contains("leads nowhere, because ADS@@cart has it too"));
   CHECK(owner_of("cart.shop", all) == "SHOP@@cart");
   all.push_back(encoded_service(xds_test::key_named("cart"), 9));
   CHECK(owner_of("cart", all) == "cart");
