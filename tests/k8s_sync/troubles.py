@@ -123,6 +123,14 @@ def roles_are_enough_for_named_namespaces() -> None:
     with nodes(1, {"k8s.sync.service-account-dir": account},
                WORLD.sync_environment(render("statefulset"))) as (node,):
         becomes(imported, [["10.9.0.1:8080"], ["10.9.0.2:8080"], []])
+        # There is no Role in the third namespace.
+        node.server.stop()
+        node.server.env["MUSTER_K8S_SYNC_NAMESPACES"] = "east,west,north"
+        node.server.start()
+        wait_for_error(node, 'in the namespace "north"')
+        WORLD.create("endpointslices", {**endpoint_slice("small", "10.9.0.4"), "metadata": {
+            "name": "more", "labels": {"kubernetes.io/service-name": "small"}}}, "west")
+        becomes(imported, [["10.9.0.1:8080"], ["10.9.0.2:8080", "10.9.0.4:8080"], []])
         WORLD.delete("services", "small", "west")
         becomes(imported, [["10.9.0.1:8080"], [], []])
         # All instances are gone from the lists, but no operator has to confirm that.

@@ -63,6 +63,11 @@ public:
     return found != parts.end() ? found->second.get() : nullptr;
   }
 
+  bool awaits_list(std::string_view id) const {
+    const auto* part = part_of(id);
+    return part != nullptr && part->lists() == 0;
+  }
+
   const Object* find(std::string_view id) const {
     const auto* part = part_of(id);
     return part != nullptr ? part->find(id) : nullptr;
@@ -225,6 +230,10 @@ void service_import::mark_all() {
 }
 
 void service_import::plan(const std::string& id, bool is_by_event) {
+  // A namespace whose Role is missing must not stop the others.
+  if (services_.awaits_list(id) || slices_.awaits_list(id)
+      || pods_.awaits_list(id))
+    return;
   const bool is_external = id.ends_with(external_suffix);
   const auto space = namespace_in(id);
   const auto* slice = slices_.find(id);
@@ -302,7 +311,8 @@ awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
   const auto loaded = co_await load(round);
   if (!loaded)
     co_return std::unexpected(loaded.error());
-  if (std::ranges::count(lists(), 0U) != 0)
+  if (rules().watched_namespaces.empty() ? std::ranges::count(lists(), 0U) != 0
+                                         : nodes_ && nodes_->lists() == 0)
     co_return result<void>{};
   if (take_new_lists() || *loaded)
     mark_all();
@@ -325,7 +335,8 @@ awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
       co_return done;
   }
   // A newer list has caused another round, which knows all that is missing.
-  if (compared != lists())
+  // Only all lists together show whether most objects are missing.
+  if (compared != lists() || std::ranges::count(compared, 0U) != 0)
     co_return result<void>{};
   const auto gone = stored().removable(compared);
   for (const auto& id : gone) {
