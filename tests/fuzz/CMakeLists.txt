@@ -62,7 +62,8 @@ fuzz_parsers(fuzz_http_response outbound
 fuzz_parsers(fuzz_grpc_framing transport/grpc FILES framing DEPS muster_protocols_http2)
 fuzz_parsers(fuzz_k8s_watch k8s/client FILES object watch_state DEPS muster_protocols_common)
 fuzz_parsers(fuzz_federation_frames federation/link FILES frames DEPS muster_protocols_common)
-fuzz_parsers(fuzz_xds_request xds/server FILES codec DEPS muster_xds_core muster_protocols_grpc)
+fuzz_parsers(fuzz_xds_request xds/server FILES codec
+  DEPS muster_xds_core muster_protocols_grpc absl::hash)
 # The library has these files in one object, so the target needs all of them or none.
 file(GLOB xds_rules CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/protocols/xds/rules"
   "${PROJECT_SOURCE_DIR}/protocols/xds/rules/*.cpp")
