@@ -8,7 +8,7 @@ import re
 import sys
 from pathlib import Path
 
-from .notices import notices
+from .notices import notices, section
 from .origins import output_of, packages_of
 
 TITLE = "Third-party code that is compiled into Muster's programs"
@@ -32,4 +32,7 @@ def system_files(build: Path, programs: list[str]) -> set[Path]:
 
 if __name__ == "__main__":
     used = system_files(Path(sys.argv[1]).resolve(), sys.argv[2:])
-    sys.stdout.buffer.write(notices(TITLE, INTRODUCTION, packages_of(used).values()).encode())
+    bundled = Path(sys.argv[1], "protocols/console/licenses.txt").read_text(encoding="utf-8")
+    parts = [notices(TITLE, INTRODUCTION, packages_of(used).values()),
+             section("npm packages in the web console's editor", bundled)]
+    sys.stdout.buffer.write("\n".join(parts).encode())

@@ -22,7 +22,7 @@ its source code available in exactly this version, and allow users to replace th
 reverse engineer the program to debug their changes."""
 
 
-def _section(title: str, text: str) -> str:
+def section(title: str, text: str) -> str:
     return f"{'=' * 100}\n{title}\n{'=' * 100}\n\n{text.rstrip()}\n"
 
 
@@ -37,7 +37,7 @@ def _copyright(package: Package) -> str:
 def _common_licenses(notices: str) -> list[str]:
     """Debian's notices refer to these files instead of quoting the licenses."""
     names = {name.rstrip(".") for name in re.findall(r"common-licenses/([\w.-]+)", notices)}
-    return [_section(str(file), file.read_text(encoding="utf-8"))
+    return [section(str(file), file.read_text(encoding="utf-8"))
             for file in sorted(COMMON_LICENSES.iterdir()) if file.name in names]
 
 
@@ -50,8 +50,8 @@ def notices(title: str, introduction: str, packages: Iterable[Package]) -> str:
         names = ", ".join(each.name for each in members)
         text = "\n".join(dict.fromkeys(map(_copyright, members)))
         rows.append(f"{source:<56} {'LGPL' if LGPL.search(text) else '':<5} {names}")
-        sections.append(_section(f"{source} ({names})", text))
+        sections.append(section(f"{source} ({names})", text))
     sources = SOURCES.format(system=platform.freedesktop_os_release()["PRETTY_NAME"])
     paragraphs = [textwrap.fill(each, 100) for each in (introduction, *sources.split("\n\n"))]
-    summary = _section(title, "\n\n".join([*paragraphs, "\n".join(rows)]))
+    summary = section(title, "\n\n".join([*paragraphs, "\n".join(rows)]))
     return "\n".join([summary, *sections, *_common_licenses("".join(sections))])

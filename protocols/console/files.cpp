@@ -18,45 +18,17 @@ namespace muster::console {
 namespace {
 
 /// With Trusted Types and no policy for them, no string can become markup.
+/// Chromium itself sets style attributes when a user types over colored text.
 constexpr std::string_view policy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+    "style-src-attr 'unsafe-inline'; "
     "connect-src 'self'; base-uri 'none'; form-action 'none'; "
     "frame-ancestors 'none'; require-trusted-types-for 'script'; "
     "trusted-types 'none'";
 
-/// Returns the length of the comment that `text` starts with, if it ends its
-/// line. Otherwise it returns 0.
-std::size_t comment_length(std::string_view text, bool is_script) {
-  if (is_script && text.starts_with("//"))
-    return std::min(text.find('\n'), text.size());
-  const auto end = text.starts_with("/*") ? text.find("*/", 2) : text.npos;
-  return end != text.npos && text.substr(end).starts_with("*/\n") ? end + 2 : 0;
-}
-
-/// Removes indentation and empties comment lines, so that line numbers still
-/// match the sources. This is no parser: tests/console/sources.py rejects a
-/// file that it would damage.
-std::string stripped(std::string_view name, std::string_view rest) {
-  const bool is_script = name.ends_with(".js");
-  if (!is_script && !name.ends_with(".css"))
-    return std::string(rest);
-  std::string out;
-  while (!rest.empty()) {
-    rest.remove_prefix(std::min(rest.find_first_not_of(' '), rest.size()));
-    const auto comment = rest.substr(0, comment_length(rest, is_script));
-    out.append(static_cast<std::size_t>(std::ranges::count(comment, '\n')),
-               '\n');
-    rest.remove_prefix(comment.size());
-    const auto line =
-        rest.substr(0, std::min(rest.find('\n'), rest.size()) + 1);
-    out += line;
-    rest.remove_prefix(line.size());
-  }
-  return out;
-}
-
 /// `common::gzip` favors speed, but a file is compressed only once.
-std::string gzip_smallest(std::string bytes) {
+std::string gzip_smallest(std::string_view content) {
+  std::string bytes(content); // zlib takes no pointer to const
   constexpr int gzip_window = 16 + MAX_WBITS;
   z_stream stream{};
   const auto made =
@@ -76,7 +48,7 @@ std::string gzip_smallest(std::string bytes) {
 }
 
 struct file {
-  std::string bytes;
+  std::string_view bytes;
   std::shared_ptr<const std::string> packed;
   std::string tag;
 };
@@ -92,7 +64,7 @@ std::shared_ptr<const file> find_file(std::string_view name) {
   auto& entry = cache[static_cast<std::size_t>(found - all.begin())];
   // Two threads may both prepare it, with the same result.
   if (!entry.load()) {
-    const auto bytes = stripped(name, found->bytes);
+    const auto bytes = found->bytes;
     entry = std::make_shared<const file>(
         file{bytes, std::make_shared<const std::string>(gzip_smallest(bytes)),
              "W/\"" + common::md5_hex(bytes) + '"'});
@@ -127,7 +99,7 @@ http::response serve_file(std::string_view name, const http::request& asked) {
     answer.headers.emplace_back("Content-Encoding", "gzip");
     answer.body = packed;
   } else {
-    answer.body = bytes;
+    answer.body = std::string(bytes);
   }
   return confined(std::move(answer));
 }

@@ -6,8 +6,10 @@ As a program it formats the files that it is given, and then checks all.
 import functools
 import json
 import re
+import shutil
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -18,38 +20,21 @@ from support.checks import run_checks
 
 CONSOLE = HERE.parents[1] / "protocols/console"
 WEB = CONSOLE / "web"
+BUILT = HERE.parents[1] / "build/release/protocols/console/web"
+BUNDLE = "editor/libraries.js"
 SHARED = (WEB / "lib", WEB / "shell")
 TEXT = re.compile(r'(?<![\w.])t\(\s*(?:"((?:[^"\\]|\\.)*)"|\'((?:[^\'\\]|\\.)*)\'|(?!english\b))')
-BLOCK_LINES = r"^ */\*(?:(?!\*/)[\s\S])*\*/(?=\n)"
-# Reads {name: [source, served]} and prints the names whose code or strings differ. A real parser
-# finds the comments and strings of scripts.
-COMPARE_CODE = r"""
-const { parse } = require("prettier/plugins/babel").parsers.babel;
-const blank = (comment) => comment.replace(/[^\n]/g, " ");
-function code(name, text) {
-  const strings = [];
-  if (name.endsWith(".css")) {
-    text = text.replace(/"(\\.|[^"])*"|\/\*.*?\*\//gs,
-                        (one) => (one[0] === "/" ? blank(one) : strings.push(one) && one));
-  } else {
-    const tree = parse(text, {});
-    JSON.stringify(tree, (key, value) => (key === "raw" && strings.push(value), value));
-    for (const { start, end } of tree.comments)
-      text = text.slice(0, start) + blank(text.slice(start, end)) + text.slice(end);
-  }
-  return JSON.stringify([text.replace(/^ +| +$/gm, ""), strings]);
-}
-const isDamaged = ([name, [source, served]]) => {
-  try { return code(name, source) !== code(name, served); } catch { return true; }
-};
-const pairs = Object.entries(JSON.parse(require("fs").readFileSync(0, "utf8")));
-console.log(JSON.stringify(pairs.filter(isDamaged).map(([name]) => name)));
-"""
 
 
 @functools.cache
 def node_modules() -> Path:
     return packages.node_modules("console", HERE)
+
+
+@functools.cache
+def libraries() -> Path:
+    """The npm packages that the build bundles."""
+    return packages.node_modules("console-libraries", CONSOLE)
 
 
 def run_tool(name: str, *words: str | Path) -> None:
@@ -79,11 +64,15 @@ def texts_in(folder: Path) -> set[str]:
 
 
 def types_hold() -> None:
-    run_tool("tsc", "--project", "jsconfig.json")
+    # TypeScript looks for packages only beside the sources, or above them.
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(WEB, Path(folder, "web"))
+        Path(folder, "node_modules").symlink_to(libraries())
+        run_tool("tsc", "--project", shutil.copy(CONSOLE / "jsconfig.json", folder))
 
 
 def files_are_formatted() -> None:
-    run_tool("prettier", "--check", "web")
+    run_tool("prettier", "--check", "web", "build.cjs")
 
 
 def each_text_has_its_chinese() -> None:
@@ -103,36 +92,7 @@ def each_text_has_its_chinese() -> None:
     assert not wrong, "\n".join(wrong)
 
 
-def as_served(name: str, source: str) -> str:
-    """Without indentation and with the comment lines emptied, as files.cpp does it."""
-    if not name.endswith((".js", ".css")):
-        return source
-    pattern = BLOCK_LINES + ("|^ *//.*" if name.endswith(".js") else "")
-    code = re.sub(pattern, lambda found: "\n" * found[0].count("\n"), source, flags=re.MULTILINE)
-    return re.sub("^ +", "", code, flags=re.MULTILINE)
-
-
-def damaged_by_serving(files: dict[str, str]) -> list[str]:
-    """The names of the files that would lose more than comments and indentation."""
-    pairs = {name: [source, as_served(name, source)] for name, source in files.items()}
-    return json.loads(subprocess.check_output(
-        ["node", "-e", COMPARE_CODE], cwd=node_modules().parent, input=json.dumps(pairs),
-        text=True))
-
-
-def serving_changes_no_code() -> None:
-    bad = {"template.js": "f(`\n// text\n`);\n", "string.js": 'f("a\\\n// text");\n',
-           "block.js": "f(`\n/* a\nb */\n`);\n", "nested.css": "a {} /* a\n/* b */\nb {}\n",
-           "indented.js": "f(`\n  text`);\n"}
-    files = {str(file.relative_to(WEB)): file.read_text() for file in WEB.rglob("*")
-             if file.suffix in (".js", ".css")}
-    damaged = damaged_by_serving({**bad, **files})
-    assert damaged[:len(bad)] == list(bad), f"the check misses damage: {damaged}"
-    assert not damaged[len(bad):], (
-        f"a line in a string is indented or looks like a comment: {damaged[len(bad):]}")
-
-
-CHECKS = [types_hold, files_are_formatted, each_text_has_its_chinese, serving_changes_no_code]
+CHECKS = [types_hold, files_are_formatted, each_text_has_its_chinese]
 
 if __name__ == "__main__":
     if named := [Path(word).resolve() for word in sys.argv[1:]]:

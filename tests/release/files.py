@@ -80,6 +80,7 @@ class Files:
         licenses = self.one(LICENSES).read_text()
         expect_notices(licenses, ["librocksdb-dev", "libgoogle-perftools-dev", "libabsl-dev",
                                   "libcli11-dev", "libdtl-dev", "libvalijson-dev"])
+        assert re.search(r"^@codemirror/view \S+\n\nMIT License", licenses, re.M)
         assert "doctest-dev" not in licenses, "a library of the tests is listed"
 
     def chart_names_the_image_of_this_version(self) -> None:

@@ -1,7 +1,8 @@
-# cmake -DFOLDER=… -DFILES=a;b -DOUTPUT=… -P Embed.cmake: the source of
-# protocols/console/embedded.hpp, with the bytes of those files.
+# cmake -DFOLDER=… -DOUTPUT=… -P Embed.cmake: the source of
+# protocols/console/embedded.hpp, with the bytes of the folder's files.
 set(rows "")
-foreach(name IN LISTS FILES)
+file(GLOB_RECURSE files RELATIVE "${FOLDER}" "${FOLDER}/*")
+foreach(name IN LISTS files)
   file(READ "${FOLDER}/${name}" hex HEX)
   string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${hex}")
   string(APPEND rows "    {\"${name}\", \"${bytes}\"sv},\n")
