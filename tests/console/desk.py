@@ -42,7 +42,8 @@ def chromium() -> Iterator[Browser]:
 
 
 def _from_sources(route: Route) -> None:
-    route.fulfill(path=sources.WEB / route.request.url.partition("/ui/")[2])
+    name = route.request.url.partition("/ui/")[2]
+    route.fulfill(path=(sources.BUILT if name == sources.BUNDLE else sources.WEB) / name)
 
 
 class Desk:
@@ -140,6 +141,13 @@ class Desk:
         expect(box.filter(has_not=self.page.locator("[role=alert] p"))).to_have_count(0)
         assert box.count() == 0, f"refused: {box.get_by_role('alert').all_inner_texts()}"
 
+    @contextlib.contextmanager
+    def asked_to_discard(self, accepts: bool = True) -> Iterator[None]:
+        """What is done in the block must ask before it discards a draft."""
+        self.page.once("dialog", lambda prompt: prompt.accept() if accepts else prompt.dismiss())
+        with self.page.expect_event("dialog"):
+            yield
+
     def line(self, tool: str) -> str:
         """What the dialog shows for `curl` or `musterctl`."""
         return self.dialog.locator(f"[data-tool={tool}]").text_content() or ""
@@ -158,6 +166,11 @@ class Desk:
         return done.stdout
 
     # -- judging ----------------------------------------------------------------------------------
+
+    @staticmethod
+    def expect_text(editor: Locator, text: str) -> None:
+        """The editor's whole text, with the line endings that it would save."""
+        expect(editor.locator("xpath=ancestor::text-editor")).to_have_js_property("value", text)
 
     def inspect(self) -> None:
         """What is shown now follows WCAG 2.2 AA as far as axe can tell, and fits the screen."""

@@ -1,10 +1,11 @@
 // Shows the page that the URL names, and switches pages when it changes.
 import { messageOf } from "./lib/api.js";
 import { fill, h } from "./lib/dom.js";
+import { confirmDiscard, hasDraft } from "./lib/drafts.js";
 import { refresh } from "./lib/live.js";
 import { Page } from "./lib/page.js";
 import { may } from "./lib/rights.js";
-import { loadSession, mustLogIn, session, sessionEvents } from "./lib/session.js";
+import { hasLoggedOut, loadSession, mustLogIn, session, sessionEvents } from "./lib/session.js";
 import { loadSpaces, spacedAreas } from "./lib/spaces.js";
 import { useStyle } from "./lib/styles.js";
 import { t, useWords } from "./lib/words.js";
@@ -82,23 +83,32 @@ async function showPage() {
 }
 
 addEventListener("hashchange", (event) => {
-  if (current?.hasDraft() && !confirm(t("You have unsaved changes. Leave anyway?")))
-    history.pushState(null, "", event.oldURL);
-  else showPage();
+  if (hasDraft() && !confirmDiscard()) history.pushState(null, "", event.oldURL);
+  else if (shownFor === identity()) showPage();
+  else showSession();
 });
-addEventListener("beforeunload", (event) => current?.hasDraft() && event.preventDefault());
 
+const identity = () =>
+  JSON.stringify([session.asksWho, session.user, session.hasAdmin, session.consul]);
 let shownFor = "";
+/** The session in which the page was opened. */
+let owner = { ...session };
+
+function showSession() {
+  [shownFor, owner] = [identity(), { ...session }];
+  drawFrame();
+  showPage().then(refresh);
+}
 
 /**
  * A change of permissions alone does not reload the page; `gate` handles it.
+ * A page with a draft stays, and is covered until its user is back.
  */
-function followSession() {
-  const who = JSON.stringify([session.asksWho, session.user, session.hasAdmin, session.consul]);
-  if (who === shownFor) return;
-  shownFor = who;
-  drawFrame();
-  showPage().then(refresh);
+async function followSession() {
+  if (identity() === shownFor) return;
+  if (!hasDraft() || hasLoggedOut()) return showSession();
+  const { coverPage } = await import("./shell/login.js");
+  coverPage(owner, leave.signal, showSession);
 }
 
 // If the node does not respond yet, the session arrives once the stream opens.

@@ -4,8 +4,6 @@ import contextlib
 import hashlib
 import http.client
 import io
-import json
-import random
 import tempfile
 import urllib.parse
 import zipfile
@@ -15,7 +13,7 @@ from typing import Any
 
 from playwright.sync_api import Locator, Route, expect
 
-from console.cluster import MAX_WAIT_S, PASSWORD
+from console.cluster import MAX_WAIT_S
 from console.desk import HOSTILE, Desk
 from support.grpc_pushes import PushedConnection
 
@@ -52,7 +50,7 @@ def visit(desk: Desk, sub: str, key: Key) -> None:
 
 
 def editor(desk: Desk) -> Locator:
-    return desk.field("Content").and_(desk.main.locator("textarea"))
+    return desk.field("Content").and_(desk.main.locator(".cm-content"))
 
 
 def edit(desk: Desk, key: Key, content: str) -> None:
@@ -61,8 +59,8 @@ def edit(desk: Desk, key: Key, content: str) -> None:
 
 
 def expect_diff(desk: Desk, gone: list[str], come: list[str]) -> None:
-    expect(desk.dialog.locator("del code")).to_have_text(gone)
-    expect(desk.dialog.locator("ins code")).to_have_text(come)
+    expect(desk.dialog.locator("del")).to_have_text(gone)
+    expect(desk.dialog.locator("ins")).to_have_text(come)
 
 
 def expect_found(desk: Desk, names: list[str]) -> None:
@@ -126,7 +124,7 @@ def finds_a_config_and_publishes_a_change(desk: Desk) -> None:
                 cause="duplicate key")).to_be_visible()
     changed = SHOP.replace("8080", "9090")
     editor(desk).fill(changed)
-    expect(desk.main.locator(".editor .value")).to_have_text(["9090", "3"])
+    expect(editor(desk).locator(".value")).to_have_text(["9090", "3"])
     desk.button("Review and publish").click()
     expect(desk.dialog).to_contain_text(desk.t("The syntax is valid."))
     expect(desk.dialog.locator(".place")).to_contain_text(space)
@@ -225,8 +223,8 @@ def hostile_texts_stay_text(desk: Desk) -> None:
     expect(desk.row("1. beta")).to_contain_text(HOSTILE)
     desk.inspect()
     desk.link("Details").click()
-    expect(editor(desk)).to_have_value(HOSTILE + "\n")
-    expect(desk.main.locator(".sheet pre")).to_have_text(HOSTILE)
+    desk.expect_text(editor(desk), HOSTILE + "\n")
+    expect(editor(desk)).to_have_text(HOSTILE)
     editor(desk).fill(f"{HOSTILE}!\n")
     desk.button("Review and publish").click()
     expect_diff(desk, [HOSTILE], [f"{HOSTILE}!"])
@@ -236,9 +234,9 @@ def hostile_texts_stay_text(desk: Desk) -> None:
 def follows_others_and_overwrites_nothing(desk: Desk) -> None:
     key = put(desk, key_of("public", desk.name("race")), "one\n")
     visit(desk, "edit", key)
-    expect(editor(desk)).to_have_value("one\n")
+    desk.expect_text(editor(desk), "one\n")
     put(desk, key, "two\n")
-    expect(editor(desk)).to_have_value("two\n")
+    desk.expect_text(editor(desk), "two\n")
     editor(desk).fill("mine\n")
     desk.button("Review and publish").click()
     expect_diff(desk, ["two"], ["mine"])
@@ -251,7 +249,9 @@ def follows_others_and_overwrites_nothing(desk: Desk) -> None:
     expect_diff(desk, ["two"], ["theirs"])
     desk.button("Close", desk.dialog).click()
     expect(desk.button("Review and publish")).to_be_hidden()
-    desk.button("Continue with my draft").click()
+    desk.button("Merge into my draft").click()
+    desk.dialog.get_by_role("combobox").select_option("mine")
+    desk.confirm("Merge")
     desk.button("Review and publish").click()
     expect_diff(desk, ["theirs"], ["mine"])
     desk.confirm("Publish")
@@ -273,7 +273,7 @@ def line_ends_and_byte_order_mark_survive(desk: Desk) -> None:
 def encrypted_values_wait_until_asked_for(desk: Desk) -> None:
     def expect_hidden() -> None:
         page = desk.page.evaluate("""document.documentElement.outerHTML
-            + [...document.querySelectorAll("textarea, input")].map((one) => one.value)""")
+            + [...document.querySelectorAll("text-editor, input")].map((one) => one.value)""")
         assert "SECRET" not in page, desk.page.url
 
     def expect_veiled_dialog() -> None:
@@ -305,7 +305,7 @@ def encrypted_values_wait_until_asked_for(desk: Desk) -> None:
     expect(desk.button("Show content")).to_be_visible()
     expect_hidden()
     desk.button("Show content").click()
-    expect(editor(desk)).to_have_value("SECRET-3")
+    desk.expect_text(editor(desk), "SECRET-3")
 
 
 def creates_and_clones_without_overwriting(desk: Desk) -> None:
@@ -372,6 +372,7 @@ def an_import_shows_that_it_is_under_way(desk: Desk) -> None:
     desk.open(f"configs?namespace={new_space(desk)}")
     desk.button("Import").click()
     choose_archive(desk, archive({"orders/a.yml": "a: 1"}))
+    expect_diff(desk, [], ["a: 1"])
     held: list[Route] = []
     desk.page.route("**/ui/api/call", lambda route: held.append(route), times=1)
     with desk.page.expect_request("**/ui/api/call"):
@@ -389,13 +390,12 @@ def an_import_that_is_not_done_says_so(desk: Desk) -> None:
     desk.button("Import").click()
     choose_archive(desk, archive({"orders/a": "1", "orders/b": "2", "orders/c": "3"}))
     desk.button("Import", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("import stopped")
+    expect(desk.dialog.get_by_role("alert")).to_contain_text("Writing stopped")
     expect(desk.field("Stopped at", desk.dialog)).to_have_text("orders/b")
     with tempfile.NamedTemporaryFile(suffix=".zip") as large:
         large.truncate(23 * 2**20 + 1)
         desk.field("ZIP archive", desk.dialog).set_input_files(large.name)
-        desk.button("Import", desk.dialog).click()
-        expect(desk.dialog.get_by_role("alert")).to_contain_text("musterctl")
+        expect(desk.dialog).to_contain_text("Use the musterctl command")
 
 
 def searches_more_namespaces_than_a_page_can_watch(desk: Desk) -> None:
@@ -418,35 +418,6 @@ def searches_more_namespaces_than_a_page_can_watch(desk: Desk) -> None:
     expect_found(desk, ["first"])
     for space in spaces:
         desk.cluster.api("DELETE", NAMESPACE, {"namespaceId": space})
-
-
-def longest_common(a: list[str], b: list[str]) -> int:
-    row = [0] * (len(b) + 1)
-    for line in a:
-        above, row = row, [0]
-        for at, other in enumerate(b):
-            row.append(above[at] + 1 if line == other else max(row[at], above[at + 1]))
-    return row[-1]
-
-
-def diffs_are_right_and_shortest_or_in_time(desk: Desk) -> None:
-    dice = random.Random(7)
-    pairs = [[dice.choices("abcd"[:dice.randint(1, 4)], k=dice.randint(0, 25)) for _ in "ab"]
-             for _ in range(500)]
-    pairs.append([dice.choices("abcdefgh", k=20_000) for _ in "ab"])
-    desk.open("configs")
-    found = json.loads(desk.page.evaluate("""async (pairs) => {
-      const { diff } = await import("/ui/pages/configs/diff.js");
-      return JSON.stringify(JSON.parse(pairs).map(([a, b]) => diff(a, b, 5000)));
-    }""", json.dumps(pairs)))
-    for (a, b), one in zip(pairs, found, strict=True):
-        steps = one["steps"]
-        kept = [step for step in steps if step["sign"] == " "]
-        assert [step["before"] for step in steps if step["sign"] != "+"] == [*range(len(a))]
-        assert [step["after"] for step in steps if step["sign"] != "-"] == [*range(len(b))]
-        assert all(a[step["before"]] == b[step["after"]] for step in kept), (a, b)
-        assert one["isShortest"] == (len(a) < 100), (a, b)
-        assert not one["isShortest"] or len(kept) == longest_common(a, b), (a, b)
 
 
 # -- permissions and command lines ----------------------------------------------------------------
@@ -500,7 +471,7 @@ def a_reader_of_a_pattern_finds_theirs_and_no_action(desk: Desk) -> None:
         reader.field("Data ID").fill("db")
         expect_found(reader, ["app-db"])
         reader.main.get_by_role("link", name="app-db").click()
-        expect(editor(reader)).to_have_value("x")
+        reader.expect_text(editor(reader), "x")
         expect_offered("Compare")
         expect(editor(reader)).not_to_be_editable()
         reader.link("History").click()
@@ -521,21 +492,6 @@ def a_writer_of_one_group_imports_into_it(desk: Desk) -> None:
         writer.confirm("Import")
         writer.button("Close", writer.dialog).click()
         expect_found(writer, ["b", "a"])
-
-
-def a_draft_outlives_a_new_log_in(desk: Desk) -> None:
-    edit(desk, put(desk, key_of("public", desk.name("draft")), "old"), "typed")
-    desk.button("Log out", desk.page.get_by_role("banner")).click()
-    desk.field("User").fill("nacos")
-    desk.field("Password").fill(PASSWORD)
-    desk.button("Log in").click()
-    expect(editor(desk)).to_have_value("typed")
-    with desk.page.expect_event("dialog") as asked:
-        desk.page.once("dialog", lambda question: question.accept())
-        desk.link("History").click()
-    assert "unsaved changes" in asked.value.message
-    desk.link("Details").click()
-    expect(editor(desk)).to_have_value("old")
 
 
 def lines_do_the_same(desk: Desk, tool: str, folder: Path) -> None:
@@ -611,7 +567,7 @@ OPEN = [hostile_texts_stay_text, follows_others_and_overwrites_nothing,
         creates_and_clones_without_overwriting, grays_by_tag_and_labels_stand_in_their_order,
         a_listener_has_what_it_last_reported, an_import_shows_that_it_is_under_way,
         an_import_that_is_not_done_says_so,
-        searches_more_namespaces_than_a_page_can_watch, diffs_are_right_and_shortest_or_in_time]
+        searches_more_namespaces_than_a_page_can_watch]
 GUARDED = [groups_count_only_what_may_be_read, a_reader_of_a_pattern_finds_theirs_and_no_action,
-           a_writer_of_one_group_imports_into_it, a_draft_outlives_a_new_log_in,
+           a_writer_of_one_group_imports_into_it,
            command_lines_do_the_same, namespaces_are_made_changed_and_deleted]

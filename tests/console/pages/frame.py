@@ -54,6 +54,7 @@ def permissions_change_without_a_reload(desk: Desk) -> None:
         expect(own.row(cluster.nodes[0].address)).to_be_visible()
         cluster.api("PUT", "/nacos/v3/auth/user", {"username": user, "newPassword": PASSWORD + "2"})
         expect(own.field("Password")).to_be_visible()
+        expect(own.main).to_contain_text("Your login has expired.")
         expect(own.page.get_by_role("table")).to_have_count(0)
 
 
@@ -148,6 +149,16 @@ def log_in_by_a_provider(browser: Browser) -> None:
         page.get_by_role("button", name="Sign-in").click()
         page.get_by_role("button", name="Continue").click()
         expect(page.get_by_role("banner")).to_contain_text("oauth_oidc_ann")
+        # With a draft, single sign-on uses another tab.
+        page.goto(f"{node.console}/#/configs/new")
+        draft = page.get_by_role("textbox", name="Content")
+        draft.fill("unsaved")
+        page.context.clear_cookies(name="muster_session")
+        page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+        with page.context.expect_page():
+            page.get_by_role("link", name="Log in with single sign-on").click()
+        expect(page.get_by_role("dialog")).to_have_count(0)
+        Desk.expect_text(draft, "unsaved")
 
 
 OPEN = [language_and_colours_are_kept, the_menu_fits_a_phone]

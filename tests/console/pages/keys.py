@@ -122,7 +122,7 @@ def values_are_not_damaged(desk: Desk) -> None:
     expect(desk.button("Edit")).to_have_count(0)
     open_key(desk, f"{folder}/mixed")
     desk.button("Edit").click()
-    desk.enter({"Value": desk.field("Value", desk.dialog).input_value().replace("a\n", "a\nx\n")})
+    desk.enter({"Value": "a\nx\nb\nc\nd"})
     desk.confirm("Save")
     assert stored(cluster, f"{folder}/mixed")["Value"] == "\ufeffa\nx\r\nb\r\nc\rd".encode()
 
@@ -132,16 +132,16 @@ def invalid_values_are_saved_only_on_request(desk: Desk) -> None:
     cluster.consul.put(path_of(key), '{"dark": true}')
     open_key(desk, key)
     desk.button("Edit").click()
-    expect(desk.dialog.locator(".editor .key")).to_have_text('"dark"')
+    expect(desk.dialog.locator("text-editor .key")).to_have_text('"dark"')
     desk.enter({"Value": "a: 1\nb: [2\n"})
-    expect(desk.dialog.get_by_role("status")).to_contain_text("Invalid YAML in line")
+    expect(desk.dialog.get_by_role("status")).to_contain_text("Syntax error in line")
     desk.field("Syntax", desk.dialog).select_option("text")
     expect(desk.dialog.get_by_role("status")).to_be_empty()
     desk.field("Syntax", desk.dialog).select_option("")
     desk.enter({"Value": '{"dark": tru'})
     desk.button("Save", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("The value was not saved")
-    expect(desk.dialog.get_by_role("status")).to_contain_text("Invalid JSON in line 1")
+    expect(desk.dialog.get_by_role("alert")).to_contain_text("The text was not saved")
+    expect(desk.dialog.get_by_role("status")).to_contain_text("Syntax error in line 1")
     desk.inspect()
     assert stored(cluster, key)["Value"] == b'{"dark": true}'
     desk.field("Save despite the error", desk.dialog).check()
@@ -211,7 +211,8 @@ def the_command_lines_do_the_same(desk: Desk) -> None:
         now = stored(cluster, key)
         assert (now["Value"], now["Flags"]) == (f"@{tool}\r\n{HOSTILE}".encode(), LOCK_FLAGS), now
         expect(value_of(desk)).to_contain_text(tool)
-        desk.button("Cancel", desk.dialog).click()
+        with desk.asked_to_discard():
+            desk.button("Cancel", desk.dialog).click()
     make_session(cluster, HOSTILE)
     desk.open("sessions")
     expect(desk.row(HOSTILE)).to_contain_text("1hReleases its locksserfHealth")
@@ -261,7 +262,7 @@ def tokens_and_permissions_decide(desk: Desk) -> None:
                     {"role": name, "resource": "consul/kv", "action": "w"})
         reader.button("Edit").click()
         reader.enter({"Value": '{"dark": tru'})
-        expect(reader.dialog.get_by_role("status")).to_contain_text("Invalid JSON: ")
+        expect(reader.dialog.get_by_role("status")).to_contain_text("Syntax error: ")
 
 
 TASKS = [edit_a_key_and_end_its_session]

@@ -3,6 +3,8 @@
 import { call, messageOf } from "./api.js";
 import { commandBox } from "./commands.js";
 import { button, fill, h, text, toast } from "./dom.js";
+import { confirmDiscard, protectDraft } from "./drafts.js";
+import { Editor } from "./editor.js";
 import { field, valuesOf } from "./form.js";
 import { refresh } from "./live.js";
 import { gate } from "./rights.js";
@@ -25,6 +27,8 @@ import { t } from "./words.js";
  * @property {Child} [about] describes the effect; fields in it are submitted
  *   too
  * @property {import("./form.js").Field[]} [fields]
+ * @property {Child} [belowFields]
+ * @property {(entered: Entered) => unknown} [onInput] is also called when the dialog opens
  * @property {(entered: Entered) => import("./api.js").Call} request may throw a
  *   validation error
  * @property {(entered: Entered) => import("./commands.js").Command | undefined} [musterctl]
@@ -66,9 +70,9 @@ export function inform(title, ...content) {
 
 /**
  * Names the namespace or environment, so that no one changes the wrong one.
- * @param {Action} action
+ * @param {Pick<Action, "namespace" | "where" | "isProduction">} action
  */
-function placeOf({ namespace, where, isProduction: isMarked }) {
+export function placeOf({ namespace, where, isProduction: isMarked }) {
   if (!namespace && !where) return null;
   const place = h("p", { class: "notice place" });
   const draw = () => {
@@ -86,17 +90,50 @@ function placeOf({ namespace, where, isProduction: isMarked }) {
   return draw();
 }
 
+export const notApplied = () =>
+  new Error(t("The change was not applied. Someone else may have changed this first."));
+
+/** @param {Element} form */
+const hasEditedText = (form) =>
+  [...form.querySelectorAll("text-editor")].some(
+    (editor) => editor instanceof Editor && editor.isEdited,
+  );
+
+/**
+ * @param {HTMLDialogElement} box
+ * @param {HTMLElement} form
+ */
+function protectInput(box, form) {
+  let hasTyped = false;
+  form.addEventListener("input", (event) => (hasTyped ||= event instanceof InputEvent));
+  const isUnsaved = () => box.open && (hasTyped || hasEditedText(form));
+  protectDraft(form, isUnsaved);
+  // A phone's back gesture closes a dialog without a key.
+  box.addEventListener("cancel", (event) => {
+    if (event.target === box && isUnsaved() && !confirmDiscard()) event.preventDefault();
+  });
+}
+
 /** @param {Action} action */
 export function openAction(action) {
   const commands = commandBox();
   const problem = h("div", { role: "alert" });
   const confirm = h("button", { class: action.isDangerous ? "danger" : "primary" }, action.confirm);
+  const close = () => (!hasEditedText(form) || confirmDiscard()) && box.close();
   // Enter alone must not delete anything.
-  const cancel = button(t("Cancel"), () => box.close(), { autofocus: !action.fields?.length });
+  const cancel = button(t("Cancel"), close, { autofocus: !action.fields?.length });
   const buttons = h("div", { class: "buttons" }, cancel, confirm);
-  const parts = [action.about, action.fields?.map(field), commands.element, problem, buttons];
+  const parts = [
+    action.about,
+    action.fields?.map(field),
+    action.belowFields,
+    commands.element,
+    problem,
+    buttons,
+  ];
   const form = h("form", { class: "stack" }, placeOf(action), ...parts);
   const showCommands = () => {
+    action.onInput?.(valuesOf(form));
     try {
       commands.show(action.request(valuesOf(form)), action.musterctl?.(valuesOf(form)));
       commands.element.hidden = false;
@@ -117,19 +154,20 @@ export function openAction(action) {
       const data = await (action.perform?.(request, entered) ?? call(request));
       // Consul and some Nacos routes report a failure this way, with status
       // 200.
-      if (data === false)
-        throw new Error(t("The change was not applied. Someone else may have changed this first."));
+      if (data === false) throw notApplied();
       box.close();
       toast(action.success);
       refresh();
       action.onDone?.(data, entered);
     } catch (error) {
       fill(problem, h("p", { class: "notice bad" }, messageOf(error)));
+      buttons.scrollIntoView({ block: "nearest" });
     }
     confirm.ariaDisabled = null;
   });
   showCommands();
   const box = dialog(action.title, form);
+  protectInput(box, form);
   box.classList.toggle("wide", action.isWide === true);
   return box;
 }

@@ -16,6 +16,7 @@ import { t } from "./words.js";
  * @property {string} [body] instead of a form
  * @property {{name: string, base64: string}} [upload] the field `file` of a multipart form
  * @property {string[]} [secrets] form fields that commands never show
+ * @property {boolean} [isBodySecret] commands read the body from a file
  * @property {string} [saveAs] the file that commands write the response to
  */
 
@@ -34,6 +35,12 @@ export class Refusal extends Error {
 
 /** @param {unknown} error */
 export const messageOf = (error) => (error instanceof Error ? error.message : String(error));
+
+/** @param {Refusal} refusal is thrown again unless it is a 404 */
+export function nullIfMissing(refusal) {
+  if (refusal.status !== 404) throw refusal;
+  return null;
+}
 
 /**
  * @param {Values} [values]

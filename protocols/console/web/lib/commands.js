@@ -86,6 +86,9 @@ const fieldsOf = (call, flag) =>
   });
 
 /** @param {Call} call */
+const needsFile = ({ body = "", isBodySecret }) => isBodySecret || body.length > inlineMax;
+
+/** @param {Call} call */
 export function curlLine(call) {
   const { method = "GET", body, upload, saveAs } = call;
   const file = upload?.name.replace(/[\\"]/g, "\\$&");
@@ -98,7 +101,7 @@ export function curlLine(call) {
       : []),
     ...headersOf(call),
     ...fieldsOf(call, "--data-urlencode"),
-    ...(!body ? [] : body.length > inlineMax ? ["--data-binary", "@FILE"] : ["--data-raw", body]),
+    ...(!body ? [] : needsFile(call) ? ["--data-binary", "@FILE"] : ["--data-raw", body]),
     ...(file ? ["-F", `file=@"${file}"`] : []),
     ...(saveAs ? ["-o", saveAs] : []),
   ]);
@@ -112,7 +115,7 @@ function apiWords(call) {
   const { method = "GET", body, saveAs } = call;
   return [
     ...["api", method, publicTarget(call), ...headersOf(call), ...fieldsOf(call, "-d")],
-    ...(!body ? [] : body.length > inlineMax ? ["--body-file", "FILE"] : ["--body", body]),
+    ...(!body ? [] : needsFile(call) ? ["--body-file", "FILE"] : ["--body", body]),
     ...(saveAs ? [{ shell: ">" }, saveAs] : []),
   ];
 }

@@ -1,11 +1,13 @@
 // Fields with their labels.
 import { debounce, dress, h } from "./dom.js";
+import { Editor } from "./editor.js";
 
 /**
  * @typedef {object} Field
  * @property {string} name
  * @property {string} label
- * @property {"text" | "search" | "password" | "number" | "datetime-local" | "checkbox" | "file" | "textarea"} [type]
+ * @property {"text" | "search" | "password" | "number" | "datetime-local" | "checkbox" | "file" | "editor"} [type]
+ * @property {string} [format] of an editor's text
  * @property {string} [value] "true" or "false" for a checkbox
  * @property {[value: string, label: string][]} [options] makes it a select
  * @property {string} [hint]
@@ -23,9 +25,7 @@ function controlOf({ type = "text", value, options }) {
         {},
         options.map(([key, label]) => h("option", { value: key }, label)),
       )
-    : type === "textarea"
-      ? h("textarea", { rows: 6, spellcheck: "false", dir: "auto" })
-      : h("input", { type, spellcheck: "false", autocomplete: "off", dir: "auto" });
+    : h("input", { type, spellcheck: "false", autocomplete: "off", dir: "auto" });
   if (control instanceof HTMLInputElement && type === "checkbox")
     control.checked = value === "true";
   else if (value !== undefined) control.value = value;
@@ -33,7 +33,17 @@ function controlOf({ type = "text", value, options }) {
 }
 
 /** @param {Field} wanted */
+function editorField({ name, label, value, format = "text", hint, attributes = {} }) {
+  const editor = new Editor(label, value).configure({ format, isReadOnly: !!attributes.readonly });
+  editor.name = name;
+  editor.style.setProperty("--rows", `${attributes.rows ?? 6}`);
+  const title = h("label", { onclick: () => editor.focus() }, label);
+  return h("div", { class: "field" }, title, editor, hint && h("small", {}, hint));
+}
+
+/** @param {Field} wanted */
 export function field(wanted) {
+  if (wanted.type === "editor") return editorField(wanted);
   const control = controlOf(wanted);
   control.id = `field-${++fields}`;
   control.name = wanted.name;
@@ -52,9 +62,11 @@ export function field(wanted) {
  */
 export function valuesOf(form) {
   /** @type {NodeListOf<HTMLInputElement>} */
-  const controls = form.querySelectorAll("input[name], select[name], textarea[name]");
+  const controls = form.querySelectorAll(":is(input, select, text-editor):not(text-editor *)");
   return Object.fromEntries(
-    [...controls].map((one) => [one.name, one.type === "checkbox" ? `${one.checked}` : one.value]),
+    [...controls]
+      .filter(({ name }) => name)
+      .map((one) => [one.name, one.type === "checkbox" ? `${one.checked}` : one.value]),
   );
 }
 

@@ -2,7 +2,7 @@
 // because browsers open only six connections per host.
 import { Refusal, onTheWire, read, send, unwrap } from "./api.js";
 import { debounce } from "./dom.js";
-import { mustLogIn, takeSession } from "./session.js";
+import { loadSession, mustLogIn, takeSession } from "./session.js";
 
 /**
  * @typedef {object} Watcher
@@ -79,8 +79,11 @@ async function connect() {
   } catch {
     // Whatever the cause, the frame shows that the page is not live.
   }
+  // The server also ends or refuses the stream when the login has expired.
+  if (!signal.aborted && !mustLogIn())
+    await loadSession(AbortSignal.timeout(retryMs)).catch(() => {});
   if (signal.aborted) return;
-  connection.dispatchEvent(new Event("down"));
+  connection.dispatchEvent(new Event(mustLogIn() ? "up" : "down"));
   setTimeout(() => signal.aborted || connect(), retryMs);
 }
 

@@ -2,6 +2,7 @@
 // `#/area/sub?name=value`.
 import { given } from "./api.js";
 import { fill, h } from "./dom.js";
+import { protectDraft } from "./drafts.js";
 import { watch } from "./live.js";
 import { gate } from "./rights.js";
 import { chooseSpace, spacedAreas } from "./spaces.js";
@@ -47,6 +48,7 @@ export class Page {
     this.sub = sub;
     this.params = new URLSearchParams(query.join("?"));
     this.signal = signal;
+    protectDraft(this.element, () => !signal.aborted && this.hasDraft());
     this.#storeSpace();
   }
 

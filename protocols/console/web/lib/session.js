@@ -31,6 +31,12 @@ export const mustLogIn = () => session.asksWho && !session.user;
 /** Fires `change` when `session` has changed. */
 export const sessionEvents = new EventTarget();
 let last = "";
+let wasLoggedIn = false;
+let isLoggingOut = false;
+
+/** Whether the user's login ended other than by logging out on this page. */
+export const hasExpired = () => wasLoggedIn && mustLogIn();
+export const hasLoggedOut = () => isLoggingOut && mustLogIn();
 
 /** @param {Session} now */
 export function takeSession(now) {
@@ -38,10 +44,13 @@ export function takeSession(now) {
   if (told === last) return;
   last = told;
   Object.assign(session, now);
+  wasLoggedIn = !!now.user || (wasLoggedIn && !isLoggingOut);
   sessionEvents.dispatchEvent(new Event("change"));
 }
 
-export const loadSession = async () => takeSession(await read(await send("GET", "session")));
+/** @param {AbortSignal} [signal] */
+export const loadSession = async (signal) =>
+  takeSession(await read(await send("GET", "session", undefined, signal)));
 
 /**
  * @param {"POST" | "DELETE"} method
@@ -51,4 +60,9 @@ export const loadSession = async () => takeSession(await read(await send("GET", 
 export async function changeCookie(method, cookie, json = {}) {
   await read(await send(method, cookie, json));
   await loadSession();
+}
+
+export function logOut() {
+  isLoggingOut = true;
+  return changeCookie("DELETE", "session").finally(() => (isLoggingOut = false));
 }

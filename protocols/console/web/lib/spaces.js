@@ -10,9 +10,13 @@ import { t } from "./words.js";
  * @property {string} namespaceShowName
  * @property {string} namespaceDesc
  * @property {number} configCount
+ * @property {false} [isCreated] is set if it holds data but was never created
  */
 
-export const spaceList = { path: "/nacos/v3/console/core/namespace/list" };
+export const spaceList = {
+  path: "/nacos/v3/console/core/namespace/list",
+  query: { withUncreated: true },
+};
 /** In these areas, the URL parameter `namespace` is a Nacos namespace ID. */
 export const spacedAreas = ["configs", "services", "ai", "locks"];
 /**
@@ -91,6 +95,9 @@ export function spaceLabel(id) {
   const name = known.get(id)?.namespaceShowName;
   return name && name !== id ? `${name} (${id})` : id;
 }
+
+/** @param {string} id */
+export const isUncreated = (id) => known.get(id)?.isCreated === false;
 
 export const productionBadge = () => badge(t("Production"), "bad");
 

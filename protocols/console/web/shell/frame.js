@@ -1,9 +1,10 @@
 // The frame around every page: navigation, language, theme and the logged-in
 // user.
 import { button, fill, h, text } from "../lib/dom.js";
+import { confirmDiscard, hasDraft } from "../lib/drafts.js";
 import { connection } from "../lib/live.js";
 import { gate } from "../lib/rights.js";
-import { changeCookie, mustLogIn, session } from "../lib/session.js";
+import { logOut, mustLogIn, session } from "../lib/session.js";
 import { language, t } from "../lib/words.js";
 import { icon } from "./icons.js";
 import { searchBox } from "./search.js";
@@ -48,7 +49,7 @@ function groups() {
     area("conflux", "Conflux", "", only(session.ports.conflux)),
   ];
   const discovery = [
-    area("services", t("Services")),
+    area("services", t("Services"), "", styled),
     area("nodes", t("Consul nodes"), "/v1/catalog/nodes", consul),
     area("ai", t("MCP and agents")),
     area("xds", t("xDS clients"), `${muster}/xds/status`, { ...styled, ...only(session.xdsPort) }),
@@ -164,7 +165,7 @@ function linkTo({ name, label, need }) {
 }
 
 export function drawFrame() {
-  const logOut = () => changeCookie("DELETE", "session");
+  const leave = () => (!hasDraft() || confirmDiscard()) && logOut();
   const name = h("span", {}, "Muster");
   fill(
     header,
@@ -175,7 +176,7 @@ export function drawFrame() {
     session.user && h("span", { class: "user" }, text(session.user)),
     languageSwitch(),
     themeSwitch(),
-    session.user && iconButton("logout", t("Log out"), logOut),
+    session.user && iconButton("logout", t("Log out"), leave),
   );
   nav.ariaLabel = t("Main navigation");
   nav.hidden = mustLogIn();

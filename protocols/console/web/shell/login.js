@@ -1,10 +1,22 @@
-// The login page, and the creation of the first administrator.
+// The login page, the login over a page with a draft, and the creation of the
+// first administrator.
+import { dialog } from "../lib/action.js";
 import { call, messageOf } from "../lib/api.js";
 import { commandBox } from "../lib/commands.js";
-import { fill, h } from "../lib/dom.js";
+import { consulTokenBar, lacksToken } from "../lib/consul.js";
+import { button, fill, h } from "../lib/dom.js";
+import { confirmDiscard } from "../lib/drafts.js";
 import { field, valuesOf } from "../lib/form.js";
+import { refresh } from "../lib/live.js";
 import { may } from "../lib/rights.js";
-import { changeCookie, session } from "../lib/session.js";
+import {
+  changeCookie,
+  hasExpired,
+  loadSession,
+  mustLogIn,
+  session,
+  sessionEvents,
+} from "../lib/session.js";
 import { t } from "../lib/words.js";
 
 /**
@@ -63,7 +75,8 @@ function firstAdminForm() {
   );
 }
 
-function loginForm() {
+/** @param {string} [target] the window for single sign-on */
+function loginForm(target) {
   const attributes = { autocomplete: "username", autocapitalize: "none", autofocus: true };
   const form = formFor(
     t("Log in"),
@@ -73,9 +86,59 @@ function loginForm() {
   );
   if (session.providerUrl)
     form.append(
-      h("a", { class: "button", href: session.providerUrl }, t("Log in with single sign-on")),
+      h(
+        "a",
+        { class: "button", href: session.providerUrl, target },
+        t("Log in with single sign-on"),
+      ),
     );
   return form;
+}
+
+const expiryNotice = () =>
+  hasExpired() && h("p", { class: "notice warn" }, t("Your login has expired."));
+
+/**
+ * Hides the page until the same user has logged in again.
+ * @param {import("../lib/session.js").Session} owner the session of the draft
+ * @param {AbortSignal} signal aborts when the page is left
+ * @param {() => void} discard
+ */
+export function coverPage(owner, signal, discard) {
+  const isAway = () =>
+    mustLogIn() || (session.asksWho && owner.asksWho && session.user !== owner.user);
+  if (signal.aborted || document.querySelector("dialog.cover")) return;
+  if (!isAway()) return refresh();
+  const body = h("div", { class: "stack" });
+  const box = dialog(t("Log in"), body);
+  box.classList.add("cover");
+  const draw = () => {
+    if (isAway()) {
+      const kept = t("Your unsaved changes are kept. Log in as {user} to continue.", {
+        user: owner.user || "…",
+      });
+      const leave = button(t("Discard my changes"), () => confirmDiscard() && discard());
+      fill(body, expiryNotice(), h("p", {}, kept), loginForm("_blank"), leave);
+    } else if (owner.consul?.token && lacksToken()) {
+      // A login clears the Consul token, and the draft may need it.
+      fill(
+        body,
+        consulTokenBar(),
+        button(t("Continue without a token"), () => box.close()),
+      );
+    } else box.close();
+    body.querySelector("input")?.focus();
+  };
+  // Single sign-on happens in another tab, which shares the cookie.
+  const poll = setInterval(() => document.hidden || loadSession().catch(() => {}), 1000);
+  sessionEvents.addEventListener("change", draw);
+  box.addEventListener("keydown", (event) => event.key === "Escape" && event.preventDefault());
+  box.addEventListener("close", () => {
+    clearInterval(poll);
+    sessionEvents.removeEventListener("change", draw);
+    coverPage(owner, signal, discard);
+  });
+  draw();
 }
 
 /** @param {import("../lib/page.js").Page} page */
@@ -85,7 +148,7 @@ export function show(page) {
   const logo = h("img", { src: "ui/icon.svg", alt: "" });
   const about = h("small", {}, t("Service registry and config center"));
   page.element.prepend(h("p", { class: "welcome" }, logo, h("strong", {}, "Muster"), about));
-  if (session.hasAdmin) return fill(page.body, loginForm());
+  if (session.hasAdmin) return fill(page.body, expiryNotice(), loginForm());
   // Strict mode lets no anonymous caller create the first administrator.
   const hint = t("There is no administrator. Set security.initial-admin-password and restart.");
   may(firstAdmin("")).then((allowed) =>

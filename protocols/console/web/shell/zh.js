@@ -49,5 +49,9 @@ export default {
   "Log in with single sign-on": "使用企业账户登录",
   "Page not found": "页面不存在",
   "This page cannot be shown": "无法显示此页面",
-  "You have unsaved changes. Leave anyway?": "输入的内容尚未保存，仍要离开吗？",
+  "Continue without a token": "不使用令牌继续",
+  "Discard my changes": "放弃修改",
+  "Your login has expired.": "登录已过期。",
+  "Your unsaved changes are kept. Log in as {user} to continue.":
+    "未保存的修改已保留。请以 {user} 的身份登录以继续。",
 };

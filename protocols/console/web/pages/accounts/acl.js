@@ -1,6 +1,6 @@
 // Consul's ACL tokens, roles and policies.
 import { actionButton, inform, openAction } from "../../lib/action.js";
-import { call, messageOf } from "../../lib/api.js";
+import { call, messageOf, nullIfMissing } from "../../lib/api.js";
 import { consulTokenBar } from "../../lib/consul.js";
 import { button, facts, h } from "../../lib/dom.js";
 import { field, filters } from "../../lib/form.js";
@@ -8,6 +8,7 @@ import { href } from "../../lib/page.js";
 import { gate, may } from "../../lib/rights.js";
 import { session } from "../../lib/session.js";
 import { LongTable } from "../../lib/table.js";
+import { textAction } from "../../lib/text_action.js";
 import { moment, t } from "../../lib/words.js";
 import { whole } from "./lists.js";
 import { secretBox, shellAdvice } from "./secret.js";
@@ -467,35 +468,42 @@ export async function showConsulRoles(page) {
 /** @param {Policy} policy */
 const policyPath = (policy) => `/v1/acl/policy/${policy.ID}`;
 
+/** @param {Policy} [policy] */
+const versionOf = (policy) => ({ ...policy, content: policy?.Rules ?? "" });
+
 /**
  * @param {Policy} [policy] omitted for a new policy
  * @returns {Action}
  */
-const putPolicy = (policy) => ({
-  title: policy ? t("Policy {name}", { name: policy.Name }) : t("New policy"),
-  confirm: t("Save policy"),
-  about: policy && h("p", {}, t("Changes apply immediately to all tokens that have this policy.")),
-  fields: [
-    { name: "Name", label: t("Name"), value: policy?.Name, required: true },
-    { name: "Description", label: t("Description"), value: policy?.Description },
-    {
-      name: "Rules",
-      label: t("Rules"),
-      type: "textarea",
-      value: policy?.Rules,
-      hint: t("HCL or JSON, for example: {example}", {
-        example: 'key_prefix "shop/" { policy = "write" }',
+const putPolicy = (policy) =>
+  textAction({
+    title: policy ? t("Policy {name}", { name: policy.Name }) : t("New policy"),
+    confirm: t("Save policy"),
+    about:
+      policy && h("p", {}, t("Changes apply immediately to all tokens that have this policy.")),
+    fields: [
+      { name: "Name", label: t("Name"), value: policy?.Name, required: true },
+      { name: "Description", label: t("Description"), value: policy?.Description },
+    ],
+    label: t("Rules"),
+    hint: t("HCL or JSON, for example: {example}", {
+      example: 'key_prefix "shop/" { policy = "write" }',
+    }),
+    base: versionOf(policy),
+    load: policy && (() => call({ path: policyPath(policy) }).then(versionOf, nullIfMissing)),
+    request: (Rules, base, { Name, Description }) => ({
+      method: "PUT",
+      path: policy ? policyPath(policy) : "/v1/acl/policy",
+      body: JSON.stringify({
+        // A field that was not edited keeps what others have saved since.
+        Name: Name === policy?.Name ? base.Name : Name,
+        Description: Description === policy?.Description ? base.Description : Description,
+        Rules,
+        Datacenters: base.Datacenters,
       }),
-      attributes: { rows: 10, dir: "ltr" },
-    },
-  ],
-  request: (entered) => ({
-    method: "PUT",
-    path: policy ? policyPath(policy) : "/v1/acl/policy",
-    body: JSON.stringify({ ...entered, Datacenters: policy?.Datacenters }),
-  }),
-  success: t("The policy was saved."),
-});
+    }),
+    success: t("The policy was saved."),
+  });
 
 /**
  * @param {Policy} policy

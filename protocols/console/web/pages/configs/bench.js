@@ -1,114 +1,96 @@
 // The editing area: the editor, the server's syntax check, and the cover for
 // encrypted content.
-import { call, messageOf } from "../../lib/api.js";
-import { button, debounce, fill, h } from "../../lib/dom.js";
+import { inform } from "../../lib/action.js";
+import { button, fill, h, toast } from "../../lib/dom.js";
+import { Editor } from "../../lib/editor.js";
+import { checkSyntax, noticeOf, syntaxStatus } from "../../lib/syntax.js";
 import { t } from "../../lib/words.js";
-import { veil } from "./changes.js";
-import { Editor } from "./editor.js";
-import { configPath } from "./names.js";
+import { changes, veil } from "./changes.js";
+import { isEncrypted } from "./names.js";
 
+/** @typedef {import("./names.js").Config} Config */
 /** @typedef {{key: import("./names.js").Key, type: string, isEncrypted: boolean}} Subject */
-/** @typedef {{valid?: boolean, line?: number, cause?: string, problem?: string}} Verdict */
-
-const checkedTypes = ["json", "yaml", "xml", "toml", "properties"];
-
-/** @param {Verdict} verdict */
-function noticeOf({ valid, line, cause = "", problem }) {
-  if (problem)
-    return h(
-      "p",
-      { class: "notice warn" },
-      t("The syntax was not checked: {problem}", { problem }),
-    );
-  if (valid === undefined) return null;
-  if (valid) return h("p", { class: "notice good" }, t("The syntax is valid."));
-  const words = line
-    ? t("Syntax error in line {line}: {cause}", { line: String(line), cause })
-    : t("Syntax error: {cause}", { cause });
-  return h("p", { class: "notice bad row" }, h("span", {}, words));
-}
 
 export class Bench {
-  #editor = new Editor();
+  #editor = new Editor(t("Content"));
   #place = h("div");
-  #verdict = h("div", { role: "status", class: "verdict" });
-  element = h("div", { class: "stack tight" }, this.#place, this.#verdict);
+  // An error message may quote the content, so encrypted content is not checked.
+  #status = syntaxStatus(this.#editor, async (content) =>
+    this.#subject && !this.#subject.isEncrypted
+      ? checkSyntax(this.#subject.type, content, this.#subject.key)
+      : {},
+  );
+  element = h("div", { class: "stack tight bench" }, this.#place, this.#status.element);
   /** @type {Subject | null} */
   #subject = null;
   #isRevealed = false;
-  /** @type {{of: string, verdict: Promise<Verdict>} | null} */
-  #checked = null;
-  #checkSoon = debounce(400, () => this.#showVerdict());
 
   constructor() {
-    this.#editor.area.addEventListener("input", () => {
-      // Never hide content while the user is typing it.
-      this.#isRevealed = true;
-      this.#checkSoon();
-    });
+    // Never hide content while the user is typing it.
+    this.#editor.addEventListener("input", () => (this.#isRevealed = true));
   }
 
   get content() {
-    return this.#editor.content;
+    return this.#editor.value;
   }
 
   set content(content) {
-    this.#editor.content = content;
-    this.#checkSoon();
+    this.#editor.value = content;
+    this.#status.checkSoon();
   }
 
   /** @param {boolean} isAllowed */
   allowTyping(isAllowed) {
-    this.#editor.area.readOnly = !isAllowed;
+    this.#editor.configure({ isReadOnly: !isAllowed });
   }
 
   /** @param {Subject} subject */
   about(subject) {
+    if (JSON.stringify(subject) !== JSON.stringify(this.#subject)) this.#status.checkSoon();
     this.#subject = subject;
-    this.#editor.colourAs(subject.isEncrypted ? "text" : subject.type);
-    this.#checkSoon();
+    this.#editor.configure({ format: subject.isEncrypted ? "text" : subject.type });
     const reveal = () => {
       this.#isRevealed = true;
-      fill(this.#place, this.#editor.element);
-      this.#editor.goTo(1);
+      fill(this.#place, this.#editor);
+      this.#editor.focus();
     };
-    const isHidden = subject.isEncrypted && !this.#isRevealed && this.#editor.area.value !== "";
-    if (!this.#place.firstChild || isHidden === this.#place.contains(this.#editor.element))
-      fill(this.#place, isHidden ? veil(reveal) : this.#editor.element);
+    const isHidden = subject.isEncrypted && !this.#isRevealed && this.content !== "";
+    if (!this.#place.firstChild || isHidden === this.#place.contains(this.#editor))
+      fill(this.#place, isHidden ? veil(reveal) : this.#editor);
   }
 
-  /** @returns {Promise<Verdict>} */
-  async #check() {
-    const { content } = this;
-    if (!this.#subject || !content.trim()) return {};
-    const { key, type, isEncrypted } = this.#subject;
-    // An error message may quote the content, so encrypted content is not
-    // checked.
-    if (isEncrypted || !checkedTypes.includes(type)) return {};
-    const form = { ...key, type, content };
-    const of = JSON.stringify(form);
-    if (this.#checked?.of !== of) {
-      const verdict = call({ method: "POST", path: `${configPath}/validate`, form }).catch(
-        (why) => {
-          this.#checked = null;
-          return { problem: messageOf(why) };
-        },
-      );
-      this.#checked = { of, verdict };
-    }
-    return this.#checked.verdict;
-  }
-
-  async #showVerdict() {
-    if (!this.element.isConnected) return;
-    const asked = [this.#editor.area.value, this.#subject?.type];
-    const verdict = await this.#check();
-    if (asked[0] !== this.#editor.area.value || asked[1] !== this.#subject?.type) return;
-    const { line = 0 } = verdict;
-    const notice = noticeOf(verdict);
-    if (line) notice?.append(button(t("Go to line"), () => this.#editor.goTo(line)));
-    this.#editor.markFault(line);
-    if (notice?.textContent !== this.#verdict.textContent) fill(this.#verdict, notice);
+  /**
+   * The notice that someone else has replaced the draft's base version.
+   * @param {import("./names.js").Key} key
+   * @param {Config | null} base
+   * @param {Config | null} current
+   * @param {() => void} onRebased the draft is now based on `current`
+   */
+  conflictNotice(key, base, current, onRebased) {
+    const compare = () => {
+      const title = t("Version you started from → current version");
+      inform(t("Their change"), changes(key, title, base, current)).classList.add("wide");
+    };
+    const merge = async () => {
+      if (!(await this.#editor.merge(base?.content ?? "", current?.content ?? ""))) return;
+      toast(t("Their change was merged into your draft."));
+      this.#status.checkSoon();
+      this.#editor.focus();
+      onRebased();
+    };
+    const words = current
+      ? t("Someone else published different content while you were editing.")
+      : t("Someone else deleted this config while you were editing.");
+    return h(
+      "div",
+      { class: "notice warn row" },
+      h("span", {}, words),
+      button(t("Their change"), compare),
+      // Merged ciphertext could not be decrypted.
+      current && !isEncrypted(key, base, current)
+        ? button(t("Merge into my draft"), merge)
+        : button(t("Continue with my draft"), onRebased),
+    );
   }
 
   /**
@@ -117,7 +99,7 @@ export class Bench {
    */
   async judgement() {
     if (!this.content.trim()) throw new Error(t("The content must not be empty."));
-    const verdict = await this.#check();
+    const verdict = await this.#status.checkNow();
     const asTyped = t("The server does not encrypt this content. It is stored exactly as entered.");
     const notice = this.#subject?.isEncrypted
       ? h("p", { class: "notice warn" }, asTyped)

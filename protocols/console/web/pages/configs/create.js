@@ -6,7 +6,6 @@ import { chosenSpace, spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
 import { Bench } from "./bench.js";
 import { changes } from "./changes.js";
-import { keepDraft } from "./drafts.js";
 import { isEncrypted, keyOf, linkTo, types, writing } from "./names.js";
 import { publishing, remarkFields, setValues } from "./publish.js";
 import { isAllowed, lateButton, withRights } from "./subject.js";
@@ -70,12 +69,8 @@ export function show(page) {
       !allowed && t("To publish, choose a data ID and group that you have write permission for."),
     );
   };
-  const kept = keepDraft(page, () =>
-    bench.content ? { values: valuesOf(form), content: bench.content } : null,
-  );
-  setValues(form, kept?.values ?? {});
-  bench.content = kept?.content ?? "";
-  let isTypeChosen = kept !== undefined;
+  page.hasDraft = () => bench.content !== "";
+  let isTypeChosen = false;
   form.addEventListener("input", (event) => {
     isTypeChosen ||= event.target instanceof HTMLSelectElement;
     if (!isTypeChosen) setValues(form, { type: typeByEnding(key().dataId) });

@@ -1,6 +1,7 @@
 // The formal version of a config, and the draft of its next one.
-import { inform, openAction } from "../../lib/action.js";
+import { openAction } from "../../lib/action.js";
 import { badge, button, facts, fill, h, text } from "../../lib/dom.js";
+import { confirmDiscard } from "../../lib/drafts.js";
 import { field } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { gate } from "../../lib/rights.js";
@@ -9,11 +10,10 @@ import { loadSpaces, watchSpaces } from "../../lib/spaces.js";
 import { moment, t } from "../../lib/words.js";
 import { Bench } from "./bench.js";
 import { changes } from "./changes.js";
-import { keepDraft } from "./drafts.js";
 import { reachCard } from "./listeners.js";
 import { cloneTargets, cloning, deleting } from "./manage.js";
 import { isEncrypted, keyOf, linkTo, writing } from "./names.js";
-import { publishing, remarkFields, remarksOf, setValues } from "./publish.js";
+import { changedRemarks, publishing, remarkFields, remarksOf, setValues } from "./publish.js";
 import {
   around,
   formalOf,
@@ -26,21 +26,6 @@ import {
 
 /** @typedef {import("./names.js").Config} Config */
 /** @typedef {import("./publish.js").Remarks} Remarks */
-
-/**
- * @param {Remarks} before
- * @param {Remarks} after
- */
-function changedRemarks(before, after) {
-  const changed = remarkFields().filter(({ name }) => before[name] !== after[name]);
-  const shown = (/** @type {string} */ value) => text(value || t("(empty)"));
-  return (
-    changed.length > 0 &&
-    facts(
-      changed.map(({ name, label }) => [label, [shown(before[name]), " → ", shown(after[name])]]),
-    )
-  );
-}
 
 class Workplace {
   /** @type {Config | null} what the server has */
@@ -82,21 +67,14 @@ class Workplace {
       class: "primary",
     });
     this.#publish = h("span", {}, publish);
-    const discard = button(t("Discard my changes"), () => this.#reset());
+    const discard = button(t("Discard my changes"), () => confirmDiscard() && this.#reset());
     fill(this.#buttons, this.#publish, discard, badge(t("Not published yet"), "warn"));
     this.#remarks.addEventListener("input", (event) => {
       const { name, value } = /** @type {HTMLInputElement} */ (event.target);
       this.#edited = { ...this.#edited, [name]: value };
     });
     this.element.addEventListener("input", () => this.#draw());
-    const kept = keepDraft(page, () =>
-      this.#hasDraft() ? { base: this.#base, edited: this.#edited, ...this.#version() } : null,
-    );
-    if (!kept) return;
-    this.#live = this.#base = kept.base;
-    this.#edited = kept.edited;
-    this.#dataKey = kept.encryptedDataKey;
-    this.#bench.content = kept.content;
+    page.hasDraft = () => this.#hasDraft();
   }
 
   /** @param {boolean} mayWrite */
@@ -182,7 +160,11 @@ class Workplace {
           ["MD5", h("code", {}, live.md5)],
         ]),
     );
-    const state = isOvertaken ? `overtaken ${!live}` : this.#sheet.hidden ? "absent" : "";
+    const state = isOvertaken
+      ? `${this.#base?.md5} ${live?.md5}`
+      : this.#sheet.hidden
+        ? "absent"
+        : "";
     if (state === this.#alerted) return;
     this.#alerted = state;
     const absent = t(
@@ -195,30 +177,13 @@ class Workplace {
   }
 
   #overtaken() {
-    const words = this.#live
-      ? t("Someone else published different content while you were editing.")
-      : t("Someone else deleted this config while you were editing.");
-    const compare = () => {
-      const theirs = changes(
-        this.#key,
-        t("Version you started from → current version"),
-        this.#base,
-        this.#live,
-      );
-      inform(t("Their change"), theirs).classList.add("wide");
-    };
-    const goOn = () => {
-      this.#edited = this.#live ? this.#edited : this.#remarksNow();
-      this.#base = this.#live;
+    const live = this.#live;
+    return this.#bench.conflictNotice(this.#key, this.#base, live, () => {
+      if (!live) this.#edited = this.#remarksNow();
+      // Another version can arrive while the user resolves conflicts.
+      this.#base = live?.md5 === this.#live?.md5 ? this.#live : live;
       this.#draw();
-    };
-    return h(
-      "div",
-      { class: "notice warn row" },
-      h("span", {}, words),
-      button(t("Their change"), compare),
-      button(t("Continue with my draft"), goOn),
-    );
+    });
   }
 
   /** @returns {Promise<import("../../lib/action.js").Action>} */

@@ -6,10 +6,9 @@ import { field, valuesOf } from "../../lib/form.js";
 import { t } from "../../lib/words.js";
 import { Bench } from "./bench.js";
 import { changes } from "./changes.js";
-import { keepDraft } from "./drafts.js";
 import { ruleForm, ruleKinds, ruleOf } from "./gray_rules.js";
 import { configPath, isEncrypted, keyOf, linkTo, writing } from "./names.js";
-import { secretFields, setValues } from "./publish.js";
+import { secretFields } from "./publish.js";
 import { around, formalOf, grayOf, isAllowed, lateAction } from "./subject.js";
 
 /** @typedef {import("./names.js").Key} Key */
@@ -100,6 +99,12 @@ async function releasing(key, origin, bench, entered) {
       form: { ...key, ...rule, type: origin?.type, appName: origin?.appName || null, ...version },
       secrets: isEncrypted(key, version) ? secretFields : [],
     }),
+    // The server has no conditional write for gray releases.
+    async perform(request) {
+      if ((await call(grayOf(key, rule.grayName)))?.md5 !== running?.md5)
+        throw new Error(t("Someone else has changed this config. Nothing was overwritten."));
+      return call(request);
+    },
     success: t("Published."),
   };
 }
@@ -119,12 +124,8 @@ export async function show(page) {
   const draft = () => ({ origin, values: valuesOf(form), content: bench.content });
   bench.content = origin?.content ?? "";
   const untouched = JSON.stringify(draft());
-  const kept = keepDraft(page, () => (JSON.stringify(draft()) === untouched ? null : draft()));
-  if (kept) {
-    origin = kept.origin;
-    bench.content = kept.content;
-    setValues(form, kept.values);
-  } else if (name && !present) throw new Error(t("This gray release was stopped."));
+  page.hasDraft = () => JSON.stringify(draft()) !== untouched;
+  if (name && !present) throw new Error(t("This gray release was stopped."));
   adapt();
   bench.about({ key, type: origin?.type ?? "text", isEncrypted: isEncrypted(key, origin) });
   const onDone = () => {
@@ -133,10 +134,23 @@ export async function show(page) {
   };
   const make = async () => ({ ...(await releasing(key, origin, bench, valuesOf(form))), onDone });
   const overtaken = h("div", { role: "alert" });
-  const words = t("The config has changed since you started this draft.");
-  page.watch(name ? grayOf(key, name) : formalOf(key), (now) =>
-    fill(overtaken, now?.md5 !== origin?.md5 && h("p", { class: "notice warn" }, words)),
+  const publish = h(
+    "div",
+    { class: "row" },
+    lateAction(t("Review and publish"), writing(key), make, { class: "primary writes" }),
   );
+  let latest = origin;
+  const follow = (current = latest) => {
+    latest = current;
+    publish.hidden = current?.md5 !== origin?.md5;
+    const onRebased = () => {
+      // The data key belongs to the content in the editor.
+      origin = /** @type {Config} */ ({ ...origin, md5: current?.md5, content: current?.content });
+      follow();
+    };
+    fill(overtaken, publish.hidden && bench.conflictNotice(key, origin, current, onRebased));
+  };
+  page.watch(name ? grayOf(key, name) : formalOf(key), follow);
   fill(
     page.body,
     around(page, key, "grays"),
@@ -144,10 +158,6 @@ export async function show(page) {
     overtaken,
     form,
     bench.element,
-    h(
-      "div",
-      { class: "row" },
-      lateAction(t("Review and publish"), writing(key), make, { class: "primary writes" }),
-    ),
+    publish,
   );
 }

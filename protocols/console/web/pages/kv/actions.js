@@ -1,11 +1,12 @@
 // The actions on keys. Every write names the version that it expects (`cas`).
 import { actionButton } from "../../lib/action.js";
-import { call } from "../../lib/api.js";
+import { call, nullIfMissing } from "../../lib/api.js";
 import { h } from "../../lib/dom.js";
-import { field, valuesOf } from "../../lib/form.js";
+import { field } from "../../lib/form.js";
+import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
 import { configOf, folderHref, folderOf, isReachable, keyHref, pathOf, ruleFor } from "./names.js";
-import { bytesOf, textOf, valueEditor } from "./values.js";
+import { bytesOf, guessType, textOf } from "./values.js";
 
 /**
  * @typedef {object} Entry
@@ -23,16 +24,27 @@ import { bytesOf, textOf, valueEditor } from "./values.js";
  */
 const needFor = (method, key) => ({ method, path: pathOf(key), acl: ruleFor(key) });
 
-/**
- * Consul responds with `false` if the version does not match.
- * @param {ReturnType<typeof valueEditor>} editor
- * @param {string} meaning
- */
-const save =
-  (editor, meaning) => async (/** @type {import("../../lib/api.js").Call} */ request) => {
-    await editor.approve();
-    if ((await call(request)) !== true) throw new Error(meaning);
-  };
+/** @returns {import("../../lib/form.js").Field} */
+const formatField = () => ({
+  name: "format",
+  label: t("Syntax"),
+  options: [
+    ["", t("Detect automatically")],
+    ["text", t("Plain text")],
+    ["json", "JSON"],
+    ["yaml", "YAML"],
+  ],
+});
+
+/** @param {Pick<Entry, "Value" | "Flags" | "ModifyIndex">} entry */
+function versionOf({ Value, Flags, ModifyIndex }) {
+  const content = textOf(bytesOf(Value));
+  if (content === null) throw new Error(t("This value is binary. Download it to view it."));
+  // A write without flags clears them.
+  return { content, query: { cas: ModifyIndex, flags: Flags || null } };
+}
+
+const absent = versionOf({ Value: null, Flags: 0, ModifyIndex: 0 });
 
 /**
  * A key that is a config belongs to a Nacos namespace.
@@ -42,36 +54,32 @@ const spaceOf = (key) => configOf(key)?.[0];
 
 /** @param {string} begun the key's prefix */
 export function createButton(begun) {
-  /** @returns {import("../../lib/action.js").Action} */
-  const action = () => {
-    const name = field({
-      name: "key",
-      label: t("Name"),
-      value: begun,
-      required: true,
-      attributes: { autofocus: true },
-    });
-    const editor = valueEditor("", () => valuesOf(name).key);
-    name.addEventListener("input", editor.review);
-    return {
+  const action = () =>
+    textAction({
       title: t("New key"),
       confirm: t("Create"),
       namespace: spaceOf(begun),
-      isWide: true,
-      about: [name, editor.element],
-      request({ key }) {
+      fields: [{ name: "key", label: t("Name"), value: begun, required: true }, formatField()],
+      label: t("Value"),
+      format: (content, { key, format }) => format || guessType(key, content),
+      base: absent,
+      request(body, { query }, { key }) {
         if (!key || !isReachable(key))
           throw new Error(t("A segment of a key name cannot be empty, a dot or two dots."));
         const namespace = spaceOf(begun);
         if (namespace && spaceOf(key) !== namespace)
           throw new Error(t("The key must be in the namespace {namespace}.", { namespace }));
-        return { method: "PUT", path: pathOf(key), query: { cas: 0 }, body: editor.content() };
+        // The dialog would not say which namespace it changes.
+        if (!namespace && spaceOf(key))
+          throw new Error(t("This key is a config. Create it in the folder of its namespace."));
+        return { method: "PUT", path: pathOf(key), query, body };
       },
-      perform: save(editor, t("This key already exists.")),
+      async perform(request) {
+        if ((await call(request)) !== true) throw new Error(t("This key already exists."));
+      },
       success: t("The key was created."),
       onDone: (_, { key }) => location.assign(keyHref(key)),
-    };
-  };
+    });
   return actionButton(t("New key"), needFor("PUT", begun), action, { class: "primary" });
 }
 
@@ -82,29 +90,22 @@ export function createButton(begun) {
 export const editButton = (key, current) =>
   actionButton(t("Edit"), needFor("PUT", key), () => {
     const entry = current();
-    const editor = valueEditor(textOf(bytesOf(entry.Value)) ?? "", () => key);
-    return {
+    return textAction({
       title: t("Edit {name}", { name: key }),
       confirm: t("Save"),
-      isWide: true,
       namespace: spaceOf(key),
       about: [
         entry.Session && h("p", {}, t("A session holds the lock on this key and will keep it.")),
-        editor.element,
+        h("div", { class: "filters" }, field(formatField())),
       ],
-      request: () => ({
-        method: "PUT",
-        path: pathOf(key),
-        // A write without flags clears them.
-        query: { cas: entry.ModifyIndex, flags: entry.Flags || null },
-        body: editor.content(),
-      }),
-      perform: save(
-        editor,
-        t("Someone else has changed this key. Copy your edits, then open the key again."),
-      ),
+      label: t("Value"),
+      format: (content, { format }) => format || guessType(key, content),
+      base: versionOf(entry),
+      absent,
+      load: () => call({ path: pathOf(key) }).then(([found]) => versionOf(found), nullIfMissing),
+      request: (body, { query }) => ({ method: "PUT", path: pathOf(key), query, body }),
       success: t("The key was saved."),
-    };
+    });
   });
 
 /**
@@ -133,6 +134,7 @@ export function deleteFolderButton(folder) {
   const need = { ...request, acl: ruleFor(folder, "write-prefix") };
   return actionButton(t("Delete folder"), need, () => ({
     title: t("Delete {name}", { name: folder }),
+    namespace: spaceOf(folder),
     confirm: t("Delete"),
     isDangerous: true,
     about: h(

@@ -33,8 +33,6 @@ export default {
   "Show value": "显示值",
   Size: "大小",
   "The folder was deleted.": "目录已删除。",
-  "Someone else has changed this key. Copy your edits, then open the key again.":
-    "此键已被他人修改。请复制您输入的内容，然后重新打开。",
   "The key was created.": "键已创建。",
   "The key was deleted.": "键已删除。",
   "The key was saved.": "键已保存。",
@@ -50,13 +48,10 @@ export default {
   "Consul ACLs hide the keys that anonymous users cannot read.":
     "Consul ACL 会隐藏匿名用户无权读取的键。",
   "Detect automatically": "自动识别",
-  "Invalid {type} in line {line}: {cause}": "{type} 第 {line} 行有误：{cause}",
-  "Invalid {type}: {cause}": "{type} 有误：{cause}",
   "No keys are visible without a Consul token.": "未提供 Consul 令牌，没有可见的键。",
   "Plain text": "纯文本",
-  "Save despite the error": "忽略错误并保存",
-  "The syntax was not checked: {problem}": "未能校验语法：{problem}",
-  "The value was not saved, because it has a syntax error.": "值有语法错误，未保存。",
   Syntax: "语法",
   "The key must be in the namespace {namespace}.": "键必须位于命名空间 {namespace} 中。",
+  "This key is a config. Create it in the folder of its namespace.":
+    "此键是一项配置，请在其命名空间的目录中创建。",
 };

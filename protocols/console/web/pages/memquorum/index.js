@@ -6,6 +6,7 @@ import { field, filters } from "../../lib/form.js";
 import { href, tabs } from "../../lib/page.js";
 import { gate } from "../../lib/rights.js";
 import { LongTable, table } from "../../lib/table.js";
+import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
 
 /** @typedef {import("../../lib/page.js").Page} Page */
@@ -50,23 +51,31 @@ const whereOf = (userId) => t("MemQuorum user {userId}", { userId });
  * @param {{key: string, value: string}} [old]
  * @returns {import("../../lib/action.js").Action}
  */
-const setAction = (userId, old) => ({
-  title: old?.key ?? t("Set a key"),
-  confirm: t("Save"),
-  where: whereOf(userId),
-  about: [
-    h("p", {}, t("MemQuorum keeps no history, so this cannot be undone.")),
-    old?.value.includes("\r") &&
-      h("p", { class: "notice warn" }, t("Saving converts this value's line endings to LF.")),
-  ],
-  fields: [
-    ...(old ? [] : [{ name: "key", label: t("Key"), required: true }]),
-    { name: "value", label: t("Value"), type: "textarea", value: old?.value },
-  ],
-  request: ({ key, value }) => requestTo("set", { userId, key: old?.key ?? key, value }),
-  perform,
-  success: t("The value was saved."),
-});
+const setAction = (userId, old) =>
+  textAction({
+    title: old?.key ?? t("Set a key"),
+    confirm: t("Save"),
+    where: whereOf(userId),
+    about: h("p", {}, t("MemQuorum keeps no history, so this cannot be undone.")),
+    fields: old ? [] : [{ name: "key", label: t("Key"), required: true }],
+    label: t("Value"),
+    base: { content: old?.value ?? "" },
+    absent: { content: "" },
+    load:
+      old &&
+      (async () => {
+        const { found, value } = await perform(requestTo("get", { userId, key: old.key }));
+        return found ? { content: value } : null;
+      }),
+    request: (value, _, { key }) => requestTo("set", { userId, key: old?.key ?? key, value }),
+    async perform(request, _value, _base, { key }) {
+      // The diff of a new key does not show a value that it would replace.
+      if (!old && (await perform(requestTo("get", { userId, key }))).found)
+        throw new Error(t("This key already exists."));
+      return perform(request);
+    },
+    success: t("The value was saved."),
+  });
 
 /** @param {Entry} entry */
 const deleteButton = (entry) =>
@@ -94,7 +103,7 @@ async function openValue(entry) {
       openAction(setAction(userId, { key, value }));
     });
     const attributes = { readonly: true, rows: 12 };
-    fill(view, field({ name: "value", label: t("Value"), type: "textarea", value, attributes }));
+    fill(view, field({ name: "value", label: t("Value"), type: "editor", value, attributes }));
     box.querySelector(".buttons")?.prepend(gate(edit, requestTo("set", { userId })));
   } catch (error) {
     fill(view, h("p", { class: "notice bad", role: "alert" }, messageOf(error)));

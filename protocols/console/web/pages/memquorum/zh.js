@@ -19,7 +19,6 @@ export default {
   Nodes: "节点",
   Replicas: "副本",
   Save: "保存",
-  "Saving converts this value's line endings to LF.": "保存时，该值的换行符将转换为 LF。",
   "Set a key": "写入键",
   Shard: "分片",
   Shards: "分片",
@@ -33,4 +32,5 @@ export default {
   "User ID": "用户 ID",
   Value: "值",
   View: "查看",
+  "This key already exists.": "该键已存在。",
 };
