@@ -4,9 +4,9 @@
 #include <deque>
 #include <list>
 
-#include "actors/core/access/pattern.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/config/lists.hpp"
+#include "actors/core/config/search_pattern.hpp"
 #include "actors/core/model/answer.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/tables.hpp"
@@ -16,7 +16,6 @@ namespace muster::config {
 
 namespace {
 
-using access::pattern;
 using model::config_table;
 using model::read_portion;
 using question = pb::ConfigQuestion;
@@ -77,14 +76,20 @@ private:
 
 class matcher {
 public:
-  explicit matcher(const pb::ConfigFilter& filter)
-      : data_id_(pattern_of(filter.data_id(), filter.is_blur())),
-        group_(pattern_of(filter.group(), filter.is_blur())),
-        app_name_(pattern_of(filter.app_name(), false)),
-        content_(pattern_of(filter.content(), true)),
+  matcher(const pb::ConfigFilter& filter, std::uint64_t ignored)
+      : data_id_(pattern_of(filter.data_id(), filter.is_blur(),
+                            ignored & ignored_case::data_id)),
+        group_(pattern_of(filter.group(), filter.is_blur(),
+                          ignored & ignored_case::group)),
+        app_name_(pattern_of(filter.app_name(),
+                             (ignored & ignored_case::details) != 0,
+                             ignored & ignored_case::details)),
+        content_(pattern_of(filter.content(), true,
+                            ignored & ignored_case::details)),
         types_(filter.types().begin(), filter.types().end()) {
     for (const auto& tag : filter.tags())
-      if (auto one = pattern_of(tag, filter.is_blur()))
+      if (auto one = pattern_of(tag, filter.is_blur(),
+                                ignored & ignored_case::details))
         tags_.push_back(std::move(*one));
   }
 
@@ -100,12 +105,13 @@ public:
   }
 
 private:
-  using condition = std::optional<pattern>;
+  using condition = std::optional<search_pattern>;
 
-  static condition pattern_of(std::string_view text, bool has_stars) {
+  static condition pattern_of(std::string_view text, bool has_stars,
+                              std::uint64_t case_bit) {
     if (text.empty())
       return std::nullopt;
-    return has_stars ? pattern::glob(text) : pattern::exactly(text);
+    return search_pattern(text, has_stars, case_bit != 0);
   }
   static bool fits(const condition& wanted, std::string_view text) {
     return !wanted || wanted->matches(text);
@@ -113,7 +119,7 @@ private:
   bool takes_a_tag(std::string_view list) const {
     return !list.empty()
            && any_element(list, ",", [this](std::string_view tag) {
-                return std::ranges::any_of(tags_, [tag](const pattern& wanted) {
+                return std::ranges::any_of(tags_, [tag](const auto& wanted) {
                   return wanted.matches(without_spaces(tag));
                 });
               });
@@ -121,7 +127,7 @@ private:
 
   condition data_id_, group_, app_name_, content_;
   std::vector<std::string> types_;
-  std::vector<pattern> tags_;
+  std::vector<search_pattern> tags_;
 };
 
 /// The results of one search, kept up to date.
@@ -166,7 +172,7 @@ public:
               findings& answer) {
     if (!load(state))
       return answer.set_is_unfinished(true);
-    auto& chosen = selection_for(what.filter());
+    auto& chosen = selection_for(what.filter(), what.id());
     select(state, chosen);
     if (chosen.next)
       return answer.set_is_unfinished(true);
@@ -237,14 +243,15 @@ private:
     return true;
   }
 
-  selection& selection_for(const pb::ConfigFilter& filter) {
-    auto bytes = to_bytes(filter);
+  selection& selection_for(const pb::ConfigFilter& filter,
+                           std::uint64_t ignored) {
+    auto bytes = std::to_string(ignored) + ':' + to_bytes(filter);
     const auto known =
         std::ranges::find(selections_, bytes, &selection::filter);
     if (known != selections_.end())
       selections_.splice(selections_.begin(), selections_, known);
     else
-      selections_.push_front({std::move(bytes), matcher(filter)});
+      selections_.push_front({std::move(bytes), matcher(filter, ignored)});
     if (selections_.size() > selections_max)
       selections_.pop_back();
     return selections_.front();

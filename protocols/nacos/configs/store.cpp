@@ -106,6 +106,7 @@ stored_config take_config(pb::ImportedRecord& row) {
 result<question> question_for(const search_request& wanted) {
   question out;
   out.set_kind(question::SEARCH);
+  out.set_id(wanted.ignored_case);
   auto& filter = *out.mutable_filter();
   filter.set_space(wanted.space);
   filter.set_group(wanted.group);

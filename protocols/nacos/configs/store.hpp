@@ -43,6 +43,7 @@ struct search_request {
   std::uint64_t offset = 0;
   std::size_t limit = 100; ///< at most `rows_max`; 0 only counts
   bool with_content = false;
+  std::uint64_t ignored_case = 0; ///< bits of `config::ignored_case`
 };
 
 struct search_page {

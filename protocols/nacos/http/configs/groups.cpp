@@ -3,7 +3,7 @@
 #include <map>
 #include <optional>
 
-#include "actors/core/access/pattern.hpp"
+#include "actors/core/config/search_pattern.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "protocols/common/calls/offload.hpp"
@@ -187,7 +187,8 @@ std::string groups_json(const census& all, const access::caller& caller) {
 
 // -- deleted configs ----------------------------------------------------------
 
-constexpr std::size_t deleted_max = 200;
+constexpr std::int32_t deleted_by_default = 200;
+constexpr std::int32_t deleted_max = 2'000;
 /// Limits the time and memory of one request, per partition.
 constexpr std::size_t scanned_rows_max = 100'000;
 /// Only changes to gray versions can follow a deletion, so a config's older
@@ -261,7 +262,8 @@ std::vector<absent_config> absent_ones(history_scan& scan, const census& now,
       scan.configs.erase(key_codec::encode(now.space, group, one.data_id));
   const auto pattern_of = [&](std::string_view name) {
     const auto text = request.params().get(name);
-    return access::pattern::glob(text.empty() ? "*" : text);
+    return config::search_pattern(text.empty() ? "*" : text, true,
+                                  truth(request.params().get("ignoreCase")));
   };
   const auto group = pattern_of("groupName");
   const auto data_id = pattern_of("dataId");
@@ -316,6 +318,10 @@ handled list_deleted(context& c) {
   if (const auto fine = check_key(c, {given, {}, {}}); !fine)
     co_return refuse(fine.error());
   const std::string space{space_or_public(given)};
+  const auto limit = read_int(c, "limit", deleted_by_default);
+  if (!limit || *limit < 1 || *limit > deleted_max)
+    co_return refuse(invalid("limit must be a number from 1 to "
+                             + std::to_string(deleted_max)));
   // With an exact group, only that group's history is read.
   const std::string group{c.request.params().get("groupName")};
   const auto prefix = group.empty() || group.contains('*')
@@ -341,12 +347,12 @@ handled list_deleted(context& c) {
   common::json_out json(out);
   json.object().key("items").array();
   auto next = absent->begin();
-  for (std::size_t count = 0; next != absent->end() && count < deleted_max;
+  for (std::int32_t count = 0; next != absent->end() && count < *limit;
        ++next) {
     const auto is_written = co_await write_deletion(c, *next, json);
     if (!is_written)
       co_return refused(is_written.error());
-    count += *is_written ? 1U : 0U;
+    count += *is_written ? 1 : 0;
   }
   json.end()
       .member("isComplete", scan.is_complete && next == absent->end())

@@ -11,6 +11,12 @@ handled get_catalog(context& c);
 handled search_configs(context& c);
 handled list_namespace(context& c);
 
+/// Applies the parameter `ignoreCase` to a search whose names are set.
+void read_ignore_case(const context& c, search_request& wanted);
+
+// search_everywhere.cpp
+handled search_everywhere(context& c);
+
 // groups.cpp
 handled list_groups(context& c);
 handled list_deleted(context& c);

@@ -148,6 +148,8 @@ constexpr common::route rows[] = {
      compat_switch::none, &serve<search_configs>},
     {method::get, "/v3/console/cs/config/searchDetail", in_console.read,
      compat_switch::none, &serve<search_configs>},
+    {method::get, "/v3/console/search", in_console.somebody,
+     compat_switch::none, &serve<search_everywhere>},
     {method::get, "/v3/console/cs/config/groups", in_console.somebody,
      compat_switch::none, &serve<list_groups>},
     {method::put, "/v3/console/cs/config/metadata", in_console.write,

@@ -1,4 +1,6 @@
+#include "actors/core/config/search_pattern.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 #include "protocols/nacos/http/configs/routes.hpp"
 
@@ -75,6 +77,7 @@ or_error<search_request> read_search(const context& c) {
   if (!is_in(c, dialect::v1))
     out.content = given(is_v3(c) ? "configDetail" : "config_detail");
   out.with_content = !is_v3(c);
+  read_ignore_case(c, out);
   const auto exact = out.is_blur ? key_view{out.space, {}, {}}
                                  : key_view{out.space, out.group, out.data_id};
   if (const auto fine = check_key(c, exact); !fine)
@@ -110,6 +113,26 @@ api::tally& blur_searches() noexcept {
   return count;
 }
 
+void read_ignore_case(const context& c, search_request& wanted) {
+  if (!wanted.is_blur || !truth(c.request.params().get("ignoreCase")))
+    return;
+  // Permissions are case-sensitive: one for `app*` must not find `APP`.
+  const auto can_read = [&](std::string_view group, std::string_view data_id) {
+    return c.request.caller.may(
+        access::action::read,
+        resource_name(config_type, {wanted.space, group, data_id}));
+  };
+  wanted.ignored_case = config::ignored_case::details;
+  std::string_view data_id = wanted.data_id;
+  if (can_read(wanted.group, "*")) {
+    wanted.ignored_case |= config::ignored_case::data_id;
+    data_id = "*";
+  }
+  // A group without a wildcard selects its partition, so it stays exact.
+  if (wanted.group.contains('*') && can_read("*", data_id))
+    wanted.ignored_case |= config::ignored_case::group;
+}
+
 handled get_detail(context& c) {
   const auto found = co_await find_named(c);
   if (!found)
@@ -125,7 +148,10 @@ handled get_detail(context& c) {
   write_names(json.object(), c, record.id(), (*found)->key.view());
   write_basics(json, record);
   write_remarks(json, c, record);
-  if (is_in(c, dialect::console)) {
+  const bool with_revision = c.request.params().get("withRevision") == "true";
+  if (with_revision)
+    json.member("revision", std::to_string(record.revision()));
+  if (with_revision || is_in(c, dialect::console)) {
     const auto reason = co_await read_only_reason(c, (*found)->key.view());
     if (!reason)
       co_return refused(reason.error());
