@@ -8,6 +8,7 @@
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/frontend/store/store.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/configs/capacity.hpp"
 #include "protocols/nacos/http/calls.hpp"
 #include "protocols/nacos/http/core_handlers.hpp"
@@ -28,20 +29,23 @@ struct space_row {
   std::string name;
   std::string description;
   std::uint64_t config_count = 0;
+  bool is_created = true;
 };
 
 std::string row_json(const space_row& row) {
   std::string out;
-  json_out(out)
-      .object()
+  json_out json(out);
+  json.object()
       .member("namespace", row.id)
       .member("namespaceShowName", row.name)
       .member("namespaceDesc", row.description)
       .member("quota", quota)
       .member("configCount", row.config_count)
       // 0 = the default one, 2 = made by somebody.
-      .member("type", row.id == public_namespace ? 0 : 2)
-      .end();
+      .member("type", row.id == public_namespace ? 0 : 2);
+  if (!row.is_created)
+    json.member("isCreated", false);
+  json.end();
   return out;
 }
 
@@ -50,8 +54,46 @@ space_row public_row(std::uint64_t config_count) {
           "Default Namespace", config_count};
 }
 
+/// Adds the other namespaces that have configs or services, if the caller can
+/// read those. `counts` has the number of configs by namespace.
+awaitable<result<void>>
+add_uncreated(context& c, std::map<std::string, std::uint64_t> counts,
+              std::vector<space_row>& rows) {
+  constexpr std::size_t uncreated_max = 1'000;
+  const auto can_read = [&c](std::string_view type, std::string_view id) {
+    return c.request.caller.may(access::action::read,
+                                resource_name(type, {id, {}, {}}));
+  };
+  std::erase_if(counts, [&](const auto& entry) {
+    return entry.second == 0 || !can_read(config_type, entry.first);
+  });
+  for (const auto& id : c.node.services().spaces())
+    if (can_read(naming_type, id))
+      counts.try_emplace(id, 0);
+  for (const auto& row : rows)
+    counts.erase(row.id);
+  std::size_t examined = 0;
+  for (const auto& entry : counts) {
+    if (++examined > uncreated_max)
+      break;
+    // A mere subscription also puts a namespace into the service directory.
+    if (entry.second == 0) {
+      api::list_services all{c.request.meta, entry.first, {}};
+      const auto listed =
+          co_await common::ask(c.node.namespaces(), std::move(all));
+      if (!listed)
+        co_return std::unexpected(listed.error());
+      if (listed->services.empty())
+        continue;
+    }
+    rows.push_back({entry.first, entry.first, {}, entry.second, false});
+  }
+  co_return result<void>{};
+}
+
 /// All namespaces, `public` first.
-awaitable<result<std::vector<space_row>>> load_spaces(context& c) {
+awaitable<result<std::vector<space_row>>>
+load_spaces(context& c, bool with_uncreated = false) {
   const frontend::store spaces(c.node, c.request.meta, partition_id{0});
   pb::Query query;
   query.mutable_namespaces();
@@ -69,6 +111,11 @@ awaitable<result<std::vector<space_row>>> load_spaces(context& c) {
   for (auto& row : rows)
     if (const auto it = counted->find(row.id); it != counted->end())
       row.config_count = it->second;
+  if (with_uncreated) {
+    const auto added = co_await add_uncreated(c, *counted, rows);
+    if (!added)
+      co_return std::unexpected(added.error());
+  }
   co_return rows;
 }
 
@@ -90,7 +137,10 @@ awaitable<result<std::vector<space_row>>> load_space(context& c,
 }
 
 awaitable<or_error<std::string>> namespaces_json(context& c) {
-  const auto rows = co_await load_spaces(c);
+  // The older lists need no login.
+  const bool with_uncreated = c.row->pattern.starts_with("/v3/")
+                              && truth(c.request.params().get("withUncreated"));
+  const auto rows = co_await load_spaces(c, with_uncreated);
   if (!rows)
     co_return refuse(to_api_error(rows.error()));
   std::string body;

@@ -1,7 +1,7 @@
 // Namespaces, which separate the configs and services of environments or teams.
 import { actionButton } from "../../lib/action.js";
 import { count, t } from "../../lib/words.js";
-import { fill, h, text } from "../../lib/dom.js";
+import { badge, fill, h, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
 import {
   chooseSpace,
@@ -50,19 +50,23 @@ const formOf = ({ isMarked, ...form }) =>
     ? { ...form, namespaceDesc: `${productionTag} ${form.namespaceDesc}`.trimEnd() }
     : form;
 
-/** @returns {Action} */
-const creating = () => ({
+/**
+ * @param {Namespace} [space] one that already holds data
+ * @returns {Action}
+ */
+const creating = (space) => ({
   title: t("New namespace"),
   confirm: t("Create"),
   fields: [
     {
       name: "customNamespaceId",
+      value: space?.namespace,
       label: t("Namespace ID"),
       hint: t(
         "Clients use this ID in their settings, and it cannot be changed later. Leave it empty to generate one.",
       ),
     },
-    ...fieldsOf(),
+    ...fieldsOf(space),
   ],
   request: (entered) => ({ method: "POST", path, form: formOf(entered) }),
   musterctl(entered) {
@@ -105,7 +109,7 @@ const deleting = ({ namespace: id, configCount }) => ({
       "p",
       {},
       t(
-        "The namespace is removed from the lists. Its configs and services are not deleted, and clients can still read them.",
+        "Its configs and services are not deleted, and clients can still read them. While it has any, it is listed as not created.",
       ),
     ),
     configCount > 0 &&
@@ -123,21 +127,24 @@ const deleting = ({ namespace: id, configCount }) => ({
 
 /** @param {Namespace} space */
 const buttonsOf = (space) =>
-  space.namespace !== "public" &&
-  h(
-    "div",
-    { class: "row" },
-    actionButton(t("Edit"), { method: "PUT", path }, () => editing(space)),
-    actionButton(t("Delete"), { method: "DELETE", path }, () => deleting(space)),
-  );
+  space.isCreated === false
+    ? actionButton(t("Create"), { method: "POST", path }, () => creating(space))
+    : space.namespace !== "public" &&
+      h(
+        "div",
+        { class: "row" },
+        actionButton(t("Edit"), { method: "PUT", path }, () => editing(space)),
+        actionButton(t("Delete"), { method: "DELETE", path }, () => deleting(space)),
+      );
 
 /** @param {Namespace} space */
-const nameOf = ({ namespace, namespaceShowName }) =>
+const nameOf = ({ namespace, namespaceShowName, isCreated }) =>
   h(
     "span",
     { class: "row" },
     text(namespaceShowName),
     isProduction(namespace) && productionBadge(),
+    isCreated === false && badge(t("Not created"), "warn"),
   );
 
 /** @param {import("../../lib/page.js").Page} page */

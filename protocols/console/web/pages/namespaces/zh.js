@@ -9,8 +9,6 @@ export default {
   Description: "描述",
   Edit: "编辑",
   "Edit namespace {id}": "编辑命名空间 {id}",
-  "The namespace is removed from the lists. Its configs and services are not deleted, and clients can still read them.":
-    "它将从列表中移除。其中的配置和服务不会被删除，客户端仍可获取。",
   Name: "名称",
   "Namespace ID": "命名空间 ID",
   "New namespace": "新建命名空间",
@@ -23,4 +21,7 @@ export default {
   "The namespace was updated.": "已修改命名空间。",
   "The namespace was created.": "已创建命名空间。",
   "The namespace was deleted.": "已删除命名空间。",
+  "Not created": "未创建",
+  "Its configs and services are not deleted, and clients can still read them. While it has any, it is listed as not created.":
+    "其中的配置和服务不会被删除，客户端仍可获取。只要仍有数据，它就会显示为“未创建”。",
 };
