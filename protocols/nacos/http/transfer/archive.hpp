@@ -28,6 +28,8 @@ struct parcel {
   std::string usage;
   std::string effect;
   std::string schema;
+  /// If set, only a config with this MD5 is overwritten; if empty, none is.
+  std::optional<std::string> replaced_md5 = {};
 
   std::string path() const { return group + '/' + data_id; }
 };

@@ -10,6 +10,7 @@
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/configs/content_check.hpp"
+#include "protocols/nacos/configs/questions.hpp"
 #include "protocols/nacos/http/calls.hpp"
 
 namespace muster::nacos::transfer {
@@ -80,14 +81,30 @@ awaitable<result<void>> probe_one(context& c, const parcel& one,
 
 awaitable<result<void>> publish_one(context& c, const parcel& one,
                                     const destination& to) {
-  const auto form = form_of(one, to);
-  const auto mode = to.on_conflict == policy::overwrite
-                        ? configs::if_present::overwrite
-                        : configs::if_present::refuse;
+  auto form = form_of(one, to);
+  if (one.replaced_md5)
+    form.cas_md5 = *one.replaced_md5;
+  const auto mode =
+      to.on_conflict == policy::overwrite && one.replaced_md5 != ""
+          ? configs::if_present::overwrite
+          : configs::if_present::refuse;
   const auto done =
       co_await configs::publish(asker_of(c), form, to.rules, mode);
   if (!done)
     co_return std::unexpected(done.error());
+  co_return result<void>{};
+}
+
+awaitable<result<void>> read_target(context& c, const parcel& config,
+                                    const destination& to, target& into) {
+  auto query = configs::question_about(
+      configs::question::CONFIG, {to.space, config.group, config.data_id});
+  query.set_with_content(false);
+  const auto found = co_await configs::inquire(asker_of(c), query);
+  if (!found)
+    co_return std::unexpected(found.error());
+  for (const auto& row : found->rows())
+    into = {row.config().md5(), row.config().revision()};
   co_return result<void>{};
 }
 
@@ -158,6 +175,24 @@ result<void> check_all(std::span<const parcel> all, const destination& to) {
       return fail(errc::invalid_argument, one.path() + " is named twice");
   }
   return {};
+}
+
+awaitable<result<std::vector<target>>>
+read_targets(context& c, std::span<const parcel> all, const destination& to) {
+  std::vector<target> targets(all.size());
+  for (std::size_t first = 0; first < all.size();
+       first += common::wave_writes_max) {
+    begin_step(c);
+    const common::numbered_step read = [&](std::size_t at) {
+      return read_target(c, all[first + at], to, targets[first + at]);
+    };
+    const auto count = std::min(common::wave_writes_max, all.size() - first);
+    const auto reads = co_await common::run_all(count, read);
+    for (const auto& done : reads)
+      if (!done)
+        co_return std::unexpected(done.error());
+  }
+  co_return targets;
 }
 
 awaitable<receipt> deliver(context& c, std::span<const parcel> all,

@@ -44,6 +44,17 @@ struct destination {
 /// slow for an I/O thread.
 result<void> check_all(std::span<const parcel> all, const destination& to);
 
+/// The stored config that a transferred one would replace.
+struct target {
+  std::string md5; ///< empty if there is none
+  std::uint64_t revision = 0;
+};
+
+/// Returns one element for each config.
+awaitable<result<std::vector<target>>> read_targets(common::context& c,
+                                                    std::span<const parcel> all,
+                                                    const destination& to);
+
 /// The result of `deliver`. It points into the delivered configs.
 struct receipt {
   std::size_t written = 0;

@@ -6,6 +6,7 @@
 #include "actors/core/base/utc_text.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/limits/limits.hpp"
+#include "protocols/common/requests/audit_overwrite.hpp"
 #include "protocols/common/requests/multipart.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
@@ -16,6 +17,7 @@
 #include "protocols/nacos/http/read.hpp"
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/transfer/bulk.hpp"
+#include "protocols/nacos/http/transfer/preview.hpp"
 
 namespace muster::nacos::transfer {
 
@@ -157,6 +159,8 @@ or_error<destination> read_destination(const context& c,
     to.on_conflict = policy::overwrite;
   else if (!word.empty() && !same_letters(word, "ABORT"))
     return refuse(invalid("policy must be ABORT, SKIP or OVERWRITE"));
+  if (to.on_conflict == policy::overwrite)
+    c.request.change_details.add(common::overwrite_detail);
   to.validates = truth(params.get("validate"));
   to.caller = c.request.caller;
   to.user = params.get("src_user");
@@ -167,15 +171,63 @@ or_error<destination> read_destination(const context& c,
   return to;
 }
 
+awaitable<response> preview(context& c, const shipment& sent,
+                            const destination& to) {
+  const auto content_from = configs::read_int(c, "contentFrom", 0);
+  if (!content_from || *content_from < 0)
+    co_return refused(c, invalid("contentFrom must be a number from 0 up"));
+  const auto targets = co_await read_targets(c, sent.configs, to);
+  if (!targets)
+    co_return refused(c, targets.error());
+  std::function<result<std::string>()> job = [&] {
+    return preview_json(sent, *targets, to,
+                        static_cast<std::size_t>(*content_from));
+  };
+  const auto data = co_await common::run_on_worker(std::move(job));
+  if (!data)
+    co_return refused(c, data.error());
+  co_return envelope(*data);
+}
+
+/// Checks that nothing has changed since the preview, and makes each write
+/// conditional on that.
+awaitable<or_error<void>> hold_to_preview(context& c, shipment& sent,
+                                          const destination& to,
+                                          std::string_view expected) {
+  const auto targets = co_await read_targets(c, sent.configs, to);
+  if (!targets)
+    co_return refuse(to_api_error(targets.error()));
+  std::function<result<std::string>()> job = [&] {
+    return preview_digest(sent.configs, *targets, to);
+  };
+  const auto digest = co_await common::run_on_worker(std::move(job));
+  if (!digest)
+    co_return refuse(to_api_error(digest.error()));
+  if (*digest != expected)
+    co_return refuse(
+        {409, wire_code::resource_conflict,
+         "a config has changed since the preview; nothing was written"});
+  for (std::size_t i = 0; i < targets->size(); ++i)
+    sent.configs[i].replaced_md5 = (*targets)[i].md5;
+  co_return or_error<void>{};
+}
+
 /// Nothing is written until all configs have been checked.
-awaitable<response> ship(context& c, const shipment& sent,
-                         const destination& to, const verdict& success) {
+awaitable<response> ship(context& c, shipment& sent, const destination& to,
+                         const verdict& success) {
   std::function<result<void>()> check = [&] {
     return check_all(sent.configs, to);
   };
   const auto fine = co_await common::run_on_worker(std::move(check));
   if (!fine)
     co_return refused(c, fine.error());
+  if (c.row->pattern.ends_with("/preview"))
+    co_return co_await preview(c, sent, to);
+  if (const auto digest = c.request.params().find("previewDigest")) {
+    const auto held = co_await hold_to_preview(c, sent, to, *digest);
+    if (!held)
+      co_return refused(c, held.error());
+  }
   const auto done = co_await deliver(c, sent.configs, to);
   c.request.change_details.add("written", std::to_string(done.written));
   co_return report(c, success, done, sent);
@@ -217,7 +269,7 @@ awaitable<response> import_configs(context& c) {
     fault = &bad_metadata;
     return unpack(std::move(*files));
   };
-  const auto sent = co_await common::run_on_worker(std::move(job));
+  auto sent = co_await common::run_on_worker(std::move(job));
   if (!sent && sent.error().code == errc::invalid_argument)
     co_return say(c, *fault, sent.error().message);
   if (!sent)
@@ -318,7 +370,7 @@ awaitable<response> clone_configs(context& c) {
   std::function<result<shipment>()> job = [&] {
     return copies_of(*originals, *orders);
   };
-  const auto sent = co_await common::run_on_worker(std::move(job));
+  auto sent = co_await common::run_on_worker(std::move(job));
   if (!sent)
     co_return refused(c, sent.error());
   co_return co_await ship(c, *sent, *to, cloned);
@@ -340,6 +392,7 @@ awaitable<or_error<std::vector<std::uint64_t>>> chosen_ids(context& c) {
   wanted.tags = configs::read_list(c, names.tags);
   wanted.types = configs::read_list(c, "type");
   wanted.content = params.get("configDetail");
+  configs::read_ignore_case(c, wanted);
   auto found = co_await find_ids(c, std::move(wanted));
   if (!found)
     co_return refuse(to_api_error(found.error()));
@@ -394,8 +447,25 @@ awaitable<response> export_configs(context& c) {
 
 // -- validation ---------------------------------------------------------------
 
+/// Reports a name, a size or metadata for which a publish would be rejected.
+std::optional<response> publish_refusal(context& c) {
+  const auto form = read_publish(c, family::envelope);
+  if (form)
+    return std::nullopt;
+  std::string data;
+  json_out(data)
+      .object()
+      .member("valid", false)
+      .member("refusal", form.error().text)
+      .end();
+  return envelope(data);
+}
+
 awaitable<response> validate(context& c) {
   const auto& params = c.request.params();
+  const bool as_publish = params.get("asPublish") == "true";
+  if (auto refusal = as_publish ? publish_refusal(c) : std::nullopt)
+    co_return std::move(*refusal);
   const auto& rules = parts_of(c).rules;
   config_form form;
   form.key.name = params.get("dataId");
@@ -407,6 +477,8 @@ awaitable<response> validate(context& c) {
     co_return refused(
         c, invalid("the content exceeds the size limit of a config"));
   const auto of = configs::syntax_to_check(form, rules, true);
+  if (as_publish && !common::syntax_named(form.type))
+    co_return envelope(R"({"valid":true})");
   if (!of)
     co_return refused(c, invalid(std::string{configs::nothing_to_check}));
   const auto fault = co_await configs::find_fault(*of, form.content);
@@ -449,7 +521,7 @@ std::vector<std::string> resources(const common::route& row,
   const auto& names = dialect_of(request);
   const auto& params = request.params();
   const auto space =
-      row.pattern.ends_with("/clone") ? names.clone_space : names.space;
+      row.pattern.contains("/clone") ? names.clone_space : names.space;
   return {
       resource_name(config_type, {params.get(space), params.get(names.group),
                                   params.get("dataId")})};
@@ -469,6 +541,15 @@ constexpr common::route row_of(method verb, std::string_view path, action what,
           common::compat_switch::none,
           call,
           body_max};
+}
+
+/// A preview has its own path, because an older member would ignore a parameter
+/// and write. It needs the write's permission, but is no change to record.
+constexpr common::route preview_row(std::string_view path, common::handler call,
+                                    std::size_t body_max) {
+  auto row = row_of(method::post, path, action::write, call, body_max);
+  row.needs.recorded = common::audited::nothing;
+  return row;
 }
 
 /// Only the listener's body limit applies.
@@ -492,6 +573,10 @@ constexpr common::route table[] = {
            &bounded<&import_configs>, any_size),
     row_of(method::post, "/v3/console/cs/config/clone", action::write,
            &bounded<&clone_configs>, clone_bytes_max),
+    preview_row("/v3/console/cs/config/import/preview",
+                &bounded<&import_configs>, any_size),
+    preview_row("/v3/console/cs/config/clone/preview", &bounded<&clone_configs>,
+                clone_bytes_max),
     row_of(method::post, "/v3/console/cs/config/validate", action::read,
            &validate, any_size),
 };
