@@ -18,7 +18,7 @@ from support.server import PortFamily
 
 
 def expect_read_only(desk: Desk, content: str, words: str) -> None:
-    expect(editor(desk)).to_have_value(content)
+    desk.expect_text(editor(desk), content)
     expect(desk.main.locator(".config-source")).to_contain_text(words)
     expect(editor(desk)).not_to_be_editable()
     expect(desk.button("Clone")).to_be_visible()

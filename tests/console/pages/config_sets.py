@@ -155,7 +155,7 @@ def shows_how_far_a_publish_has_reached(desk: Desk) -> None:
         visit(desk, "edit", key)
         expect_reach(1, 1)
         put(desk, key, "new")
-        expect(editor(desk)).to_have_value("new")
+        desk.expect_text(editor(desk), "new")
         with listening(desk, key, "127.0.0.2", "new"):
             expect_reach(1, 2)
             expect(desk.main.locator(".reach-bar span")).to_have_class(["good", "bad"])
@@ -213,6 +213,8 @@ def long_histories_hide_no_deleted_config(desk: Desk) -> None:
     expect_found(desk, [])
     found = deleted(desk, "", namespaceId=space)
     assert (len(found["items"]), found["isComplete"]) == (200, False), found["isComplete"]
+    desk.link("Deleted configs").click()
+    expect(desk.main).to_contain_text("Rows: 201")
     found = deleted(desk, "", namespaceId=space, groupName="orders", dataId="*-20*")
     assert ([one["dataId"] for one in found["items"]], found["isComplete"]) == (["gone-200"], True)
 

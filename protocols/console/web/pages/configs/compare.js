@@ -10,7 +10,7 @@ import { changes } from "./changes.js";
 import { cloning } from "./manage.js";
 import { anywhere, configPath, keyIn, linkTo, writing } from "./names.js";
 import { nameColumns } from "./rows.js";
-import { covers, scopesOf } from "./scopes.js";
+import { allOf, covers, finds, scopesOf } from "./scopes.js";
 import { backToList, formalOf, lateAction, nameFilters } from "./subject.js";
 
 /** @typedef {import("./names.js").Key} Key */
@@ -78,16 +78,18 @@ async function sideOf(wanted) {
   /** @type {Map<string, Config>} */
   const configs = new Map();
   for (const scope of scopes) {
-    const query = { ...scope, pageSize: configsMax };
+    const query = { ...scope, ignoreCase: true, pageSize: configsMax };
     const { totalCount, pageItems } = await call({ path: `${configPath}/list`, query });
     if (totalCount > configsMax)
       throw new Error(
         t("Up to {count} configs can be compared. Narrow the search.", { count: configsMax }),
       );
     for (const one of pageItems)
-      if (covers(wanted, one)) configs.set(`${one.groupName}/${one.dataId}`, one);
+      if (finds(wanted, one)) configs.set(`${one.groupName}/${one.dataId}`, one);
   }
-  const mayRead = (/** @type {Key} */ key) => scopes.some((scope) => covers(scope, key));
+  // The search ignores case, but permissions do not.
+  const granted = await scopesOf(allOf(wanted.namespaceId), "GET");
+  const mayRead = (/** @type {Key} */ key) => granted.some((scope) => covers(scope, key));
   return { configs, mayRead, isWhole: mayRead(wanted) };
 }
 

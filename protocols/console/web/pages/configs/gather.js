@@ -3,7 +3,7 @@
 import { call, messageOf } from "../../lib/api.js";
 import { debounce } from "../../lib/dom.js";
 import { configPath } from "./names.js";
-import { covers } from "./scopes.js";
+import { finds } from "./scopes.js";
 
 /** @typedef {import("./names.js").Key} Key */
 /** @typedef {import("./names.js").Config} Config */
@@ -32,7 +32,7 @@ export function gather(page, { wanted, scopes, rest }, signal, onFound) {
     const cut = scopes.filter((scope) => (answers.get(scope)?.totalCount ?? 0) > pageSize);
     onFound({
       rows: [
-        ...new Map(all.filter((row) => covers(wanted, row)).map((row) => [row.id, row])).values(),
+        ...new Map(all.filter((row) => finds(wanted, row)).map((row) => [row.id, row])).values(),
       ],
       cut: [...new Set(cut.map((scope) => scope.namespaceId))],
       problems: [...new Set([...answers.values()].flatMap((one) => one.problem ?? []))],

@@ -10,6 +10,7 @@ import { ruleKinds, ruleOf } from "./gray_rules.js";
 import { whoGetsWhat } from "./listeners.js";
 import { keyOf, linkTo, writing } from "./names.js";
 import { publishing, remarksOf } from "./publish.js";
+import { checkUnchanged } from "./review.js";
 import { around, formalOf, grayOf, graysOf, lateAction, lateButton } from "./subject.js";
 
 /** @typedef {import("./names.js").Key} Key */
@@ -61,22 +62,29 @@ const stopping = (key, name, first = "") => ({
  */
 async function promoting(key, name) {
   const { formal, gray, shown } = await besideFormal(key, name);
+  const publish = publishing(key, formal, gray, remarksOf(formal ?? gray));
+  const checkGray = () => checkUnchanged(grayOf(key, name), gray);
   return {
-    ...publishing(key, formal, gray, remarksOf(formal ?? gray)),
+    ...publish,
     title: t("Promote gray release {name}", { name }),
     confirm: t("Publish"),
     about: [
       h("p", {}, t("Step 1 of 2: its content becomes the formal version. Then you can stop it.")),
       shown,
     ],
+    perform: (request) =>
+      Promise.all([checkUnchanged(formalOf(key), formal), checkGray()]).then(() =>
+        publish.perform(request),
+      ),
     onDone: () =>
-      openAction(
-        stopping(
+      openAction({
+        ...stopping(
           key,
           name,
           t("Step 2 of 2: the formal version now has the gray release's content."),
         ),
-      ),
+        perform: (request) => checkGray().then(() => call(request)),
+      }),
   };
 }
 

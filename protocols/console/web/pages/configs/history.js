@@ -8,7 +8,8 @@ import { LongTable } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
 import { configCommand, keyOf, writing } from "./names.js";
-import { callGuarded, nobodysMd5 } from "./publish.js";
+import { callGuarded, changedRemarks, nobodysMd5, remarksOf } from "./publish.js";
+import { checkUnchanged } from "./review.js";
 import { around, formalOf, grayOf, lateAction, lateButton } from "./subject.js";
 
 /** @typedef {import("./names.js").Key} Key */
@@ -23,17 +24,34 @@ import { around, formalOf, grayOf, lateAction, lateButton } from "./subject.js";
  * @property {string} md5 of the version that the row holds
  * @property {boolean} [isCurrent]
  * @property {boolean} [isRollback]
- * @typedef {import("./names.js").Version & Row & {grayName: string}} Held
+ * @typedef {import("./names.js").Version & Row & {grayName: string, appName: string, extInfo: string}} Held
  */
 
 export const historyPath = "/nacos/v3/console/cs/history";
 const pageMax = 500;
 
 /** @type {(key: Key, row: Row) => Promise<Held>} */
-const heldBy = (key, row) => call({ path: historyPath, query: { ...key, nid: row.id } });
+export const heldBy = (key, row) => call({ path: historyPath, query: { ...key, nid: row.id } });
+
+/** @type {(key: Key, nid: string, casMd5: string | null) => import("../../lib/api.js").Call} */
+export const rollbackOf = (key, nid, casMd5) => ({
+  method: "POST",
+  path: `${historyPath}/rollback`,
+  form: { ...key, nid },
+  headers: { casMd5 },
+});
+
+/** @param {Held} held */
+function remarksIn({ appName, extInfo }) {
+  const { type = "text", c_desc: desc = "", config_tags: configTags = "" } = JSON.parse(extInfo);
+  return { type, desc, configTags, appName };
+}
+
+/** @type {(key: Key, held: Held) => import("../../lib/api.js").Call} */
+const readingOf = (key, { grayName }) => (grayName ? grayOf(key, grayName) : formalOf(key));
 
 /** @type {(key: Key, held: Held) => Promise<import("./names.js").Config | null>} */
-const presentOf = (key, { grayName }) => call(grayName ? grayOf(key, grayName) : formalOf(key));
+const presentOf = (key, held) => call(readingOf(key, held));
 
 /** @param {Row} row */
 const opOf = (row) => row.opType.trim();
@@ -131,19 +149,16 @@ async function republishing(key, row, held) {
     about: [
       factsOf(row, held),
       h("p", {}, t("The version below is published again."), " ", withIt),
+      present && !held.grayName && changedRemarks(remarksOf(present), remarksIn(held)),
       changes(key, t("Current version → restored version"), present, held),
     ],
-    request: () => ({
-      method: "POST",
-      path: `${historyPath}/rollback`,
-      form: { ...key, nid: held.id },
-      // Gray versions do not support this check, and neither does musterctl's
-      // own command.
-      headers: { casMd5: held.grayName ? null : (present?.md5 ?? nobodysMd5) },
-    }),
+    // Gray versions do not support `casMd5`, and neither does musterctl's own
+    // command.
+    request: () => rollbackOf(key, held.id, held.grayName ? null : (present?.md5 ?? nobodysMd5)),
     musterctl: () =>
       held.grayName ? configCommand("rollback", key, "--version", held.id) : undefined,
-    perform: callGuarded,
+    perform: (request) =>
+      checkUnchanged(readingOf(key, held), present).then(() => callGuarded(request)),
     success: present ? t("Rolled back.") : t("Restored."),
   };
 }

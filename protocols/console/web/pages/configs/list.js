@@ -1,10 +1,10 @@
 // The namespace tree, the search and its results.
-import { button, fill, h } from "../../lib/dom.js";
+import { badge, button, fill, h } from "../../lib/dom.js";
 import { filters, valuesOf } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { gate } from "../../lib/rights.js";
 import { session, sessionEvents } from "../../lib/session.js";
-import { chosenSpace, spaceLabel, spaceTag, watchSpaces } from "../../lib/spaces.js";
+import { chosenSpace, isUncreated, spaceLabel, spaceTag, watchSpaces } from "../../lib/spaces.js";
 import { LongTable } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { gather } from "./gather.js";
@@ -21,6 +21,7 @@ import { Tree } from "./tree.js";
 /** @returns {import("../../lib/form.js").Field[]} */
 const searchFields = () => [
   ...nameFilters(),
+  { name: "app", label: t("Application"), type: "search" },
   { name: "content", label: t("Content"), type: "search" },
   { name: "tags", label: t("Tags"), type: "search" },
   {
@@ -99,7 +100,12 @@ class Finder {
     const isAll = namespace === "*";
     const tag = isAll ? t("All namespaces") : spaceTag(namespace);
     const home = this.#homes.get(namespace);
-    const name = h("strong", {}, tag);
+    const name = h(
+      "strong",
+      {},
+      tag,
+      isUncreated(namespace) && [" ", badge(t("Not created"), "warn")],
+    );
     const shape = JSON.stringify([namespace, name.textContent, home]);
     if (shape === this.#placeShown) return;
     this.#placeShown = shape;
@@ -144,7 +150,7 @@ class Finder {
     const branches = await this.#branches();
     const namespace = chosenSpace(this.#page, branches[0]?.id ?? "*");
     const isAll = namespace === "*";
-    // Configs can exist in a namespace that was never created.
+    // A link can name a namespace that is not listed.
     if (!isAll && !branches.some((one) => one.id === namespace))
       branches.push({ id: namespace, name: namespace, count: null });
     const group = this.#page.param("in");
@@ -174,11 +180,13 @@ class Finder {
    * @param {boolean} mayClone
    */
   #search(wanted, scopes, writable, mayClone) {
-    const { content, tags, type } = this.#typed;
+    const { dataId, group, app, content, tags, type } = this.#typed;
     const rest = {
       configDetail: content ? `*${content}*` : undefined,
       configTags: tags.trim() || undefined,
       type: type || undefined,
+      appName: app.trim() ? anywhere(app.trim()) : undefined,
+      ignoreCase: [dataId, group, app, content, tags].some(Boolean) || undefined,
     };
     const search = JSON.stringify([wanted, scopes, rest, writable, mayClone]);
     if (search === this.#shown) return;

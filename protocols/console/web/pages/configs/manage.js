@@ -1,38 +1,28 @@
 // Deletes and clones configs.
+import { placeOf } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
-import { facts, h, text } from "../../lib/dom.js";
-import { isProduction, loadSpaces, spaceLabel, spaceOptions, spaceTag } from "../../lib/spaces.js";
+import { facts, fill, h } from "../../lib/dom.js";
+import { field } from "../../lib/form.js";
+import {
+  isProduction,
+  isUncreated,
+  loadSpaces,
+  spaceLabel,
+  spaceOptions,
+  spaceTag,
+} from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
-import { configCommand, configPath, keyIn } from "./names.js";
+import { configCommand, configPath, fullName, keyIn } from "./names.js";
+import { Preview } from "./preview.js";
 import { allOf, scopesOf } from "./scopes.js";
-import { formalOf } from "./subject.js";
+import { formalOf, nameList } from "./subject.js";
 
 /** @typedef {import("./names.js").Key & {id: string}} Named */
 /** @typedef {import("../../lib/action.js").Action} Action */
 
-const namesShown = 200;
-
-/**
- * @param {string} title
- * @param {string[]} [all]
- */
-export function nameList(title, all = []) {
-  const more = all.length - namesShown;
-  const list = h(
-    "ul",
-    { class: "names", tabindex: 0, "aria-label": title },
-    all.slice(0, namesShown).map((name) => h("li", {}, text(name))),
-    more > 0 && h("li", { class: "dim" }, t("and {count} more", { count: more })),
-  );
-  return all.length > 0 && h("section", {}, h("h3", {}, title), list);
-}
-
 /** @param {Named[]} all */
 export const selectedList = (all) =>
-  nameList(
-    t("Selected: {count}", { count: all.length }),
-    all.map((one) => `${one.groupName}/${one.dataId}`),
-  );
+  nameList(t("Selected: {count}", { count: all.length }), all.map(fullName));
 
 const deletion = () => ({
   confirm: t("Delete"),
@@ -101,6 +91,20 @@ export const policyField = () => ({
   ],
 });
 
+/** @type {(all: Named[], entered: Record<string, string>) => import("../../lib/api.js").Call} */
+const cloneRequest = (all, { target, group, dataId, policy }) => ({
+  method: "POST",
+  path: `${configPath}/clone`,
+  // With names in the query, write permission for the cloned configs is enough.
+  query: {
+    targetNamespaceId: target,
+    groupName: group ?? all[0].groupName,
+    dataId: dataId ?? all[0].dataId,
+    policy,
+  },
+  body: JSON.stringify(all.map(({ id }) => ({ cfgId: id, group, dataId }))),
+});
+
 /**
  * @param {Named[]} all from one namespace; a single config can be renamed
  * @param {string} [suggested] the target namespace
@@ -109,54 +113,45 @@ export const policyField = () => ({
 export async function cloning(all, suggested) {
   const [first] = all;
   const targets = await cloneTargets();
-  const others = targets.filter((id) => id !== first.namespaceId);
+  const others = targets.filter((id) => id !== first.namespaceId && !isUncreated(id));
   const isOne = all.length === 1;
   /** @type {import("../../lib/form.js").Field[]} */
   const names = [
     { name: "group", label: t("Group"), value: first.groupName, required: true },
     { name: "dataId", label: t("Data ID"), value: first.dataId, required: true },
   ];
+  const targetField = {
+    name: "target",
+    label: t("Target namespace"),
+    // Production is never the target by default.
+    value: suggested ?? others.find((id) => !isProduction(id)) ?? "",
+    options: spaceOptions().filter(([id]) => targets.includes(id)),
+    required: true,
+  };
+  const place = h("div");
+  const preview = new Preview(call, t("IDs of source configs that were deleted"));
   return {
     title: isOne ? t("Clone {name}", { name: first.dataId }) : t("Clone the selected configs"),
     confirm: t("Clone"),
+    isWide: true,
     about: [
+      place,
       facts([[t("Source namespace"), spaceTag(first.namespaceId)]]),
-      !isOne && selectedList(all),
+      h(
+        "div",
+        { class: "remarks" },
+        [targetField, ...(isOne ? names : []), policyField()].map(field),
+      ),
+      preview.element,
     ],
-    fields: [
-      {
-        name: "target",
-        label: t("Target namespace"),
-        // Production is never the target by default.
-        value: suggested ?? others.find((id) => !isProduction(id)) ?? "",
-        options: spaceOptions().filter(([id]) => targets.includes(id)),
-        required: true,
-      },
-      ...(isOne ? names : []),
-      policyField(),
-    ],
-    request: ({ target, group, dataId, policy }) => ({
-      method: "POST",
-      path: `${configPath}/clone`,
-      // With names in the query, write permission for the cloned configs is
-      // enough.
-      query: {
-        targetNamespaceId: target,
-        groupName: group ?? first.groupName,
-        dataId: dataId ?? first.dataId,
-        policy,
-      },
-      body: JSON.stringify(all.map((one) => ({ cfgId: one.id, group, dataId }))),
-    }),
+    onInput(entered) {
+      fill(place, placeOf({ namespace: entered.target }));
+      const transfer = { request: cloneRequest(all, entered), namespaceId: entered.target };
+      preview.follow(Object.values(entered).every(Boolean) ? transfer : undefined);
+    },
+    request: (entered) => cloneRequest(all, entered),
     async perform(request) {
-      const { succCount, failData: [taken] = [] } = await call(request);
-      if (taken && !isOne)
-        throw new Error(
-          t("Cloning stopped at {name}, which already exists. Configs cloned before it: {count}", {
-            name: `${taken.group}/${taken.dataId}`,
-            count: succCount,
-          }),
-        );
+      const { succCount } = await preview.write(request);
       if (succCount === 0)
         throw new Error(t("A config with this name already exists. Nothing was overwritten."));
     },

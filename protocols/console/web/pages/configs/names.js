@@ -28,6 +28,9 @@ export const keyOf = (page) => ({
 /** @type {(config: Key) => Key} leaves out all other members */
 export const keyIn = ({ namespaceId, groupName, dataId }) => ({ namespaceId, groupName, dataId });
 
+/** @param {Key} key */
+export const fullName = (key) => `${key.groupName}/${key.dataId}`;
+
 /**
  * The typed text matches anywhere in a name, unless it has its own wildcards.
  */

@@ -1,5 +1,6 @@
 // Publishes a formal version.
 import { call } from "../../lib/api.js";
+import { facts, text } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 import { configCommand, configPath, isEncrypted, options, types } from "./names.js";
@@ -34,6 +35,21 @@ export const remarksOf = (config) => ({
   configTags: config?.configTags ?? "",
   appName: config?.appName ?? "",
 });
+
+/**
+ * @param {Remarks} before
+ * @param {Remarks} after
+ */
+export function changedRemarks(before, after) {
+  const changed = remarkFields().filter(({ name }) => before[name] !== after[name]);
+  const shown = (/** @type {string} */ value) => text(value || t("(empty)"));
+  return (
+    changed.length > 0 &&
+    facts(
+      changed.map(({ name, label }) => [label, [shown(before[name]), " → ", shown(after[name])]]),
+    )
+  );
+}
 
 /**
  * Sends a request with a `casMd5`, and explains a mismatch in plain words.

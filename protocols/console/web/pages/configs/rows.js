@@ -11,7 +11,7 @@ import { lateButton } from "./subject.js";
 /** @typedef {import("./names.js").Config & {mayWrite: boolean, mayClone: boolean}} Row */
 
 /** @type {(label: string, make: () => Promise<import("../../lib/action.js").Action>) => HTMLElement} */
-const opener = (label, make) =>
+export const opener = (label, make) =>
   lateButton(label, () => make().then((action) => () => openAction(action)));
 
 /** @param {Row} row */
@@ -24,6 +24,9 @@ const actionsOf = (row) =>
     row.mayWrite && opener(t("Delete"), () => deleting(row)),
   );
 
+/** @param {string | null} name may be cut off in its cell */
+const withTooltip = (name) => h("bdi", { title: name }, name);
+
 /**
  * The columns that all lists of configs start with.
  * @param {(key: any) => string} addressOf
@@ -35,7 +38,12 @@ export const nameColumns = (addressOf) => [
     cell: (row) => h("a", { href: addressOf(row), title: row.dataId }, text(row.dataId)),
     sortBy: (row) => row.dataId,
   },
-  { title: t("Group"), cell: (row) => row.groupName, sortBy: (row) => row.groupName, width: "18%" },
+  {
+    title: t("Group"),
+    cell: (row) => withTooltip(row.groupName),
+    sortBy: (row) => row.groupName,
+    width: "var(--group, 18%)",
+  },
 ];
 
 /** @returns {import("../../lib/table.js").Column<Row>[]} */
@@ -48,6 +56,13 @@ export const columns = () => [
     width: "18%",
   },
   {
+    title: t("Application"),
+    cell: (row) => withTooltip(row.appName),
+    sortBy: (row) => row.appName ?? "",
+    width: "13%",
+    isMinor: true,
+  },
+  {
     title: t("Format"),
     cell: (row) => badge(row.type || "text"),
     sortBy: (row) => row.type || "text",
@@ -58,7 +73,7 @@ export const columns = () => [
     title: t("Last change"),
     cell: (row) => moment(row.modifyTime),
     sortBy: (row) => row.modifyTime,
-    width: "176px",
+    width: "116px",
     isMinor: true,
   },
   { title: t("Actions"), cell: actionsOf, width: "172px", isMinor: true },

@@ -31,6 +31,17 @@ export function fits(pattern, name) {
 export const covers = (pattern, key) =>
   fits(pattern.groupName, key.groupName) && fits(pattern.dataId, key.dataId);
 
+/** @type {typeof fits} */
+export const fitsAnyCase = (pattern, name) => fits(pattern.toLowerCase(), name.toLowerCase());
+
+/**
+ * Like the server's `ignoreCase`, under which a group without `*` stays exact.
+ * @type {typeof covers}
+ */
+export const finds = ({ groupName, dataId }, key) =>
+  (groupName.includes("*") ? fitsAnyCase : fits)(groupName, key.groupName) &&
+  fitsAnyCase(dataId, key.dataId);
+
 /**
  * Resources have the form `namespace:group:config/name`. A trailing star
  * matches everything after it.

@@ -46,6 +46,21 @@ export function around(page, key, current) {
   return [trail, tabs(t("Config pages"), parts), source];
 }
 
+/**
+ * @param {string} title
+ * @param {string[]} [all]
+ */
+export function nameList(title, all = [], namesShown = 200) {
+  const more = all.length - namesShown;
+  const list = h(
+    "ul",
+    { class: "names", tabindex: 0, "aria-label": title },
+    all.slice(0, namesShown).map((name) => h("li", {}, text(name))),
+    more > 0 && h("li", { class: "dim" }, t("and {count} more", { count: more })),
+  );
+  return all.length > 0 && h("section", {}, h("h3", {}, title), list);
+}
+
 export const backToList = () =>
   h("a", { class: "button", href: href("configs") }, t("Back to the list"));
 

@@ -1,20 +1,17 @@
 // Imports and exports archives.
 import { inform, openAction } from "../../lib/action.js";
-import { Refusal, transfer, unwrap } from "../../lib/api.js";
+import { transfer, unwrap } from "../../lib/api.js";
 import { facts, fill, h } from "../../lib/dom.js";
 import { download } from "../../lib/download.js";
 import { field } from "../../lib/form.js";
 import { may } from "../../lib/rights.js";
 import { session } from "../../lib/session.js";
-import { bytes, count, t } from "../../lib/words.js";
-import { nameList, policyField, selectedList } from "./manage.js";
+import { bytes, t } from "../../lib/words.js";
+import { policyField, selectedList } from "./manage.js";
 import { configPath, keyIn, options } from "./names.js";
+import { Preview, outcome } from "./preview.js";
 
-/** @typedef {import("./names.js").Key & {configDetail?: string, configTags?: string, type?: string}} Search */
-/**
- * @typedef {{group: string, dataId: string, itemName?: string}} Item
- * @typedef {{succCount: number, skipCount?: number, failData?: Item[], skipData?: Item[], unrecognizedData?: Item[]}} Receipt
- */
+/** @typedef {import("./names.js").Key & {configDetail?: string, configTags?: string, type?: string, appName?: string, ignoreCase?: boolean}} Search */
 
 /** In base64, this fits the request limit of 32 MiB. */
 const uploadMax = 23 * 2 ** 20;
@@ -82,11 +79,12 @@ export function openExportOf(all) {
 
 /** @param {Search} search */
 export function openExport(search) {
-  const { namespaceId, groupName, dataId, configTags, configDetail, type } = search;
+  const { namespaceId, groupName, dataId, configTags, configDetail, type, appName } = search;
   /** @type {[string, string | undefined][]} */
   const conditions = [
     [t("Group"), groupName],
     [t("Data ID"), dataId],
+    [t("Application"), appName],
     [t("Content"), configDetail],
     [t("Tags"), configTags],
     [t("Format"), type],
@@ -101,7 +99,7 @@ export function openExport(search) {
     h("p", {}, t("Exports the formal versions of all matching configs as a ZIP archive.")),
     facts(conditions.filter(([, value]) => value)),
   ];
-  exportArchive(search, about, configDetail || type ? undefined : flags);
+  exportArchive(search, about, search.ignoreCase || type ? undefined : flags);
 }
 
 /**
@@ -116,25 +114,10 @@ const base64Of = (file) =>
     reader.readAsDataURL(file);
   });
 
-/** @param {Item[]} [items] */
-const namesOf = (items) => items?.map((one) => one.itemName ?? `${one.group}/${one.dataId}`);
-
-/** @param {Receipt} receipt */
-const outcome = (receipt) => [
-  facts([
-    [t("Imported"), count(receipt.succCount)],
-    [t("Skipped"), count(receipt.skipCount ?? 0)],
-  ]),
-  nameList(t("Stopped at"), namesOf(receipt.failData)),
-  nameList(t("Skipped"), namesOf(receipt.skipData)),
-  nameList(t("Unrecognized files"), namesOf(receipt.unrecognizedData)),
-];
-
 /**
  * @param {import("../../lib/api.js").Call} request
  * @param {File} file
  * @param {ReturnType<meter>} progress
- * @returns {Promise<Receipt>}
  */
 async function upload(request, file, progress) {
   if (file.size > uploadMax)
@@ -148,11 +131,9 @@ async function upload(request, file, progress) {
   const { status, content } = await transfer(whole, (direction, done, total) => {
     if (direction === "up" && done < total)
       progress.show(t("Uploading the archive…"), done / total);
-    else progress.show(t("Validating and publishing the configs…"));
+    else progress.show(t("Processing the archive…"));
   });
-  const receipt = unwrap(status, await content.text());
-  if (!receipt.failData) return receipt;
-  throw new Refusal(status, t("The import stopped at a config that already exists."), receipt);
+  return unwrap(status, await content.text());
 }
 
 /** @returns {import("../../lib/form.js").Field[]} */
@@ -181,7 +162,10 @@ export async function openImport({ namespaceId, groupName: group }) {
   const chosen = () => chooser.querySelector("input")?.files?.[0];
   const name = () => chosen()?.name.replace(/^-/, "./-") ?? "configs.zip";
   const progress = meter();
-  const partial = h("div", { class: "stack", hidden: true });
+  const preview = new Preview(
+    (request) => upload(request, /** @type {File} */ (chosen()), progress).finally(progress.hide),
+    t("Unrecognized files"),
+  );
   /** @param {Record<string, string>} entered */
   const queryOf = ({ policy, validate }) => ({
     namespaceId,
@@ -189,17 +173,26 @@ export async function openImport({ namespaceId, groupName: group }) {
     policy,
     validate,
   });
+  /** @type {import("../../lib/action.js").Action["request"]} */
+  const request = (entered) => ({
+    method: "POST",
+    path,
+    query: queryOf(entered),
+    upload: { name: name(), base64: "" },
+  });
   openAction({
     title: t("Import configs"),
     namespace: namespaceId,
     confirm: t("Import"),
-    about: [chooser, ...importChoices().map(field), progress.element, partial],
-    request: (entered) => ({
-      method: "POST",
-      path,
-      query: queryOf(entered),
-      upload: { name: name(), base64: "" },
-    }),
+    isWide: true,
+    about: [
+      h("div", { class: "filters" }, chooser, importChoices().map(field)),
+      progress.element,
+      preview.element,
+    ],
+    onInput: (entered) =>
+      preview.follow(chosen() && { request: request(entered), namespaceId, file: chosen() }),
+    request,
     musterctl(entered) {
       const target = `${path.replace("/nacos", () => session.contextPath)}?${new URLSearchParams(queryOf(entered))}`;
       if (groupName) return { words: ["api", "POST", target, "--body-file", name()] };
@@ -210,16 +203,7 @@ export async function openImport({ namespaceId, groupName: group }) {
       ];
       return { words: ["config", "import", name(), "-n", namespaceId, ...flags] };
     },
-    perform(request) {
-      partial.hidden = true;
-      return upload(request, /** @type {File} */ (chosen()), progress)
-        .catch((why) => {
-          if (why.data?.failData || why.data?.succCount)
-            fill(partial, outcome(why.data)).hidden = false;
-          throw why;
-        })
-        .finally(progress.hide);
-    },
+    perform: (confirmed) => preview.write(confirmed),
     success: t("The import is complete."),
     onDone: (receipt) => inform(t("Import result"), outcome(receipt)),
   });

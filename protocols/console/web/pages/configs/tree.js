@@ -3,7 +3,7 @@ import { button, fill, h, text } from "../../lib/dom.js";
 import { isProduction, productionBadge } from "../../lib/spaces.js";
 import { count, t } from "../../lib/words.js";
 import { configPath } from "./names.js";
-import { fits } from "./scopes.js";
+import { fitsAnyCase } from "./scopes.js";
 
 /**
  * @typedef {{id: string, name: string, count: number | null}} Branch `count` is
@@ -88,7 +88,7 @@ export class Tree {
       this.#buttons.set(key, one);
       return one;
     };
-    const fitting = this.#groups.filter((one) => fits(groupPattern, one.groupName));
+    const fitting = this.#groups.filter((one) => fitsAnyCase(groupPattern, one.groupName));
     const groups = fitting
       .filter((one, at) => at < groupsShown || one.groupName === chosenGroup)
       .map((one) => node(chosen, one.groupName, one.groupName, one.configCount));
