@@ -51,15 +51,49 @@ std::vector<std::string> parse_envs(std::string_view list) {
   return envs;
 }
 
-/// The endings of the paths that the console's pages read and change. Tokens,
-/// keys, roles and settings are not among them.
+/// The endings of the paths that the console's pages read and change. They
+/// cannot reach tokens and settings, or change roles.
 constexpr std::string_view console_reads[] = {
-    "/openapi/v1/apps",       "/envclusters", "/namespaces",
-    "/{namespaceName}",       "/branches",    "/rules",
-    "/releases/latest",       "/histories",   "/comparison",
-    "/instances/by-namespace"};
-constexpr std::string_view console_changes[] = {"/items", "/releases",
-                                                "/rollback"};
+    "/openapi/v1/apps",
+    "/envclusters",
+    "/namespaces",
+    "/{namespaceName}",
+    "/branches",
+    "/rules",
+    "/releases/latest",
+    "/histories",
+    "/comparison",
+    "/instances/by-namespace",
+    "/instances/by-release",
+    "/by-namespace-and-releases-not-in",
+    "/details",
+    "/commits",
+    "/lock",
+    "/appnamespaces",
+    "/organizations",
+    "/search/by-text",
+    "/{env}/accesskeys",
+    "/{appId}/permissions/{permissionType}",
+    "/create-application"};
+constexpr std::string_view console_changes[] = {
+    "/items",
+    "/items/{key}",
+    "/items/{action}",
+    "/{encodedKey}",
+    "/releases",
+    "/rollback",
+    "/branches",
+    "/{branchName}",
+    "/{branchName}/merge",
+    "/rules",
+    "/openapi/v1/apps",
+    "/clusters",
+    "/namespaces",
+    "/appnamespaces",
+    "/{env}/accesskeys",
+    "/{env}/accesskeys/{accessKeyId}",
+    "/activation",
+    "/deactivation"};
 
 /// A login is enough, because the Open API checks Apollo's roles and writes the
 /// audit records.
@@ -159,7 +193,7 @@ public:
     if (endpoint.needs.where != common::scope::product)
       return;
     if (endpoint.is_through_console)
-      access.subjects = {"items and releases"};
+      access.subjects = {"items and releases", "apps", "access keys"};
     else if (endpoint.needs.strict == common::strict_rule::product_credential)
       access = {{"releases of apps without an access key"}, false, true};
     else

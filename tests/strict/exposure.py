@@ -86,6 +86,8 @@ PROBES = [
     *both("Console", "Consul: keys", "call", "GET /v1/kv/probe", "PUT /v1/kv/probe"),
     *both("Console", "Apollo: items and releases", "call", "GET /openapi/v1/apps",
           f"POST {ITEMS}/items"),
+    *both("Console", "Apollo: access keys", "call", "GET /openapi/v1/apps/a/envs/DEV/accesskeys",
+          "POST /openapi/v1/apps/a/envs/DEV/accesskeys"),
     *both("Console", "Conflux: configs", "call", "GET /api/v1/mgt/configs",
           "POST /api/v1/configs/a/b/c/d/publish"),
     Probe("Console", "MemQuorum: keys", False, "call", ("POST /api/v1/memory/get",), KEY),

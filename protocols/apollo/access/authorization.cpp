@@ -335,7 +335,7 @@ void tell_audit(const common::context& request, const api_caller& who,
       .needs = needs,
       .outcome = status < 400 ? record::DONE : record::FAILED,
       .who = who.caller,
-      .changes = common::audit_operation(asked.verb),
+      .changes = common::audit_operation(asked.verb, request.row->pattern),
       .subject = (flags & row_flag::changes_accounts) != 0 ? record::ACCOUNTS
                                                            : record::CONFIG};
   auto how = common::audit_exchange(asked, request.row->pattern, status);

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include <vector>
 
 #include <boost/json/serialize.hpp>
 
@@ -11,7 +12,9 @@
 #include "protocols/apollo/items/locks.hpp"
 #include "protocols/apollo/items/routes.hpp"
 #include "protocols/apollo/items/steps.hpp"
+#include "protocols/apollo/items/text_search.hpp"
 #include "protocols/apollo/items/texts.hpp"
+#include "protocols/apollo/open_api/conditional.hpp"
 #include "protocols/apollo/open_api/views.hpp"
 #include "protocols/common/text/words.hpp"
 
@@ -203,7 +206,19 @@ step parse_text(call& in, std::string_view format,
       });
 }
 
+/// Takes the lines as a list, because Apollo's text cannot express every value.
+step set_lines(call& in, const json_value& list) {
+  auto change = change_of(in);
+  auto& lines = *change.mutable_text()->mutable_lines();
+  lines = taken(in, items_of_list(list));
+  *change.mutable_by() = in.author(in.text(in.body(), "operator"));
+  return if_well_formed(in, lines, propose<domain>(change));
+}
+
 step set_text(call& in) {
+  if (const auto* list = in.body().find("items");
+      list != nullptr && in.body().find("configText") == nullptr)
+    return set_lines(in, *list);
   auto what = change_of(in);
   const auto format = format_of(in.place.name());
   const auto named = format_in_body(in);
@@ -314,7 +329,14 @@ step sync_items(call& in) {
                "request model is invalid: syncToNamespaces must have the "
                "appId and namespaceName of the path");
   *what.mutable_by() = in.author();
-  return if_well_formed(in, what.sync().items(), propose<domain>(what));
+  std::vector<expected_revision> expected;
+  const auto listed = in.body()["syncToNamespaces"].items();
+  for (const auto& target : what.sync().targets())
+    expected.push_back(
+        {target, in.text(listed[expected.size()], "expectedRevision")});
+  return if_unchanged(
+      in, if_well_formed(in, what.sync().items(), propose<domain>(what)),
+      std::move(expected));
 }
 
 /// Separate routes would shadow the items that have these words as keys.
@@ -328,7 +350,7 @@ step act_on_items(call& in) {
   if (action == "validation")
     return check_text(in);
   if (action == "revocation")
-    return revert_items(in);
+    return conditional<revert_items>(in);
   return fail(errc::invalid_argument,
               "POST is supported only for items/diff, items/synchronize, "
               "items/validation and items/revocation");
@@ -391,21 +413,23 @@ using http::method;
 
 constexpr std::array rows{
     row<list_items, right::read>(method::get, APOLLO_NAMESPACE "/items"),
-    row<create_item, right::modify>(method::post, APOLLO_NAMESPACE "/items"),
-    row<set_text, right::modify>(method::put, APOLLO_NAMESPACE "/items"),
+    row<conditional<create_item>, right::modify>(method::post,
+                                                 APOLLO_NAMESPACE "/items"),
+    row<conditional<set_text>, right::modify>(method::put,
+                                              APOLLO_NAMESPACE "/items"),
     row<get_item, right::read>(method::get, APOLLO_NAMESPACE "/items/{key}"),
-    row<update_item, right::modify>(method::put,
-                                    APOLLO_NAMESPACE "/items/{key}"),
-    row<delete_item, right::modify>(method::del,
-                                    APOLLO_NAMESPACE "/items/{key}"),
+    row<conditional<update_item>, right::modify>(method::put, APOLLO_NAMESPACE
+                                                 "/items/{key}"),
+    row<conditional<delete_item>, right::modify>(method::del, APOLLO_NAMESPACE
+                                                 "/items/{key}"),
     row<act_on_items, in_operation>(method::post,
                                     APOLLO_NAMESPACE "/items/{action}"),
     row<get_item, right::read>(method::get,
                                APOLLO_NAMESPACE "/encodedItems/{encodedKey}"),
-    row<update_item, right::modify>(method::put, APOLLO_NAMESPACE
-                                    "/encodedItems/{encodedKey}"),
-    row<delete_item, right::modify>(method::del, APOLLO_NAMESPACE
-                                    "/encodedItems/{encodedKey}"),
+    row<conditional<update_item>, right::modify>(method::put, APOLLO_NAMESPACE
+                                                 "/encodedItems/{encodedKey}"),
+    row<conditional<delete_item>, right::modify>(method::del, APOLLO_NAMESPACE
+                                                 "/encodedItems/{encodedKey}"),
     row<list_branch_items, right::read>(method::get, APOLLO_NAMESPACE
                                         "/branches/{branchName}/items"),
     row<namespace_locks::show, right::read>(method::get,
@@ -416,6 +440,8 @@ constexpr std::array rows{
                                                  APOLLO_NAMESPACE "/lock"),
     row<list_commits, right::read, audience::people>(
         method::get, APOLLO_APP_NAMESPACE "/commits"),
+    row<search_by_text, any_caller, audience::people>(method::get, APOLLO_V1
+                                                      "/apps/search/by-text"),
 };
 
 } // namespace item_api

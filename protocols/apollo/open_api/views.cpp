@@ -45,6 +45,13 @@ json::object view_of(const ap::Release& row) {
   return out;
 }
 
+json::object view_of(const ap::GrayRule& rule) {
+  return {{"clientAppId", rule.client_app()},
+          {"clientIpList", json::array(rule.ips().begin(), rule.ips().end())},
+          {"clientLabelList",
+           json::array(rule.labels().begin(), rule.labels().end())}};
+}
+
 json::object view_of(const ap::Namespace& row, const ap::Definition& kind) {
   auto out = place_view(row.place());
   out["format"] = model::apollo::format_of(row.place().name());

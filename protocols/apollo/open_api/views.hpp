@@ -13,6 +13,7 @@ void add_stamps(json::object& to, const ap::Stamps& stamps);
 
 json::object view_of(const ap::Item& row);
 json::object view_of(const ap::Release& row);
+json::object view_of(const ap::GrayRule& rule);
 /// Omits `items`. `kind` is the application's own definition or the public one.
 json::object view_of(const ap::Namespace& row, const ap::Definition& kind);
 

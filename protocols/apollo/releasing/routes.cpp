@@ -8,6 +8,7 @@
 
 #include "actors/core/model/apollo/releasing.hpp"
 #include "protocols/apollo/lists.hpp"
+#include "protocols/apollo/open_api/conditional.hpp"
 #include "protocols/apollo/open_api/operation.hpp"
 #include "protocols/apollo/open_api/views.hpp"
 #include "protocols/apollo/structure/asking.hpp"
@@ -314,18 +315,11 @@ step show_rules(call& in) {
     const auto& branch = found.branch();
     if (!branch.has_rule_stamps())
       return ok();
-    json::array rules;
-    for (const auto& rule : branch.rules())
-      rules.push_back(json::object{
-          {"clientAppId", rule.client_app()},
-          {"clientIpList", json::array(rule.ips().begin(), rule.ips().end())},
-          {"clientLabelList",
-           json::array(rule.labels().begin(), rule.labels().end())}});
     return ok(json::object{{"appId", branch.place().app()},
                            {"clusterName", branch.parent_cluster()},
                            {"namespaceName", branch.place().name()},
                            {"branchName", branch.place().cluster()},
-                           {"ruleItems", std::move(rules)}});
+                           {"ruleItems", views_of(branch.rules())}});
   });
 }
 
@@ -495,7 +489,8 @@ step abandon_gray(call& in) {
 using enum http::method;
 
 constexpr common::route rows[] = {
-    row<publish, right::release>(post, APOLLO_NAMESPACE "/releases"),
+    row<conditional<publish>, right::release>(post,
+                                              APOLLO_NAMESPACE "/releases"),
     row<show_latest, need_to_read_releases>(get, APOLLO_NAMESPACE
                                             "/releases/latest"),
     row<list_active, need_to_read_releases>(get, APOLLO_NAMESPACE
@@ -507,14 +502,14 @@ constexpr common::route rows[] = {
     row<roll_back, in_operation>(put, RELEASES "/{releaseId}/rollback"),
     row<show_branch, right::read>(get, APOLLO_NAMESPACE "/branches"),
     row<make_branch, need_to_make_branch>(post, APOLLO_NAMESPACE "/branches"),
-    row<drop_branch, need_to_drop_branch>(del, BRANCH),
-    row<merge, right::release>(post, BRANCH),
-    row<merge, right::release>(post, BRANCH "/merge"),
-    row<publish, right::release>(post, BRANCH "/releases"),
-    row<publish_without_keys, right::release>(post,
-                                              BRANCH "/gray-del-releases"),
+    row<conditional<drop_branch>, need_to_drop_branch>(del, BRANCH),
+    row<conditional<merge>, right::release>(post, BRANCH),
+    row<conditional<merge>, right::release>(post, BRANCH "/merge"),
+    row<conditional<publish>, right::release>(post, BRANCH "/releases"),
+    row<conditional<publish_without_keys>, right::release>(
+        post, BRANCH "/gray-del-releases"),
     row<show_rules, right::read>(get, BRANCH "/rules"),
-    row<set_rules, need_to_set_rules>(put, BRANCH "/rules"),
+    row<conditional<set_rules>, need_to_set_rules>(put, BRANCH "/rules"),
     row<show_gray, right::read>(get, APOLLO_NAMESPACE "/gray"),
     row<create_gray, need_to_create_gray>(post, APOLLO_NAMESPACE "/gray"),
     row<abandon_gray, need_to_drop_branch>(del, APOLLO_NAMESPACE "/gray"),

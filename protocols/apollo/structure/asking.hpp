@@ -68,6 +68,9 @@ inline void require_same_app(call& in) {
                  + ", AppId in payload = " + named);
 }
 
+/// A namespace with its items and their `extendInfo`.
+json::object extended_view(const st::Shown& shown);
+
 /// Responds with that namespace or branch. The caller must check the
 /// permission.
 step show_namespace(call& in, const ap::Place& place);

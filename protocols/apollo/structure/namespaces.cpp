@@ -5,6 +5,7 @@
 #include "protocols/apollo/lists.hpp"
 #include "protocols/apollo/open_api/views.hpp"
 #include "protocols/apollo/structure/asking.hpp"
+#include "protocols/apollo/structure/details.hpp"
 #include "protocols/apollo/structure/known_settings.hpp"
 #include "protocols/apollo/structure/routes.hpp"
 
@@ -305,6 +306,8 @@ constexpr std::array namespace_rows{
     row<create_namespaces, in_operation>(post, APOLLO_V1 "/namespaces"),
     row<find_namespaces, any_caller>(get, APOLLO_CLUSTER "/namespaces"),
     row<find_namespace, right::read>(get, APOLLO_NAMESPACE),
+    row<show_details, right::read, audience::people>(get, APOLLO_NAMESPACE
+                                                     "/details"),
     row<find_public_one, right::read>(get, APOLLO_NAMESPACE
                                       "/associated-public-namespace"),
     row<delete_namespace, right::delete_namespace>(del, APOLLO_APP_NAMESPACE),
@@ -326,6 +329,10 @@ constexpr std::array namespace_rows{
         get, APOLLO_V1 "/envs/{env}/appnamespaces/{namespaceName}/instances")};
 
 } // namespace
+
+json::object extended_view(const st::Shown& shown) {
+  return namespace_view(shown, true);
+}
 
 step show_namespace(call& in, const ap::Place& place) {
   auto what = question_with_details(in, st::Read::NAMESPACES);
