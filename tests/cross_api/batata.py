@@ -111,6 +111,23 @@ def keys_are_imported_and_exported(at: Ports) -> None:
         assert at.main.ok("GET", f"{path}?raw").text == "[]"
         at.main.ok("DELETE", path)
         assert at.consul.call("GET", path).status == 404
+    check_value_encodings(at)
+
+
+def check_value_encodings(at: Ports) -> None:
+    content = bytes(range(200))
+    wrapped, checksums = base64.encodebytes(content).decode(), ("0a" * 32 + "\n") * 2
+    for encoding, value, stored in (
+            *(("auto", wrapped.strip().replace("\n", end), content) for end in ("\n", "\r\n", " ")),
+            ("auto", wrapped, content), ("auto", "YTogMQ==\n", b"a: 1"),
+            *(("auto", text, text.encode())
+              for text in ("true\n", "key=\n", "host\nport", "some text", "\n", checksums)),
+            ("text", "true", b"true"), ("base64", " YT\nogMQ", b"a: 1")):
+        at.consul.put(f"{IMPORT}?target=kv&encoding={encoding}", [{"key": "k/e", "value": value}])
+        assert at.consul.ok("GET", "/v1/kv/k/e?raw").body == stored, (encoding, value)
+    for encoding, words in (("base64", "not valid Base64"), ("hex", "use auto, base64 or text")):
+        refused(at.consul, "PUT", f"{IMPORT}?target=kv&encoding={encoding}",
+                [{"key": "k/e", "value": "a: 1"}], 400, words)
 
 
 def consul_keeps_its_rules(at: Ports) -> None:

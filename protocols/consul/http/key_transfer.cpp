@@ -20,6 +20,7 @@
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/http/audit_details.hpp"
 #include "protocols/consul/http/config_keys.hpp"
+#include "protocols/consul/http/value_encoding.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
@@ -136,13 +137,13 @@ v1::reply export_keys(v1::call& c) {
 
 // -- reading an import --------------------------------------------------------
 
-/// As in Batata, a value that is not padded base64 is taken as text.
-std::string decoded(std::string_view value) {
-  const auto letters = value.substr(0, value.find_last_not_of('=') + 1);
-  if (value.size() % 4 == 0 && value.size() - letters.size() <= 2)
-    if (auto bytes = decode(base64::plain, letters))
-      return std::move(*bytes);
-  return std::string(value);
+value_encoding encoding_of(const v1::call& c) {
+  const auto name = c.query.get("encoding", "auto");
+  const auto encoding = value_encoding_named(name);
+  if (!encoding)
+    refuse(400, "Invalid encoding " + v1::quote(name)
+                    + ": use auto, base64 or text");
+  return *encoding;
 }
 
 /// Output of `GET /v1/kv/?recurse`, which can be imported, has these fields.
@@ -151,7 +152,7 @@ bool is_ignored_field(std::string_view name) {
          || name == "ModifyIndex";
 }
 
-entry read_entry(const common::json_value& given) {
+entry read_entry(const common::json_value& given, value_encoding encoding) {
   if (!given.is(json_kind::object))
     refuse(400, "it must be an object with Key, Flags and Value");
   entry out;
@@ -162,8 +163,10 @@ entry read_entry(const common::json_value& given) {
         refuse(400, std::string(name) + " must be a string");
       if (is_key)
         out.key = value.text();
+      else if (auto bytes = decode_value(value.text(), encoding))
+        out.value = std::move(*bytes);
       else
-        out.value = decoded(value.text());
+        refuse(400, std::string(name) + " is not valid Base64");
     } else if (common::same_letters(name, "Flags")) {
       const auto flags = parse_number<std::uint64_t>(value.text());
       if (!flags)
@@ -184,6 +187,7 @@ entry read_entry(const common::json_value& given) {
 /// Passes each entry to `accept`, which refuses it or returns its full key.
 template <class Accept>
 void read_entries(const v1::call& c, const Accept& accept) {
+  const auto encoding = encoding_of(c);
   const auto list =
       common::parse_json(c.body, {.text_bytes_max = list_bytes_max});
   if (!list)
@@ -195,7 +199,7 @@ void read_entries(const v1::call& c, const Accept& accept) {
   for (const auto& item : (*list)->items()) {
     auto where = "entry " + std::to_string(seen.size() + 1);
     try {
-      auto one = read_entry(item);
+      auto one = read_entry(item, encoding);
       where += " (" + v1::quote(one.key) + ')';
       if (!seen.insert(accept(std::move(one))).second)
         refuse(400, "an earlier entry has the same key");
