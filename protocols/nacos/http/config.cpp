@@ -1,10 +1,13 @@
 #include "actors/core/base/error_reason.hpp"
+#include "actors/core/base/text.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/calls/render_slots.hpp"
+#include "protocols/common/requests/audit_overwrite.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/configs/conditional.hpp"
 #include "protocols/nacos/configs/content_check.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 #include "protocols/nacos/http/handlers.hpp"
@@ -136,8 +139,40 @@ awaitable<response> beta_stop(context& c, key_view key) {
   co_return answer;
 }
 
+/// `ifRevision` is Muster's own. Gray versions do not support it.
+or_error<std::optional<std::uint64_t>> read_revision(const context& c,
+                                                     bool is_gray) {
+  const auto text = c.request.params().find("ifRevision");
+  if (!text)
+    return std::nullopt;
+  if (is_gray)
+    return refuse(invalid("ifRevision cannot be used with a gray version"));
+  const auto revision = parse_number<std::uint64_t>(*text);
+  if (!revision)
+    return refuse(invalid("ifRevision must be a whole number"));
+  return revision;
+}
+
+awaitable<or_error<void>> remove_unchanged(context& c, key_view key,
+                                           std::uint64_t revision) {
+  config_form form;
+  form.key = key;
+  form.user = configs::author_of(c);
+  form.source_ip = c.request.source_ip();
+  const auto done =
+      co_await configs::remove_if_revision(asker_of(c), form, revision);
+  if (!done)
+    co_return refuse(configs::write_error(done.error()));
+  co_return or_error<void>{};
+}
+
 awaitable<or_error<void>> remove_by_form(context& c, key_view key) {
   const auto tag = trim(c.request.params().get("tag"));
+  const auto revision = read_revision(c, !tag.empty());
+  if (!revision)
+    co_return refuse(revision.error());
+  if (const auto expected = *revision)
+    co_return co_await remove_unchanged(c, key, *expected);
   auto gray = tag.empty() ? std::string{} : tag_gray_name(tag);
   const auto done = co_await remove_config(c, key, std::move(gray));
   if (!done && done.error().code != errc::not_found)
@@ -154,8 +189,18 @@ awaitable<or_error<void>> publish(context& c, family of) {
       co_await configs::check_content(*form, parts_of(c).rules, validates);
   if (!formed)
     co_return refuse(to_api_error(formed.error()));
-  const auto done =
-      co_await configs::publish(asker_of(c), *form, parts_of(c).rules);
+  const auto revision =
+      read_revision(c, !blank(form->beta_ips) || !blank(form->tag));
+  if (!revision)
+    co_return refuse(revision.error());
+  const auto& rules = parts_of(c).rules;
+  const auto expected = *revision;
+  auto write = expected ? configs::publish_if_revision(asker_of(c), *form,
+                                                       rules, *expected)
+                        : configs::publish(asker_of(c), *form, rules);
+  const auto done = co_await std::move(write);
+  if (done ? done->existed : done.error().code == errc::aborted)
+    c.request.change_details.add(common::overwrite_detail);
   if (done)
     co_return or_error<void>{};
   auto error = configs::write_error(done.error());
