@@ -5,7 +5,9 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/core/base/denial_header.hpp"
 #include "actors/core/base/outbound_header.hpp"
+#include "actors/core/base/percent.hpp"
 
 namespace muster::http {
 
@@ -45,6 +47,31 @@ std::string_view mount_prefix(std::string_view pattern) {
 bool is_at_or_below(std::string_view path, std::string_view prefix) {
   return path.starts_with(prefix)
          && (path.size() == prefix.size() || path[prefix.size()] == '/');
+}
+
+/// Names the first permission that the caller lacks, or returns "". Resources
+/// are named from the request alone, so this reveals nothing that is stored.
+std::string missing_permission(const common::route& row,
+                               const common::product& owner,
+                               const request& asked) {
+  constexpr std::size_t name_bytes_max = 512;
+  const auto& needs = row.needs;
+  if (!asked.caller.who)
+    return {};
+  const auto user = "user '" + asked.caller.who->name + "'";
+  std::vector<std::string> resources;
+  if (needs.of == common::resource::fixed)
+    resources.emplace_back(needs.fixed_name);
+  else if (needs.of != common::resource::none)
+    resources = pipeline::http_view(row, owner, asked).resources();
+  const auto denied = std::ranges::find_if(resources, [&](const auto& name) {
+    return !asked.caller.may(needs.what, name);
+  });
+  if (denied == resources.end())
+    return {};
+  return user + " is not allowed to "
+         + (needs.what == common::action::write ? "write " : "read ")
+         + denied->substr(0, name_bytes_max);
 }
 
 } // namespace
@@ -174,6 +201,11 @@ response request_dispatcher::refuse(const refusal& why,
     answer.headers.emplace_back("Retry-After",
                                 std::to_string(why.retry_after.count()));
   }
+  if (!answer.rendered && why.kind == refusal_kind::forbidden
+      && why.where != nullptr && request.has_header(denial_header))
+    if (const auto text = missing_permission(*why.where, product, request);
+        !text.empty())
+      answer.headers.emplace_back(denial_header, percent_encode(text));
   if (!answer.rendered && answer.status == 401)
     answer.headers.emplace_back("WWW-Authenticate", "Bearer");
   return answer;

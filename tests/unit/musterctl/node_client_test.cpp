@@ -36,7 +36,7 @@ TEST_CASE("musterctl: what a refusal says") {
               "right!\r\n",
               errc::permission_denied, "wrong user name or password"},
           row{503, "busy", errc::unavailable, "busy"},
-          row{502, "<html>", errc::failed_precondition, ""},
+          row{502, "<html>", errc::unavailable, ""},
           row{500, R"({"message":"\u001b[2J"})", errc::failed_precondition,
               "\\u001b[2J"},
       }) {

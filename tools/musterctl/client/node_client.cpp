@@ -11,6 +11,8 @@
 #include <boost/asio/ssl/context.hpp>
 #include <boost/json.hpp>
 
+#include "actors/core/base/base64.hpp"
+#include "actors/core/base/denial_header.hpp"
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
@@ -114,6 +116,9 @@ std::string sentence_in(const std::string& body) {
 }
 
 constexpr std::string_view wrong_credentials = "wrong user name or password";
+constexpr std::string_view denied_text = "permission denied";
+constexpr std::string_view md5_mismatch =
+    "the config was not changed, because its md5 is not the expected one";
 
 /// Replaces Nacos' error texts, which the server keeps for Nacos' clients.
 std::string in_plain_english(std::string text) {
@@ -126,11 +131,10 @@ std::string in_plain_english(std::string text) {
        "an administrator already exists; log in with 'musterctl login'"},
       {"Config not exist, please publish Config first",
        "the config does not exist"},
-      {"Cas publish fail, server md5 may have changed",
-       "the config was not changed, because its md5 is not the expected one"},
+      {"Cas publish fail, server md5 may have changed", md5_mismatch},
       {"no matched ip found!",
        "no instance has this address; check the group and the cluster"},
-      {"authorization failed!", "permission denied"},
+      {"authorization failed!", denied_text},
       {"token expired!", "the token has expired"},
       {"token invalid!", "the token is invalid"},
   });
@@ -183,7 +187,38 @@ std::string advice(const shown_login& login, const std::string& node,
   }
 }
 
+/// For a node that names no permission: it is older, or the route is only for
+/// administrators.
+std::string denied_request(const shown_login& login,
+                           const node_request& request) {
+  const auto user =
+      login.user.empty() ? user_in_token(login.token) : login.user;
+  parameters names;
+  for (const auto* given : {&request.query, &request.form})
+    for (const auto& [name, value] : *given)
+      if (!value.empty()
+          && (name == "namespaceId" || name == "groupName" || name == "dataId"
+              || name == "serviceName"))
+        names.emplace_back(name, value);
+  return (user.empty() ? "this token" : "user '" + user + "'")
+         + " is not allowed to " + request.method + ' '
+         + request.path.substr(0, request.path.find('?'))
+         + (names.empty() ? "" : "?") + encoded(names);
+}
+
 } // namespace
+
+json::value claims_of(const std::string& token) {
+  const auto rest = token.substr(token.find('.') + 1);
+  boost::system::error_code broken;
+  return json::parse(
+      decode(base64::url, rest.substr(0, rest.find('.'))).value_or(""), broken);
+}
+
+std::string user_in_token(const std::string& token) {
+  const auto claims = claims_of(token);
+  return claims.is_object() ? text_in(claims.get_object(), "sub") : "";
+}
 
 std::string encoded(const parameters& all) {
   std::string out;
@@ -205,12 +240,15 @@ error refusal_in(unsigned status, const std::string& body) {
     text.erase(0, nobody.size());
   while (text.ends_with('\n') || text.ends_with('\r') || text.ends_with('.'))
     text.pop_back();
+  // A proxy responds with 502 or 504 for a node that is down.
+  const bool is_down = status >= 502 && status <= 504;
   const auto code = unknown         ? errc::unauthenticated
                     : status == 403 ? errc::permission_denied
-                    : status == 503 ? errc::unavailable
+                    : is_down       ? errc::unavailable
                                     : errc::failed_precondition;
   const auto plain = in_plain_english(std::move(text));
-  return {code, printable(plain), reason_of_nacos_text(plain)};
+  return {plain == md5_mismatch ? errc::aborted : code, printable(plain),
+          reason_of_nacos_text(plain)};
 }
 
 error with_unknown_outcome(error why) {
@@ -384,6 +422,7 @@ result<node_response> node_client::send(const node_request& what) const {
   }
   if (!login_.token.empty())
     sent.headers.emplace_back("Authorization", "Bearer " + login_.token);
+  sent.headers.emplace_back(denial_header, "explain");
   for (const auto& [name, value] : what.headers)
     sent.set_header(name, value);
   auto answer = outbound::fetch_blocking(
@@ -391,6 +430,12 @@ result<node_response> node_client::send(const node_request& what) const {
                         .body_bytes_max = what.answer_bytes_max,
                         .tls = {.trusted = trusted_},
                         .proxies = nullptr});
+  if (answer && answer->status == 403) {
+    const auto denial = percent_decode(answer->header(denial_header));
+    return node_response{answer->status, std::move(answer->body),
+                         denial.empty() ? denied_request(login_, what)
+                                        : denial};
+  }
   if (answer)
     return node_response{answer->status, std::move(answer->body)};
   auto why = answer.error();
@@ -402,7 +447,9 @@ result<node_response> node_client::send(const node_request& what) const {
 }
 
 error node_client::failure(const node_response& response) const {
-  const auto why = refusal_in(response.status, response.body);
+  auto why = refusal_in(response.status, response.body);
+  if (why.message == denied_text && !response.denial.empty())
+    why.message += ": " + printable(response.denial);
   if (why.code == errc::unauthenticated) {
     const auto flags = (ca_ ? std::string(with_tls) : "") + name_
                        + (ca_.value_or("").empty() ? "" : " --ca " + *ca_);

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include <boost/json/fwd.hpp>
+
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/result.hpp"
@@ -46,6 +48,8 @@ struct node_request {
 struct node_response {
   unsigned status = 0;
   std::string body;
+  /// With status 403: who was denied what.
+  std::string denial = {};
 };
 
 /// The caller's credentials. Without a token the caller is anonymous, which is
@@ -57,6 +61,11 @@ struct shown_login {
   std::string user; ///< only for a saved login
   std::string token;
 };
+
+/// Decodes a JWT without verifying it. Returns null for other tokens.
+boost::json::value claims_of(const std::string& token);
+/// The user that a token of Muster names, for messages. Empty for other tokens.
+std::string user_in_token(const std::string& token);
 
 /// Parses a node's address. Fails with `invalid_argument` if it is malformed.
 result<host_port> address_in(const std::string& node);

@@ -59,7 +59,16 @@ result<std::string> carry_out(command& what, wishes wanted) {
     add_defaults(wanted);
     return what(wanted);
   } catch (const stop& ended) {
-    return fail(ended.why.code, printable(ended.why.message));
+    // The server's denial omits the resource, which an ID must not reveal.
+    std::string resource;
+    if (ended.why.code == errc::permission_denied && &what != &apply_folder)
+      for (const auto& part :
+           {wanted.tenant, wanted.app, wanted.env, wanted.name})
+        if (!part.empty())
+          resource.append(resource.empty() ? "" : "/").append(part);
+    return fail(ended.why.code,
+                printable(resource + (resource.empty() ? "" : ": ")
+                          + ended.why.message));
   }
 }
 
@@ -147,11 +156,6 @@ std::string content_of(const json::value& version) {
              : text;
 }
 
-json::value claims_of(const std::string& token) {
-  const auto rest = token.substr(token.find('.') + 1);
-  return parsed(decoded(base64::url, rest.substr(0, rest.find('.'))));
-}
-
 client::client(node_client node)
     : node_(std::move(node)), token_(node_.login().token) {
   trusted_ = node_.tls();
@@ -210,7 +214,8 @@ void client::refused(unsigned status, const std::string& body) const {
   const auto reason = refusal_in(status, body).message;
   if (status == 401) {
     const auto ca = node_.ca().value_or("");
-    refuse("Authentication failed: " + reason
+    refuse("Authentication failed: "
+               + (token_.empty() ? "not logged in at " + node_.name() : reason)
                + (node_.login().from == shown_login::source::environment
                       ? "; replace the token in MUSTER_TOKEN"
                       : "; log in with: musterctl login --server " + url()
@@ -225,6 +230,9 @@ void client::refused(unsigned status, const std::string& body) const {
                                                  : errc::failed_precondition;
   error why{code, node_.name() + " returned HTTP " + std::to_string(status)
                       + (reason.empty() ? "" : ": ") + reason};
+  if (const auto user = user_in_token(token_);
+      code == errc::permission_denied && !user.empty())
+    why.message += " (user '" + user + "')";
   if (status == 404)
     why.message += "; is this the Conflux port, and is conflux.enabled set?";
   throw stop{status == 504 ? with_unknown_outcome(why) : why};

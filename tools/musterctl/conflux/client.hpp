@@ -32,10 +32,6 @@ void say(const std::string& line);
 /// invalid.
 std::string segment(const std::string& name, const std::string& what);
 
-/// Returns the claims of a JWT, or null for other tokens. Only the node
-/// verifies the signature.
-json::value claims_of(const std::string& token);
-
 /// Sends requests with the login and TLS settings that `node_client` chooses.
 /// All calls block. A rejected request throws `stop` with the node's reason.
 class client {
