@@ -17,6 +17,7 @@ target_link_libraries(muster_module_entries PRIVATE ${entries_libraries})
 
 add_subdirectory(version)
 add_subdirectory(settings)
+add_subdirectory(config_folder)
 add_subdirectory(database)
 add_subdirectory(security)
 

@@ -1,9 +1,14 @@
 """musterctl apply --nacos, and the manual's example for OpenTofu."""
 
 import contextlib
+import functools
+import http.client
+import http.server
 import os
 import shutil
 import subprocess
+import threading
+from collections.abc import Callable, Iterator
 
 from config_clients.programs import becomes, publish, release
 
@@ -70,15 +75,115 @@ def a_bad_file_changes_nothing() -> None:
             ("G/z", b" \n", "cannot be empty"), ("G/z", "x".encode("utf-16"), "UTF-16"),
             ("G/a b", b"x", "only letters"), ("G/deep/z", b"x", "NAMESPACE/GROUP/DATA_ID"),
             ("shop.prod/a.nacos.yml", b"typ: json", "unknown key 'typ'"),
-            ("shop.prod/copy", b"mine", "Managed by Conflux"),
+            ("shop.prod/copy", b"mine", "managed by Conflux"),
+            ("shop.prod/a.nacos.yml", b"tags: [a, b, c, d, e, f]", "config_tags, over 5"),
+            ("G" * 129 + "/z", b"x", "128"),
             ("../unknown/G/z", b"x", "namespace unknown does not exist")):
         shutil.copytree(shell.home / "repo", shell.home / "good")
         shell.save({name: content}, space)
+        shell.fails(f"{APPLY} --dry-run", cause)
         shell.fails(APPLY, cause)
         shutil.rmtree(shell.home / "repo")
         (shell.home / "good").rename(shell.home / "repo")
     assert len(shell.json(listed)) == 1
     assert actions(shell, "--prune") == {"shop.prod/a": "create"}
+
+
+def a_preview_names_what_has_no_file() -> None:
+    shell = in_a_new_namespace()
+    space = shell.tenant
+    for group, name in (("G", "a"), ("G", "stray"), ("gone", "last")):
+        publish(shell.node, name, "1", shell.token, tenant=space, group=group,
+                desc="Managed by Apollo", appName="shop", config_tags="web")
+    shell.save({"G/a": "2", "G/a.nacos.yaml": "app: ''\ntags: []"}, f"repo/{space}")
+    shell.does(f"{APPLY} --dry-run", says=f"have no file: {space}/G/stray.")
+    assert actions(shell, "--prune --dry-run") == actions(shell, "--prune") == {
+        "G/a": "update", "G/stray": "delete"}
+    shell.does(f"{APPLY} --prune --check", says=f"nor pruned: {space}/gone.")
+    shell.save({"gone/.gitkeep": ""}, f"repo/{space}")
+    assert actions(shell, "--prune") == {"G/a": "none", "gone/last": "delete"}
+    assert "warning" not in shell.said
+    shell.fails("apply -f repo", "add --nacos")
+
+
+@contextlib.contextmanager
+def relay(address: str, before_write: Callable[[], None]) -> Iterator[str]:
+    """Yields an address that forwards to the node."""
+    class Forwarder(http.server.BaseHTTPRequestHandler):
+        def forward(self) -> None:
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            if self.command != "GET" and "/validate" not in self.path:
+                before_write()
+            with contextlib.closing(http.client.HTTPConnection(address)) as node:
+                node.request(self.command, self.path, body, dict(self.headers))
+                response = node.getresponse()
+                self.wfile.write(b"HTTP/1.0 %d -\r\n\r\n" % response.status + response.read())
+
+        do_GET = do_POST = do_DELETE = forward  # noqa: N815
+
+    with http.server.HTTPServer(("127.0.0.1", 0), Forwarder) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            yield f"127.0.0.1:{server.server_port}"
+        finally:
+            server.shutdown()
+
+
+def concurrent_changes_are_kept() -> None:
+    # An empty text is a config or a file that does not exist.
+    for before, in_git, theirs in (("", "git", "new"), ("old", "git", "new"), ("old", "git", ""),
+                                   ("old", "git", "old"), ("old", "", "new"), ("old", "", "old")):
+        shell = in_a_new_namespace()
+        write = functools.partial(publish, shell.node, "a", token=shell.token,
+                                  tenant=shell.tenant, group="G")
+        write(before)
+        shell.save({"G/a" if in_git else "G/z": "git"}, f"repo/{shell.tenant}")
+        interfere = functools.partial(write, theirs, desc="theirs")
+        with relay(shell.node.server.address, interfere) as address:
+            shell.fails(f"{APPLY} --prune --detailed-exit-code --node {address}", "someone else")
+        get = f"config get a -g G -n {shell.tenant}"
+        if theirs:
+            assert [(row["content"], row["desc"]) for row in shell.json(get)] == [
+                (theirs, "theirs")]
+        else:
+            shell.fails(get, "does not exist")
+    config = f"/nacos/v3/admin/cs/config?namespaceId={shell.tenant}&groupName=G&dataId=a"
+    shell.fails(f"api DELETE {config}&ifRevision=", "whole number")
+    shell.fails(f"api DELETE {config}&ifRevision=1&tag=t", "gray version")
+    shell.fails(f"api POST {config}&ifRevision=0&content=x", "was not changed")
+
+
+def exit_codes_tell_drift_from_errors() -> None:
+    for command, file in ((APPLY, "G/a.json"), ("apply -f repo", "shop/prod/a.json")):
+        shell = in_a_new_namespace()
+        for content, flags, released, detailed in (
+                ("{}", "--check", 1, 3), ("{}", "--dry-run", 0, 3), ("{", "--check", 1, 4),
+                ("{}", "--check --node 127.0.0.1:1", 1, 5), ("{}", "--chek", 2, 2),
+                ("{}", "", 0, 0), ("{}", "--check", 0, 0)):
+            shell.save({file: content}, f"repo/{shell.tenant}")
+            shell.does(f"{command} {flags} --detailed-exit-code", code=detailed)
+            shell.does(f"{command} {flags}", code=released)
+
+
+def a_denial_names_user_action_and_resource() -> None:
+    shell, user = in_a_new_namespace(), shared.fresh("ann")
+    space = shell.tenant
+    shared.nacos(shell.node, "/v3/auth/user", shell.token, username=user, password=shared.PASSWORD)
+    shell.environment["MUSTER_TOKEN"] = shared.nacos(
+        shell.node, "/v3/auth/user/login", username=user, password=shared.PASSWORD)["accessToken"]
+    shell.save({f"repo/{space}/G/a": "1", f"conflux/{space}/shop/prod/a": "1"})
+    for command, denied in (
+            (f"{APPLY} --check --detailed-exit-code", f"read {space}:G:config/*"),
+            (f"config put a -n {space} -g G", f"write {space}:G:config/a"),
+            ("instance list web -g G", "read public:G:naming/web"),
+            ("user list", "read console/users"),
+            ("api GET /muster/v1/cluster/exposure", f"user '{user}' is not allowed to"),
+            ("config watch a -g G --to out --once", "reading public/G/a"),
+            ("apply -f conflux --check --detailed-exit-code", f"{space}/shop/prod/a: "),
+            (f"config get a {shell.at}", f"{space}/shop/prod/a: ")):
+        shell.fails(command, denied, "1")
+        assert f"user '{user}'" in shell.said, shell.said
+    assert "public" in shell.does("namespace list")
 
 
 def opentofu_manages_configs() -> None:
@@ -120,4 +225,6 @@ def opentofu_manages_configs() -> None:
 
 
 CHECKS = [a_folder_is_the_source_of_nacos_configs, a_bad_file_changes_nothing,
+          a_preview_names_what_has_no_file, concurrent_changes_are_kept,
+          exit_codes_tell_drift_from_errors, a_denial_names_user_action_and_resource,
           opentofu_manages_configs]

@@ -62,7 +62,7 @@ def a_config_map_is_seeded_once() -> None:
         for space in ("public", "prod"):
             (seed / space).symlink_to(f"..data/{space}")
         node = new_node(stack, seed).start()
-        assert (config(node, APP), config(node, DB)) == ("a: 1\n", "user=é\r\n")
+        assert (config(node, APP), config(node, DB)) == ("a: 1\n", "user=é\n")
         assert json.loads(config(node, APP, show="all") or "")["type"] == "yaml"
         assert "prod" in ctl(f"namespace list --node {node.address}").stdout
         for path in (APP, DB):
@@ -70,6 +70,33 @@ def a_config_map_is_seeded_once() -> None:
         (seed / "misplaced").write_text("x")
         node.restart()
         assert (config(node, APP), config(node, DB)) == (None, None)
+
+
+def the_seed_is_read_as_apply_reads_it() -> None:
+    options = "\ufeffdescription: The database\r\napp: shop\r\ntags: [a, b]\r\ntype: text\r\n"
+    with (folder_with({DB: "\ufeffpool=5\r\n", f"{DB}.nacos.yaml": options, f"{DB}.bak": "pool=4",
+                       APP: "a: 1\r\n", f"{APP}.nacos.yml": "verbatim: true", f"{APP}~": "",
+                       "README.md": "x", "empty/.gitkeep": ""}) as seed,
+          contextlib.ExitStack() as stack):
+        node = new_node(stack, seed).start()
+        assert [config(node, path) for path in (DB, APP, f"{DB}.bak", f"{DB}.nacos.yaml")] == [
+            "pool=5\n", "a: 1\r\n", None, None]
+        assert all(f"{name} is ignored" in node.log_text() for name in ("README.md", f"{DB}.bak"))
+        assert "empty" in ctl(f"namespace list --node {node.address}").stdout
+        ctl(f"apply --nacos -f {seed} --prune --check --node {node.address}")
+
+
+def what_only_apply_refuses_still_seeds() -> None:
+    configs = {"alone.nacos.yaml": "a: 1", "b": "2", "b.nacos.yaml": "server: x", "c": "3",
+               "merged": "<<<<<<< a\n>>>>>>> b\n", "mark": "\ufeff", "n" * 255: "long"}
+    files = {**configs, "c.nacos.yaml": "description: " + "x" * 200}
+    with (folder_with({f"outside/{name}": text for name, text in files.items()}) as folder,
+          contextlib.ExitStack() as stack):
+        (folder / "seed/public").mkdir(parents=True)
+        (folder / "seed/public/G").symlink_to(folder / "outside")
+        node = new_node(stack, folder / "seed").start()
+        assert {name: config(node, f"public/G/{name}") for name in configs} == configs
+        assert "b.nacos.yaml: unknown key 'server'" in node.log_text()
 
 
 def a_missing_seed_is_not_imported_later() -> None:
@@ -82,8 +109,9 @@ def a_missing_seed_is_not_imported_later() -> None:
 def an_invalid_seed_names_the_file() -> None:
     cases: list[tuple[str, str | bytes, str]] = [
         ("app.yml", "a", "is misplaced"), ("public/app.yml", "a", "is misplaced"),
-        ("public/g/a b", "a", "invalid name"), ("public/g/a", "\n", "is empty"),
-        ("public/g/a", b"\xff", "is not UTF-8"), ("public/g/a", "a" * 11, "is larger than"),
+        ("public/g/a b", "a", "invalid name"), ("public/g/a", "\n", "a config cannot be empty"),
+        ("public/g/a", b"\xff", "line 1 is not UTF-8"),
+        ("public/g/a", "a" * 11, "is larger than"),
         ("public/g/a.json", "{", "is not valid json")]
     for path, content, reason in cases:
         with folder_with({path: content}) as seed:
@@ -92,10 +120,10 @@ def an_invalid_seed_names_the_file() -> None:
                  "--core.config.plugin.fileformatcheck.enabled=true"],
                 cwd=seed, env={}, text=True, capture_output=True, timeout=TIMEOUT_S, check=False)
             assert done.returncode == 2 and f"{seed / path}: {reason}" in done.stderr, done
-    with folder_with({APP: "a: 1", "README": "x"}) as seed, contextlib.ExitStack() as stack:
+    with folder_with({APP: "a: 1", DB: ""}) as seed, contextlib.ExitStack() as stack:
         node = new_node(stack, seed).start(wait=False)
-        assert node.process.wait(TIMEOUT_S) == 2 and "README: is misplaced" in node.log_text()
-        (seed / "README").unlink()
+        assert node.process.wait(TIMEOUT_S) == 2 and "cannot be empty" in node.log_text()
+        (seed / DB).unlink()
         assert config(node.start(), APP) == "a: 1"
 
 
@@ -202,6 +230,7 @@ def caches_beyond_the_memory_limit_are_reported() -> None:
 if __name__ == "__main__":
     sys.exit(run_checks([
         a_config_map_is_seeded_once, a_missing_seed_is_not_imported_later,
+        the_seed_is_read_as_apply_reads_it, what_only_apply_refuses_still_seeds,
         an_invalid_seed_names_the_file, a_killed_import_is_completed, three_nodes_share_a_seed,
         a_node_that_joins_seeds_nothing, a_password_file_and_no_home, health_finds_the_local_node,
         sigterm_ends_a_slow_startup, a_small_node_takes_the_largest_config,

@@ -7,6 +7,7 @@
 #include "actors/core/base/redaction.hpp"
 #include "actors/node/settings/command_list.hpp"
 #include "actors/node/version/version.hpp"
+#include "tools/musterctl/apply/report.hpp"
 #include "tools/musterctl/cli/arguments.hpp"
 #include "tools/musterctl/cli/help.hpp"
 #include "tools/musterctl/cli/options.hpp"
@@ -52,6 +53,24 @@ void report_usage_error(const scanned_arguments& given,
                text.c_str(), full_name(command).c_str());
 }
 
+/// Accepts the names that other tools use for these commands.
+void add_aliases(CLI::App& parent) {
+  for (auto* command : parent.get_subcommands([](CLI::App*) { return true; })) {
+    if (command->get_name() == "list")
+      command->alias("ls");
+    if (command->get_name() == "remove" && !command->check_name("delete"))
+      command->alias("delete");
+    add_aliases(*command);
+  }
+}
+
+int exit_code_of(const error& why, const CLI::App& command) {
+  const auto* flag = command.get_option_no_throw(gitops::detailed_exit_flag);
+  return flag != nullptr && flag->count() > 0 && flag->as<bool>()
+             ? gitops::detailed_exit_code(why)
+             : not_done;
+}
+
 } // namespace
 
 int run(int argc, const char* const* argv) {
@@ -88,6 +107,7 @@ int run(int argc, const char* const* argv) {
   add_permission(app, chosen);
   conflux::add_commands(app, chosen);
   add_config_watch(app, chosen);
+  add_aliases(app);
   app.add_flag_callback(
       "--list-interfaces",
       [&app] {
@@ -109,7 +129,7 @@ int run(int argc, const char* const* argv) {
   const auto done = chosen();
   if (!done) {
     std::fprintf(stderr, "musterctl: %s\n", redact_credentials(done.error().message).c_str());
-    return not_done;
+    return exit_code_of(done.error(), *given.command);
   }
   if (std::fwrite(done->data(), 1, done->size(), stdout) != done->size()
       || std::fflush(stdout) != 0) {

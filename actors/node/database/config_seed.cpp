@@ -45,7 +45,8 @@ config_seed::prepare(const settings& s, runtime::node& node,
                  "start");
     return nullptr;
   }
-  auto records = read_seed_directory(s);
+  auto records = read_seed_directory(
+      s, [](const std::string& text) { spdlog::warn("{}", text); });
   if (!records)
     return std::unexpected(records.error());
   if (records->empty())

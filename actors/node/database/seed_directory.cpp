@@ -1,11 +1,8 @@
 #include "actors/node/database/seed_directory.hpp"
 
-#include <algorithm>
-#include <cerrno>
 #include <cstddef>
-#include <cstdint>
 #include <filesystem>
-#include <fstream>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -14,7 +11,9 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/keys.hpp"
+#include "actors/node/config_folder/nacos_files.hpp"
 #include "protocols/common/formats/syntax.hpp"
+#include "protocols/nacos/codec/config_form.hpp"
 #include "protocols/nacos/codec/config_type.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/module.hpp"
@@ -24,163 +23,158 @@ namespace muster {
 namespace {
 
 namespace fs = std::filesystem;
+using config_folder::nacos_file;
 
 /// All records are held in memory until they are imported.
 constexpr std::size_t seed_entries_max = 10'000;
-constexpr std::uintmax_t seed_bytes_max = std::uintmax_t{32} << 20U;
+constexpr std::size_t seed_bytes_max = std::size_t{32} << 20U;
 
-std::unexpected<error> bad_seed(const fs::path& path, const std::string& why) {
-  return fail(errc::invalid_argument,
-              to_utf8("config.seed-dir: " + path.string() + ": " + why));
+/// The result has views into `file`.
+nacos::config_form seed_form(const nacos_file& file) {
+  const auto option = [&file](const char* name) {
+    const auto found = file.metadata.find(name);
+    return found == file.metadata.end() ? std::string_view()
+                                        : std::string_view(found->second);
+  };
+  nacos::config_form form;
+  form.key = {file.space, file.group, file.data_id};
+  form.content = file.content;
+  form.type = option("type");
+  if (form.type.empty())
+    form.type = nacos::type_by_ending(file.data_id);
+  form.description = option("desc");
+  form.app_name = option("appName");
+  form.tags = option("configTags");
+  return form;
 }
 
-std::unexpected<error> unreadable_seed(const fs::path& path,
-                                       std::error_code why) {
-  return bad_seed(path, "cannot be read: " + why.message());
-}
-
+/// Applies the node's rules to the files, and turns them into records. Throws
+/// `config_folder::stop`.
 class seed_reader {
 public:
-  explicit seed_reader(const settings& s) : settings_(s) {}
+  explicit seed_reader(const settings& s)
+      : settings_(s), rules_(s.of<nacos::api_settings>().rules) {}
 
-  /// `names` leads from the seed directory to `directory`.
-  result<void> read(const fs::path& directory,
-                    const std::vector<std::string>& names) {
-    std::error_code failed;
-    std::vector<std::string> entries;
-    for (fs::directory_iterator at(directory, failed), end;
-         !failed && at != end; at.increment(failed)) {
-      auto name = at->path().filename().string();
-      // This also skips ..data, where Kubernetes keeps the links' targets.
-      if (name.starts_with('.') || name == "lost+found")
+  std::vector<imports::record>
+  read(const config_folder::read_options& options) && {
+    const auto found = walk_tree(
+        settings_.config.seed_dir, config_folder::nacos_layout, options,
+        [this](config_folder::file_tree& tree, const fs::path& path) {
+          for (auto& file : read_nacos_file(tree, path))
+            add_config(tree, file);
+        });
+    if (!found.faults.empty())
+      reject(found.faults.front());
+    constexpr const char* advice =
+        "each config must be a file at NAMESPACE/GROUP/DATA-ID, such as "
+        "public/DEFAULT_GROUP/app.yml";
+    // A path that is one level off must not start an empty cluster.
+    if (!found.has_config && !found.ignored.empty())
+      reject(found.ignored.front().string() + ": is misplaced; " + advice);
+    for (const auto& file : found.ignored)
+      options.warn(file.string() + " is ignored; " + advice);
+    std::vector<imports::record> records;
+    for (const auto& space : found.top_folders) {
+      if (!is_valid(&nacos::checked_names::space, space))
+        reject(space
+               + ": invalid namespace ID; use at most 64 letters, digits, - "
+                 "and _");
+      if (space == public_namespace)
         continue;
-      if (++entries_ > seed_entries_max)
-        return bad_seed(at->path(), "the seed directory has more than "
-                                        + std::to_string(seed_entries_max)
-                                        + " files and directories");
-      entries.push_back(std::move(name));
+      auto& record = records.emplace_back();
+      record.set_name(space);
+      record.mutable_space()->set_name(space);
     }
-    if (failed)
-      return unreadable_seed(directory, failed);
-    std::ranges::sort(entries);
-    for (const auto& name : entries) {
-      auto longer = names;
-      longer.push_back(name);
-      if (auto done = read_entry(directory / name, longer); !done)
-        return done;
-    }
-    return {};
+    for (auto& config : configs_)
+      records.push_back(std::move(config));
+    return records;
   }
-
-  std::vector<imports::record> take() { return std::move(records_); }
 
 private:
-  result<void> read_entry(const fs::path& path,
-                          const std::vector<std::string>& names) {
-    std::error_code failed;
-    const auto status = fs::status(path, failed);
-    if (failed)
-      return unreadable_seed(path, failed);
-    const bool is_config = names.size() == 3;
-    if (is_config ? !fs::is_regular_file(status) : !fs::is_directory(status))
-      return bad_seed(path, "is misplaced; each config must be a file at "
-                            "NAMESPACE/GROUP/DATA-ID, such as "
-                            "public/DEFAULT_GROUP/app.yml");
-    if (auto fine = check_last_name(path, names); !fine)
-      return fine;
-    if (is_config)
-      return add_config(path, names);
-    if (names.size() == 1 && names[0] != public_namespace) {
-      auto& space = records_.emplace_back();
-      space.set_name(names[0]);
-      space.mutable_space()->set_name(names[0]);
-    }
-    return read(path, names);
+  /// `fault` starts with a relative path.
+  [[noreturn]] void reject(const std::string& fault) const {
+    config_folder::refuse(fs::path(settings_.config.seed_dir) / fault);
   }
 
-  result<void> check_last_name(const fs::path& path,
-                               const std::vector<std::string>& names) const {
+  bool is_valid(std::string_view nacos::checked_names::*kind,
+                const std::string& name) const {
     nacos::checked_names checked;
-    (names.size() == 1   ? checked.space
-     : names.size() == 2 ? checked.group
-                         : checked.data_id) = names.back();
-    const auto& rules = settings_.of<nacos::api_settings>().rules;
-    if (is_utf8(names.back()) && nacos::valid_config_name(names.back())
-        && !nacos::check_names(checked, rules))
-      return {};
-    return bad_seed(path, names.size() == 1
-                              ? "invalid namespace ID; use at most 64 letters, "
-                                "digits, - and _"
-                              : "invalid name; use letters, digits and - _ . : "
-                                "(at most 128 for a group, 256 for a data ID)");
+    checked.*kind = name;
+    return is_utf8(name) && nacos::valid_config_name(name)
+           && !nacos::check_names(checked, rules_);
   }
 
-  result<std::string> read_content(const fs::path& path) {
-    std::error_code failed;
-    const auto size = fs::file_size(path, failed);
-    if (failed)
-      return unreadable_seed(path, failed);
-    if (size > settings_.config.content_bytes_max)
-      return bad_seed(path,
-                      "is larger than config.maxContent ("
-                          + std::to_string(settings_.config.content_bytes_max)
-                          + " bytes)");
-    bytes_ += size;
-    if (bytes_ > seed_bytes_max)
-      return bad_seed(path, "the seed directory holds more than "
-                                + std::to_string(seed_bytes_max >> 20U)
-                                + " MiB");
-    std::string content(size, '\0');
-    std::ifstream in(path, std::ios::binary);
-    if (!in)
-      return unreadable_seed(path, {errno, std::generic_category()});
-    if (!in.read(content.data(), static_cast<std::streamsize>(size)))
-      return unreadable_seed(path, std::make_error_code(std::errc::io_error));
-    if (nacos::blank(content))
-      return bad_seed(path, "is empty, but a config must have content");
-    if (!is_utf8(content))
-      return bad_seed(path, "is not UTF-8 text; save it as UTF-8");
-    return content;
+  std::optional<std::string> fault_of(const nacos_file& file) const {
+    if (!is_valid(&nacos::checked_names::group, file.group)
+        || !is_valid(&nacos::checked_names::data_id, file.data_id))
+      return "invalid name; use letters, digits and - _ . : (at most 128 for a "
+             "group, 256 for a data ID)";
+    if (nacos::blank(file.content))
+      return "a config cannot be empty";
+    if (file.content.size() > settings_.config.content_bytes_max)
+      return "is larger than config.maxContent ("
+             + std::to_string(settings_.config.content_bytes_max) + " bytes)";
+    const auto form = seed_form(file);
+    if (const auto syntax = common::syntax_named(form.type);
+        syntax && rules_.check_formats)
+      if (const auto fault = common::check_syntax(*syntax, file.content))
+        return "is not valid " + std::string(form.type) + ": " + fault->text();
+    if (!file.metadata.empty())
+      if (const auto fine = nacos::check_form(form, rules_); !fine)
+        return fine.error().text;
+    return std::nullopt;
   }
 
-  result<void> add_config(const fs::path& path,
-                          const std::vector<std::string>& names) {
-    auto content = read_content(path);
-    if (!content)
-      return std::unexpected(content.error());
-    const std::string type(nacos::type_by_ending(names[2]));
-    if (const auto syntax = common::syntax_named(type);
-        syntax && settings_.of<nacos::api_settings>().rules.check_formats)
-      if (const auto fault = common::check_syntax(*syntax, *content))
-        return bad_seed(path, "is not valid " + type + ": " + fault->text());
-    auto& record = records_.emplace_back();
-    record.mutable_key()->set_namespace_id(names[0]);
-    record.mutable_key()->set_group(names[1]);
-    record.mutable_key()->set_data_id(names[2]);
+  void add_config(const config_folder::file_tree& tree, nacos_file& file) {
+    if (const auto fault = fault_of(file)) {
+      const auto text =
+          file.space + '/' + file.group + '/' + file.data_id + ": " + *fault;
+      file.metadata.clear();
+      if (fault_of(file))
+        config_folder::refuse(text);
+      tree.tolerate(text, "the metadata of its options file is ignored");
+    }
+    const auto form = seed_form(file);
+    auto& record = configs_.emplace_back();
+    record.mutable_key()->set_namespace_id(file.space);
+    record.mutable_key()->set_group(file.group);
+    record.mutable_key()->set_data_id(file.data_id);
     auto& config = *record.mutable_config();
-    config.set_md5(plain_md5_hex(*content));
-    config.set_content(std::move(*content));
-    config.set_type(type);
-    return {};
+    config.set_type(std::string(form.type));
+    config.set_description(std::string(form.description));
+    config.set_app_name(std::string(form.app_name.value_or("")));
+    config.set_tags(std::string(form.tags.value_or("")));
+    config.set_md5(plain_md5_hex(file.content));
+    config.set_content(std::move(file.content));
   }
 
   const settings& settings_;
-  std::vector<imports::record> records_;
-  std::size_t entries_ = 0;
-  std::uintmax_t bytes_ = 0;
+  const nacos::request_rules& rules_;
+  std::vector<imports::record> configs_;
 };
 
 } // namespace
 
-result<std::vector<imports::record>> read_seed_directory(const settings& s) {
+result<std::vector<imports::record>>
+read_seed_directory(const settings& s,
+                    const std::function<void(const std::string&)>& warn) {
   const auto& directory = s.config.seed_dir;
-  seed_reader reader(s);
   if (std::error_code failed;
-      !directory.empty()
-      && fs::status(directory, failed).type() != fs::file_type::not_found)
-    if (const auto done = reader.read(directory, {}); !done)
-      return std::unexpected(done.error());
-  return reader.take();
+      directory.empty()
+      || fs::status(directory, failed).type() == fs::file_type::not_found)
+    return {};
+  const auto labeled = [](const std::string& text) {
+    return to_utf8("config.seed-dir: " + text);
+  };
+  try {
+    return seed_reader(s).read(
+        {.warn = [&](const std::string& text) { warn(labeled(text)); },
+         .is_lenient = true,
+         .entries_max = seed_entries_max,
+         .bytes_max = seed_bytes_max});
+  } catch (const config_folder::stop& fault) {
+    return fail(errc::invalid_argument, labeled(fault.why.message));
+  }
 }
 
 } // namespace muster

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <functional>
+#include <string>
 #include <vector>
 
 #include "actors/core/model/import/records.hpp"
@@ -9,7 +11,9 @@ namespace muster {
 
 /// The namespaces and configs in `config.seed-dir`, without their times. Empty
 /// if that is not set or does not exist. `invalid_argument` names the first
-/// file that is misplaced, invalid or unreadable.
-result<std::vector<imports::record>> read_seed_directory(const settings& s);
+/// file that is invalid or unreadable. `warn` is told of ignored files.
+result<std::vector<imports::record>>
+read_seed_directory(const settings& s,
+                    const std::function<void(const std::string&)>& warn);
 
 } // namespace muster

@@ -1,16 +1,20 @@
 #include "tools/musterctl/apply/nacos_folder.hpp"
 
+#include <algorithm>
 #include <map>
 #include <set>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/md5.hpp"
+#include "actors/node/config_folder/nacos_files.hpp"
 #include "protocols/nacos/codec/config_type.hpp"
 #include "tools/musterctl/apply/file_tree.hpp"
 #include "tools/musterctl/apply/report.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/conflux/client.hpp"
 #include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/environment.hpp"
 #include "tools/musterctl/io/text_diff.hpp"
 
@@ -21,7 +25,8 @@ namespace nacos_apply {
 
 using namespace conflux;
 
-constexpr layout nacos_layout{"NAMESPACE/GROUP/DATA_ID", 2, ".nacos"};
+using config_folder::nacos_layout;
+
 constexpr const char* configs_path = "/v3/admin/cs/config";
 
 struct config_name {
@@ -44,34 +49,10 @@ struct config_file {
   std::string diff;
 };
 
-void describe(const json::value& side, config_file& to) {
-  static const std::set<std::string> types{"text", "json",       "yaml", "xml",
-                                           "toml", "properties", "html"};
-  allow_only(side, "an options file",
-             {"type", "description", "app", "tags", "verbatim"});
-  for (const auto& [ours, theirs] : {std::pair{"type", "type"},
-                                     {"description", "desc"},
-                                     {"app", "appName"},
-                                     {"tags", "configTags"}}) {
-    if (!side.get_object().contains(ours))
-      continue;
-    const auto& given = member(side, ours);
-    auto& value = to.metadata[theirs] = given.is_array() ? "" : text_of(given);
-    for (const auto& each : list_of(given))
-      value.append(value.empty() ? "" : ",").append(text_of(each));
-  }
-  if (const auto type = to.metadata.find("type"); type != to.metadata.end()) {
-    const auto word = ascii::lower(type->second);
-    type->second = word == "yml" ? "yaml" : word;
-    if (!types.contains(type->second))
-      refuse("type must be text, json, yaml, xml, toml, properties or html");
-  }
-}
-
 class run {
 public:
   explicit run(const wishes& wanted)
-      : scopes_(
+      : tree_(
           read_tree(wanted.file, nacos_layout,
                     [this](file_tree& tree, const std::filesystem::path& file) {
                       read(tree, file);
@@ -99,27 +80,27 @@ private:
     for (const auto& part : parts)
       if (!ascii::is_made_of(part, "-_.:"))
         refuse(file.string() + ": a name has only letters, digits and -_.:");
-    config_file one;
-    bool is_verbatim = false;
-    tree.read_side_file(file, [&](const json::value& side) {
-      describe(side, one);
-      is_verbatim = truth_at(side, "verbatim").value_or(false);
-    });
-    one.content = tree.text_in(file, is_verbatim);
-    if (one.content.find_first_not_of(" \t\r\n") == std::string::npos)
-      refuse(file.string() + ": a config cannot be empty");
-    files_[{parts[0], parts[1], parts[2]}] = std::move(one);
+    for (auto& given : read_nacos_file(tree, file)) {
+      auto& wanted = files_[{given.space, given.group, given.data_id}];
+      wanted.content = std::move(given.content);
+      wanted.metadata = std::move(given.metadata);
+    }
   }
 
-  /// Returns the MD5 of each config in the folder's groups.
-  std::map<config_name, std::string> stored() const {
+  std::set<std::string> namespaces() const {
     std::set<std::string> spaces{"public"};
     const auto listed =
         must(ask_data(node_, {.path = "/v3/console/core/namespace/list"}));
     for (const auto& each : list_of(listed))
       spaces.insert(text_at(each, "namespace"));
+    return spaces;
+  }
+
+  /// Returns the MD5 of each config in the folder's groups.
+  std::map<config_name, std::string>
+  stored(const std::set<std::string>& spaces) const {
     std::map<config_name, std::string> out;
-    for (const auto& [space, group] : scopes_) {
+    for (const auto& [space, group] : tree_.scopes) {
       if (!spaces.contains(space))
         refuse("the namespace " + space
                + " does not exist; create it with "
@@ -134,23 +115,29 @@ private:
     return out;
   }
 
+  /// Returns null if the config does not exist.
   json::value fetch(const config_name& name) const {
-    return must(ask_data(node_, {.path = configs_path,
-                                 .query = name.key(),
-                                 .answer_bytes_max = file_bytes_max}));
+    node_request request{.path = configs_path,
+                         .query = name.key(),
+                         .answer_bytes_max = file_bytes_max};
+    request.query.emplace_back("withRevision", "true");
+    auto found = ask_data(node_, request);
+    if (!found && found.error().reason == error_reason::config_not_found)
+      return nullptr;
+    if (found && member(*found, "revision").is_null()) {
+      // An older node says only on this route whether a config is a copy.
+      request.path = "/v3/console/cs/config";
+      found = ask_data(node_, request);
+    }
+    return must(std::move(found));
   }
 
-  static bool is_managed(const json::value& config) {
-    const auto description = text_at(config, "desc");
-    return description == "Managed by Conflux"
-           || description == "Managed by Apollo"
-           || description == "Managed by Kubernetes";
-  }
-
-  void compare(const config_name& name, config_file& file, bool exists) const {
-    if (exists)
+  void compare(const config_name& name, config_file& file,
+               bool is_listed) const {
+    if (is_listed)
       file.there = fetch(name);
-    else
+    const bool exists = !file.there.is_null();
+    if (!exists)
       file.metadata.try_emplace("type", nacos::type_by_ending(name.data_id));
     if (!text_at(file.there, "encryptedDataKey").empty())
       refuse("its clients encrypt it, so they must publish it");
@@ -168,8 +155,9 @@ private:
             .append("' -> '" + value + "'\n");
     if (file.diff.empty())
       return;
-    if (is_managed(file.there))
-      refuse("it is a copy (" + text_at(file.there, "desc") + ")");
+    if (const auto reason = text_at(file.there, "readOnlyReason");
+        !reason.empty())
+      refuse("it is a copy; " + reason);
     file.action = exists ? "update" : "create";
     validate(name, file);
   }
@@ -181,29 +169,47 @@ private:
                                         : text_at(file.there, field);
   }
 
+  static parameters form_of(const config_name& name, const config_file& file) {
+    auto form = name.key();
+    // The server keeps the application and the tags unless they are sent.
+    for (const char* field :
+         {"type", "desc", "appName", "configTags", "use", "effect", "schema"})
+      if (auto value = field_of(file, field);
+          !value.empty() || file.metadata.contains(field))
+        form.emplace_back(field, std::move(value));
+    form.emplace_back("content", file.content);
+    return form;
+  }
+
   /// In a dry run, a user with read-only access still sees the differences.
   void validate(const config_name& name, const config_file& file) const {
     const auto type = field_of(file, "type");
-    if (type.empty() || type == "text" || type == "html")
-      return;
-    auto form = name.key();
-    form.insert(form.end(), {{"type", type}, {"content", file.content}});
+    const bool has_syntax = !type.empty() && type != "text" && type != "html";
     const auto verdict =
         ask_data(node_, {.method = "POST",
                          .path = std::string(configs_path) + "/validate",
-                         .form = form});
+                         .query = {{"asPublish", "true"}},
+                         .form = form_of(name, file)});
     if (!verdict && done_.is_dry()
         && verdict.error().code == errc::permission_denied)
       return say(name.path()
                  + " was not validated: " + verdict.error().message);
-    if (const auto found = must(verdict); member(found, "valid") == false)
+    // An older node checks only the syntax, and rejects types that have none.
+    if (!verdict && !has_syntax
+        && verdict.error().code == errc::failed_precondition)
+      return;
+    const auto found = must(verdict);
+    if (const auto refusal = text_at(found, "refusal"); !refusal.empty())
+      refuse("the server would reject it: " + refusal);
+    if (has_syntax && member(found, "valid") == false)
       refuse("invalid " + type + " in line " + text_at(found, "line") + ": "
              + text_at(found, "cause"));
   }
 
   void plan(bool prunes) {
-    const auto md5s = stored();
-    std::vector<std::string> faults;
+    const auto spaces = namespaces();
+    const auto md5s = stored(spaces);
+    fault_list faults;
     for (auto& [name, file] : files_)
       try {
         const auto md5 = md5s.find(name);
@@ -211,45 +217,99 @@ private:
             || md5->second != plain_md5_hex(file.content))
           compare(name, file, md5 != md5s.end());
       } catch (const stop& refusal) {
-        if (refusal.why.code == errc::unauthenticated
-            || refusal.why.code == errc::unavailable)
-          refuse(without_unknown_outcome(refusal.why).message
-                     + "; nothing was changed",
-                 refusal.why.code);
-        faults.push_back(name.path() + ": " + refusal.why.message);
+        // Invalid files come with status 200, so an HTTP error is not their
+        // fault.
+        const auto& why = refusal.why;
+        faults.add(name.path(), why.code == errc::failed_precondition
+                                    ? error{errc::internal, why.message}
+                                    : why);
       }
-    stop_for(faults);
-    for (const auto& [name, md5] : md5s)
-      if (prunes && !files_.contains(name)
-          && nacos_layout.can_be_config(name.data_id)
-          && !is_managed(fetch(name)))
-        files_[name].action = "delete";
+    faults.stop_if_any();
+    if (!prunes && !done_.is_dry())
+      return;
+    std::vector<std::string> kept;
+    for (const auto& [name, md5] : md5s) {
+      if (files_.contains(name) || !nacos_layout.can_be_config(name.data_id))
+        continue;
+      if (prunes)
+        plan_deletion(name);
+      else
+        kept.push_back(name.path());
+    }
+    warn_of_configs_without_file(kept);
+    warn_of_groups_without_directory(groups_without_directory(spaces));
   }
 
-  void change_one(const config_name& name, const config_file& file) const {
-    if (file.action == "delete") {
-      if (const auto removed =
-              change(node_, "DELETE", configs_path, name.key());
-          !removed)
-        throw stop{removed.error()};
+  void plan_deletion(const config_name& name) {
+    auto config = fetch(name);
+    if (!config.is_object() || !text_at(config, "readOnlyReason").empty())
       return;
+    config.get_object().erase("content");
+    auto& file = files_[name];
+    file.there = std::move(config);
+    file.action = "delete";
+  }
+
+  std::vector<std::string>
+  groups_without_directory(const std::set<std::string>& spaces) const {
+    std::vector<std::string> out;
+    for (const auto& space : tree_.top_folders) {
+      if (!spaces.contains(space))
+        continue;
+      const auto groups =
+          ask_data(node_, {.path = std::string(configs_path) + "/groups",
+                           .query = {{"namespaceId", space}}});
+      if (!groups) {
+        warn("cannot list the groups of " + space + ": "
+             + groups.error().message);
+        continue;
+      }
+      for (const auto& row : list_of(*groups))
+        if (const auto group = text_at(row, "groupName");
+            !std::ranges::binary_search(tree_.scopes, std::pair(space, group)))
+          out.push_back((space + '/').append(group));
     }
-    node_request sent{
-        .method = "POST", .path = configs_path, .form = name.key()};
-    for (const char* field :
-         {"type", "desc", "appName", "configTags", "use", "effect", "schema"})
-      if (auto value = field_of(file, field); !value.empty())
-        sent.form.emplace_back(field, std::move(value));
-    sent.form.emplace_back("content", file.content);
-    // A change that someone has made since the comparison is not overwritten.
-    if (!file.there.is_null())
+    return out;
+  }
+
+  /// An older node has no revisions, and cannot make a deletion conditional.
+  bool has_changed_on_older_node(const config_name& name,
+                                 const json::value& compared) const {
+    if (compared.is_null() || !member(compared, "revision").is_null())
+      return false;
+    const auto current = fetch(name);
+    return member(current, "md5") != member(compared, "md5")
+           || member(current, "modifyTime") != member(compared, "modifyTime");
+  }
+
+  /// Writes only if the config is as it was at the comparison.
+  void change_one(const config_name& name, const config_file& file) const {
+    node_request sent{.method = "POST", .path = configs_path};
+    if (file.action == "delete") {
+      sent.method = "DELETE";
+      sent.query = name.key();
+    } else {
+      sent.form = form_of(name, file);
+      // No content has the MD5 "absent", so that allows only a new config.
       sent.headers.emplace_back("casMd5",
-                                printable(text_at(file.there, "md5")));
-    must(ask_data(node_, sent));
+                                file.there.is_null()
+                                    ? "absent"
+                                    : printable(text_at(file.there, "md5")));
+    }
+    if (auto revision = text_at(file.there, "revision"); !revision.empty())
+      sent.query.emplace_back("ifRevision", std::move(revision));
+    constexpr const char* conflict =
+        "someone else changed it during this run, and their change was kept";
+    if (has_changed_on_older_node(name, file.there))
+      refuse(conflict, errc::aborted);
+    const auto written = ask_data(node_, sent);
+    if (!written && written.error().code == errc::aborted)
+      refuse(conflict, errc::aborted);
+    must(written);
   }
 
   std::map<config_name, config_file> files_;
-  const scope_list scopes_;
+  const tree_summary tree_;
   const node_client node_;
   report done_;
 };

@@ -1,9 +1,11 @@
 #include "tools/musterctl/apply/report.hpp"
 
+#include <algorithm>
 #include <cstdio>
 
 #include "tools/musterctl/conflux/client.hpp"
 #include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl::gitops {
 
@@ -17,15 +19,67 @@ void print_now(const std::string& text) {
   std::fflush(stdout);
 }
 
+bool is_node_unavailable(const error& why) {
+  return why.code == errc::unavailable || why.code == errc::deadline_exceeded;
+}
+
+std::string first_paths(const std::vector<std::string>& paths) {
+  constexpr std::size_t shown_max = 20;
+  std::string out;
+  for (std::size_t i = 0; i < std::min(paths.size(), shown_max); ++i)
+    out.append(i == 0 ? "" : ", ").append(paths[i]);
+  if (paths.size() > shown_max)
+    out += " and " + std::to_string(paths.size() - shown_max) + " more";
+  return out;
+}
+
 } // namespace
 
-void stop_for(const std::vector<std::string>& faults) {
+int detailed_exit_code(const error& why) {
+  constexpr int other_failure = 1;
+  constexpr int drift = 3;
+  constexpr int invalid_input = 4;
+  constexpr int node_unavailable = 5;
+  if (why.code == drift_code)
+    return drift;
+  if (why.code == errc::invalid_argument)
+    return invalid_input;
+  return is_node_unavailable(why) ? node_unavailable : other_failure;
+}
+
+void fault_list::add(const std::string& path, const error& why) {
+  if (why.code == errc::unauthenticated || is_node_unavailable(why))
+    refuse(without_unknown_outcome(why).message + "; nothing was changed",
+           why.code);
+  // The server's rejection of a content is a failed precondition.
+  if (why.code != errc::invalid_argument
+      && why.code != errc::failed_precondition)
+    code_ = why.code;
+  messages_.push_back(path + ": " + why.message);
+}
+
+void warn_of_configs_without_file(const std::vector<std::string>& paths) {
+  if (!paths.empty())
+    warn("these configs have no file: " + first_paths(paths)
+         + ". Add --prune to see what a run with that flag deletes");
+}
+
+void warn_of_groups_without_directory(const std::vector<std::string>& paths) {
+  if (!paths.empty())
+    warn("these groups have configs but no directory, so they are neither "
+         "compared nor pruned: "
+         + first_paths(paths)
+         + ". To prune one, keep its directory with a .gitkeep file");
+}
+
+void stop_for(const std::vector<std::string>& faults, errc code) {
   for (const auto& fault : faults)
     say(fault);
   if (!faults.empty())
     refuse(std::to_string(faults.size())
-           + (faults.size() == 1 ? " error" : " errors")
-           + "; nothing was changed");
+               + (faults.size() == 1 ? " error" : " errors")
+               + "; nothing was changed",
+           code);
 }
 
 std::size_t report::count(const std::string& action) const {
@@ -76,12 +130,13 @@ void report::finish() const {
     summary += ", " + std::to_string(count("wait")) + " waiting for approval";
   say(summary + ", " + std::to_string(count("none")) + " unchanged");
   if (std::ferror(stdout) != 0)
-    refuse("standard output cannot be written");
+    refuse("standard output cannot be written", errc::internal);
   if (count("rejected") > 0)
     refuse("a proposal was rejected; change the files or --message to propose "
-           "it again");
+           "it again",
+           fails_on_drift_ ? drift_code : errc::failed_precondition);
   if (fails_on_drift_ && count("none") < rows_.size())
-    refuse("the server differs from the folder");
+    refuse("the server differs from the folder", drift_code);
 }
 
 void report::abort(const std::string& path, const error& why) const {

@@ -10,22 +10,49 @@
 
 namespace muster::ctl::gitops {
 
+/// The code with which `apply` fails because the server differs from the
+/// folder. No response is mapped to it.
+constexpr errc drift_code = errc::already_exists;
+
+constexpr const char* detailed_exit_flag = "--detailed-exit-code";
+/// The exit code of a failed `apply` with that flag.
+int detailed_exit_code(const error& why);
+
 /// Prints the errors and throws `conflux::stop`, unless there are none.
-void stop_for(const std::vector<std::string>& faults);
+void stop_for(const std::vector<std::string>& faults,
+              errc code = errc::invalid_argument);
+
+/// Collects the errors of all configs, so that they are reported together.
+class fault_list {
+public:
+  /// Throws `conflux::stop` at once if the other configs would fail alike.
+  void add(const std::string& path, const error& why);
+  void stop_if_any() const { stop_for(messages_, code_); }
+
+private:
+  std::vector<std::string> messages_;
+  errc code_ = errc::invalid_argument;
+};
+
+/// For a preview without --prune, whose real run may have that flag.
+void warn_of_configs_without_file(const std::vector<std::string>& paths);
+/// Git drops a directory with its last file, which must not go unnoticed.
+void warn_of_groups_without_directory(const std::vector<std::string>& paths);
 
 /// The outcome for each config. It is printed even if the run fails.
 class report {
 public:
   explicit report(const conflux::wishes& wanted)
       : output_(wanted.output), is_dry_(wanted.is_dry || wanted.fails_on_drift),
-        fails_on_drift_(wanted.fails_on_drift) {}
+        fails_on_drift_(wanted.fails_on_drift
+                        || (wanted.is_dry && wanted.has_detailed_exit_code)) {}
 
   bool is_dry() const noexcept { return is_dry_; }
 
   /// `action`: none, create, update, delete, propose, wait or rejected.
   void add(const std::string& path, const std::string& action,
            const std::string& proposal, const std::string& diff);
-  /// Throws `conflux::stop` if the exit code must be 1.
+  /// Throws `conflux::stop` if the exit code must not be 0.
   void finish() const;
   [[noreturn]] void abort(const std::string& path, const error& why) const;
 

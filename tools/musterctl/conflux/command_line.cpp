@@ -1,5 +1,6 @@
 // musterctl auth, release, admin, apply, and Conflux' part of config.
 #include "tools/musterctl/conflux/command_line.hpp"
+#include "tools/musterctl/apply/report.hpp"
 
 #include <memory>
 
@@ -113,6 +114,8 @@ void choose_door(const declarer& as, const CLI::App& config) {
         "options for Nacos configs (--namespace, --group, --data-id, --tags) "
         "cannot be combined with those for Conflux (--tenant, --env, --labels, "
         "--server)");
+  if (has("--as-of"))
+    throw CLI::ValidationError("--as-of", "use --version for a Conflux config");
   if (wanted.server.empty())
     wanted.server = given_to(config, "--node");
   wanted.ca = given_to(config, "--ca");
@@ -302,6 +305,9 @@ void add_apply(const declarer& as, CLI::App& app) {
                  "Validate and show the differences, but change nothing");
   apply.add_flag("--check", wanted.fails_on_drift,
                  "Like --dry-run, but exit with 1 if there are differences");
+  apply.add_flag(gitops::detailed_exit_flag, wanted.has_detailed_exit_code,
+                 "Exit with 3 if --check or --dry-run finds differences, 4 for "
+                 "invalid input, and 5 if the node is unavailable");
   apply.add_flag(
       "--prune", wanted.prunes,
       "Delete configs that have no file, in the applications or groups that "

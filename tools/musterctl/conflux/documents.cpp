@@ -5,53 +5,13 @@
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
-#include <yaml-cpp/yaml.h>
 
-#include "actors/core/base/lines.hpp"
 #include "actors/core/base/text.hpp"
-#include "actors/core/base/utf8.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
 namespace muster::ctl::conflux {
 
 namespace {
-
-json::value scalar_of(const YAML::Node& node) {
-  const auto& text = node.Scalar();
-  if (node.Tag() != "?")
-    return json::string(text);
-  if (text == "true" || text == "false")
-    return text == "true";
-  if (const auto whole = parse_number<std::int64_t>(text);
-      whole && std::to_string(*whole) == text)
-    return *whole;
-  return json::string(text);
-}
-
-/// Aliases can expand exponentially or form a cycle, so `room` limits the
-/// number of nodes.
-json::value value_of(const YAML::Node& node, int depth, int& room) {
-  if (depth > 32 || --room < 0)
-    refuse("the document is too large or nested too deeply");
-  if (node.IsScalar())
-    return scalar_of(node);
-  if (node.IsSequence()) {
-    json::array all;
-    for (const auto& each : node)
-      all.push_back(value_of(each, depth + 1, room));
-    return all;
-  }
-  if (!node.IsMap())
-    return nullptr;
-  json::object all;
-  for (const auto& each : node) {
-    const auto& name = each.first.Scalar();
-    if (!all.emplace(name, value_of(each.second, depth + 1, room)).second)
-      refuse("line " + std::to_string(each.first.Mark().line + 1) + ": '" + name
-             + "' is given twice");
-  }
-  return all;
-}
 
 /// Omits the quotes if no YAML parser could misread the key.
 std::string yaml_key(const std::string& name) {
@@ -101,24 +61,6 @@ std::string trimmed(const std::string& text) {
 
 } // namespace
 
-const json::value& member(const json::value& of, std::string_view name) {
-  static const json::value none;
-  const auto* found =
-      of.is_object() ? of.get_object().if_contains(name) : nullptr;
-  return found == nullptr ? none : *found;
-}
-
-const json::array& list_of(const json::value& what) {
-  static const json::array none;
-  return what.is_array() ? what.get_array() : none;
-}
-
-std::string text_of(const json::value& what) {
-  if (what.is_string())
-    return std::string(what.get_string());
-  return what.is_null() ? "" : json::serialize(what);
-}
-
 std::int64_t number_at(const json::value& of, std::string_view name) {
   return parse_number<std::int64_t>(text_at(of, name)).value_or(0);
 }
@@ -147,41 +89,6 @@ json::object pairs_in(const std::vector<std::string>& words,
         refuse(flag + ": '" + name + "' is given twice");
     }
   return out;
-}
-
-void check_encoding(std::string_view bytes) {
-  if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF"))
-    refuse("the file is UTF-16; save it as UTF-8");
-  if (const auto good = bytes.substr(0, utf8_prefix(bytes)); good != bytes)
-    refuse("line " + std::to_string(std::ranges::count(good, '\n') + 1)
-           + " is not UTF-8; save it in that encoding");
-}
-
-std::string plain_text(std::string_view bytes) {
-  check_encoding(bytes);
-  if (bytes.starts_with("\xEF\xBB\xBF"))
-    bytes.remove_prefix(3);
-  std::string out;
-  for (const char c : bytes) {
-    if (c == '\n' && out.ends_with('\r'))
-      out.pop_back();
-    out += c;
-  }
-  return out;
-}
-
-json::value from_yaml(const std::string& text) {
-  try {
-    auto lines = text;
-    replace_lone_cr(lines);
-    const auto all = YAML::LoadAll(lines);
-    if (all.size() > 1)
-      refuse("the file has more than one YAML document");
-    int room = 100'000;
-    return all.empty() ? json::value() : value_of(all.front(), 0, room);
-  } catch (const YAML::Exception& broken) {
-    refuse("line " + std::to_string(broken.mark.line + 1) + ": " + broken.msg);
-  }
 }
 
 std::string to_yaml(const json::value& what) {

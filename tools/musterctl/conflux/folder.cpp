@@ -183,7 +183,8 @@ wanted_folder read_folder(const std::string& path) {
   out.applications = read_tree(path, conflux_layout,
                                [&out](file_tree& files, const fs::path& file) {
                                  out.configs.push_back(config_in(files, file));
-                               });
+                               })
+                         .scopes;
   return out;
 }
 

@@ -36,6 +36,7 @@ struct wishes {
   bool is_dry = false;
   bool prunes = false;
   bool fails_on_drift = false;
+  bool has_detailed_exit_code = false;
 };
 
 /// Returns the text to print. Throws `stop` (documents.hpp).

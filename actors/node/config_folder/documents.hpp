@@ -1,0 +1,59 @@
+#pragma once
+
+#include <initializer_list>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <boost/json/value.hpp>
+
+#include "actors/core/base/result.hpp"
+
+/// Parses text and YAML as people save them. These functions do no I/O.
+namespace muster::config_folder {
+
+namespace json = boost::json;
+
+/// Thrown to end a task, whose entry point converts it to an error result.
+struct stop {
+  error why;
+};
+
+[[noreturn]] inline void refuse(std::string message,
+                                errc code = errc::invalid_argument) {
+  throw stop{{code, std::move(message)}};
+}
+
+template <class T>
+T must(result<T> done) {
+  if (!done)
+    throw stop{done.error()};
+  return *std::move(done);
+}
+
+/// Null if there is no such member.
+const json::value& member(const json::value& of, std::string_view name);
+/// Returns an empty array if `what` is not an array.
+const json::array& list_of(const json::value& what);
+/// Returns a string as is, null as "", and anything else as JSON.
+std::string text_of(const json::value& what);
+inline std::string text_at(const json::value& of, std::string_view name) {
+  return text_of(member(of, name));
+}
+
+/// Throws `stop` unless the bytes are valid UTF-8.
+void check_encoding(std::string_view bytes);
+/// Removes a byte order mark and converts CR LF to LF.
+std::string plain_text(std::string_view bytes);
+
+/// Parses one document. An unquoted scalar becomes an integer or boolean only
+/// if JSON writes it the same way, so `1.10` and `007` stay strings.
+json::value from_yaml(const std::string& text);
+
+/// Rejects unknown keys, so that a typo cannot silently disable a setting.
+void allow_only(const json::value& in, const std::string& what,
+                std::initializer_list<std::string_view> names);
+std::optional<bool> truth_at(const json::value& in, const std::string& name);
+
+} // namespace muster::config_folder
