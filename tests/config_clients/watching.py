@@ -47,11 +47,28 @@ def a_nacos_config_reaches_its_file() -> None:
     publish(shell.node, name, "two", shell.token)
     shell.does(f"config watch {at} --to out --once --exec false")
     shell.fails(f"config watch {at} --to other --once --exec false", "exited with 1")
+    for command, code in (("false", 1), ("true", 0), ("false", 0)):  # until it has succeeded once
+        shell.does(f"config watch {at} --to other --once --exec {command}", code=code)
     shell.fails(f"config watch {at} --to missing/out", "cannot replace missing/out")
     shell.fails(f"config watch {at} --to out --env prod -g G", "cannot be combined", code=2)
     shell.fails(f"config watch {name} --node {shell.node.url} --to out --once", "is this the port")
     del shell.environment["MUSTER_TOKEN"]
     shell.fails(f"config watch {at} --to out", "HTTP 403")
+
+
+def a_local_edit_is_reported_or_undone() -> None:
+    warning, restoring, name = Shell(), Shell(), shared.fresh("app")
+    publish(warning.node, name, "one", warning.token)
+    at = f"{name} --node {warning.node.server.address}"
+    with watching(warning, at) as program, watching(restoring, f"{at} --restore"):
+        for shell in (warning, restoring):
+            has_seen(shell, "one")
+            becomes((shell.home / ".out.pending").exists, False)
+            shell.save({"edit": "own"})
+            (shell.home / "edit").replace(shell.home / "out")
+        program.says("out was changed locally")
+        has_seen(restoring, "oneone")
+    assert (warning.home / "out").read_text() == "own"
 
 
 def a_conflux_config_follows_its_labels_and_a_failed_command_is_repeated() -> None:
@@ -98,6 +115,6 @@ def it_logs_in_again_and_starts_from_its_snapshot() -> None:
         shell.fails(f"config watch {of_nacos} --to restored --once -g OTHER", "has another key")
 
 
-CHECKS = [a_nacos_config_reaches_its_file,
+CHECKS = [a_nacos_config_reaches_its_file, a_local_edit_is_reported_or_undone,
           a_conflux_config_follows_its_labels_and_a_failed_command_is_repeated,
           it_logs_in_again_and_starts_from_its_snapshot]

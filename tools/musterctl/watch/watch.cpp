@@ -47,6 +47,9 @@ void add_config_watch(CLI::App& app, action& chosen) {
   watch.add_option("--exec", wanted->command,
                    "Shell command to run after the file has changed");
   watch.add_flag("--once", wanted->is_once, "Update the file once, and exit");
+  watch.add_flag("--restore", wanted->restores,
+                 "Undo local changes to the file and run the command, instead "
+                 "of only warning");
   watch.add_option("-g,--group", wanted->group,
                    "Group of the config (default: DEFAULT_GROUP)");
   watch.add_option(

@@ -3,8 +3,11 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <filesystem>
+#include <memory>
 #include <system_error>
 #include <tuple>
+#include <utility>
 
 #include <spawn.h>
 #include <sys/wait.h>
@@ -23,6 +26,7 @@ namespace muster::ctl {
 namespace {
 namespace watching {
 
+namespace fs = std::filesystem;
 using conflux::must;
 using conflux::refuse;
 
@@ -139,15 +143,27 @@ std::string run_command(std::string command) {
              : "the command exited with " + std::to_string(WEXITSTATUS(status));
 }
 
-/// The file, and whether the command has yet to succeed for its content.
+/// It is next to the real file, whose directory must be writable anyway.
+fs::path pending_marker_of(const std::string& file) {
+  const auto real = fs::weakly_canonical(fs::absolute(file));
+  return real.parent_path() / ('.' + real.filename().string() + ".pending");
+}
+
+/// The file, and whether the command has yet to succeed for its content. A
+/// marker file keeps that for the next process. Throws `std::system_error` if a
+/// file cannot be read or written.
 class target {
 public:
-  explicit target(const watch_request& wanted) : wanted_(wanted) {}
+  explicit target(const watch_request& wanted)
+      : wanted_(wanted), marker_(pending_marker_of(wanted.file)),
+        is_command_due_(!wanted.command.empty() && fs::exists(marker_)) {}
 
-  /// Throws `std::system_error` if the file cannot be written.
   void write(const sdk::config& now) {
     if (sdk::read_whole_file(wanted_.file) == now.content)
       return;
+    // The marker goes first, because the process can be killed at any point.
+    if (!wanted_.command.empty())
+      create_marker();
     sdk::replace_file(wanted_.file, now.content);
     conflux::say(wanted_.file + " now has version " + now.version);
     is_command_due_ = !wanted_.command.empty();
@@ -156,14 +172,90 @@ public:
   /// Returns the failure, or "".
   std::string notify() {
     auto problem = is_command_due_ ? run_command(wanted_.command) : "";
-    is_command_due_ = !problem.empty();
+    // What the command itself does to the file is not a local edit.
+    known_stamp_ = current_stamp();
+    if (std::exchange(is_command_due_, !problem.empty()) && problem.empty())
+      fs::remove(marker_);
     return problem;
   }
 
+  /// Returns true once for each edit or deletion by someone else.
+  bool detect_edit(const sdk::config& now) {
+    const auto stamp = current_stamp();
+    if (std::exchange(known_stamp_, stamp) == stamp)
+      return false;
+    try {
+      return sdk::read_whole_file(wanted_.file) != now.content;
+    } catch (const std::system_error&) {
+      return true;
+    }
+  }
+
 private:
+  using file_stamp = std::pair<fs::file_time_type, std::uintmax_t>;
+
+  void create_marker() const {
+    try {
+      sdk::replace_file(marker_, "");
+    } catch (const std::system_error& failure) {
+      throw std::system_error(failure.code(), "cannot replace " + wanted_.file);
+    }
+  }
+
+  file_stamp current_stamp() const {
+    std::error_code missing;
+    return {fs::last_write_time(wanted_.file, missing),
+            fs::file_size(wanted_.file, missing)};
+  }
+
   const watch_request& wanted_;
-  bool is_command_due_ = false;
+  fs::path marker_;
+  bool is_command_due_;
+  file_stamp known_stamp_;
 };
+
+/// Returns the next signal, or SIGUSR1 if the file must be restored. That is
+/// not the default: a program that rewrites its file would be reloaded forever.
+int wait_for_change(const watch_request& wanted, const sdk::client& configs,
+                    target& file, const sigset_t& signals) {
+  constexpr timespec poll_interval{.tv_sec = 1, .tv_nsec = 0};
+  for (;;) {
+    if (const int signal = sigtimedwait(&signals, nullptr, &poll_interval);
+        signal > 0)
+      return signal;
+    const auto now = configs.get(wanted.name);
+    if (!now || !file.detect_edit(*now))
+      continue;
+    warn(wanted.file + " was changed locally and differs from the config"
+         + (wanted.restores ? "" : "; --restore undoes such changes"));
+    if (wanted.restores)
+      return SIGUSR1;
+  }
+}
+
+/// Says who asked for what, which the server's denial does not.
+std::string denial_details(const watch_request& wanted,
+                           const sdk::options& options) {
+  const auto user = options.user.empty() ? user_in_token(options.token_source())
+                                         : options.user;
+  const auto place =
+      wanted.is_conflux ? options.tenant + '/' + options.app + '/' + options.env
+                        : options.namespace_id + '/' + options.group;
+  return " (reading " + place + '/' + wanted.name
+         + (user.empty() ? "" : " as user '" + user + "'") + ')';
+}
+
+std::unique_ptr<sdk::client> open_client(const watch_request& wanted) {
+  const auto options = options_of(wanted);
+  try {
+    return std::make_unique<sdk::client>(options);
+  } catch (const sdk::error& failure) {
+    if (failure.why() != sdk::error::cause::refused)
+      throw;
+    refuse(failure.what() + denial_details(wanted, options),
+           errc::permission_denied);
+  }
+}
 
 void copy_once(const watch_request& wanted, const sdk::client& configs) {
   const auto now = configs.get(wanted.name);
@@ -208,7 +300,8 @@ void keep_copying(const watch_request& wanted, sdk::client& configs,
     if (retry_s != 0)
       warn(problem + "; trying again in " + std::to_string(retry_s) + " s");
     const timespec wait{.tv_sec = retry_s, .tv_nsec = 0};
-    signal = sigtimedwait(&signals, nullptr, retry_s == 0 ? nullptr : &wait);
+    signal = retry_s == 0 ? wait_for_change(wanted, configs, to, signals)
+                          : sigtimedwait(&signals, nullptr, &wait);
   }
 }
 
@@ -224,11 +317,11 @@ result<std::string> watch_config(const watch_request& wanted) {
       sigaddset(&signals, each);
     if (!wanted.is_once)
       pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-    sdk::client configs(watching::options_of(wanted));
+    const auto configs = watching::open_client(wanted);
     if (wanted.is_once)
-      watching::copy_once(wanted, configs);
+      watching::copy_once(wanted, *configs);
     else
-      watching::keep_copying(wanted, configs, signals);
+      watching::keep_copying(wanted, *configs, signals);
     return std::string();
   } catch (const conflux::stop& ended) {
     return fail(ended.why.code, printable(ended.why.message));

@@ -21,9 +21,10 @@ struct watch_request {
   std::string snapshot, snapshot_key_file;
   bool is_conflux = false;
   bool is_once = false;
+  bool restores = false; ///< undoes local edits of the file
 };
 
-/// Keeps the file equal to the config until SIGTERM or SIGINT.
+/// Writes each version of the config to the file until SIGTERM or SIGINT.
 result<std::string> watch_config(const watch_request& wanted);
 
 } // namespace muster::ctl
