@@ -2,6 +2,7 @@
 
 import contextlib
 import difflib
+import hashlib
 import http.server
 import json
 import os
@@ -15,7 +16,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from clients.harness.accounts import ask
-from operations.command_line import ACCOUNTS, MUSTERCTL, operator
+from operations.command_line import ACCOUNTS, MUSTERCTL, Operator, operator
 from support.archives import unzipped, zipped
 from support.checks import run_checks
 from support.consul_api import ConsulPorts
@@ -60,6 +61,30 @@ def a_config_and_its_versions() -> None:
         at.fails("config", "remove", "a.y", says="config public/DEFAULT_GROUP/a.y does not exist")
         at.does("config", "remove", "a.yml")
         at.fails("config", "get", "a.yml", says="not exist")
+        check_published_versions(at)
+
+
+def check_published_versions(at: Operator) -> None:
+    for content in "123":
+        at.does("config", "put", "ls", typed=content)
+        at.does("api", "POST", "/nacos/v3/admin/cs/config?dataId=ls&groupName=DEFAULT_GROUP",
+                "-d", "tag=t", "-d", f"content=gray{content}")
+    rows = json.loads(at.does("config", "history", "ls", "--output", "json"))[::-1]
+    assert [at.does("config", "get", "ls", "--as-of", row["version"]) for row in rows] == [
+        "1", "gray1", "2", "gray2", "3", "gray3"]
+    assert [row["md5"] for row in rows[::2]] == [
+        hashlib.md5(content).hexdigest() for content in (b"1", b"2", b"3")]
+    second, third = rows[2]["version"], rows[4]["version"]
+    replaced = at.tries("config", "get", "ls", "--version", second)
+    assert replaced.stdout == "1" and f"--as-of {second}" in replaced.stderr, replaced
+    assert "already in effect" in at.does("config", "rollback", "ls", "--as-of", third)
+    assert at.tries("config", "rollback", "ls").returncode == 2
+    at.does("config", "rollback", "ls", "--as-of", second)
+    assert at.does("config", "get", "ls") == "2"
+    at.does("config", "delete", "ls")
+    assert at.does("config", "get", "ls", "--as-of", third) == "3"
+    assert at.does("config", "ls", "--output", "json") == "[]\n"
+    assert "deleted" in at.does("config", "history", "ls")
 
 
 def archives_in_and_out() -> None:
@@ -108,6 +133,11 @@ def services_and_instances() -> None:
         at.fails("instance", "list", "shop", says="DEFAULT_GROUP@@shop")
         member, = json.loads(at.does("member", "list", "--output", "json"))
         assert member["address"] == at.node.address
+        screen, terminal = pty.openpty()
+        with os.fdopen(screen, "rb") as shown, os.fdopen(terminal, "wb") as output:
+            subprocess.run(at.command("member", "list"), stdout=output, env=at.environment,
+                           timeout=MAX_WAIT_S, check=True)
+            assert b"Desired state  State  Replicas  Voter  Leader" in shown.readline()
 
 
 def an_instance_keeps_what_is_not_given() -> None:
@@ -137,6 +167,11 @@ def namespaces_come_and_go() -> None:
         at.fails("namespace", "remove", "public", says="cannot be deleted")
         at.does("namespace", "remove", "prod")
         at.fails("namespace", "remove", "prod", says="not exist")
+        listed = at.tries("namespace", "list")
+        assert "prod" not in listed.stdout and "'prod' does not exist, but holds" in listed.stderr
+        rows = json.loads(at.does("namespace", "list", "--all", "--output", "json"))
+        assert [(row["id"], row["configCount"], row["isCreated"]) for row in rows] == [
+            ("public", 0, True), ("prod", 1, False)], rows
 
 
 def any_request() -> None:

@@ -135,6 +135,9 @@ def a_standalone_node() -> None:
         assert "were not deleted" in ctl("namespace remove prod", **at).stderr
 
         ctl("kv put 'a/b ?' --flags 7 -- --node", **at)
+        for value, warns in (("@file", True), ("-", True), ("ls", False)):
+            assert ("--file" in ctl(f"kv put a/c {value}", **at).stderr) == warns
+            assert ctl("kv get a/c", **at).stdout == value
         ctl("kv put a/c", typed="piped\n", **at)
         assert ctl("kv get 'a/b ?'", **at).stdout == "--node"
         row, = json.loads(ctl("kv get a/c --output json", **at).stdout)

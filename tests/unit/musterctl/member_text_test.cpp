@@ -46,6 +46,17 @@ TEST_CASE("musterctl member list: columns are those scripts know") {
   CHECK_FALSE(parse_members("<html>").has_value());
 }
 
+TEST_CASE("musterctl member list: long names stay aligned") {
+  auto table = read(healthy);
+  table.rows[0].address = "muster-0.muster.production.svc.cluster.local:8848";
+  for (const auto& text : {table_text(table), titled_table_text(table)}) {
+    const auto column_of = [&text](const char* word) {
+      return text.find(word) - text.rfind('\n', text.find(word));
+    };
+    CHECK(column_of("active") == column_of("draining"));
+  }
+}
+
 TEST_CASE("musterctl member list: who is missing, and since when") {
   const auto table = read(cut_off);
   CHECK_FALSE(table.confirmed);

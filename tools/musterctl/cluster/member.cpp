@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <CLI/CLI.hpp>
+#include <unistd.h>
 
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/cluster/members.hpp"
@@ -62,7 +63,8 @@ result<std::string> list_members(const member_request& wanted) {
       !trouble.empty())
     std::fprintf(stderr, "%s", trouble.c_str());
   if (wanted.format == "table")
-    return table_text(*members);
+    return isatty(STDOUT_FILENO) != 0 ? titled_table_text(*members)
+                                      : table_text(*members);
   return shown(typed_table(*members), wanted.format);
 }
 

@@ -62,7 +62,9 @@ std::string needed_data_text(const member_table& from, const member_row& row) {
 }
 
 std::string table_text(const member_table& from) {
-  constexpr std::size_t first_width = 32;
+  std::size_t first_width = 32;
+  for (const auto& row : from.rows)
+    first_width = std::max(first_width, row.address.size() + 1);
   constexpr std::size_t width = 12;
   std::string out;
   const auto put = [&](std::string text, std::size_t wide) {
@@ -82,6 +84,16 @@ std::string table_text(const member_table& from) {
     out += '\n';
   }
   return out;
+}
+
+std::string titled_table_text(const member_table& from) {
+  text_table out{{"Member", "Desired state", "State", "Replicas", "Voter",
+                  "Leader", "Drained"},
+                 {}};
+  for (const auto& row : from.rows)
+    out.rows.push_back({row.address, row.wish, row.state, row.held, row.votes,
+                        row.leads, row.drained});
+  return as_table(out);
 }
 
 text_table typed_table(const member_table& from) {

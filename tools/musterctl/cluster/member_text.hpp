@@ -12,6 +12,9 @@ namespace muster::ctl {
 /// Formats the table. Scripts depend on its columns.
 std::string table_text(const member_table& from);
 
+/// The same columns with the console's titles, for a terminal.
+std::string titled_table_text(const member_table& from);
+
 /// For JSON and YAML. The table's columns were released as strings, so numbers
 /// and booleans are repeated under new names.
 text_table typed_table(const member_table& from);

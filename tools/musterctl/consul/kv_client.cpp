@@ -12,6 +12,7 @@
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/environment.hpp"
 
 namespace muster::ctl {
@@ -119,6 +120,17 @@ result<std::string> write(const node_client& consul, const kv_request& wanted,
                                 : ""));
 }
 
+/// `consul kv put` reads these values from elsewhere. Here they stay text,
+/// because scripts may store such text.
+void warn_of_consul_form(const std::string& value) {
+  if (value == "-")
+    warn("the value is the text '-'; to read standard input, omit the value or "
+         "use --file -");
+  else if (value.starts_with('@'))
+    warn("the value starts with '@' and is stored as text; to store the "
+         "content of a file, use --file FILE");
+}
+
 } // namespace kv
 } // namespace
 
@@ -169,6 +181,8 @@ result<std::string> list_keys(const node_client& consul,
 
 result<std::string> put_key(const node_client& consul,
                             const kv_request& wanted) {
+  if (wanted.value)
+    kv::warn_of_consul_form(*wanted.value);
   auto value = wanted.value ? result<std::string>(*wanted.value)
                             : read_file(wanted.file);
   if (!value)

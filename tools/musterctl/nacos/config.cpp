@@ -57,14 +57,35 @@ struct config_commands {
   }
 };
 
+/// Declares the two ways to select a row of the history.
+void add_version_options(CLI::App& command, config_request& wanted,
+                         const std::string& verb) {
+  const auto select = [&wanted](const std::string& id) {
+    if (id.empty())
+      throw CLI::ValidationError("--as-of", "must not be empty");
+    wanted.version = id;
+    wanted.is_as_of = true;
+  };
+  auto* as_of = command.add_option_function<std::string>(
+      "--as-of", select,
+      verb
+          + " the content that this row of 'config history' published or "
+            "deleted");
+  command
+      .add_option("--version", wanted.version,
+                  verb
+                      + " this version; for a 'replaced' row, that is the "
+                        "content before the change")
+      ->excludes(as_of);
+}
+
 void add_reading(config_commands& to) {
   auto& wanted = *to.wanted;
   add_output_option(to.add_for_many("list", "List configs", &list_configs),
                     wanted.format);
   auto& get =
       to.add_for_one("get", "Print the content of a config", &get_config);
-  get.add_option("--version", wanted.version,
-                 "Print this version from the history");
+  add_version_options(get, wanted, "Print");
   add_raw_output_option(get, wanted.format);
   add_output_option(
       to.add_for_one("history", "List the versions of a config, newest first",
@@ -73,8 +94,7 @@ void add_reading(config_commands& to) {
   auto& diff = to.add_for_one(
       "diff", "Compare a config with a file, a version or another namespace",
       &diff_config);
-  diff.add_option("--version", wanted.version,
-                  "Compare from this version instead of the current one");
+  add_version_options(diff, wanted, "Compare from");
   auto* file = diff.add_option("-f,--file", wanted.file,
                                "Compare with this file; - is standard input");
   diff.add_option("--to-namespace", wanted.other_space,
@@ -83,7 +103,7 @@ void add_reading(config_commands& to) {
   diff.parse_complete_callback([&wanted, &diff] {
     if (diff.count("--help") == 0 && wanted.version.empty()
         && wanted.file.empty() && wanted.other_space.empty())
-      throw CLI::RequiredError("--version, --file or --to-namespace");
+      throw CLI::RequiredError("--as-of, --version, --file or --to-namespace");
   });
   to.add_for_many("export", "Export configs to a ZIP file in Nacos' format",
                   &export_configs)
@@ -112,9 +132,15 @@ void add_writing(config_commands& to) {
                  "Publish only if the current content has this MD5");
   to.add_for_one("remove", "Delete a config, keeping its history",
                  &remove_config);
-  to.add_for_one("rollback", "Publish an earlier version again", &roll_back)
-      .add_option("--version", wanted.version, "Version from 'config history'")
-      ->required();
+  auto& rollback = to.add_for_one(
+      "rollback", "Publish an earlier version again", &roll_back);
+  add_version_options(rollback, wanted, "Publish");
+  rollback.parse_complete_callback([&rollback] {
+    if (rollback.count("--help") + rollback.count("--as-of")
+            + rollback.count("--version")
+        == 0)
+      throw CLI::RequiredError("--as-of or --version");
+  });
   auto& load =
       to.add("import", "Import configs from a ZIP file", &import_configs);
   load.add_option("file", wanted.file, "ZIP file; - is standard input")

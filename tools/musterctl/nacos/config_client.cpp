@@ -1,5 +1,6 @@
 #include "tools/musterctl/nacos/config_client.hpp"
 
+#include <algorithm>
 #include <cstdio>
 
 #include <unistd.h>
@@ -63,9 +64,9 @@ result<json::object> ask_object(const node_client& node, node_request what) {
   return std::move(data->get_object());
 }
 
-/// Fetches the current config, or the requested version.
-result<json::object> fetch(const node_client& node,
-                           const config_request& wanted) {
+/// Fetches the current config, or the requested history row.
+result<json::object> fetch_stored(const node_client& node,
+                                  const config_request& wanted) {
   auto found = ask_object(
       node, {.path = wanted.version.empty() ? config_path : history_path,
              .query = key_of(wanted)});
@@ -77,6 +78,73 @@ result<json::object> fetch(const node_client& node,
     return fail(errc::not_found,
                 "config " + name_of(wanted) + " does not exist");
   return found;
+}
+
+/// The history row of an update holds the content that was replaced.
+bool is_update_row(const json::object& row) {
+  return text_in(row, "opType").starts_with('U');
+}
+
+/// What an update published is in the next row for the same main or gray
+/// version, or it is still current.
+result<json::object> published_by(const node_client& node,
+                                  config_request wanted,
+                                  const json::object& update) {
+  const auto gray = text_in(update, "grayName");
+  wanted.version.clear();
+  auto gray_key = key_of(wanted);
+  gray_key.emplace_back("grayName", gray);
+  // Read this first, so that a change in between appears as a row.
+  auto current =
+      gray.empty()
+          ? fetch_stored(node, wanted)
+          : ask_object(node, {.path = std::string{config_path} + "/gray",
+                              .query = gray_key});
+  auto history =
+      list(node, {history_path, {"id", "publishType"}}, key_of(wanted));
+  if (!history)
+    return std::unexpected(history.error());
+  std::ranges::reverse(history->rows);
+  for (const auto& row : history->rows) {
+    if (!natural_less(text_in(update, "id"), row[0])
+        || (row[1] == "gray") == gray.empty())
+      continue;
+    wanted.version = row[0];
+    if (auto next = fetch_stored(node, wanted);
+        !next || text_in(*next, "grayName") == gray)
+      return next;
+  }
+  return current;
+}
+
+/// Fetches the current config, or the requested version.
+result<json::object> fetch(const node_client& node,
+                           const config_request& wanted) {
+  auto found = fetch_stored(node, wanted);
+  if (!found || !is_update_row(*found))
+    return found;
+  if (wanted.is_as_of)
+    return published_by(node, wanted, *found);
+  warn("--version selects the content from before this change; for the content "
+       "that it published, use --as-of "
+       + wanted.version);
+  return found;
+}
+
+/// Turns the MD5 that each history row holds into that of the content which
+/// `--as-of` selects. The list does not say which gray version a row is about.
+void show_published_md5s(text_table& history, std::string newer_md5) {
+  for (auto& row : history.rows) {
+    const bool is_update = row[2].starts_with('U');
+    auto& md5 = row.back();
+    if (row[3] == "gray") {
+      md5.clear();
+    } else if (is_update) {
+      std::swap(md5, newer_md5);
+    } else {
+      newer_md5 = md5;
+    }
+  }
 }
 
 result<named_text> content_of(const node_client& node,
@@ -247,13 +315,19 @@ result<std::string> list_history(const node_client& node,
                                  const config_request& wanted) {
   const list_kind history{
       history_path,
-      {"id", "modifyTime", "opType", "publishType", "srcUser", "srcIp"},
+      {"id", "modifyTime", "opType", "publishType", "srcUser", "srcIp", "md5"},
       {"modifyTime"}};
+  auto query = key_of(wanted);
+  query.emplace_back("withMd5", "true");
   auto all = with_progress([] { return "reading the history"; },
-                           [&] { return list(node, history, key_of(wanted)); });
+                           [&] { return list(node, history, query); });
   if (!all)
     return std::unexpected(all.error());
-  all->names = {"version", "time", "change", "kind", "user", "from"};
+  const auto current = fetch_stored(node, wanted);
+  if (!current && current.error().code != errc::not_found)
+    return std::unexpected(current.error());
+  show_published_md5s(*all, current ? text_in(*current, "md5") : "");
+  all->names = {"version", "time", "change", "kind", "user", "from", "md5"};
   for (auto& row : all->rows) {
     auto& moment = row[1];
     auto& letter = row[2];
@@ -267,8 +341,18 @@ result<std::string> list_history(const node_client& node,
 
 result<std::string> roll_back(const node_client& node,
                               const config_request& wanted) {
+  auto stored = wanted;
+  // With --version, this only warns: the caller may lack the read permission.
+  const auto version = fetch(node, wanted);
+  if (wanted.is_as_of) {
+    if (!version)
+      return std::unexpected(version.error());
+    if (!version->contains("opType"))
+      return name_of(wanted) + ": already in effect\n";
+    stored.version = text_in(*version, "id");
+  }
   const auto done = change(
-      node, "POST", std::string{history_path} + "/rollback", key_of(wanted));
+      node, "POST", std::string{history_path} + "/rollback", key_of(stored));
   if (!done)
     return std::unexpected(done.error());
   return name_of(wanted) + ": done\n";

@@ -16,7 +16,10 @@ struct config_request {
   std::string group;
   std::string data_id;
   std::string version; ///< a history ID
-  std::string file;    ///< `-`: standard input, or output
+  /// Selects the content after that change, which `version` alone does only for
+  /// a creation.
+  bool is_as_of = false;
+  std::string file; ///< `-`: standard input, or output
   std::string other_space;
   std::string type;
   std::string description;

@@ -22,26 +22,52 @@ struct space_request {
   std::string name;
   std::string description;
   std::string format;
+  bool lists_all = false;
 };
 
 bool is_word(const std::string& id) {
   return !id.empty() && id.find_first_of(" \t\r\n") == std::string::npos;
 }
 
+/// Scripts take a row as proof that they need not create the namespace.
+void move_uncreated_to_warnings(text_table& table) {
+  const auto is_uncreated = [](const auto& row) {
+    return row.back() == "false";
+  };
+  for (const auto& row : table.rows)
+    if (is_uncreated(row))
+      warn("namespace '" + row[0] + "' does not exist, but holds configs ("
+           + row[2] + ") or services; --all lists it");
+  std::erase_if(table.rows, is_uncreated);
+  table.names.pop_back();
+  for (auto& row : table.rows)
+    row.pop_back();
+}
+
 result<std::string> list_spaces(const node_client& node,
                                 const space_request& wanted) {
-  const list_kind spaces{
-      spaces_path,
-      {"namespace", "namespaceShowName", "configCount", "namespaceDesc"},
-      {"configCount"}};
-  const auto items =
-      ask_data(node, {.path = std::string{spaces_path} + "/list"});
+  const list_kind spaces{spaces_path,
+                         {"namespace", "namespaceShowName", "configCount",
+                          "namespaceDesc", "isCreated"},
+                         {"configCount", "isCreated"}};
+  node_request request{.path = std::string{spaces_path} + "/list",
+                       .query = {{"withUncreated", "true"}}};
+  auto items = ask_data(node, request);
+  if (!items && items.error().code == errc::permission_denied) {
+    // The console's list needs only a login.
+    request.path = "/v3/console/core/namespace/list";
+    items = ask_data(node, request);
+  }
   if (!items)
     return std::unexpected(items.error());
   auto all = rows_in(*items, spaces);
   if (!all)
     return std::unexpected(all.error());
-  all->names = {"id", "name", "configCount", "description"};
+  all->names = {"id", "name", "configCount", "description", "isCreated"};
+  for (auto& row : all->rows)
+    row.back() = row.back() == "false" ? "false" : "true";
+  if (!wanted.lists_all)
+    move_uncreated_to_warnings(*all);
   auto table = sorted(std::move(*all));
   std::ranges::stable_partition(
       table.rows, [](const auto& row) { return row[0] == "public"; });
@@ -107,8 +133,11 @@ void add_namespace(CLI::App& app, action& chosen) {
       chosen = work;
     });
   };
-  add_output_option(*add("list", "List namespaces", &list_spaces),
-                    wanted->format);
+  auto* listing = add("list", "List namespaces", &list_spaces);
+  listing->add_flag(
+      "--all", wanted->lists_all,
+      "Include namespaces that hold data but were deleted or never created");
+  add_output_option(*listing, wanted->format);
   auto* making = add("add", "Create a namespace", &add_space);
   making->add_option("id", wanted->id, "ID that clients use")->required();
   making->add_option("--name", wanted->name, "Display name")->required();
