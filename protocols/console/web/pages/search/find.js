@@ -1,190 +1,169 @@
-// Searches the names of configs, services and Consul keys with a limited number
-// of requests.
-import { Refusal, call, messageOf } from "../../lib/api.js";
+// Searches everything that the user can read, with one request for each kind.
+import { call, messageOf, nullIfMissing } from "../../lib/api.js";
 import { href } from "../../lib/page.js";
 import { may } from "../../lib/rights.js";
 import { session } from "../../lib/session.js";
-import { loadSpaces, spaceLabel, storedSpace } from "../../lib/spaces.js";
+import { spaceLabel, storedSpace } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
-import { covers, scopesOf } from "../configs/scopes.js";
+import { configPath } from "../configs/names.js";
 import { folderHref, folderOf, isReachable, keyHref, pathOf } from "../kv/names.js";
 
 /**
  * @typedef {object} Hit
  * @property {string} name
  * @property {string} href
- * @property {string} [group]
+ * @property {string} [detail]
  * @property {string} [namespace]
  *
  * @typedef {{title: string, hits: Hit[]}} Section
- * @typedef {{hits: Hit[], total: number, more: Hit}} Batch the result of one request
+ * @typedef {{hits: Hit[], isIncomplete?: boolean}} Found
+ * @typedef {{namespaceId: string, groupName: string, name: string, match: string}} Match
  */
 
-/** For configs, and again for services. */
-const requestsMax = 10;
-const pageSize = 20;
+/** For kinds whose other hits are behind a link to their list. */
 const hitsMax = 6;
-const moreMax = 3;
+const listLinksMax = 3;
+const listenedMax = 200;
+const ipAddress = /^(\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i;
 
-/**
- * @param {string} namespace
- * @param {string} address
- * @returns {Hit}
- */
-const moreIn = (namespace, address) => ({
-  name: t("All matches in {place}", { place: spaceLabel(namespace) }),
+/** @type {(place: string, address: string) => Hit} */
+const listLink = (place, address) => ({
+  name: t("All matches in {place}", { place }),
   href: address,
 });
 
-/**
- * @param {string} typed
- * @param {import("../configs/names.js").Key} scope
- * @param {AbortSignal} signal
- * @returns {Promise<Batch>}
- */
-async function configsIn(typed, scope, signal) {
-  const namespace = scope.namespaceId;
-  const path = "/nacos/v3/console/cs/config/list";
-  const data = await call({ path, query: { ...scope, pageSize } }, signal);
-  // A permission's pattern can be wider than the search.
-  const wanted = { ...scope, dataId: `*${typed}*` };
-  /** @type {import("../configs/names.js").Key[]} */
-  const rows = data.pageItems;
-  const hits = rows
-    .filter((row) => covers(wanted, row))
-    .map(({ dataId, groupName: group }) => ({
-      name: dataId,
-      group,
-      namespace,
-      href: href("configs/edit", { namespace, group, dataId }),
-    }));
-  const total = data.totalCount - rows.length + hits.length;
-  return { hits, total, more: moreIn(namespace, href("configs", { namespace, dataId: typed })) };
+/** @type {(kind: string, match: Match) => Hit} */
+function hitOf(kind, { namespaceId: namespace, groupName: group, name, match }) {
+  const isInstance = kind === "instance";
+  return {
+    name: isInstance ? match : name,
+    detail: isInstance
+      ? `${name} · ${group}`
+      : kind === "application"
+        ? `${match} · ${group}`
+        : group,
+    namespace,
+    href:
+      isInstance || kind === "service"
+        ? href("services/service", { namespace, group, name, search: isInstance ? match : "" })
+        : href("configs/edit", { namespace, group, dataId: name }),
+  };
 }
 
 /**
- * The server lists only the services that the user can read.
- * @param {string} typed
- * @param {string} namespaceId
- */
-const serviceSearch = (typed, namespaceId) => ({
-  path: "/nacos/v3/console/ns/service/list",
-  query: { namespaceId, serviceNameParam: typed, pageNo: 1, pageSize },
-});
-
-/**
- * @param {string} typed
- * @param {string} namespace
+ * @param {string} kind
+ * @param {string} text
  * @param {AbortSignal} signal
- * @returns {Promise<Batch>}
+ * @param {[path: string, filter: string]} [list] the page that shows all matches
+ * @returns {Promise<Found>}
  */
-async function servicesIn(typed, namespace, signal) {
-  const data = await call(serviceSearch(typed, namespace), signal);
-  const hits = data.pageItems.map((/** @type {any} */ { name, groupName: group }) => ({
-    name,
-    group,
-    namespace,
-    href: href("services/service", { namespace, group, name }),
-  }));
-  const more = moreIn(namespace, href("services", { namespace, search: typed }));
-  return { hits, total: data.totalCount, more };
+async function inNamespaces(kind, text, signal, list) {
+  const query = { kind, text, namespaceId: storedSpace() };
+  /** @type {{items: Match[], totals: {namespaceId: string, count: number}[], isComplete: boolean}} */
+  const found = await call({ path: "/nacos/v3/console/search", query }, signal);
+  const hits = found.items.slice(0, list && hitsMax).map((match) => hitOf(kind, match));
+  const withMore = found.totals
+    .filter(
+      ({ namespaceId, count }) =>
+        count > hits.filter((hit) => hit.namespace === namespaceId).length,
+    )
+    .map(({ namespaceId }) => namespaceId);
+  if (!list) return { hits, isIncomplete: !found.isComplete || withMore.length > 0 };
+  const [path, filter] = list;
+  // Only the config list can show all namespaces.
+  const places = path === "configs" && withMore.length > listLinksMax ? ["*"] : withMore;
+  // The lists match the whole name if the text has wildcards.
+  const pattern = text.includes("*") ? `*${text}*` : text;
+  for (const namespace of places.slice(0, listLinksMax)) {
+    const place = namespace === "*" ? t("all namespaces") : spaceLabel(namespace);
+    hits.push(listLink(place, href(path, { namespace, [filter]: pattern })));
+  }
+  return { hits, isIncomplete: !found.isComplete || places.length > listLinksMax };
+}
+
+/** @type {(ip: string, signal: AbortSignal) => Promise<Found>} */
+async function listenedBy(ip, signal) {
+  const found = await call({ path: `${configPath}/listener/ip`, query: { ip, all: true } }, signal);
+  const keys = Object.keys(found.listenersStatus);
+  const hits = keys.slice(0, listenedMax).map((key) => {
+    const [dataId, group, namespace] = key.split("+").map(decodeURIComponent);
+    const address = href("configs/listeners", { namespace, group, dataId });
+    return { name: dataId, detail: group, namespace, href: address };
+  });
+  return { hits, isIncomplete: keys.length > listenedMax };
 }
 
 /**
  * Consul can only list by prefix. The separator limits the response to one
  * folder.
- * @param {string} typed
- * @param {AbortSignal} signal
- * @returns {Promise<Batch>}
+ * @type {(typed: string, signal: AbortSignal) => Promise<Found>}
  */
 async function keysFrom(typed, signal) {
   const request = { path: pathOf(typed), query: { keys: true, separator: "/" } };
   /** @type {string[]} */
-  const names = await call(request, signal).catch((why) => {
-    if (why instanceof Refusal && why.status === 404) return [];
-    throw why;
-  });
+  const names = (await call(request, signal).catch(nullIfMissing)) ?? [];
   const hits = names
-    .slice(0, pageSize)
+    .slice(0, hitsMax)
     .map((name) => ({ name, href: name.endsWith("/") ? folderHref(name) : keyHref(name) }));
   const folder = folderOf(`${typed}-`);
-  const address = href("kv", { folder, search: typed.slice(folder.length) });
-  const more = { name: t("All matches in {place}", { place: t("Consul KV") }), href: address };
-  return { hits, total: names.length, more };
+  if (names.length > hitsMax)
+    hits.push(listLink(t("Consul KV"), href("kv", { folder, search: typed.slice(folder.length) })));
+  return { hits };
 }
 
 /**
- * The best hits, followed by links to the lists that have more.
- * @param {string} typed
- * @param {Batch[]} batches
+ * A denied request would be recorded in the audit log.
+ * @param {string} path
  */
-function best(typed, batches) {
-  const rank = (/** @type {Hit} */ { name }) =>
-    name === typed ? 0 : name.startsWith(typed) ? 1 : 2;
-  const unique = new Map(batches.flatMap((one) => one.hits).map((hit) => [hit.href, hit]));
-  const shown = [...unique.values()].sort((a, b) => rank(a) - rank(b)).slice(0, hitsMax);
-  const cut = batches.filter(
-    ({ hits, total }) =>
-      total > hits.filter((hit) => shown.some((one) => one.href === hit.href)).length,
-  );
-  const more = new Map(cut.map((one) => [one.more.href, one.more]));
-  return [...shown, ...[...more.values()].slice(0, moreMax)];
-}
+const canRead = async (path) => !session.asksWho || session.isAdmin || may({ path });
 
 /**
- * Permissions are checked first, because a denied request would be recorded in
- * the audit log.
  * @param {string} typed
  * @param {AbortSignal} signal
  * @returns {Promise<{sections: Section[], notes: string[]}>}
  */
 export async function find(typed, signal) {
-  const all = await loadSpaces();
-  const spaces = [...new Set([storedSpace() || "public", ...all.map((one) => one.namespace)])];
-  const empty = new Set(all.filter((one) => one.configCount === 0).map((one) => one.namespace));
-  const allows = async (/** @type {import("../../lib/api.js").Call} */ request) =>
-    !session.asksWho || session.isAdmin || may(request);
-  const [scopes, withServices, withKeys] = await Promise.all([
-    Promise.all(
-      spaces
-        .filter((id) => !empty.has(id))
-        .map((namespaceId) =>
-          scopesOf({ namespaceId, groupName: "*", dataId: `*${typed}*` }, "GET"),
-        ),
-    ).then((found) => found.flat()),
-    Promise.all(
-      spaces.map(async (id) => ((await allows(serviceSearch(typed, id))) ? id : [])),
-    ).then((found) => found.flat()),
-    session.consul && isReachable(typed) && allows({ path: pathOf(typed) }),
+  const [withKeys, withApollo] = await Promise.all([
+    session.consul !== null && isReachable(typed) && canRead(pathOf(typed)),
+    session.apolloPort > 0 && canRead("/openapi/v1/apps/search/by-text"),
   ]);
   /** @type {Set<string>} */
   const notes = new Set();
-  if (Math.max(scopes.length, withServices.length) > requestsMax)
-    notes.add(t("Not all namespaces were searched. Choose a namespace to search it first."));
   if (withKeys && session.consul?.hasAcl && !session.consul.token)
     notes.add(t("Without a Consul token, ACLs may hide keys."));
-  /**
-   * @param {string} title
-   * @param {Promise<Batch>[]} requests
-   */
-  const section = async (title, requests) => {
-    const failed = (/** @type {unknown} */ why) => {
-      notes.add(`${title}: ${messageOf(why)}`);
-      return [];
-    };
-    const batches = await Promise.all(requests.map((one) => one.catch(failed)));
-    return { title, hits: best(typed, batches.flat()) };
+  /** @type {(title: string, search: Promise<Found> | false) => Promise<Section | []>} */
+  const section = async (title, search) => {
+    try {
+      const { hits = [], isIncomplete = false } = (await search) || {};
+      if (isIncomplete) notes.add(t("There may be more matches. Type more to narrow the search."));
+      if (hits.length > 0) return { title, hits };
+    } catch (error) {
+      notes.add(`${title}: ${messageOf(error)}`);
+    }
+    return [];
   };
+  const apollo =
+    withApollo && import("../apollo/search.js").then((code) => code.findInApollo(typed, signal));
+  const inApollo = (/** @type {"apps" | "items"} */ kind) =>
+    apollo && apollo.then((found) => ({ ...found, hits: found[kind] }));
   const sections = await Promise.all([
+    section(t("Configs"), inNamespaces("config", typed, signal, ["configs", "dataId"])),
     section(
-      t("Configs"),
-      scopes.slice(0, requestsMax).map((scope) => configsIn(typed, scope, signal)),
+      t("Configs by application"),
+      inNamespaces("application", typed, signal, ["configs", "app"]),
     ),
+    section(t("Services"), inNamespaces("service", typed, signal, ["services", "search"])),
+    // Almost every address contains a shorter text.
+    section(t("Service instances"), typed.length > 2 && inNamespaces("instance", typed, signal)),
     section(
-      t("Services"),
-      withServices.slice(0, requestsMax).map((id) => servicesIn(typed, id, signal)),
+      t("Configs that this address listens to"),
+      ipAddress.test(typed) && listenedBy(typed.toLowerCase(), signal),
     ),
-    section(t("Consul keys with this prefix"), withKeys ? [keysFrom(typed, signal)] : []),
+    section(t("Consul keys with this prefix"), withKeys && keysFrom(typed, signal)),
+    section(t("Apollo apps"), inApollo("apps")),
+    section(t("Apollo items"), inApollo("items")),
   ]);
-  return { sections: sections.filter((one) => one.hits.length > 0), notes: [...notes] };
+  if (withKeys && sections.flat().length === 0)
+    notes.add(t("Consul keys are matched by a case-sensitive prefix."));
+  return { sections: sections.flat(), notes: [...notes] };
 }

@@ -56,7 +56,7 @@ class Results {
     const { sections, notes } = await find(this.#input.value.trim(), signal);
     if (signal.aborted) return;
     this.#show(sections);
-    if (sections.length === 0) notes.unshift(t("No matches. The search is case-sensitive."));
+    if (sections.length === 0) notes.unshift(t("Nothing was found."));
     fill(
       this.#status,
       notes.map((note) => h("p", {}, note)),
@@ -67,9 +67,10 @@ class Results {
   #show(sections) {
     this.#options = [];
     /** @param {import("./find.js").Hit} hit */
-    const option = ({ name, href, group, namespace }) => {
+    const option = ({ name, href, detail, namespace }) => {
       const id = `search-result-${this.#options.length}`;
-      const place = namespace && h("small", {}, text(group), " · ", spaceTag(namespace));
+      const place =
+        detail && h("small", {}, text(detail), namespace && [" · ", spaceTag(namespace)]);
       const link = h("a", { id, href, role: "option", tabindex: -1 }, text(name), " ", place);
       this.#options.push(link);
       return link;

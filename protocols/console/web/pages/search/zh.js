@@ -1,10 +1,16 @@
 export default {
   "All matches in {place}": "{place} 中的全部结果",
   "Consul keys with this prefix": "以此为前缀的 Consul 键",
-  "No matches. The search is case-sensitive.": "没有匹配项。搜索区分大小写。",
-  "Not all namespaces were searched. Choose a namespace to search it first.":
-    "未搜索全部命名空间。选择某个命名空间后会优先搜索它。",
   "Search results": "搜索结果",
   "Searching…": "搜索中…",
   "Without a Consul token, ACLs may hide keys.": "未提供 Consul 令牌时，ACL 可能会隐藏部分键。",
+  "Nothing was found.": "没有匹配项。",
+  "all namespaces": "所有命名空间",
+  "There may be more matches. Type more to narrow the search.":
+    "可能还有更多匹配项，请继续输入以缩小范围。",
+  "Configs by application": "按应用匹配的配置",
+  "Service instances": "服务实例",
+  "Configs that this address listens to": "此地址监听的配置",
+  "Apollo items": "Apollo 配置项",
+  "Consul keys are matched by a case-sensitive prefix.": "Consul 键按前缀匹配，且区分大小写。",
 };
