@@ -460,7 +460,8 @@ def a_reader_of_a_pattern_finds_theirs_and_no_action(desk: Desk) -> None:
         def expect_offered(*labels: str) -> None:
             reader.settle()
             expect(reader.main.locator(
-                ":is(button, .button):not(.tree *, th *):visible")).to_have_text(list(labels))
+                ":is(button, .button):not(.tree *, th *, text-editor *):visible",
+            )).to_have_text(list(labels))
             expect(reader.main.locator(".notice.bad")).to_have_count(0)
 
         reader.open("configs")
