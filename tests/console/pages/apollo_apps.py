@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from playwright.sync_api import Browser, expect
 
 from apollo.callers import new_consumer
-from apollo.shared import SETTINGS, USER, Portal, path_of
+from apollo.shared import SETTINGS, Portal, path_of
+from console import apollo_tasks
 from console.cluster import running
 from console.desk import HOSTILE, Desk, Look
 from support.api_nodes import Node
@@ -30,81 +31,72 @@ def desk_with_apollo(browser: Browser, is_guarded: bool,
                      else new_consumer(Portal(node, ""), allowCreateApplication=True))
 
 
-def edit_publish_and_roll_back(browser: Browser) -> None:
+def edit_publish_and_roll_back(desk: Desk, portal: Portal) -> None:
+    app = portal.new_app()
+    path = path_of(app, env="PRO")
+    first = portal.release(path, {"timeout": "100", "odd": HOSTILE})
+    desk.open("apollo")
+    for name in (app, "PRO · default"):
+        desk.main.get_by_role("link", name=name, exact=True).click()
+    expect(desk.link("PRO · default")).to_have_attribute("aria-current", "page")
+    desk.link("application").click()
+    desk.button("Edit as text").click()
+    desk.enter({"Content": f"timeout = 200\nodd = {HOSTILE}"})
+    desk.confirm("Save")
+    expect(desk.row("timeout")).to_contain_text("Item changed")
+    desk.inspect()
+
+    desk.cluster.add_user("guest", {})
+    with desk.other("guest") as guest:
+        guest.open(f"apollo/items?app={app}&env=PRO")
+        expect(guest.row("timeout")).to_be_visible()
+        for label in ("Publish", "Edit", "Add item"):
+            expect(guest.button(label)).to_have_count(0)
+        guest.open(f"apollo/keys?app={app}&env=PRO")
+        expect(guest.main).to_contain_text("Access is denied")
+
+    # What the dialog does not show is not published.
+    desk.button("Publish").click()
+    portal.put(path, {"timeout": "300"})
+    desk.button("Publish", desk.dialog).click()
+    expect(desk.dialog).to_contain_text("Someone else has changed this")
+    expect(desk.dialog.locator("ins")).to_have_text("timeout = 300")
+    place = f"{app} › PRO › default › application Production"
+    expect(desk.dialog.locator(".place")).to_have_text(place)
+    desk.confirm("Publish")
+    latest = portal.do("GET", f"{path}/releases/latest")
+    assert latest["configurations"] == {"timeout": "300", "odd": HOSTILE}, latest
+    assert latest["dataChangeCreatedBy"] == "nacos", latest
+    desk.link("Releases").click()
+    expect(desk.row(latest["name"])).to_contain_text("In effect")
+    desk.button("Roll back to this", desk.row(first["name"])).click()
+    expect(desk.dialog.locator(".place")).to_have_text(place)
+    expect(desk.dialog.locator("ins")).to_contain_text("100")
+    desk.inspect()
+    desk.confirm("Roll back")
+    assert portal.do("GET", f"{path}/releases/latest")["id"] == first["id"]
+
+    desk.open(f"configs/edit?namespace=apollo-pro&group={app}:default"
+              "&dataId=application.properties")
+    desk.link("Open the source").click()
+    expect(desk.main.get_by_role("navigation", name="Breadcrumb")).to_contain_text("PRO")
+    expect(desk.row("timeout")).to_be_visible()
+
+
+def daily_tasks_with_accounts(browser: Browser) -> None:
     with desk_with_apollo(browser, True, Look()) as (desk, portal):
-        app = portal.new_app()
-        path = path_of(app, env="PRO")
-        first = portal.release(path, {"timeout": "100", "odd": HOSTILE})
-        desk.open("apollo")
-        for name in (app, "PRO · default"):
-            desk.main.get_by_role("link", name=name, exact=True).click()
-        expect(desk.link("PRO · default")).to_have_attribute("aria-current", "page")
-        desk.link("application").click()
-        desk.button("Edit as text").click()
-        desk.enter({"Content": f"timeout = 200\nodd = {HOSTILE}"})
-        desk.confirm("Save")
-        expect(desk.row("timeout")).to_contain_text("Item changed")
-        desk.inspect()
-
-        desk.cluster.add_user("guest", {})
-        with desk.other("guest") as guest:
-            guest.open(f"apollo/items?app={app}&env=PRO")
-            guest.button("Publish").click()
-            guest.button("Publish", guest.dialog).click()
-            expect(guest.dialog).to_contain_text("Access is denied")
-
-        # What the dialog does not show is not published.
-        desk.button("Publish").click()
-        portal.put(path, {"timeout": "300"})
-        desk.button("Publish", desk.dialog).click()
-        expect(desk.dialog).to_contain_text("Someone else has changed the items")
-        desk.button("Cancel", desk.dialog).click()
-        expect(desk.row("timeout")).to_contain_text("300")
-        desk.button("Publish").click()
-        place = f"{app} › PRO › default › application Production"
-        expect(desk.dialog.locator(".place")).to_have_text(place)
-        desk.confirm("Publish")
-        latest = portal.do("GET", f"{path}/releases/latest")
-        assert latest["configurations"] == {"timeout": "300", "odd": HOSTILE}, latest
-        assert latest["dataChangeCreatedBy"] == "nacos", latest
-        desk.link("Releases").click()
-        expect(desk.row(latest["name"])).to_contain_text("In effect")
-        desk.button("Roll back to this", desk.row(first["name"])).click()
-        expect(desk.dialog.locator(".place")).to_have_text(place)
-        expect(desk.dialog.locator("ins")).to_contain_text("100")
-        desk.inspect()
-        desk.confirm("Roll back")
-        assert portal.do("GET", f"{path}/releases/latest")["id"] == first["id"]
-
-        desk.open(f"configs/edit?namespace=apollo-pro&group={app}:default"
-                  "&dataId=application.properties")
-        desk.link("Open the source").click()
-        expect(desk.main.get_by_role("navigation", name="Breadcrumb")).to_contain_text("PRO")
-        expect(desk.row("timeout")).to_be_visible()
+        edit_publish_and_roll_back(desk, portal)
+        apollo_tasks.change_single_items(desk, portal)
+        apollo_tasks.edit_text_beside_someone_else(desk, portal)
+        apollo_tasks.create_an_app_with_a_file_and_a_key(desk, portal)
+        apollo_tasks.inherit_and_override(desk, portal)
+        apollo_tasks.compare_and_synchronize(desk, portal)
+        apollo_tasks.find_an_item_of_a_branch(desk, portal)
 
 
 def a_gray_branch_without_accounts(browser: Browser) -> None:
     with desk_with_apollo(browser, False, Look("zh", 390, "dark")) as (desk, portal):
-        app = portal.new_app()
-        path = path_of(app)
-        name = portal.do("POST", f"{path}/branches?operator={USER}")["clusterName"]
-        branch = path_of(app, cluster_name=name)
-        portal.put(branch, {"colour": "blue"})
-        portal.do("PUT", f"{path}/branches/{name}/rules?operator={USER}",
-                  {"ruleItems": [{"clientAppId": app, "clientLabelList": ["canary"]}]})
-        desk.open(f"apollo/gray?app={app}&env=DEV")
-        expect(desk.row("canary")).to_be_visible()
-        desk.button("Publish").click()
-        assert '"colour":"blue"' in desk.run(desk.line("curl"), {"APOLLO_TOKEN": portal.token})
-        desk.enter({"Release title": "by the page"})
-        desk.confirm("Publish")
-        latest = portal.do("GET", f"{branch}/releases/latest")
-        assert (latest["name"], latest["dataChangeCreatedBy"]) == ("by the page", USER), latest
-        config = f"/configs/{app}/default/application"
-        read = portal.node.ask("GET", f"{config}?ip=10.1.2.3&label=canary")
-        assert read.status == 200, read.text
-        expect(desk.row("10.1.2.3")).to_be_visible()
-        desk.inspect()
+        apollo_tasks.release_through_a_gray_branch(desk, portal)
 
         # The console has no way to tokens, and is none for other sites.
         call = f"{desk.cluster.nodes[0].console}/ui/api/call"
@@ -116,4 +108,4 @@ def a_gray_branch_without_accounts(browser: Browser) -> None:
             assert answer.status == status, (target, site, answer.status)
 
 
-ALONE = [edit_publish_and_roll_back, a_gray_branch_without_accounts]
+ALONE = [daily_tasks_with_accounts, a_gray_branch_without_accounts]

@@ -4,12 +4,30 @@ import { call } from "../../lib/api.js";
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { href, tabs } from "../../lib/page.js";
+import { session } from "../../lib/session.js";
 import { LongTable, table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
-import { pathOf, placeOf, trail } from "./place.js";
+import { associateNamespace, createApp, createCluster, createNamespace } from "./creating.js";
+import { dialogButton } from "./parts.js";
+import { clusterLabel, clustersIn, pathOf, placeOf, trail } from "./place.js";
 
 /** @typedef {import("../../lib/page.js").Page} Page */
 /** @typedef {{appId: string, name: string, orgName?: string, ownerName?: string}} App */
+
+/**
+ * Shows an element only while the user has one of Apollo's permissions.
+ * @param {Page} page
+ * @param {string} path the route that reports the permission
+ * @param {HTMLElement} element
+ */
+function ifPermitted(page, path, element) {
+  element.hidden = session.asksWho;
+  if (session.asksWho)
+    page.watch({ path, query: { userId: session.user } }, (verdict) => {
+      element.hidden = !(verdict.hasPermission || verdict.hasCreateApplicationPermission);
+    });
+  return element;
+}
 
 /** @param {Page} page */
 export function showApps(page) {
@@ -18,7 +36,7 @@ export function showApps(page) {
   /** @type {LongTable<App>} */
   const list = new LongTable(page, {
     label: t("Apollo apps"),
-    empty: t("No applications found. Create them with the Apollo Open API."),
+    empty: t("No applications found."),
     columns: [
       { title: t("App ID"), cell: link, sortBy: (one) => one.appId },
       { title: t("Name"), cell: (one) => one.name, sortBy: (one) => one.name },
@@ -38,7 +56,9 @@ export function showApps(page) {
     wanted = values.search.trim().toLowerCase();
     draw();
   });
-  page.head(t("Apollo apps"));
+  const create = dialogButton(t("Create app"), createApp, { class: "primary" });
+  const permission = pathOf("system", "roles", "create-application");
+  page.head(t("Apollo apps"), ifPermitted(page, permission, create));
   fill(page.body, form, list.element);
   page.watch({ path: pathOf("apps") }, (now) => ((all = now), draw()));
 }
@@ -49,7 +69,7 @@ export function showApps(page) {
  * @param {AbortSignal} signal
  */
 function namespacesOf(page, where, signal) {
-  /** @typedef {import("./items.js").Namespace} Row */
+  /** @typedef {import("./details.js").Version} Row */
   /** @param {Row} row */
   const link = ({ namespaceName: name }) =>
     h("a", { href: href("apollo/items", { ...where, name }) }, text(name));
@@ -82,14 +102,13 @@ function namespacesOf(page, where, signal) {
 export function showApp(page) {
   const app = page.param("app");
   const about = h("div", { class: "stack" });
+  const tools = h("span", { class: "row" });
   let until = new AbortController();
   /** @param {{env: string, clusters: string[]}[]} envs */
   function take(envs) {
     until.abort();
     until = new AbortController();
-    const all = envs.flatMap(({ env, clusters }) =>
-      clusters.map((cluster) => ({ app, env, cluster })),
-    );
+    const all = clustersIn(envs).map((cluster) => ({ app, ...cluster }));
     const inEnv = all.filter((one) => one.env === page.param("env"));
     const shown = inEnv.find((one) => one.cluster === page.param("cluster")) ?? inEnv[0] ?? all[0];
     if (!shown)
@@ -97,8 +116,22 @@ export function showApp(page) {
         about,
         h("p", { class: "notice warn" }, t("This application does not exist in any environment.")),
       );
+    const envNames = envs.map(({ env }) => env);
+    fill(
+      tools,
+      h(
+        "a",
+        { class: "button", href: href("apollo/keys", { app, env: shown.env }) },
+        t("Access keys"),
+      ),
+      dialogButton(t("Create cluster"), () => createCluster(shown)),
+      dialogButton(t("Associate public namespace"), () => associateNamespace(shown)),
+      dialogButton(t("Create namespace"), () => createNamespace(shown, envNames), {
+        class: "primary",
+      }),
+    );
     const links = all.map((one) => ({
-      label: `${one.env} · ${one.cluster}`,
+      label: clusterLabel(one),
       href: href("apollo/app", one),
       isCurrent: one === shown,
     }));
@@ -108,7 +141,8 @@ export function showApp(page) {
       namespacesOf(page, shown, until.signal),
     );
   }
-  page.head(text(app));
+  // The role that has this permission has those of all the tools.
+  page.head(text(app), ifPermitted(page, pathOf("apps", app, "permissions", "AssignRole"), tools));
   fill(page.body, trail(), about);
   page.watch({ path: pathOf("apps", app, "envclusters") }, take);
 }

@@ -1,49 +1,94 @@
-// Shows the differences between two sets of values.
-import { badge, h, text } from "../../lib/dom.js";
-import { table } from "../../lib/table.js";
+// Shows changes as diffs, and makes a change only if its diff is still true.
+import { call } from "../../lib/api.js";
+import { differences } from "../../lib/diff_view.js";
+import { fill, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
-import { diff, linesOf } from "../configs/diff.js";
+import { whereOf } from "./place.js";
+import { formatOf, lineText } from "./text.js";
+
+/** @typedef {import("../../lib/action.js").Action} Action */
+/** @typedef {import("../../lib/action.js").Entered} Entered */
+/** @typedef {import("./details.js").Snapshot} Snapshot */
+/** @typedef {import("./text.js").Line} Line */
+/** @typedef {{title?: string, before: string, after: string, format?: string}} Diff */
 
 /**
- * A change as the Open API's release comparison returns it.
- * @typedef {{key: string, changeType: string, oldValue?: string, newValue?: string}} Change
+ * @param {{name: string}} place
+ * @param {Line[]} before
+ * @param {Line[]} after
+ * @returns {Diff}
+ */
+export function diffOf({ name }, before, after, title = "") {
+  const isFile = [...before, ...after].every(({ key }) => key === "content");
+  const format = isFile ? formatOf(name) : "properties";
+  /** @param {Line[]} lines */
+  const textOf = (lines) =>
+    format === "properties"
+      ? lines
+          .filter(({ key }) => key)
+          .sort((a, b) => (a.key < b.key ? -1 : 1))
+          .map(lineText)
+          .join("\n")
+      : (lines[0]?.value ?? "");
+  return { title, before: textOf(before), after: textOf(after), format };
+}
+
+/** @param {Diff} diff */
+export const diffView = ({ title, before, after, format }) =>
+  h(
+    "section",
+    { class: "stack tight" },
+    title && h("h3", {}, text(title)),
+    differences(before, after, format),
+  );
+
+/**
+ * @template State
+ * @typedef {Omit<Action, "request"> & {diffs: (state: State, entered: Entered) => Diff[],
+ *   request: (state: State, entered: Entered) => import("../../lib/api.js").Call}} Review
  */
 
-/** @param {string} changeType */
-export function markOf(changeType) {
-  if (changeType === "ADDED") return badge(t("Item added"), "good");
-  return changeType === "DELETED"
-    ? badge(t("Item deleted"), "bad")
-    : badge(t("Item changed"), "warn");
+/**
+ * An action that reloads `state` when it is confirmed. If that changes the
+ * diffs, it shows the new ones and must be confirmed again.
+ * @template State
+ * @param {State} state
+ * @param {() => Promise<State>} load
+ * @param {Review<State>} review
+ * @returns {Action}
+ */
+export function reviewed(state, load, review) {
+  const belowFields = h("div", { class: "stack" });
+  let shown = "";
+  /** @param {Entered} entered */
+  function redrawIfChanged(entered) {
+    const diffs = review.diffs(state, entered);
+    if (shown === JSON.stringify(diffs)) return false;
+    shown = JSON.stringify(diffs);
+    fill(belowFields, diffs.map(diffView));
+    return true;
+  }
+  return {
+    isWide: true,
+    ...review,
+    belowFields,
+    onInput: redrawIfChanged,
+    request: (entered) => review.request(state, entered),
+    async perform(_, entered) {
+      state = await load();
+      if (redrawIfChanged(entered))
+        throw new Error(t("Someone else has changed this. Review the new diff and confirm again."));
+      return call(review.request(state, entered));
+    },
+  };
 }
 
 /**
- * Shows the removed and added lines, with line numbers for multi-line values.
- * @param {Change} change
+ * @param {Snapshot} snapshot
+ * @param {Review<Snapshot>} review
  */
-function linesChanged({ oldValue = "", newValue = "" }) {
-  const [a, b] = [linesOf(oldValue), linesOf(newValue)];
-  const isNumbered = Math.max(a.length, b.length) > 1;
-  const lines = diff(a, b).steps.map(({ sign, before, after }) => {
-    const [line, at] = sign === "-" ? [a[before], before] : [b[after], after];
-    const front = h("span", {}, isNumbered ? `${at + 1} ${sign}` : sign);
-    return sign !== " " && h(sign === "-" ? "del" : "ins", {}, front, text(line));
+export const reviewedChange = (snapshot, review) =>
+  reviewed(snapshot, () => snapshot.reload(), {
+    ...whereOf(snapshot.place, snapshot.isGray),
+    ...review,
   });
-  return h("div", { class: "lines" }, lines);
-}
-
-/** @param {Change[]} all */
-export function changesView(all) {
-  /** @param {Change} one */
-  const keyOf = (one) => h("div", { class: "row" }, text(one.key), markOf(one.changeType));
-  const list = table({
-    label: t("Changes"),
-    empty: t("No values differ."),
-    columns: [
-      { title: t("Key"), cell: keyOf, width: "35%" },
-      { title: t("Value"), cell: linesChanged },
-    ],
-  });
-  list.show(all);
-  return list.element;
-}

@@ -1,56 +1,59 @@
 // A namespace's gray branch: its rules, its items and the instances that read
 // it.
 import { fill, h, text } from "../../lib/dom.js";
-import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
+import { Snapshot, detailsAt } from "./details.js";
+import { rulesView } from "./gray_rules.js";
 import { instancesView } from "./instances.js";
 import { itemsView } from "./items.js";
-import { around, pathAt, placeOf } from "./place.js";
+import { dialogButton } from "./parts.js";
+import { around, pathAt, placeOf, whereOf, write } from "./place.js";
+import { abandonBranch, mergeBranch } from "./publishing.js";
 
-/** @typedef {{clientAppId: string, clientIpList: string[], clientLabelList: string[]}} Rule */
-
-/** @type {() => import("../../lib/table.js").Column<Rule>[]} */
-const ruleColumns = () => [
-  { title: t("App ID"), cell: (rule) => rule.clientAppId },
-  { title: t("Client addresses"), cell: (rule) => rule.clientIpList.join(", ") },
-  { title: t("Client labels"), cell: (rule) => rule.clientLabelList.join(", ") },
-];
+/** @param {import("./place.js").Place} place */
+const createBranch = (place) => ({
+  ...whereOf(place),
+  title: t("Create gray branch"),
+  confirm: t("Create"),
+  about: h("p", {}, t("Clients see no change until you add a rule and publish the branch.")),
+  request: () => write("POST", pathAt(place, "branches")),
+  success: t("Created."),
+});
 
 /** @param {import("../../lib/page.js").Page} page */
 export function showGray(page) {
   const place = placeOf(page);
-  const source = { path: pathAt(place, "branches"), query: { extendInfo: true } };
-  const items = itemsView(place, source);
-  const instances = instancesView(page, place);
-  const empty = t("This branch has no rules, so no client receives it.");
-  const rules = table({ label: t("Gray rules"), empty, columns: ruleColumns() });
-  const absent = t(
-    "This namespace has no gray branch. Use the Apollo Open API to create or merge one.",
-  );
-  const none = h("p", { class: "notice", hidden: true }, absent);
+  /** @type {Snapshot} */
+  let branch;
+  const [items, rules, instances] = [itemsView(page), rulesView(), instancesView(page, true)];
+  const create = dialogButton(t("Create gray branch"), () => createBranch(place), {
+    class: "primary",
+    hidden: true,
+  });
+  const merge = dialogButton(t("Merge and publish"), () => mergeBranch(branch));
+  const abandon = dialogButton(t("Abandon branch"), () => abandonBranch(branch));
+  items.tools.append(merge, abandon);
+  const none = h("p", { class: "notice", hidden: true }, t("This namespace has no gray branch."));
   const parts = h(
     "div",
     { class: "stack", hidden: true },
+    rules.elements,
     [h("h2", {}, t("Branch items")), items.element],
-    [h("h2", {}, t("Gray rules")), rules.element],
-    [h("h2", {}, t("Instances")), instances.element],
+    instances.element,
   );
-  let [shown, until] = ["", new AbortController()];
-  /** @param {import("./items.js").Namespace | ""} branch */
-  function take(branch) {
-    none.hidden = branch !== "";
-    parts.hidden = items.tools.hidden = branch === "";
-    if (branch) items.take(branch);
-    const name = branch && branch.clusterName;
-    if (name === shown) return;
-    until.abort();
-    [shown, until] = [name, new AbortController()];
-    if (!name) return;
-    const path = pathAt(place, "branches", name, "rules");
-    page.watch({ path }, (now) => rules.show(now.ruleItems ?? []), { signal: until.signal });
-    instances.load(name);
-  }
-  page.head(text(place.name), items.tools);
+  page.head(text(place.name), create, items.tools);
   fill(page.body, around(page, place), none, parts);
-  page.watch(source, take);
+  page.watch(detailsAt(place), (details) => {
+    branch = new Snapshot(place, details, details.branch);
+    const { isGray, canModify, canRelease, version } = branch;
+    none.hidden = isGray;
+    create.hidden = isGray || !canModify;
+    parts.hidden = items.tools.hidden = !isGray;
+    merge.hidden = !canRelease;
+    abandon.hidden = !canRelease && !(canModify && !version.release);
+    instances.show(details.branch);
+    if (!isGray) return;
+    items.show(branch);
+    rules.show(branch);
+  });
 }

@@ -1,43 +1,102 @@
-// The clients that have recently read a namespace.
-import { fill, text } from "../../lib/dom.js";
+// The clients that have recently read a namespace, by the release that they have.
+import { badge, fill, h, text } from "../../lib/dom.js";
 import { LongTable } from "../../lib/table.js";
-import { t } from "../../lib/words.js";
+import { moment, t } from "../../lib/words.js";
+import { Snapshot, detailsAt } from "./details.js";
+import { inRow } from "./parts.js";
 import { around, pathOf, placeOf } from "./place.js";
+import { sourceLink } from "./sources.js";
+
+/** @typedef {import("../../lib/page.js").Page} Page */
 
 /**
- * @param {import("../../lib/page.js").Page} page
- * @param {import("./place.js").Place} place
+ * @typedef {{ip: string, appId: string, clusterName: string, dataCenter?: string,
+ *   configs: {releaseDeliveryTime: string, release?: {name: string}}[]}} Instance
  */
-export function instancesView(page, { app, env, name }) {
-  /** @type {LongTable<{ip: string, appId: string, clusterName: string, dataCenter?: string}>} */
-  const list = new LongTable(page, {
-    label: t("Instances"),
-    empty: t("No client has read this namespace in the last 25 hours."),
+
+/** @type {(page: Page, label: string, releaseOf: (row: Instance) => HTMLElement) => LongTable<Instance>} */
+const instanceTable = (page, label, releaseOf) =>
+  new LongTable(page, {
+    label,
+    empty: t("No client has read the current release in the last 25 hours."),
     columns: [
-      { title: t("Address"), cell: (one) => one.ip },
-      { title: t("App ID"), cell: (one) => one.appId },
-      { title: t("Cluster"), cell: (one) => one.clusterName, isMinor: true },
-      { title: t("Data center"), cell: (one) => one.dataCenter, isMinor: true },
+      { title: t("Address"), cell: (row) => row.ip },
+      { title: t("Release"), cell: releaseOf, width: "30%" },
+      { title: t("App ID"), cell: (row) => row.appId, isMinor: true },
+      { title: t("Cluster"), cell: (row) => row.clusterName, isMinor: true },
+      { title: t("Data center"), cell: (row) => row.dataCenter, isMinor: true },
+      {
+        title: t("Received at"),
+        cell: (row) => moment(row.configs[0].releaseDeliveryTime),
+        width: "180px",
+        isMinor: true,
+      },
     ],
   });
-  const path = pathOf("envs", env, "instances", "by-namespace");
-  /** @param {string} clusterName a cluster or branch name */
-  const load = (clusterName) =>
-    list.load({
+
+/**
+ * @param {Page} page
+ * @param {boolean} isGray
+ */
+export function instancesView(page, isGray) {
+  const { app: appId, env, name: namespaceName } = placeOf(page);
+  /** @type {import("./details.js").Release | undefined} */
+  let release;
+  let until = new AbortController();
+  const title = isGray ? t("Instances of the gray branch") : t("Instances of the main version");
+  const current = instanceTable(page, title, () =>
+    inRow(badge(t("In effect"), "good"), text(release?.name)),
+  );
+  const outdated = instanceTable(page, t("Outdated"), (row) =>
+    inRow(badge(t("Outdated"), "warn"), text(row.configs[0].release?.name)),
+  );
+  const parts = [h("h2", {}, title), outdated.element, current.element];
+  const element = h("section", { class: "stack", hidden: true }, parts);
+  /** @param {import("./details.js").Version | undefined} version */
+  function show(version) {
+    if (version?.release?.id === release?.id) return;
+    release = version?.release;
+    until.abort();
+    until = new AbortController();
+    element.hidden = !release;
+    outdated.element.hidden = true;
+    if (!version || !release) return current.show([]);
+    const releaseId = release.id;
+    current.load({
       request: (pageNo, size) => ({
-        path,
-        query: { appId: app, clusterName, namespaceName: name, page: pageNo - 1, size },
+        path: pathOf("envs", env, "instances", "by-release"),
+        query: { releaseId, page: pageNo - 1, size },
       }),
       read: ({ total, instances }) => ({ total, rows: instances }),
     });
-  return { element: list.element, load };
+    const path = pathOf("envs", env, "instances", "by-namespace-and-releases-not-in");
+    const query = { appId, clusterName: version.clusterName, namespaceName, releaseIds: releaseId };
+    /** @param {Instance[]} rows */
+    const draw = (rows) => {
+      outdated.element.hidden = rows.length === 0;
+      outdated.show(rows);
+    };
+    page.watch({ path, query }, draw, { signal: until.signal });
+  }
+  return { element, show };
 }
 
-/** @param {import("../../lib/page.js").Page} page */
+/** @param {Page} page */
 export function showInstances(page) {
   const place = placeOf(page);
-  const instances = instancesView(page, place);
+  const [main, gray] = [instancesView(page, false), instancesView(page, true)];
+  const notice = h("p", { class: "notice row", hidden: true });
   page.head(text(place.name));
-  fill(page.body, around(page, place), instances.element);
-  instances.load(place.cluster);
+  fill(page.body, around(page, place), notice, main.element, gray.element);
+  page.watch(detailsAt(place), (details) => {
+    const { fallback, shared } = new Snapshot(place, details);
+    const source = fallback ?? shared;
+    fill(
+      notice,
+      h("span", {}, t("No releases yet.")),
+      source && [t("Its clients are listed under"), sourceLink(place, source, "instances")],
+    ).hidden = !!details.release;
+    main.show(details);
+    gray.show(details.branch);
+  });
 }

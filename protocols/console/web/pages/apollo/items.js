@@ -1,213 +1,176 @@
-// Shows, edits as text and publishes the items of a namespace or its gray
-// branch.
-import { actionButton } from "../../lib/action.js";
-import { call } from "../../lib/api.js";
-import { fill, h, text } from "../../lib/dom.js";
-import { table } from "../../lib/table.js";
+// Lists the items of a namespace or its gray branch, with the inherited values.
+import { badge, fill, h, text } from "../../lib/dom.js";
+import { filters } from "../../lib/form.js";
+import { href } from "../../lib/page.js";
 import { moment, t } from "../../lib/words.js";
-import { asOriginal, forTyping } from "../configs/line_ends.js";
-import { changesView, markOf } from "./changes.js";
-import { around, operator, pathAt, placeOf, whereOf } from "./place.js";
+import { Snapshot, detailsAt } from "./details.js";
+import {
+  addItem,
+  deleteItem,
+  editAsText,
+  editItem,
+  revokeAll,
+  revokeItem,
+} from "./item_actions.js";
+import {
+  dialogButton,
+  filterField,
+  inRow,
+  itemTable,
+  matches,
+  valueView,
+  warning,
+} from "./parts.js";
+import { around, placeOf } from "./place.js";
+import { publish } from "./publishing.js";
+import { fallbackNotice, hiddenNotice, sourceLink } from "./sources.js";
+import { formatOf } from "./text.js";
 
+/** @typedef {import("./details.js").Item} Item */
 /** @typedef {import("./place.js").Place} Place */
-/** @typedef {import("../../lib/action.js").Action} Action */
 /**
- * @typedef {object} Item
- * @property {string} key empty for a comment or a blank line
- * @property {string} value
- * @property {string} [comment]
- * @property {string} [dataChangeLastModifiedBy]
- * @property {{isModified: boolean, isDeleted: boolean, isNewlyAdded: boolean, oldValue?: string,
- *   newValue?: string}} extendInfo
- */
-/**
- * @typedef {object} Namespace
- * @property {string} namespaceName
- * @property {string} clusterName for a branch, the branch's name
- * @property {string} format
- * @property {boolean} isPublic
- * @property {Item[]} items
- * @property {{itemModifiedCnt: number, namespaceId: number, parentAppId?: string}} extendInfo
+ * It has all that its cells show, because a table redraws only changed rows.
+ * @typedef {import("./text.js").Line & {item?: Item, inherited?: Snapshot["inherited"][0],
+ *   canModify: boolean}} Row
  */
 
-/** @param {Item} item */
-const changeTypeOf = ({ extendInfo }) =>
-  extendInfo.isDeleted ? "DELETED" : extendInfo.isNewlyAdded ? "ADDED" : "MODIFIED";
-
-/** @param {Namespace} space */
-const unreleased = (space) =>
-  space.items
-    .filter((item) => item.key && item.extendInfo.isModified)
-    .map((item) => ({ ...item.extendInfo, key: item.key, changeType: changeTypeOf(item) }));
-
-/** @param {Namespace} space */
-const present = (space) => space.items.filter((item) => !item.extendInfo.isDeleted);
-
-/** @param {Namespace} space */
-function asText(space) {
-  if (space.format !== "properties") return present(space)[0]?.value ?? "";
-  /** @param {Item} item */
-  const lineOf = ({ key, value, comment }) =>
-    key ? `${key} = ${value.replaceAll("\n", "\\n")}` : (comment ?? "");
-  return present(space).map(lineOf).join("\n");
+/** @type {(snapshot: Snapshot) => Row[]} */
+function rowsOf({ version, inherited, served, canModify }) {
+  const below = new Map(inherited.map((line) => [line.key, line]));
+  const own = version.items
+    .filter(({ key }) => key)
+    .map((item) => ({ ...item, item, inherited: below.get(item.key), canModify }));
+  const ownKeys = new Set(own.map(({ key }) => key));
+  // A branch's release can differ from the main one after a rollback, or omit keys.
+  const others = served
+    .filter(({ key }) => !ownKeys.has(key))
+    .map((line) => {
+      const origin = below.get(line.key);
+      return { ...line, inherited: origin?.value === line.value ? origin : line, canModify };
+    });
+  return [...own, ...others];
 }
 
-/**
- * Whether a round trip through Apollo's text form would change the key or
- * value.
- * @param {Item} item
- */
-const isAlteredByText = ({ key, value }) =>
-  /^[#!\s]|[=\r\n]|\s$/.test(key) || /^[^\S\n]|[^\S\n]$|\\n|\r/.test(value);
-
-/**
- * Sends the request unless the items have changed since `seen`.
- * @param {import("../../lib/api.js").Call} source
- * @param {Namespace} seen
- * @returns {Action["perform"]}
- */
-const unlessChanged = (source, seen) => async (request) => {
-  if (asText(await call(source)) !== asText(seen))
-    throw new Error(
-      t("Someone else has changed the items. Close this dialog and review the changes."),
-    );
-  return call(request);
-};
-
-/**
- * @param {string} path
- * @param {Namespace} space
- * @returns {Action}
- */
-function editing(path, space) {
-  const isFile = space.format !== "properties";
-  const altered = isFile ? [] : present(space).filter(isAlteredByText);
-  const keys = altered.map((item) => item.key).join(", ");
-  const { format, extendInfo } = space;
-  const [value, attributes] = [forTyping(asText(space)), { rows: 14, wrap: "off", dir: "ltr" }];
-  const hint = isFile
-    ? undefined
-    : t("Each line is key = value or a # comment. Write a line break as \\n.");
-  return {
-    title: t("Edit {name} as text", { name: space.namespaceName }),
-    confirm: t("Save"),
-    isWide: true,
-    about: [
-      h("p", {}, t("Clients do not see changes until you publish them.")),
-      keys &&
-        h("p", { class: "notice warn" }, t("Saving as text alters these items: {keys}", { keys })),
-    ].filter((part) => part !== ""),
-    fields: [{ name: "text", label: t("Content"), type: "textarea", value, hint, attributes }],
-    request: (entered) => ({
-      method: "PUT",
-      path,
-      query: { operator: operator() },
-      body: JSON.stringify({
-        namespaceId: extendInfo.namespaceId,
-        format,
-        configText: isFile ? asOriginal(asText(space), entered.text) : entered.text,
-      }),
-    }),
-    success: t("Saved, not yet published."),
-  };
+/** @param {Item | undefined} item */
+function markOf(item) {
+  if (!item) return badge(t("Inherited"));
+  const { isModified, isDeleted, isNewlyAdded } = item.extendInfo;
+  if (isNewlyAdded) return badge(t("Item added"), "good");
+  return isDeleted
+    ? badge(t("Item deleted"), "bad")
+    : isModified && badge(t("Item changed"), "warn");
 }
 
-/**
- * @param {string} path
- * @param {Namespace} space
- * @returns {Action}
- */
-function publishing(path, space) {
-  const title = `${moment(Date.now()).replace(/\D/g, "")}-release`;
-  return {
-    title: t("Publish {name}", { name: space.namespaceName }),
-    confirm: t("Publish"),
-    isWide: true,
-    about: changesView(unreleased(space)),
-    fields: [
-      { name: "releaseTitle", label: t("Release title"), value: title, required: true },
-      { name: "releaseComment", label: t("Release comment") },
+/** @type {(place: Place, row: Row) => import("../../lib/dom.js").Child} */
+function valueCell(place, { value, item, inherited }) {
+  const { isDeleted, oldValue } = item?.extendInfo ?? {};
+  const isShort = (/** @type {string} */ other) => !(value + other).includes("\n");
+  return [
+    valueView(value, isDeleted ? "del" : "div"),
+    !isDeleted && oldValue && isShort(oldValue) && valueView(oldValue, "del"),
+    inherited &&
+      h(
+        "small",
+        {},
+        [item ? t("Overrides") : t("Inherited from"), " ", sourceLink(place, inherited.source)],
+        item && isShort(inherited.value) && [": ", text(inherited.value)],
+      ),
+  ];
+}
+
+/** @type {(current: () => Snapshot, row: Row) => import("../../lib/dom.js").Child} */
+function actionsCell(current, { key, item, inherited, canModify }) {
+  if (!item) return canModify && dialogButton(t("Override"), () => addItem(current(), inherited));
+  const { place, isGray } = current();
+  const { isDeleted, isModified } = item.extendInfo;
+  return inRow(
+    canModify && [
+      !isDeleted && dialogButton(t("Edit"), () => editItem(current(), item)),
+      !isDeleted && dialogButton(t("Delete"), () => deleteItem(current(), key)),
     ],
-    request: (entered) => ({
-      method: "POST",
-      path,
-      query: { operator: operator() },
-      body: JSON.stringify(entered),
-    }),
-    success: t("Published."),
-  };
-}
-
-/** @param {Item} item */
-function valueOf({ value, extendInfo }) {
-  const isChanged = extendInfo.isModified && !extendInfo.isDeleted && !extendInfo.isNewlyAdded;
-  const was = isChanged && !/\n/.test(value + extendInfo.oldValue) && extendInfo.oldValue;
-  return h(
-    "div",
-    { class: "value" },
-    h(extendInfo.isDeleted ? "del" : "div", {}, text(value)),
-    was && h("del", {}, text(was)),
+    h(
+      "a",
+      { class: "button", href: href("apollo/history", { ...place, key, gray: isGray || null }) },
+      t("History"),
+    ),
+    canModify && isModified && dialogButton(t("Revoke change"), () => revokeItem(current(), key)),
   );
 }
 
-/**
- * The items table and its buttons. Pass the response of `source` to `take`.
- * @param {Place} place
- * @param {import("../../lib/api.js").Call} source
- */
-export function itemsView(place, source) {
-  /** @type {Namespace} */
-  let space;
-  /** @param {Item} item */
-  const keyOf = (item) =>
-    h(
-      "div",
-      { class: "row" },
-      text(item.key),
-      item.extendInfo.isModified && markOf(changeTypeOf(item)),
-    );
-  const list = table({
-    label: t("Items"),
-    empty: t("This namespace has no items."),
-    columns: [
-      { title: t("Key"), cell: keyOf, width: "35%" },
-      { title: t("Value"), cell: valueOf },
-      { title: t("Comment"), cell: (item) => item.comment, width: "15%", isMinor: true },
-      {
-        title: t("Changed by"),
-        cell: (item) => item.dataChangeLastModifiedBy,
-        width: "12%",
-        isMinor: true,
-      },
-    ],
-  });
-  const edit = () => editing(pathAt({ ...place, cluster: space.clusterName }, "items"), space);
-  const publish = () => {
-    const branch = source.path.endsWith("/branches") ? ["branches", space.clusterName] : [];
-    return publishing(pathAt(place, ...branch, "releases"), space);
-  };
-  /** @param {() => Action} make */
-  const guarded = (make) => () => ({
-    ...make(),
-    ...whereOf(place),
-    perform: unlessChanged(source, space),
-  });
-  const buttons = [
-    actionButton(t("Edit as text"), source, guarded(edit)),
-    actionButton(t("Publish"), source, guarded(publish), { class: "primary" }),
+/** @param {Row} row */
+const authorCell = ({ item }) => [
+  h("div", {}, text(item?.dataChangeLastModifiedBy)),
+  h("small", {}, moment(item?.dataChangeLastModifiedTime ?? "")),
+];
+
+/** @param {Snapshot} snapshot */
+function noticesOf(snapshot) {
+  const { main, isGray } = snapshot;
+  const { nacosDataId: name, branch } = main;
+  return [
+    name &&
+      warning(t("This namespace follows the Nacos config {name}. Change it there.", { name })),
+    fallbackNotice(snapshot),
+    hiddenNotice(main),
+    !isGray &&
+      branch?.release &&
+      !!branch.ruleItems?.length &&
+      warning(t("Clients that match the gray rules get the gray branch instead of these values.")),
   ];
-  const tools = h("span", { class: "row", hidden: true }, buttons);
-  const waiting = h("p", { class: "notice warn", hidden: true });
+}
+
+/**
+ * The items table, its filter and its buttons.
+ * @param {import("../../lib/page.js").Page} page
+ */
+export function itemsView(page) {
+  const place = placeOf(page);
+  /** @type {Snapshot} */
+  let snapshot;
+  const list = itemTable({
+    label: t("Items"),
+    empty: t("No items found."),
+    columns: /** @type {import("../../lib/table.js").Column<Row>[]} */ ([
+      {
+        title: t("Key"),
+        cell: (row) => [inRow(text(row.key), markOf(row.item)), h("small", {}, text(row.comment))],
+        sortBy: (row) => row.key,
+        width: formatOf(place.name) === "properties" ? "26%" : "130px",
+      },
+      { title: t("Value"), cell: (row) => valueCell(place, row) },
+      { title: t("Changed by"), cell: authorCell, width: "150px", isMinor: true },
+      {
+        title: t("Actions"),
+        cell: (row) => actionsCell(() => snapshot, row),
+        width: "min(210px, 30vw)",
+      },
+    ]),
+  });
+  const draw = () =>
+    snapshot && list.show(rowsOf(snapshot).filter((row) => matches(row, page.param("filter"))));
+  const add = dialogButton(t("Add item"), () => addItem(snapshot));
+  const edit = dialogButton(t("Edit as text"), () => editAsText(snapshot));
+  const revoke = dialogButton(t("Revoke all changes"), () => revokeAll(snapshot));
+  const release = dialogButton(t("Publish"), () => publish(snapshot), { class: "primary" });
+  const tools = h("span", { class: "row", hidden: true }, add, edit, release);
+  const [notices, pending] = [h("div", { class: "stack", hidden: true }), h("span")];
+  const unpublished = h("p", { class: "notice warn row linked", hidden: true }, pending, revoke);
+  const form = filters(page, [filterField()], draw);
   return {
     tools,
-    element: h("div", { class: "stack" }, waiting, list.element),
-    /** @param {Namespace} now */
-    take(now) {
-      space = now;
+    element: h("div", { class: "stack" }, notices, unpublished, form, list.element),
+    /** @param {Snapshot} latest */
+    show(latest) {
+      snapshot = latest;
+      const count = latest.version.extendInfo.itemModifiedCnt;
       tools.hidden = false;
-      const count = unreleased(space).length;
-      fill(waiting, t("Unpublished changes: {count}", { count })).hidden = !count;
-      list.show(space.items.filter((item) => item.key));
+      edit.hidden = revoke.hidden = !latest.canModify;
+      add.hidden = !latest.canModify || latest.version.format !== "properties";
+      release.hidden = !latest.canRelease;
+      unpublished.hidden = count === 0;
+      fill(pending, t("Unpublished changes: {count}", { count }));
+      notices.hidden = !fill(notices, noticesOf(latest)).firstChild;
+      draw();
     },
   };
 }
@@ -215,9 +178,13 @@ export function itemsView(place, source) {
 /** @param {import("../../lib/page.js").Page} page */
 export function showItems(page) {
   const place = placeOf(page);
-  const source = { path: pathAt(place), query: { extendInfo: true } };
-  const items = itemsView(place, source);
+  const items = itemsView(page);
   page.head(text(place.name), items.tools);
   fill(page.body, around(page, place), items.element);
-  page.watch(source, items.take);
+  page.watch(detailsAt(place), (details) => {
+    // A search result names a branch in place of its cluster.
+    const cluster = details.parentClusterName;
+    if (!cluster) return items.show(new Snapshot(place, details));
+    location.replace(href("apollo/gray", { ...place, cluster, filter: page.param("filter") }));
+  });
 }

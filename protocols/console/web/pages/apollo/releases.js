@@ -2,11 +2,12 @@
 import { inform, openAction } from "../../lib/action.js";
 import { call, messageOf } from "../../lib/api.js";
 import { badge, button, fill, h, text, toast } from "../../lib/dom.js";
-import { href } from "../../lib/page.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
-import { changesView } from "./changes.js";
-import { around, operator, pathAt, pathOf, placeOf, whereOf } from "./place.js";
+import { diffOf, diffView } from "./changes.js";
+import { Snapshot, detailsAt } from "./details.js";
+import { pageLinks, pageNumberOf, pageSize } from "./parts.js";
+import { appFirstPathAt, around, operator, pathOf, placeOf, whereOf } from "./place.js";
 
 /** @typedef {import("./place.js").Place} Place */
 /**
@@ -23,10 +24,8 @@ import { around, operator, pathAt, pathOf, placeOf, whereOf } from "./place.js";
  * @property {string} releaseTime
  * @property {boolean} isReleaseAbandoned
  * @property {unknown} [configuration] absent if the release was deleted
- * @typedef {Line & {inEffect: number}} Row with the release that clients get now
+ * @typedef {Line & {inEffect: number, canRelease: boolean}} Row with the release that clients get now
  */
-
-const size = 10;
 
 /** Indexed by Apollo's operation numbers. */
 const operations = () => [
@@ -42,9 +41,16 @@ const operations = () => [
 ];
 
 /** @type {(place: Place, from: number, to: number) => Promise<HTMLElement>} */
-async function difference({ env }, baseReleaseId, toCompareReleaseId) {
-  const path = pathOf("envs", env, "releases", "comparison");
-  return changesView((await call({ path, query: { baseReleaseId, toCompareReleaseId } })).changes);
+async function difference(place, baseReleaseId, toCompareReleaseId) {
+  const path = pathOf("envs", place.env, "releases", "comparison");
+  /** @type {{changes: Record<string, string>[]}} */
+  const { changes } = await call({ path, query: { baseReleaseId, toCompareReleaseId } });
+  /** @type {(member: string, absentIn: string) => import("./text.js").Line[]} */
+  const side = (member, absentIn) =>
+    changes
+      .filter(({ changeType }) => changeType !== absentIn)
+      .map((change) => ({ key: change.key, value: change[member] }));
+  return diffView(diffOf(place, side("oldValue", "ADDED"), side("newValue", "DELETED")));
 }
 
 /** @type {(place: Place, row: Row) => Promise<unknown>} */
@@ -90,7 +96,11 @@ function buttonsOf(place, row) {
     "div",
     { class: "row" },
     isThere && row.releaseId !== row.previousReleaseId && one(t("Compare"), compare),
-    isThere && isEarlier && !row.isReleaseAbandoned && one(t("Roll back to this"), rollBack),
+    row.canRelease &&
+      isThere &&
+      isEarlier &&
+      !row.isReleaseAbandoned &&
+      one(t("Roll back to this"), rollBack),
   );
 }
 
@@ -112,7 +122,6 @@ const releaseOf = (row) =>
 /** @param {import("../../lib/page.js").Page} page */
 export function showReleases(page) {
   const place = placeOf(page);
-  const at = Math.max(0, Number.parseInt(page.param("page")) || 0);
   const list = table({
     label: t("Releases"),
     empty: t("No releases yet."),
@@ -123,31 +132,24 @@ export function showReleases(page) {
     ],
   });
   const turns = h("div", { class: "row" });
-  /** @type {(to: number, label: string) => HTMLElement} */
-  const turn = (to, label) =>
-    h("a", { class: "button", href: href("apollo/releases", { ...place, page: to }) }, label);
   /** @type {Line[] | undefined} */
   let lines;
-  let inEffect = 0;
+  let [inEffect, canRelease] = [0, false];
   function draw() {
     if (!lines) return;
-    list.show(lines.map((line) => ({ ...line, inEffect })));
-    fill(
-      turns,
-      at > 0 && turn(at - 1, t("Newer")),
-      lines.length === size && turn(at + 1, t("Older")),
-    );
+    list.show(lines.map((line) => ({ ...line, inEffect, canRelease })));
+    fill(turns, pageLinks(page, lines.length));
   }
   page.head(text(place.name));
   fill(page.body, around(page, place), list.element, turns);
-  const { app, env, cluster, name } = place;
-  const path = pathOf("apps", app, "envs", env, "clusters", cluster, "namespaces", name);
-  page.watch({ path: `${path}/releases/histories`, query: { page: at, size } }, (now) => {
+  const query = { page: pageNumberOf(page), size: pageSize };
+  page.watch({ path: appFirstPathAt(place, "releases", "histories"), query }, (now) => {
     lines = now;
     draw();
   });
-  page.watch({ path: pathAt(place, "releases", "latest") }, (latest) => {
-    inEffect = latest.id ?? 0;
+  page.watch(detailsAt(place), (details) => {
+    inEffect = details.release?.id ?? 0;
+    canRelease = new Snapshot(place, details).canRelease;
     draw();
   });
 }

@@ -1,0 +1,91 @@
+// The dialogs that change what clients get.
+import { call } from "../../lib/api.js";
+import { h } from "../../lib/dom.js";
+import { moment, t } from "../../lib/words.js";
+import { diffOf, reviewedChange } from "./changes.js";
+import { Snapshot } from "./details.js";
+import { ruleText } from "./gray_rules.js";
+import { pathAt, whereOf } from "./place.js";
+import { fallbackNotice } from "./sources.js";
+
+/** @type {(snapshot: Snapshot, suffix: string) => Promise<import("../../lib/form.js").Field[]>} */
+async function releaseFields({ place }, suffix) {
+  const { isEmergencyPublishAllowed } = await call({ path: pathAt(place, "lock") });
+  const title = `${moment(Date.now()).replace(/\D/g, "")}-${suffix}`;
+  /** @type {import("../../lib/form.js").Field} */
+  const emergency = { name: "isEmergencyPublish", label: t("Emergency publish"), type: "checkbox" };
+  return [
+    { name: "releaseTitle", label: t("Release title"), value: title, required: true },
+    { name: "releaseComment", label: t("Release comment") },
+    ...(isEmergencyPublishAllowed ? [emergency] : []),
+  ];
+}
+
+/**
+ * As the title of a diff, this makes a concurrent change of the rules need a new review.
+ * @param {Snapshot} snapshot
+ */
+function audienceOf({ version: { ruleItems } }) {
+  if (!ruleItems) return t("What clients get");
+  return ruleItems.length > 0
+    ? t("What these clients get: {rules}", { rules: ruleItems.map(ruleText).join("; ") })
+    : t("This branch has no rules, so no client receives it.");
+}
+
+/** @param {Snapshot} branch */
+const servedByMain = ({ place, main }) => new Snapshot(place, main).served;
+
+/** @param {Snapshot} snapshot */
+export const publish = async (snapshot) =>
+  reviewedChange(snapshot, {
+    title: t("Publish {name}", { name: snapshot.place.name }),
+    confirm: t("Publish"),
+    about: fallbackNotice(snapshot),
+    fields: await releaseFields(snapshot, snapshot.isGray ? "gray" : "release"),
+    diffs: (state) => [diffOf(state.place, state.served, state.afterPublish, audienceOf(state))],
+    request: (state, entered) =>
+      state[state.isGray ? "writeBranch" : "write"]("POST", ["releases"], entered),
+    success: t("Published."),
+  });
+
+/** @param {Snapshot} branch */
+export async function mergeBranch(branch) {
+  const effect = t("All clients receive the branch's items, including its unpublished changes.");
+  const obstacle = t("The main version has unpublished changes. Publish or revoke them first.");
+  return reviewedChange(branch, {
+    ...whereOf(branch.place),
+    title: t("Merge and publish"),
+    confirm: t("Merge and publish"),
+    about: [
+      h("p", {}, effect),
+      branch.main.extendInfo.itemModifiedCnt > 0 && h("p", { class: "notice warn" }, obstacle),
+    ],
+    fields: [
+      ...(await releaseFields(branch, "merge")),
+      { name: "deleteBranch", label: t("Delete the branch"), type: "checkbox", value: "true" },
+    ],
+    diffs: (state) => [
+      diffOf(state.place, servedByMain(state), state.afterPublish, t("What clients get")),
+    ],
+    request(state, { deleteBranch, ...note }) {
+      const request = state.writeBranch("POST", ["merge"], note);
+      return { ...request, query: { ...request.query, deleteBranch } };
+    },
+    success: t("Published."),
+  });
+}
+
+/** @param {Snapshot} branch */
+export const abandonBranch = (branch) =>
+  reviewedChange(branch, {
+    title: t("Abandon branch"),
+    confirm: t("Abandon branch"),
+    isDangerous: true,
+    about: h("p", {}, t("Its clients return to the main version. This cannot be undone.")),
+    diffs: (state) => [
+      diffOf(state.place, state.served, servedByMain(state), audienceOf(state)),
+      diffOf(state.place, state.items, [], t("Branch items")),
+    ],
+    request: (state) => state.writeBranch("DELETE", []),
+    success: t("Branch abandoned"),
+  });
