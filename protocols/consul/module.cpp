@@ -179,6 +179,7 @@ constexpr std::pair<std::string_view, std::string_view> console_paths[] = {
     {"/v1/acl/role", "consul/acl"},
     {"/v1/catalog/nodes", "consul/health"},
     {"/v1/internal/ui/node", "consul/health"},
+    {"/v1/internal/ui/services", "consul/health"},
     {"/v1/catalog/deregister", "consul/catalog"}};
 
 std::optional<common::permission> console_permission(const common::route& row) {

@@ -6,6 +6,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "actors/core/catalog/check_warnings.hpp"
 #include "actors/core/cluster/zones.hpp"
 #include "protocols/common/calls/census.hpp"
 #include "protocols/common/calls/questions.hpp"
@@ -136,22 +137,25 @@ void write_members(json_out& out, const api::node& node) {
   out.end();
 }
 
-void write_services(json_out& out,
+void write_services(json_out& out, const api::catalog_ptr& stored,
                     const std::vector<naming::service_view_ptr>& views) {
   std::size_t instances = 0;
   std::size_t unhealthy = 0;
+  std::size_t warnings = 0;
   std::size_t down = 0;
   for (const auto& view : views) {
     const auto sick = static_cast<std::size_t>(std::ranges::count_if(
         view->hosts, [](const auto& host) { return !host->shown->healthy; }));
     instances += view->hosts.size();
     unhealthy += sick;
+    warnings += catalog::check_warnings(stored, *view).count();
     down += sick != 0 && sick == view->hosts.size() ? 1U : 0U;
   }
   out.member("services", views.size())
       .member("servicesDown", down)
       .member("instances", instances)
-      .member("instancesUnhealthy", unhealthy);
+      .member("instancesUnhealthy", unhealthy)
+      .member("instancesWarning", warnings);
 }
 
 awaitable<void> write_counts(json_out& out, context& c) {
@@ -160,7 +164,7 @@ awaitable<void> write_counts(json_out& out, context& c) {
   const common::asker by{c.node, meta};
   const auto views = co_await common::service_views(by);
   if (views)
-    write_services(out, *views);
+    write_services(out, c.node.catalog(), *views);
   const auto configs = co_await common::count_configs(by);
   if (!configs)
     co_return;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/catalog/check_warnings.hpp"
 #include "protocols/common/calls/census.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/clients/survey.hpp"
@@ -38,8 +39,10 @@ struct party {
 };
 
 struct health {
-  std::size_t instances = 0, available = 0;
-  bool is_degraded() const { return available < instances || instances == 0; }
+  std::size_t instances = 0, available = 0, warnings = 0;
+  bool is_degraded() const {
+    return available < instances || instances == 0 || warnings > 0;
+  }
 };
 
 struct link {
@@ -60,13 +63,13 @@ bool can_read(const context& c, const key_view& key) {
 class registry {
 public:
   registry(const std::vector<naming::service_view_ptr>& views,
-           const pb::Watchers& watchers) {
+           const pb::Watchers& watchers, const api::catalog_ptr& stored) {
     for (const auto& one : watchers.all()) {
       by_connection_[one.client_id()];
       by_address_[one.ip()];
     }
     for (const auto& view : views)
-      add(*view);
+      add(*view, stored);
   }
 
   health health_of(const party& service) const {
@@ -94,9 +97,10 @@ public:
 private:
   using index = std::unordered_map<std::string_view, std::set<party>>;
 
-  void add(const naming::service_view& view) {
+  void add(const naming::service_view& view, const api::catalog_ptr& stored) {
     const party service{view.key.group, view.key.service};
     auto& counts = health_[service];
+    counts.warnings = catalog::check_warnings(stored, view).count();
     for (const auto& host : naming::select(view, {{}, false, true}).hosts) {
       ++counts.instances;
       counts.available += host->shown->healthy && host->shown->enabled ? 1 : 0;
@@ -144,7 +148,8 @@ void write_party(json_out& out, const party& one, const registry& known) {
     const auto counts = known.health_of(one);
     out.member("groupName", one.group)
         .member("ipCount", counts.instances)
-        .member("availableCount", counts.available);
+        .member("availableCount", counts.available)
+        .member("warningCount", counts.warnings);
   }
   out.end();
 }
@@ -193,7 +198,7 @@ awaitable<or_error<std::string>> subscriptions(context& c) {
   std::erase_if(*views, [&c](const auto& view) {
     return !graph::can_read(c, view->key.view());
   });
-  const graph::registry known(*views, *watchers);
+  const graph::registry known(*views, *watchers, c.node.catalog());
   co_return graph::to_json(graph::links_of(c, space, *watchers, known), known);
 }
 

@@ -1,10 +1,10 @@
 #include <algorithm>
-#include <functional>
 #include <utility>
 
 #include <re2/re2.h>
 
-#include "actors/core/access/pattern.hpp"
+#include "actors/core/catalog/check_warnings.hpp"
+#include "actors/core/config/search_pattern.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
@@ -18,6 +18,7 @@ namespace muster::nacos::naming_admin {
 
 namespace {
 
+using catalog::check_warnings;
 using common::json_out;
 using slot_list = std::vector<std::shared_ptr<api::service_slot>>;
 using host_list = std::vector<naming::hosted_ptr>;
@@ -80,8 +81,10 @@ void keep_readable(slot_list& all, const access::caller& who) {
     });
 }
 
-access::pattern containing(std::string_view text) {
-  return access::pattern::glob(std::string{"*"}.append(text).append("*"));
+config::search_pattern containing(std::string_view text,
+                                  const common::params& params) {
+  return {std::string{"*"}.append(text).append("*"), true,
+          truth(params.get("ignoreCase"))};
 }
 
 void keep_named(slot_list& all, const common::params& params) {
@@ -90,23 +93,28 @@ void keep_named(slot_list& all, const common::params& params) {
       parts.group.empty() ? trim(params.get("groupNameParam")) : parts.group;
   if (parts.service.empty() && in_group.empty())
     return;
-  const auto name = containing(parts.service);
-  const auto group = containing(in_group);
+  const auto name = containing(parts.service, params);
+  const auto group = containing(in_group, params);
   std::erase_if(all, [&](const auto& slot) {
     return !name.matches(slot->key().service)
            || !group.matches(slot->key().group);
   });
 }
 
-void keep_by_hosts(slot_list& all, const common::params& params) {
+void keep_by_hosts(slot_list& all, const context& c) {
+  const auto& params = c.request.params();
+  const auto stored =
+      truth(params.get("withWarnings")) ? c.node.catalog() : nullptr;
   const bool needs_hosts = truth(params.get("ignoreEmptyService"))
                            || truth(params.get("hasIpCount"));
   const bool needs_unhealthy = truth(params.get("unhealthyOnly"));
   if (needs_hosts || needs_unhealthy)
     std::erase_if(all, [&](const auto& slot) {
       const auto view = slot->view();
-      return needs_unhealthy ? std::ranges::none_of(view->hosts, is_unhealthy)
-                             : view->hosts.empty();
+      if (!needs_unhealthy)
+        return view->hosts.empty();
+      return std::ranges::none_of(view->hosts, is_unhealthy)
+             && check_warnings(stored, *view).count() == 0;
     });
 }
 
@@ -116,8 +124,8 @@ bool is_available(const naming::hosted_ptr& host) {
 }
 
 /// Writes members into an open object.
-void write_summary(json_out& out, const naming::service_view& view,
-                   bool as_overview) {
+void write_summary(json_out& out, const context& c,
+                   const naming::service_view& view) {
   const auto hosts = naming::select(view, {{}, false, true}).hosts;
   const auto healthy = std::ranges::count_if(
       hosts, [](const auto& host) { return host->shown->healthy; });
@@ -128,24 +136,44 @@ void write_summary(json_out& out, const naming::service_view& view,
       .member("healthyInstanceCount", healthy)
       .member("triggerFlag",
               naming::select(view, {}).protect ? "true" : "false");
-  if (!as_overview)
+  if (!wants_overview(c))
     return;
-  out.member("availableCount", std::ranges::count_if(hosts, is_available));
+  out.member("availableCount", std::ranges::count_if(hosts, is_available))
+      .member("warningCount", check_warnings(c.node.catalog(), view).count());
   write_apis(out, view);
 }
 
-void write_row(json_out& out, const naming::service_view& view,
-               bool as_overview) {
-  write_summary(out.object(), view, as_overview);
+void write_row(json_out& out, const context& c,
+               const naming::service_view& view) {
+  write_summary(out.object(), c, view);
+  out.end();
+}
+
+/// The members are named like the parameters that change a cluster.
+void write_clusters(json_out& out, const context& c,
+                    const naming::service_view& view) {
+  out.key("clusters").array();
+  for (const auto name : cluster_names(view)) {
+    const auto settings = shown_cluster(c, view, name);
+    out.object()
+        .member("clusterName", name)
+        .member_raw("healthChecker", settings.health_checker)
+        .member("checkPort", settings.check_port)
+        .member("useInstancePort4Check", settings.use_instance_port);
+    write_metadata(out.key("metadata"), settings.metadata);
+    out.end();
+  }
   out.end();
 }
 
 /// Omits the instances, because there may be thousands.
-std::string service_overview(const naming::service_view& view) {
+std::string service_overview(const context& c,
+                             const naming::service_view& view) {
   std::string body;
   json_out out(body);
-  write_summary(out.object(), view, true);
+  write_summary(out.object(), c, view);
   write_definition(out, view.definition);
+  write_clusters(out, c, view);
   out.end();
   return body;
 }
@@ -159,7 +187,7 @@ std::string services_json(const context& c, const slot_list& all, page wanted) {
     if (in_detail)
       out.raw(service_detail_v3(c, *slot->view()));
     else
-      write_row(out, *slot->view(), wants_overview(c));
+      write_row(out, c, *slot->view());
   out.end();
   if (in_detail && is_of_v1(c))
     return items;
@@ -215,11 +243,15 @@ std::string catalog_detail_v1(const context& c,
 
 /// `address` matches `ip:port` exactly. `search` matches a substring of it or
 /// of the cluster name.
-void keep_wanted(host_list& all, const common::params& params) {
+void keep_wanted(host_list& all, const common::params& params,
+                 const check_warnings& warnings) {
+  const bool with_warnings = truth(params.get("withWarnings"));
   const auto address = params.get("address");
   const auto search = trim(params.get("search"));
   if (truth(params.get("unhealthyOnly")))
-    std::erase_if(all, std::not_fn(is_unhealthy));
+    std::erase_if(all, [&](const auto& host) {
+      return !is_unhealthy(host) && !(with_warnings && warnings.contains(host));
+    });
   if (!address.empty() || !search.empty())
     std::erase_if(all, [&](const auto& host) {
       const auto& one = *host->shown;
@@ -244,7 +276,8 @@ or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
       naming::select(view, {name, truth(params.get("healthyOnly")),
                             !truth(params.get("enabledOnly"))})
           .hosts;
-  keep_wanted(hosts, params);
+  const check_warnings warnings(c.node.catalog(), view);
+  keep_wanted(hosts, params, warnings);
   const bool as_overview = wants_overview(c);
   const auto grouped = grouped_name(view.key);
   std::string items;
@@ -253,7 +286,7 @@ or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
   for (const auto& host :
        wanted ? on_page(hosts, *wanted) : std::span(std::as_const(hosts)))
     if (as_overview)
-      write_overview(out, view.key, *host);
+      write_overview(out, view.key, *host, warnings.contains(host));
     else
       write_instance(out, *host->shown, grouped, false);
   out.end();
@@ -291,7 +324,7 @@ awaitable<response> service_page(context& c) {
   // filters cost nothing.
   keep_named(*all, c.request.params());
   keep_readable(*all, c.request.caller);
-  keep_by_hosts(*all, c.request.params());
+  keep_by_hosts(*all, c);
   co_return shown(c, services_json(c, *all, *wanted));
 }
 
@@ -345,7 +378,7 @@ awaitable<response> catalog_service(context& c) {
   if (!view)
     co_return refusal(c, view.error());
   if (wants_overview(c))
-    co_return shown(c, service_overview(**view));
+    co_return shown(c, service_overview(c, **view));
   const auto detail = is_of_v1(c) ? &catalog_detail_v1 : &service_detail_v3;
   co_return shown(c, detail(c, **view));
 }

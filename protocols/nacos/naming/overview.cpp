@@ -52,13 +52,14 @@ void write_definition(common::json_out& out,
 }
 
 void write_overview(common::json_out& out, const service_key& service,
-                    const naming::hosted_instance& host) {
+                    const naming::hosted_instance& host, bool has_warning) {
   const auto& one = *host.shown;
   out.object()
       .member("ip", one.ip)
       .member("port", one.port)
       .member("clusterName", one.cluster)
       .member("healthy", one.healthy)
+      .member("warning", has_warning)
       .member("enabled", one.enabled)
       .member("weight", one.weight)
       .member("door", api_name_of(host))

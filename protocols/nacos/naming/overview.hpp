@@ -15,6 +15,6 @@ void write_definition(common::json_out& out,
                       const naming::service_definition& definition);
 
 void write_overview(common::json_out& out, const service_key& service,
-                    const naming::hosted_instance& host);
+                    const naming::hosted_instance& host, bool has_warning);
 
 } // namespace muster::nacos::naming_admin

@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/json_filters.hpp"
@@ -107,7 +108,41 @@ json::object summary(const call& c, const instances& all, bool has_proxy) {
   return out;
 }
 
+json::array counted(const std::map<std::string, tally>& all) {
+  json::array out;
+  for (const auto& [name, states] : all) {
+    const auto [critical, warning, passing] = states;
+    json::object one{{"Total", critical + warning + passing},
+                     {"Passing", passing},
+                     {"Warning", warning},
+                     {"Critical", critical}};
+    if (!name.empty())
+      one["Name"] = name;
+    out.push_back(std::move(one));
+  }
+  return out;
+}
+
+/// Counts the instances that Nacos does not list, for Muster's console. It
+/// reads only what is stored, so Nacos' instances add nothing to its cost.
+reply unshared_services(call& c) {
+  // Host names are resolved only for sharing.
+  const bool is_sharing = static_cast<bool>(c.at.resolve);
+  std::map<std::string, tally> by_name;
+  c.stored->services().visit({}, [&](const catalog::service& stored) {
+    for (const auto* each : instances_in(c, stored, stored.name))
+      if (const auto& record = *each->what;
+          record.name() != catalog::server_service
+          && !(is_sharing && catalog::is_for_services(record)))
+        count(by_name[record.name()], status_of(*each));
+    return true;
+  });
+  return show(c, counted(by_name));
+}
+
 reply services(call& c) {
+  if (c.has("unshared"))
+    return unshared_services(c);
   const auto fits = service_summary_filter(c);
   std::set<std::string> proxied;
   c.stored->services().visit({}, [&](const catalog::service& one) {
@@ -123,21 +158,6 @@ reply services(call& c) {
         out.push_back(std::move(row));
   });
   return show(c, out);
-}
-
-json::array counted(const std::map<std::string, tally>& all) {
-  json::array out;
-  for (const auto& [name, states] : all) {
-    const auto [critical, warning, passing] = states;
-    json::object one{{"Total", critical + warning + passing},
-                     {"Passing", passing},
-                     {"Warning", warning},
-                     {"Critical", critical}};
-    if (!name.empty())
-      one["Name"] = name;
-    out.push_back(std::move(one));
-  }
-  return out;
 }
 
 reply overview(call& c) {
