@@ -1,6 +1,7 @@
 """The graph of which services subscribe to which."""
 
 import contextlib
+import random
 from collections.abc import Iterable, Mapping
 
 from playwright.sync_api import Locator, expect
@@ -91,8 +92,42 @@ def a_large_graph_states_its_limits(desk: Desk) -> None:
         for at in range(10):
             sdks.start(f"app-{at}", needs)
         desk.open(f"services/graph?namespace={sdks.space}")
-        expect(desk.main).to_contain_text("The graph shows 60 and the table 500 of 510")
-        expect(graph(desk).locator(".edge")).to_have_count(60)
+        expect(desk.main).to_contain_text("Showing 500 of 510")
+        expect(graph(desk).locator(".edge")).to_have_count(500)
+
+
+def all_edges_are_drawn_and_highlighted(desk: Desk) -> None:
+    names = [f"service-{at:02}" for at in range(60)]
+    chance = random.Random(1)
+    edges = {(chance.choice(names[:at]), names[at]) for at in range(1, 60)}
+    while len(edges) < 135:
+        first, second = sorted(chance.sample(names, 2))
+        edges.add((first, second))
+
+    def expect_highlight(name: str) -> None:
+        expect(graph(desk).locator(".chosen")).to_contain_text(name)
+        for side, kind in enumerate(("outgoing", "incoming")):
+            expect(graph(desk).locator(f".edge.{kind}")).to_have_count(
+                sum(edge[side] == name for edge in edges))
+
+    with Sdks(desk) as sdks:
+        for name in names:
+            sdks.start(name, [target for source, target in edges if source == name])
+        desk.open(f"services/graph?namespace={sdks.space}")
+        expect(graph(desk).locator(".edge")).to_have_count(135)
+        expect(graph(desk).locator("a.good")).to_have_count(60)
+        assert graph(desk).evaluate("(view) => view.scrollWidth === view.clientWidth")
+        box(desk, names[20]).hover()
+        expect_highlight(names[20])
+        desk.field("Highlight").select_option(label=names[30])
+        expect_highlight(names[30])
+        graph(desk).press("Tab")
+        desk.page.keyboard.press("Tab")
+        expect_highlight(names[1])
+        sdks.start("late", [names[1]])
+        edges.add(("late", names[1]))
+        expect_highlight(names[1])
+        expect(box(desk, names[1])).to_be_focused()
 
 
 def the_graph_hides_unreadable_services(desk: Desk) -> None:
@@ -111,5 +146,5 @@ def the_graph_hides_unreadable_services(desk: Desk) -> None:
 
 
 TASKS = [see_who_depends_on_an_unhealthy_service]
-OPEN = [a_large_graph_states_its_limits]
+OPEN = [a_large_graph_states_its_limits, all_edges_are_drawn_and_highlighted]
 GUARDED = [the_graph_hides_unreadable_services]

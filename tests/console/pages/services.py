@@ -158,7 +158,7 @@ def hostile_texts_stay_texts(desk: Desk) -> None:
     desk.inspect()
     named(desk, name).click()
     desk.button("Edit", desk.row(":8080")).click()
-    typed = desk.field("Metadata", desk.dialog).input_value()
+    typed = desk.dialog.locator("text-editor").evaluate("(editor) => editor.value.trimEnd()")
     for wrong, why in (("only=this", "not remove it"), (f"{typed}\nno sign", "Line 6"),
                        (f"{typed}\n__proto__=1", "twice"), ('{"a":', "JSON")):
         desk.enter({"Metadata": wrong})
@@ -310,7 +310,8 @@ def the_command_lines_do_the_same(desk: Desk) -> None:
         desk.run(desk.line(tool))
         await_instance(cluster, name, 8080, weight=weight, metadata={"by": f"{tool} {HOSTILE}"})
     assert desk.line("musterctl").startswith("musterctl instance set")
-    desk.button("Cancel", desk.dialog).click()
+    with desk.asked_to_discard():
+        desk.button("Cancel", desk.dialog).click()
     for label, tool in (("Take offline", "musterctl"), ("Bring online", "curl")):
         desk.button(label).click()
         desk.run(desk.line(tool))

@@ -8,14 +8,14 @@ import { LongTable } from "../../lib/table.js";
 import { t, useWords } from "../../lib/words.js";
 import { checkView, statusBadge } from "../services/checks.js";
 import { metadataCard } from "../services/metadata.js";
-import { defaultGroup, hrefOf, inRow } from "../services/parts.js";
+import { hrefOf, inRow, keyInNacos } from "../services/parts.js";
 
 /**
  * @typedef {import("../../lib/page.js").Page} Page
  * @typedef {import("../services/checks.js").Check} Check
  * @typedef {{ID: string, Node: string, Address: string, Meta: Record<string, string> | null,
  *   TaggedAddresses: Record<string, string> | null}} Host
- * @typedef {{ID: string, Service: string, Address: string, Port: number, Tags: string[] | null}} Service
+ * @typedef {{ID: string, Service: string, Address: string, Port: number, Kind?: string, Tags: string[] | null}} Service
  * @typedef {{name: string, address: string, critical: number, warning: number}} Row
  */
 
@@ -140,13 +140,15 @@ function showAll(page) {
 }
 
 /**
- * Consul calls the service `web` of the group `ORDER` `ORDER--web`.
- * @param {Service} one
+ * Nacos does not list instances without a port, sidecars and gateways.
+ * @param {Service} service
  */
-function serviceLink({ Service: name }) {
-  const [, groupName = defaultGroup, serviceName = name] = /^(.+?)--(.+)$/.exec(name) ?? [];
-  const key = { namespaceId: "public", groupName, serviceName };
-  return h("a", { href: hrefOf("service", key) }, text(name));
+function serviceLink({ Service: name, Port, Kind }) {
+  const isShared = Port && !Kind && name !== "consul";
+  const target = isShared
+    ? hrefOf("service", keyInNacos(name))
+    : href("services/catalog", { name });
+  return h("a", { href: target }, text(name));
 }
 
 /** @returns {import("../../lib/table.js").Column<Service & {status: string}>[]} */
@@ -165,8 +167,8 @@ const serviceColumns = () => [
  */
 function servicesOf(host, checks) {
   const failing = checks.filter((check) => check.Status !== "passing");
-  return host.Services.map(({ ID, Service, Address, Port, Tags }) => ({
-    ...{ ID, Service, Port, Tags, Address: Address || host.Address },
+  return host.Services.map(({ ID, Service, Address, Port, Kind, Tags }) => ({
+    ...{ ID, Service, Port, Kind, Tags, Address: Address || host.Address },
     status: failing.find((check) => [ID, ""].includes(check.ServiceID))?.Status ?? "passing",
   }));
 }

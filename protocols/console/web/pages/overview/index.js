@@ -7,8 +7,9 @@ import { table } from "../../lib/table.js";
 import { bytes, count, t } from "../../lib/words.js";
 import { areas } from "../../shell/frame.js";
 import { icon } from "../../shell/icons.js";
+import { watchUnshared } from "../services/unshared.js";
 import { chart, spanMs } from "./chart.js";
-import { problemsOf } from "./status.js";
+import { problemsOf, withUnshared } from "./status.js";
 import { unhealthyHref, unhealthyLocator } from "./unhealthy.js";
 
 /** @typedef {import("./status.js").Status} Status */
@@ -228,11 +229,18 @@ export function show(page) {
   /** @type {Status} */
   let status;
   /** @type {string[]} */
-  let unhealthyIn = [];
+  let located = [];
+  /** @type {import("../services/unshared.js").Unshared[]} */
+  let unshared = [];
+  let catalogError = "";
   let shown = "";
   const draw = () => {
-    held.show(status, unhealthyIn);
-    const found = problemsOf(status, failingShare());
+    const isFailing = unshared.some(({ Warning, Critical }) => Warning + Critical > 0);
+    const unhealthyIn = isFailing ? [...new Set([...located, "public"])] : located;
+    const whole = withUnshared(status, unshared);
+    held.show(whole, unhealthyIn);
+    const found = problemsOf(whole, failingShare());
+    if (catalogError) found.push({ tone: "warn", text: `Consul: ${catalogError}` });
     if (found.length === 0) found.push({ tone: "good", text: t("No problems detected.") });
     // Skip identical updates, which a screen reader would announce every
     // second.
@@ -245,15 +253,20 @@ export function show(page) {
     );
   };
   const locate = unhealthyLocator(page.signal, (found) => {
-    unhealthyIn = found;
+    located = found;
     draw();
+  });
+  watchUnshared(page, (services, refusal) => {
+    unshared = services;
+    catalogError = refusal?.message ?? "";
+    if (status) draw();
   });
   page.watch({ path: "/muster/v1/cluster/status" }, (/** @type {Status} */ now) => {
     const at = Date.now();
     status = now;
     samples = [...samples.filter((one) => at - one.at < spanMs), { at, figures: status.figures }];
     draw();
-    locate(status.instancesUnhealthy);
+    locate((status.instancesUnhealthy ?? 0) + (status.instancesWarning ?? 0));
     nodes.show(nodeRows(status));
     for (const one of curves) one.show(one.points());
   });

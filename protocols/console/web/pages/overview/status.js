@@ -31,6 +31,7 @@ import { bytes, t } from "../../lib/words.js";
  * @property {number} [servicesDown]
  * @property {number} [instances]
  * @property {number} [instancesUnhealthy]
+ * @property {number} [instancesWarning]
  */
 
 /**
@@ -70,13 +71,32 @@ function problemsOfNode({ address: node, state }, own) {
 }
 
 /**
+ * Adds the instances that only Consul lists. The count of services stays,
+ * because theirs can also have instances in Nacos.
+ * @param {Status} status
+ * @param {import("../services/unshared.js").Unshared[]} unshared
+ * @returns {Status}
+ */
+export function withUnshared(status, unshared) {
+  /** @type {(known: number | undefined, state: "Total" | "Warning" | "Critical") => number | undefined} */
+  const add = (known, state) =>
+    known === undefined ? known : unshared.reduce((sum, service) => sum + service[state], known);
+  return {
+    ...status,
+    instances: add(status.instances, "Total"),
+    instancesUnhealthy: add(status.instancesUnhealthy, "Critical"),
+    instancesWarning: add(status.instancesWarning, "Warning"),
+  };
+}
+
+/**
  * Returns the problems, worst first.
  * @param {Status} status
  * @param {number} failingShare of recent HTTP requests
  * @returns {Problem[]}
  */
 export function problemsOf(
-  { members, figures, servicesDown = 0, instancesUnhealthy = 0 },
+  { members, figures, servicesDown = 0, instancesUnhealthy = 0, instancesWarning = 0 },
   failingShare,
 ) {
   const lacking = new Set(figures.flatMap((own) => own.leaderless));
@@ -101,6 +121,8 @@ export function problemsOf(
       warn(t("Services without a healthy instance: {count}", { count: servicesDown }), "services"),
     instancesUnhealthy > 0 &&
       warn(t("Unhealthy instances: {count}", { count: instancesUnhealthy }), "services"),
+    instancesWarning > 0 &&
+      warn(t("Instances with a warning: {count}", { count: instancesWarning }), "services"),
     versions.size > 1 && warn(t("The nodes run different versions.")),
   ].filter((one) => one !== false);
   return all.sort((a, b) => Number(b.tone === "bad") - Number(a.tone === "bad"));

@@ -15,7 +15,7 @@ export const unhealthyHref = (namespace) => href("services", { namespace, health
 async function findSpaces(signal) {
   const spaces = (await loadSpaces()).slice(0, spacesMax);
   const found = spaces.map(async ({ namespace: namespaceId }) => {
-    const query = { namespaceId, unhealthyOnly: true, pageNo: 1, pageSize: 1 };
+    const query = { namespaceId, unhealthyOnly: true, withWarnings: true, pageNo: 1, pageSize: 1 };
     const request = { path: "/nacos/v3/console/ns/service/list", query };
     const data = (await may(request)) && (await call(request, signal).catch(() => null));
     return data?.totalCount > 0 ? namespaceId : [];

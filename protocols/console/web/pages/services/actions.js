@@ -1,9 +1,20 @@
 // The actions on services and instances.
 import { actionButton } from "../../lib/action.js";
+import { call, nullIfMissing } from "../../lib/api.js";
 import { h } from "../../lib/dom.js";
+import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
-import { linesOf, metadataField, readMetadata } from "./metadata.js";
-import { addressOf, api, defaultGroup, hrefOf, listHref, placeOf } from "./parts.js";
+import { editable, metadataEditor, readMetadata } from "./metadata.js";
+import {
+  addressOf,
+  api,
+  defaultGroup,
+  hrefOf,
+  instanceRequest,
+  listHref,
+  placeOf,
+  serviceRequest,
+} from "./parts.js";
 
 /** @typedef {import("../../lib/api.js").Call} Call */
 /** @typedef {import("../../lib/action.js").Action} Action */
@@ -13,34 +24,45 @@ import { addressOf, api, defaultGroup, hrefOf, listHref, placeOf } from "./parts
 /** @typedef {import("./parts.js").Definition} Definition */
 
 /** @param {Key} key */
-const scopeOf = (key) => ({
+export const scopeOf = (key) => ({
   namespace: key.namespaceId,
   where: `› ${key.groupName} › ${key.serviceName}`,
 });
 
 /**
- * @param {Pick<Definition, "protectThreshold" | "metadata">} service
- * @returns {Field[]}
+ * For a value that cannot be merged. Returns a function that takes its current
+ * state, and throws once for each change that someone else has made.
+ * @param {string} label
+ * @param {unknown} known
  */
-const definitionFields = (service) => [
-  {
-    name: "protectThreshold",
-    label: t("Protect threshold"),
-    type: "number",
-    value: String(service.protectThreshold),
-    required: true,
-    attributes: { min: 0, max: 1, step: "any" },
-    hint: t(
-      "0 to 1. If the share of healthy instances is at or below this value, clients receive all instances.",
-    ),
-  },
-  metadataField(service.metadata),
-];
+export const overwriteGuard = (label, known) => (/** @type {unknown} */ current) => {
+  if (current === known) return;
+  known = current;
+  throw new Error(
+    t("{label}: someone else has changed this. Confirm again to replace their change.", { label }),
+  );
+};
 
-/** @param {import("../../lib/action.js").Entered} entered */
-const definitionForm = (entered) => ({
-  protectThreshold: entered.protectThreshold,
-  metadata: JSON.stringify(readMetadata(entered.metadata)),
+/**
+ * @param {number} threshold
+ * @returns {Field}
+ */
+const thresholdField = (threshold) => ({
+  name: "protectThreshold",
+  label: t("Protect threshold"),
+  type: "number",
+  value: String(threshold),
+  required: true,
+  attributes: { min: 0, max: 1, step: "any" },
+  hint: t(
+    "0 to 1. If the share of healthy instances is at or below this value, clients receive all instances.",
+  ),
+});
+
+/** @type {(protectThreshold: string | number, metadata: string) => import("../../lib/api.js").Values} */
+const definitionForm = (protectThreshold, metadata) => ({
+  protectThreshold,
+  metadata: JSON.stringify(readMetadata(metadata)),
 });
 
 /**
@@ -74,11 +96,16 @@ export function createButton(begun) {
         ],
         hint: t("SDKs register ephemeral instances by default."),
       },
-      ...definitionFields({ protectThreshold: 0, metadata: {} }),
+      thresholdField(0),
+      { ...metadataEditor(), name: "metadata", type: "editor" },
     ],
     request: (entered) => ({
       ...target,
-      form: { ...keyIn(entered), ephemeral: entered.ephemeral, ...definitionForm(entered) },
+      form: {
+        ...keyIn(entered),
+        ephemeral: entered.ephemeral,
+        ...definitionForm(entered.protectThreshold, entered.metadata),
+      },
     }),
     success: t("The service was created."),
     onDone: (_, entered) => location.assign(hrefOf("service", keyIn(entered))),
@@ -96,16 +123,29 @@ export function editServiceButton(key, current) {
   const need = { method: "PUT", path: `${api}/service`, form: key };
   return actionButton(t("Edit service"), need, () => {
     const service = current();
-    // An update resets what it does not send.
-    const selector = service.selector.type === "none" ? null : JSON.stringify(service.selector);
-    return {
+    const guard = overwriteGuard(t("Protect threshold"), service.protectThreshold);
+    const isEdited = (/** @type {string} */ threshold) =>
+      Number(threshold) !== service.protectThreshold;
+    return textAction({
       title: t("Edit {name}", { name: key.serviceName }),
       ...scopeOf(key),
+      ...metadataEditor(),
       confirm: t("Save"),
-      fields: definitionFields(service),
-      request: (entered) => ({ ...need, form: { ...key, ...definitionForm(entered), selector } }),
+      fields: [thresholdField(service.protectThreshold)],
+      base: editable(service),
+      load: () => call(serviceRequest(key)).then(editable, nullIfMissing),
+      request(content, base, { protectThreshold }) {
+        // An update resets what it does not send.
+        const selector = base.selector.type === "none" ? null : JSON.stringify(base.selector);
+        const threshold = isEdited(protectThreshold) ? protectThreshold : base.protectThreshold;
+        return { ...need, form: { ...key, ...definitionForm(threshold, content), selector } };
+      },
+      perform(request, _, base, { protectThreshold }) {
+        if (isEdited(protectThreshold)) guard(base.protectThreshold);
+        return call(request);
+      },
       success: t("The service was changed."),
-    };
+    });
   });
 }
 
@@ -138,26 +178,34 @@ export function deleteServiceButton(key, isInList) {
  * Sends only the changed fields, because every sent field overrides the
  * client's registration from then on.
  * @param {Key} key
- * @param {Instance} one
- * @param {(entered: import("../../lib/action.js").Entered) => Changes} changesIn
- * @returns {Pick<Action, "namespace" | "where" | "request" | "musterctl">}
+ * @param {Instance} instance
+ * @param {Changes} changes
  */
-const patch = (key, one, changesIn) => ({
-  ...scopeOf(key),
-  request: (entered) => ({
-    ...patchNeed(key),
-    form: { ...placeOf(key, one), ...changesIn(entered) },
-  }),
-  musterctl(entered) {
-    const given = [key.serviceName, key.groupName, key.namespaceId, one.clusterName, one.ip];
-    // musterctl would parse these as options, or drop the brackets.
-    if (given.some((word) => /^[-[]/.test(word))) return undefined;
-    const words = ["instance", "set", key.serviceName, addressOf(one)];
-    words.push("-g", key.groupName, "-n", key.namespaceId, "--cluster", one.clusterName);
-    for (const [name, value] of Object.entries(changesIn(entered))) words.push(`--${name}`, value);
-    return { words };
-  },
+const patchRequest = (key, instance, changes) => ({
+  ...patchNeed(key),
+  form: { ...placeOf(key, instance), ...changes },
 });
+
+/**
+ * @param {Key} key
+ * @param {Instance} instance
+ * @param {Changes} changes
+ */
+function patchCommand(key, instance, changes) {
+  const given = [
+    key.serviceName,
+    key.groupName,
+    key.namespaceId,
+    instance.clusterName,
+    instance.ip,
+  ];
+  // musterctl would parse these as options, or drop the brackets.
+  if (given.some((word) => /^[-[]/.test(word))) return undefined;
+  const words = ["instance", "set", key.serviceName, addressOf(instance)];
+  words.push("-g", key.groupName, "-n", key.namespaceId, "--cluster", instance.clusterName);
+  for (const [name, value] of Object.entries(changes)) words.push(`--${name}`, value);
+  return { words };
+}
 
 /**
  * @param {Key} key
@@ -188,28 +236,43 @@ function overlayFor({ registeredMetadata: registered }, wanted) {
  */
 export const editInstanceButton = (key, current) =>
   actionButton(t("Edit"), patchNeed(key), () => {
-    const one = current();
-    return {
-      title: t("Edit {name}", { name: addressOf(one) }),
+    const opened = editable(current());
+    const guard = overwriteGuard(t("Weight"), opened.weight);
+    /** @type {(content: string, base: typeof opened, entered: Record<string, string>) => Changes} */
+    const changesOf = (content, base, { weight }) => {
+      const edited = Number(weight) !== opened.weight && { weight };
+      if (content === base.content) return edited || { weight: String(base.weight) };
+      return { ...edited, metadata: JSON.stringify(overlayFor(base, readMetadata(content))) };
+    };
+    return textAction({
+      title: t("Edit {name}", { name: addressOf(opened) }),
+      ...scopeOf(key),
+      ...metadataEditor(),
       confirm: t("Save"),
       fields: [
         {
           name: "weight",
           label: t("Weight"),
           type: "number",
-          value: String(one.weight),
+          value: String(opened.weight),
           required: true,
           attributes: { min: 0, max: 10000, step: "any" },
         },
-        metadataField(one.metadata),
       ],
-      ...patch(key, one, ({ weight, metadata }) => {
-        if (metadata === linesOf(one.metadata)) return { weight };
-        const overlay = JSON.stringify(overlayFor(one, readMetadata(metadata)));
-        return { ...(Number(weight) !== one.weight && { weight }), metadata: overlay };
-      }),
+      base: opened,
+      load: () =>
+        call(instanceRequest(key, opened.clusterName, addressOf(opened))).then(
+          ({ pageItems: [found] }) => (found ? editable(found) : null),
+          nullIfMissing,
+        ),
+      request: (...draft) => patchRequest(key, opened, changesOf(...draft)),
+      musterctl: (...draft) => patchCommand(key, opened, changesOf(...draft)),
+      perform(request, _, base, { weight }) {
+        if (Number(weight) !== opened.weight) guard(base.weight);
+        return call(request);
+      },
       success: t("The instance was changed."),
-    };
+    });
   });
 
 /**
@@ -222,13 +285,19 @@ export function trafficButton(key, current, enables) {
   const about = enables
     ? t("Nacos, Consul and DNS clients will receive this instance again.")
     : t("Nacos, Consul and DNS clients will no longer receive this instance. It stays registered.");
-  return actionButton(label, patchNeed(key), () => ({
-    title: `${label}: ${addressOf(current())}`,
-    confirm: label,
-    about: h("p", {}, about),
-    ...patch(key, current(), () => ({ enabled: String(enables) })),
-    success: t("The instance was changed."),
-  }));
+  const changes = { enabled: String(enables) };
+  return actionButton(label, patchNeed(key), () => {
+    const instance = current();
+    return {
+      title: `${label}: ${addressOf(instance)}`,
+      ...scopeOf(key),
+      confirm: label,
+      about: h("p", {}, about),
+      request: () => patchRequest(key, instance, changes),
+      musterctl: () => patchCommand(key, instance, changes),
+      success: t("The instance was changed."),
+    };
+  });
 }
 
 /**

@@ -83,10 +83,15 @@ export function checkView(check) {
   );
 }
 
-/** @typedef {{Node: {Node: string}, Checks: Check[]}} Entry */
+/**
+ * @typedef {object} Entry
+ * @property {{Node: string, Address: string}} Node
+ * @property {{ID: string, Address: string, Port: number, Tags: string[] | null, Meta: Record<string, string> | null}} Service
+ * @property {Check[]} Checks
+ */
 
 /** @param {Entry} entry */
-const entryView = ({ Node: { Node: name }, Checks }) => [
+export const entryView = ({ Node: { Node: name }, Checks }) => [
   facts([[t("Node"), h("a", { href: href("nodes/one", { name }) }, text(name))]]),
   ...(Checks.length > 0 ? Checks.map(checkView) : [note(t("This instance has no health checks."))]),
 ];

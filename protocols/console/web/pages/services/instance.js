@@ -4,7 +4,7 @@ import { t } from "../../lib/words.js";
 import { editInstanceButton, isRemovable, removeButton, trafficButton } from "./actions.js";
 import { checksCard } from "./checks.js";
 import { metadataCard } from "./metadata.js";
-import { api, doorBadges, keyOf, kindOf, stateBadges, trail } from "./parts.js";
+import { doorBadges, instanceRequest, keyOf, kindOf, stateBadges, trail } from "./parts.js";
 
 /** @typedef {import("./parts.js").Instance} Instance */
 
@@ -65,12 +65,15 @@ export function showInstance(page) {
 
   page.head(text(address), edit, disable, enable, remove);
   fill(page.body, trail(key, true), about, checks, metadata);
-  const query = { ...key, clusterName: page.param("cluster"), address, overview: true };
-  page.watch({ path: `${api}/instance/list`, query }, (data) => take(data.pageItems[0]), {
-    onRefusal(why) {
-      take(undefined);
-      if (why.status !== 404) fill(about);
-      return why.status === 404;
+  page.watch(
+    instanceRequest(key, page.param("cluster"), address),
+    (data) => take(data.pageItems[0]),
+    {
+      onRefusal(why) {
+        take(undefined);
+        if (why.status !== 404) fill(about);
+        return why.status === 404;
+      },
     },
-  });
+  );
 }

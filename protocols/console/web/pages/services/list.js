@@ -3,7 +3,17 @@ import { badge, fill, h, text } from "../../lib/dom.js";
 import { LongTable } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
 import { createButton, deleteServiceButton } from "./actions.js";
-import { api, doorBadges, healthBadges, hrefOf, inRow, spaceFilters, views } from "./parts.js";
+import { unsharedSection } from "./catalog.js";
+import {
+  api,
+  doorBadges,
+  healthBadges,
+  hrefOf,
+  inRow,
+  keyInNacos,
+  spaceFilters,
+  views,
+} from "./parts.js";
 
 /** @typedef {import("../../lib/page.js").Page} Page */
 /** @typedef {import("./parts.js").Summary & {namespaceId: string}} Row */
@@ -34,7 +44,8 @@ const columns = () => [
         row.triggerFlag === "true" && h("span", { class: "minor" }, badge(t("Protected"), "warn")),
       ),
     // Services without instances come last.
-    sortBy: (row) => (row.ipCount > 0 ? row.availableCount / row.ipCount : 2),
+    sortBy: (row) =>
+      row.ipCount > 0 ? (row.availableCount - row.warningCount / 2) / row.ipCount : 2,
     width: "clamp(100px, 14vw, 200px)",
   },
   { title: t("Source"), cell: (row) => doorBadges(row.doors), width: "clamp(132px, 12vw, 196px)" },
@@ -50,6 +61,23 @@ const columns = () => [
     isMinor: true,
   },
 ];
+
+/**
+ * Matches as the server does: anywhere and in any case, with `*` for any text.
+ * @param {string} name
+ * @param {string} pattern
+ */
+function matches(name, pattern) {
+  let from = 0;
+  return pattern
+    .trim()
+    .split("*")
+    .every((part) => {
+      const at = name.toLowerCase().indexOf(part.toLowerCase(), from);
+      from = at + part.length;
+      return at >= 0;
+    });
+}
 
 /** @param {Page} page */
 export function showList(page) {
@@ -70,14 +98,24 @@ export function showList(page) {
       ],
     },
   ];
+  const unshared = unsharedSection(page);
   const form = spaceFilters(page, fields, ({ namespace: namespaceId, search, group, health }) => {
     const begun = { namespaceId, groupName: group.trim(), serviceName: search.trim() };
     page.head(t("Services"), createButton(begun));
     const wanted = {
       serviceNameParam: search,
       groupNameParam: group,
+      ignoreCase: true,
       unhealthyOnly: health === "unhealthy",
+      withWarnings: true,
     };
+    unshared.select(
+      namespaceId,
+      ({ Name, Warning, Critical }) =>
+        matches(Name, search) &&
+        matches(keyInNacos(Name).groupName, group) &&
+        (!health || Warning + Critical > 0),
+    );
     list.load({
       request: (pageNo, pageSize) => ({
         path: `${api}/service/list`,
@@ -89,5 +127,5 @@ export function showList(page) {
       }),
     });
   });
-  fill(page.body, views(page), form, list.element);
+  fill(page.body, views(page), form, unshared.element, list.element);
 }

@@ -1,5 +1,6 @@
 // Metadata as users type it: one `name=value` per line. Text that does not fit
 // on a line is quoted as in JSON.
+import { messageOf } from "../../lib/api.js";
 import { tagBadges } from "../../lib/consul.js";
 import { card, facts, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
@@ -51,7 +52,7 @@ function readJson(typed) {
 }
 
 /**
- * Throws an error for invalid input.
+ * Throws an error for invalid input, with the line number as its cause.
  * @param {string} typed
  * @returns {Metadata}
  */
@@ -65,25 +66,45 @@ export function readMetadata(typed) {
     if (!name)
       throw new Error(
         t("Line {line} of the metadata is not in the form name=value.", { line: at + 1 }),
+        { cause: at + 1 },
       );
     if (all.has(unquoted(name)))
-      throw new Error(t("{name} appears twice in the metadata.", { name }));
+      throw new Error(t("{name} appears twice in the metadata.", { name }), { cause: at + 1 });
     all.set(unquoted(name), unquoted(value));
   });
   return Object.fromEntries(all);
 }
 
-/**
- * @param {Metadata} metadata
- * @returns {import("../../lib/form.js").Field}
- */
-export const metadataField = (metadata) => ({
-  name: "metadata",
+/** The editor's settings for `textAction`. */
+export const metadataEditor = () => ({
   label: t("Metadata"),
-  type: "textarea",
-  value: linesOf(metadata),
+  format: "properties",
   hint: t('One name=value per line. A quoted value can contain line breaks: "a\\nb".'),
+  isStrict: true,
+  /** @param {string} content */
+  async check(content) {
+    try {
+      readMetadata(content);
+      return { valid: true };
+    } catch (error) {
+      return {
+        valid: false,
+        line: /** @type {{cause?: number}} */ (error).cause,
+        cause: messageOf(error),
+      };
+    }
+  },
 });
+
+/**
+ * Makes a service or an instance the base version of an edit.
+ * @template {{metadata: Metadata}} Owner
+ * @param {Owner} owner
+ */
+export function editable(owner) {
+  const lines = linesOf(owner.metadata);
+  return { ...owner, content: lines && `${lines}\n` };
+}
 
 /**
  * Consul's tags are stored in one metadata value: `a,b`, or a JSON array if a

@@ -17,6 +17,7 @@ import { t } from "../../lib/words.js";
  * @property {number} ipCount
  * @property {number} healthyInstanceCount
  * @property {number} availableCount healthy and not offline
+ * @property {number} warningCount available, but a Consul check warns
  * @property {"true" | "false"} triggerFlag whether the protect threshold is reached
  * @property {Door[]} doors
  */
@@ -35,6 +36,7 @@ import { t } from "../../lib/words.js";
  * @property {number} port
  * @property {string} clusterName
  * @property {boolean} healthy
+ * @property {boolean} warning
  * @property {boolean} enabled
  * @property {number} weight
  * @property {Door} door
@@ -73,6 +75,28 @@ export const hrefOf = (sub, key, more) =>
     ...more,
   });
 
+/**
+ * Consul calls the service `web` of the group `ORDER` `ORDER--web`.
+ * @param {string} name
+ * @returns {Key}
+ */
+export function keyInNacos(name) {
+  const [, groupName = defaultGroup, serviceName = name] = /^(.+?)--(.+)$/.exec(name) ?? [];
+  return { namespaceId: "public", groupName, serviceName };
+}
+
+/** @param {Key} key */
+export const serviceRequest = (key) => ({
+  path: `${api}/service`,
+  query: { ...key, overview: true },
+});
+
+/** @type {(key: Key, clusterName: string, address: string) => import("../../lib/api.js").Call} */
+export const instanceRequest = (key, clusterName, address) => ({
+  path: `${api}/instance/list`,
+  query: { ...key, clusterName, address, overview: true },
+});
+
 /** @param {Key} key */
 export const listHref = (key) => href("services", { namespace: key.namespaceId });
 
@@ -110,23 +134,28 @@ const sourceNames = { nacos: "Nacos", consul: "Consul", k8s: "K8s" };
 export const doorBadges = (doors) =>
   doors.length ? inRow(doors.map((door) => badge(sourceNames[door]))) : "–";
 
-/** @typedef {Pick<Summary, "ipCount" | "availableCount">} Counts */
+/** @typedef {Pick<Summary, "ipCount" | "availableCount" | "warningCount">} Counts */
 
 /** @param {Counts} service */
-export const toneOf = ({ ipCount, availableCount }) =>
-  availableCount === 0 ? "bad" : availableCount < ipCount ? "warn" : "good";
+export const toneOf = ({ ipCount, availableCount, warningCount }) =>
+  availableCount === 0 ? "bad" : availableCount < ipCount || warningCount > 0 ? "warn" : "good";
 
 /**
  * An instance that is offline does not count as healthy, because clients do
  * not receive it.
  * @param {Counts} service
  */
-export const healthText = ({ ipCount: all, availableCount: healthy }) =>
-  all === 0 ? t("No instances") : t("{healthy} of {all}", { healthy, all });
+export function healthText({ ipCount: all, availableCount, warningCount: warning }) {
+  if (all === 0) return t("No instances");
+  const counts = { healthy: availableCount - warning, all, warning };
+  return warning > 0
+    ? t("{healthy} of {all}, {warning} warning", counts)
+    : t("{healthy} of {all}", counts);
+}
 
-/** @param {Summary} service */
+/** @param {Counts & {healthyInstanceCount?: number}} service */
 export function healthBadges(service) {
-  const count = service.healthyInstanceCount - service.availableCount;
+  const count = (service.healthyInstanceCount ?? 0) - service.availableCount;
   return [
     badge(healthText(service), service.ipCount > 0 ? toneOf(service) : "plain"),
     count > 0 && h("small", { class: "minor" }, t("{count} offline", { count })),
@@ -166,7 +195,11 @@ export function spaceFilters(page, fields, onChange) {
 /** @param {Instance} one */
 export const stateBadges = (one) =>
   inRow(
-    one.healthy ? badge(t("Healthy"), "good") : badge(t("Unhealthy"), "bad"),
+    one.warning
+      ? badge(t("Warning"), "warn")
+      : one.healthy
+        ? badge(t("Healthy"), "good")
+        : badge(t("Unhealthy"), "bad"),
     !one.enabled && badge(one.inMaintenance ? t("Maintenance") : t("Offline"), "warn"),
   );
 

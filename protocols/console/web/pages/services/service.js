@@ -11,6 +11,8 @@ import {
   editServiceButton,
   trafficButton,
 } from "./actions.js";
+import { unsharedSection } from "./catalog.js";
+import { clusterCard } from "./clusters.js";
 import { linesOf, metadataCard, splitTags } from "./metadata.js";
 import {
   addressOf,
@@ -19,8 +21,10 @@ import {
   healthBadges,
   hrefOf,
   inRow,
+  keyInNacos,
   keyOf,
   kindOf,
+  serviceRequest,
   stateBadges,
   trail,
 } from "./parts.js";
@@ -45,7 +49,7 @@ const instanceColumns = (key) => [
   {
     title: t("State"),
     cell: stateBadges,
-    sortBy: (one) => 2 * Number(one.healthy) + Number(one.enabled),
+    sortBy: (one) => 2 * Number(one.healthy) + Number(one.enabled && !one.warning),
     width: "150px",
   },
   {
@@ -96,7 +100,15 @@ function instances(page, key) {
     list.load({
       request: (pageNo, pageSize) => ({
         path: `${api}/instance/list`,
-        query: { ...key, search, unhealthyOnly: unhealthy, overview: true, pageNo, pageSize },
+        query: {
+          ...key,
+          search,
+          unhealthyOnly: unhealthy,
+          withWarnings: true,
+          overview: true,
+          pageNo,
+          pageSize,
+        },
       }),
       // The watch on the service itself reports these errors.
       onRefusal: (why) => [400, 403, 404].includes(why.status),
@@ -157,6 +169,12 @@ export function showService(page) {
   const tools = h("span", { class: "row", hidden: true }, edit, deletion);
   const about = h("div", { class: "stack" });
   const metadata = h("div");
+  const clusters = clusterCard(key);
+  const unshared = unsharedSection(page);
+  unshared.select(
+    key.namespaceId,
+    ({ Name }) => hrefOf("service", keyInNacos(Name)) === hrefOf("service", key),
+  );
   const ofInstances = page.sub === "service";
   const links = tabs(t("Service pages"), [
     { label: t("Instances"), href: hrefOf("service", key), isCurrent: ofInstances },
@@ -172,15 +190,17 @@ export function showService(page) {
     { class: "stack" },
     links,
     (ofInstances ? instances : subscribers)(page, key),
+    ofInstances && clusters.element,
   );
   page.head(text(key.serviceName), tools);
-  fill(page.body, trail(key, false), about, lists, metadata);
+  fill(page.body, trail(key, false), about, lists, unshared.element, metadata);
   page.watch(
-    { path: `${api}/service`, query: { ...key, overview: true } },
+    serviceRequest(key),
     (data) => {
       service = data;
       tools.hidden = lists.hidden = false;
       deletion.hidden = service.ipCount > 0;
+      clusters.show(data.clusters);
       fill(about, summary(service));
       fill(metadata, metadataCard(service.metadata));
     },

@@ -151,9 +151,33 @@ export default {
   "Subscribes to": "订阅的服务",
   Subscriptions: "订阅关系",
   Tags: "标签",
-  "The graph shows {drawn} and the table {listed} of {total} subscriptions, those to unhealthy services first. Filter by name to see others.":
-    "共 {total} 条订阅，图中显示 {drawn} 条，表格显示 {listed} 条，不健康的服务优先。请按名称筛选以查看其他订阅。",
   "With unhealthy instances": "含不健康实例",
   "{count} offline": "{count} 个已下线",
   "Tags, metadata": "标签与元数据",
+  "Consul lists these instances. Nacos clients do not receive those without a port, sidecars and gateways, or any if consul.share-services is false.":
+    "以下是 Consul 列出的实例。Nacos 客户端不会获得没有端口的实例、sidecar 和网关；consul.share-services 为 false 时则全部不会获得。",
+  "Edit checker": "编辑检查器",
+  "Expected status": "期望的状态码",
+  Headers: "请求头",
+  "Health checker": "健康检查器",
+  "Health checker of {name}": "{name} 的健康检查器",
+  "Health checkers for persistent instances": "持久实例的健康检查器",
+  Highlight: "高亮",
+  "It probes only the persistent instances of this cluster.": "它只探测此集群的持久实例。",
+  "No probes": "不探测",
+  "On hover or focus": "悬停或聚焦时",
+  "Only in the Consul catalog": "仅在 Consul 目录中",
+  Path: "路径",
+  "SQL statement": "SQL 语句",
+  "Showing {shown} of {total} subscriptions, those to unhealthy services first. Filter by name to see others.":
+    "显示 {total} 个订阅中的 {shown} 个，订阅不健康服务的排在前面。可按名称筛选以查看其余订阅。",
+  "The health checker was changed.": "健康检查器已修改。",
+  "The instance's port": "实例的端口",
+  "To see services that only Consul lists, your account needs read permission on consul/health.":
+    "要查看仅在 Consul 中列出的服务，您的账户需要 consul/health 的读权限。",
+  "Without a Consul token, services that only Consul lists can be missing.":
+    "未提供 Consul 令牌时，可能看不到仅在 Consul 中列出的服务。",
+  "{healthy} of {all}, {warning} warning": "{healthy} / {all}，{warning} 个警告",
+  "{label}: someone else has changed this. Confirm again to replace their change.":
+    "{label}：已被他人修改。再次确认将覆盖对方的修改。",
 };
