@@ -6,6 +6,8 @@ import { href, tabs } from "../../lib/page.js";
 import { chosenSpace, spaceOptions, spaceTag } from "../../lib/spaces.js";
 import { LongTable, table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
+import { createButton, editButtons } from "./actions.js";
+import { mcpPath } from "./definition.js";
 
 /** @typedef {import("../../lib/page.js").Page} Page */
 /** @typedef {{version: string, date: string, isLatest: boolean}} Version */
@@ -34,7 +36,7 @@ const plain = (value) =>
 /** @returns {Kind} */
 const servers = () => ({
   route: "ai",
-  path: "/nacos/v3/console/ai/mcp",
+  path: mcpPath,
   parameter: "mcpName",
   label: t("MCP servers"),
   abilities: t("Tools"),
@@ -116,6 +118,10 @@ function showList(page, kind) {
       search: "blur",
       [kind.parameter]: entered.search,
     };
+    page.head(
+      t("MCP and agents"),
+      kind.route === "ai" && createButton(entered.namespace, entered.search.trim()),
+    );
     list.load({
       request: (pageNo, pageSize) => ({
         path: `${kind.path}/list`,
@@ -132,7 +138,6 @@ function showList(page, kind) {
     href: href(route),
     isCurrent: route === kind.route,
   }));
-  page.head(t("MCP and agents"));
   fill(page.body, tabs(t("MCP and agents"), sections), form, list.element);
 }
 
@@ -256,7 +261,11 @@ function showEntry(page, kind) {
     h("details", { class: "card" }, h("summary", {}, t("Full definition")), source),
   );
   const trail = [h("a", { href: back }, kind.label), "›", spaceTag(entry.namespace)];
-  page.head(text(entry.name), deleteButton(kind, entry, "", back));
+  page.head(
+    text(entry.name),
+    kind.route === "ai" && editButtons(page, entry),
+    deleteButton(kind, entry, "", back),
+  );
   fill(page.body, h("nav", { class: "row dim", "aria-label": t("Breadcrumb") }, trail), content);
 
   /** @param {any} found */
