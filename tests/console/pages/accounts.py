@@ -70,6 +70,39 @@ def a_new_colleague(desk: Desk) -> None:
     expect(desk.dialog).to_contain_text("public:shop:*")
 
 
+def picked_permissions_work(desk: Desk) -> None:
+    cluster, user, space = desk.cluster, desk.name("picker"), desk.name("dev")
+    admin = "/nacos/v3/admin"
+    key = {"namespaceId": space, "groupName": "SHOP", "dataId": "app.yml", "serviceName": "app"}
+    cluster.api("POST", f"{admin}/core/namespace", {"namespaceId": space, "namespaceName": "Dev"})
+    cluster.api("POST", f"{admin}/cs/config", {**key, "content": "a: 1"})
+    cluster.api("POST", f"{admin}/ns/service", key)
+    cluster.add_user(user, {})
+    login = {"Authorization": f"Bearer {cluster.log_in(user)}"}
+
+    def status(path: str, **changes: str) -> int:
+        return cluster.ask("GET", path, {**key, **changes}, login, node=0)[0]
+
+    desk.open(f"accounts/permissions?role={user}")
+    for kind, names, path in (("config", {"Group": "SHOP", "Name": "app*"}, f"{admin}/cs/config"),
+                              ("naming", {"Name": "app"}, f"{admin}/ns/service"),
+                              ("ai", {}, f"{admin}/ai/mcp/list"),
+                              ("muster/cluster", None, "/muster/v1/cluster/members")):
+        assert status(path) == 403, kind
+        desk.button("New permission").click()
+        desk.field("Applies to", desk.dialog).select_option(kind)
+        if names is not None:
+            desk.field("Namespace", desk.dialog).select_option(space)
+            desk.enter(names)
+        if kind == "config":
+            expect(desk.dialog.locator("datalist [value='app.yml']")).to_be_attached()
+            desk.inspect()
+        desk.confirm("Add permission")
+        assert status(path) == 200, kind
+    for part in ("namespaceId", "groupName", "dataId"):
+        assert status(f"{admin}/cs/config", **{part: "other"}) == 403, part
+
+
 def hostile_names_stay_text(desk: Desk) -> None:
     name = f"-{HOSTILE}"
     desk.cluster.add_user(name, {name: "r"})
@@ -281,6 +314,7 @@ def disabled_consul_acls_are_explained(desk: Desk) -> None:
 
 TASKS = [a_new_colleague]
 OPEN = [hostile_names_stay_text, disabled_consul_acls_are_explained]
-GUARDED = [the_lines_do_the_same, nothing_is_offered_that_would_be_refused,
+GUARDED = [picked_permissions_work,
+           the_lines_do_the_same, nothing_is_offered_that_would_be_refused,
            own_password_and_a_token_for_scripts, consuls_tokens_and_policies,
            a_consul_role_passes_a_policy_to_a_token]

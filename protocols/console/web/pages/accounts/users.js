@@ -7,6 +7,7 @@ import { LongTable } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { adminRole, nameField, pagesOf, whole } from "./lists.js";
 import { auth, isArgument, isFromElsewhere, newPassword, passwordAction } from "./passwords.js";
+import { resourcePicker } from "./resources.js";
 
 // -- Users --------------------------------------------------------------------
 
@@ -236,38 +237,6 @@ const accesses = () => [
 /** @param {string} action */
 export const accessName = (action) => new Map(accesses()).get(action) ?? action;
 
-/** @returns {[string, string][]} */
-const examples = () => [
-  ["public:*:*", t("everything in the namespace public")],
-  ["*:*:naming/*", t("all services")],
-  ["dev:orders:config/app*", t("configs in one group whose names begin with app")],
-  ["nacos/metrics", t("metrics and the overview")],
-  ["nacos/admin", t("server operations: log levels, switches, connections")],
-  ["muster/cluster", t("cluster members")],
-  ["consul/kv", t("Consul KV in this console")],
-  ["consul/sessions", t("Consul sessions in this console")],
-  ["consul/health", t("Consul nodes and health checks in this console")],
-  ["consul/catalog", t("deregistering Consul nodes in this console")],
-  ["consul/acl", t("Consul tokens, roles and policies in this console")],
-];
-
-const help = () =>
-  h(
-    "details",
-    {},
-    h("summary", {}, t("Examples and predefined resources")),
-    h(
-      "ul",
-      {},
-      examples().map(([resource, meaning]) => h("li", {}, h("code", {}, resource), " – ", meaning)),
-    ),
-    h(
-      "p",
-      {},
-      t("Only administrators can manage users, roles, permissions, namespaces and the audit log."),
-    ),
-  );
-
 /**
  * @param {"add" | "remove"} verb
  * @param {Permission} permission
@@ -276,32 +245,36 @@ const commandOf = (verb, { role, resource, action }) => ({
   words: ["permission", verb, "--role", role, "--resource", resource, "--action", action],
 });
 
-/** @returns {Action} */
-function addPermission() {
+/**
+ * @param {string} searchedRole
+ * @returns {Action}
+ */
+function addPermission(searchedRole) {
   const roles = nameField("role", t("Role"));
-  const offers = examples().map(([value, meaning]) => h("option", { value }, meaning));
+  const reserved = t(
+    "Only administrators can manage users, roles, permissions, namespaces and the audit log.",
+  );
   return {
     title: t("New permission"),
     confirm: t("Add permission"),
-    about: [help(), roles.list, h("datalist", { id: "known-resources" }, offers)],
+    about: roles.list,
     fields: [
       {
         ...roles.field,
+        value: searchedRole,
         hint: t("The role must already be assigned to a user."),
         attributes: { ...roles.field.attributes, autofocus: true },
       },
-      {
-        name: "resource",
-        label: t("Resource"),
-        required: true,
-        hint: t(
-          "Either namespace:group:type/name, where type is config or naming and * is a wildcard, or a predefined resource.",
-        ),
-        attributes: { list: "known-resources", autocapitalize: "none" },
-      },
-      { name: "action", label: t("Access"), options: accesses() },
     ],
-    request: (entered) => ({ method: "POST", path: permissionPath, form: entered }),
+    belowFields: [
+      resourcePicker(),
+      field({ name: "action", label: t("Access"), options: accesses(), hint: reserved }),
+    ],
+    request({ role, resource, action }) {
+      // The server would store this permission, but ignore it.
+      if (resource.startsWith("console/")) throw new Error(reserved);
+      return { method: "POST", path: permissionPath, form: { role, resource, action } };
+    },
     musterctl: (entered) => commandOf("add", entered),
     success: t("The permission was added."),
   };
@@ -332,9 +305,14 @@ const removePermission = (permission) => ({
 export function showPermissions(page) {
   page.head(
     t("Accounts"),
-    actionButton(t("New permission"), { method: "POST", path: permissionPath }, addPermission, {
-      class: "primary",
-    }),
+    actionButton(
+      t("New permission"),
+      { method: "POST", path: permissionPath },
+      () => addPermission(page.param("role")),
+      {
+        class: "primary",
+      },
+    ),
   );
   /** @type {LongTable<Permission>} */
   const permissions = new LongTable(page, {

@@ -30,7 +30,6 @@ export default {
   Description: "描述",
   Details: "详情",
   Edit: "编辑",
-  "Examples and predefined resources": "示例与固定资源名",
   Expires: "过期时间",
   "Assign a role": "绑定角色",
   "Create a user, a role and permissions for each client. You can do this now.":
@@ -119,14 +118,6 @@ export default {
   "You have all permissions.": "您拥有全部权限。",
   "Your password is managed by your organization's identity provider.":
     "您的密码由企业账户系统管理，不保存在这里。",
-  "all services": "所有服务",
-  "configs in one group whose names begin with app": "某个分组中名称以 app 开头的配置",
-  "everything in the namespace public": "public 命名空间中的全部内容",
-  "metrics and the overview": "监控指标和概览",
-  "Either namespace:group:type/name, where type is config or naming and * is a wildcard, or a predefined resource.":
-    "格式为 命名空间:分组:类型/名称，类型是 config 或 naming，* 匹配任意文本；也可以是固定资源名。",
-  "server operations: log levels, switches, connections": "服务端运维：日志级别、开关、连接",
-  "cluster members": "集群成员",
   "Consul ACL": "Consul ACL",
   "Consul ACLs are disabled. To use tokens, roles and policies, set consul.acl.enabled=true on all nodes.":
     "Consul ACL 未开启。要使用令牌、角色和策略，请在所有节点上设置 consul.acl.enabled=true。",
@@ -151,5 +142,22 @@ export default {
   "Tokens: {count}": "{count} 个令牌",
   Unused: "未使用",
   "Used by": "使用者",
-  "deregistering Consul nodes in this console": "在本控制台中注销 Consul 节点",
+  "A resource that I type": "手动输入资源",
+  "All namespaces": "全部命名空间",
+  "Applies to": "适用范围",
+  "Cluster members": "集群成员",
+  "Config maintenance": "配置运维",
+  "Config quotas": "配置配额",
+  "Deregistering Consul nodes in this console": "在本控制台注销 Consul 节点",
+  "Everything in a namespace": "命名空间中的全部内容",
+  Group: "分组",
+  "Locks over HTTP": "通过 HTTP 使用的锁",
+  "Locks over gRPC": "通过 gRPC 使用的锁",
+  "MCP servers, agents, prompts and skills": "MCP 服务器、智能体、提示词和技能",
+  "Metrics and the overview": "指标和概览",
+  "Naming switches": "服务发现开关",
+  "Prometheus service discovery": "Prometheus 服务发现",
+  "Server operations and connections": "服务器运维和连接",
+  "The form is namespace:group:type/name, and * matches any text.":
+    "格式为 namespace:group:type/name，* 匹配任意文本。",
 };
