@@ -45,6 +45,7 @@ def drain_and_take_back(desk: Desk) -> None:
     row = row_of(desk, address)
     expect(roles(desk, address, "Leader", "Voter")).to_have_count(before[address]["votes"])
     expect(partitions(desk).locator(".leader")).to_have_count(3)
+    expect(desk.main).not_to_contain_text(desk.t("No leader"))
     try:
         desk.button("Drain", row).click()
         assert f"member drain {address} --wait" in desk.line("musterctl")
@@ -81,10 +82,10 @@ def a_fourth_node_comes_and_goes(browser: Browser) -> None:
         desk.button("Add node", desk.dialog).click()
         expect(desk.dialog.get_by_role("alert")).to_have_text("This node is already a member.")
         desk.enter({"Address": address})
-        fourth.args += desk.dialog.locator("[data-start]").inner_text().split()[-2:]
+        fourth.args += desk.dialog.locator("[data-start]").inner_text().split()[-4:]
         desk.inspect()
         desk.confirm("Add node")
-        expect(remarks(desk)).to_contain_text(f"{address} has not joined yet.")
+        expect(remarks(desk)).to_contain_text(f"{address} has not joined yet. Start it with --join")
         expect(row_of(desk, address).get_by_role("button")).to_have_text(["Remove"])
         fourth.start()
         expect(desk.button("Drain", row_of(desk, address))).to_be_visible()
@@ -144,7 +145,7 @@ def draw_status(desk: Desk, status: dict[str, object]) -> None:
     desk.open("cluster")
     expect(partitions(desk)).to_be_visible()
     desk.page.evaluate("""async (json) => {
-      const { partitionCard } = await import("/ui/pages/cluster/partitions.js");
+      const { partitionCard } = await import("/ui/pages/cluster/index.js");
       const page = { watch: (_, take) => take(JSON.parse(json)) };
       document.querySelector("main").replaceChildren(partitionCard(page));
     }""", json.dumps(status))
@@ -161,7 +162,7 @@ def a_node_that_stands_alone(browser: Browser) -> None:
     with (running(is_guarded=False, size=1) as cluster,
           contextlib.closing(Desk(browser, cluster, Look(width=390))) as desk):
         desk.open("cluster")
-        expect(desk.main).to_contain_text(f"--members {cluster.nodes[0].address}")
+        expect(desk.main).to_contain_text(f"--join {cluster.nodes[0].address}")
         expect(desk.main.get_by_role("button")).to_have_count(0)
         desk.inspect()
         desk.open("accounts")

@@ -87,8 +87,11 @@ export function add(all) {
       "HOST",
       "PORT",
     ];
-    const list = `${known.address},${host}:${port}`;
-    fill(start, `musterd --port ${port} --members ${list.includes("[") ? `'${list}'` : list}`);
+    const member = known.address.includes("[") ? `'${known.address}'` : known.address;
+    fill(
+      start,
+      `musterd --port ${port} --advertise ${host.replace(/[[\]]/g, "")} --join ${member}`,
+    );
   };
   showStart("");
   /** @param {{target: HTMLInputElement}} event */
@@ -101,7 +104,7 @@ export function add(all) {
         "p",
         {},
         t(
-          "Start the node before or after adding it. Use an empty data directory, the same settings as the other nodes (including TLS between nodes), and a member list with an existing member and the node itself:",
+          "Start the node with an empty data directory, the same settings as the other nodes, and the join token or its own certificate. With --join it adds itself; only a node with a fixed member list must be added here.",
         ),
       ),
       h("p", {}, start),

@@ -38,10 +38,8 @@ function courseOf({ address, wish, state, entered, drained, held, votes, leads }
       [
         "",
         t(
-          "{address} has not joined yet. Start it with --members, listing an existing member and itself.",
-          {
-            address,
-          },
+          "{address} has not joined yet. Start it with --join {member} and the join token or its own certificate.",
+          { address, member: session.address },
         ),
       ],
     ];

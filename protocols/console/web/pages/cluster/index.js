@@ -8,6 +8,9 @@ import { add, drain, mayGo, remove, requests, takeBack } from "./changes.js";
 import { remarker } from "./course.js";
 import { partitionCard } from "./partitions.js";
 
+// For a test with more partitions than a test cluster has.
+export { partitionCard };
+
 /** @typedef {import("./changes.js").Member} Member */
 /** @typedef {Member & {isChangeable: boolean, mayGo: boolean}} Row */
 
@@ -95,7 +98,7 @@ const columns = (all) => [
 ];
 
 function alone() {
-  const own = session.address;
+  const join = `musterd … --join ${session.address},HOST2,HOST3 --join-token TOKEN`;
   /** @type {(said: string, line: string) => HTMLElement} */
   const step = (said, line) => h("li", {}, h("p", {}, said), h("code", {}, line));
   return card(
@@ -104,25 +107,22 @@ function alone() {
       "p",
       {},
       t(
-        "It can become the first member of a cluster and keep its data. All members need TLS between nodes (musterctl tls init), or cluster.plaintext=true in a trusted network.",
+        "It can become the first member of a cluster and keep its data. All members need the same secret join token, such as the output of openssl rand -hex 16.",
       ),
     ),
     h(
       "ol",
       { class: "stack" },
       step(
+        t("Restart it without standalone, as a cluster of one:"),
+        "musterd … --bootstrap-expect 1 --join-token TOKEN",
+      ),
+      step(t("Start each additional node with an empty data directory:"), join),
+      step(
         t(
-          "Restart it without standalone, with a member list that contains only its own address as other nodes reach it:",
+          "On this node, replace --bootstrap-expect 1 with the same --join, so that it cannot bootstrap another cluster after losing its disk. No restart is needed.",
         ),
-        `musterd … --members ${own}`,
-      ),
-      step(
-        t("Start each additional node with an empty data directory:"),
-        `musterd … --members ${own},HOST:PORT`,
-      ),
-      step(
-        t("Add it on this page or from the command line:"),
-        `musterctl member add HOST:PORT --node ${own} --wait`,
+        join,
       ),
     ),
   );

@@ -111,15 +111,19 @@ function gridOf(members, all) {
   );
 }
 
-const legend = () =>
+/**
+ * Explains only the marks in use, because a red one looks like an alarm.
+ * @param {Partition[]} all
+ */
+const legend = (all) =>
   h(
     "p",
     { class: "row roles" },
     Object.entries(roleNames()).map(([role, name]) =>
       h("span", {}, h("i", { class: role }), " ", name),
     ),
-    badge(`▲ ${t("Majority in one zone")}`, "warn"),
-    badge(`✕ ${t("No leader")}`, "bad"),
+    all.map(toneOf).includes("warn") && badge(`▲ ${t("Majority in one zone")}`, "warn"),
+    all.map(toneOf).includes("bad") && badge(`✕ ${t("No leader")}`, "bad"),
   );
 
 /** @param {import("../../lib/page.js").Page} page */
@@ -140,7 +144,7 @@ export function partitionCard(page) {
     if (now === shown) return;
     shown = now;
     fill(view, gridOf(status.members, all));
-    fill(notes, legend(), warningsOf(all));
+    fill(notes, legend(all), warningsOf(all));
   }
   page.watch({ path: "/muster/v1/cluster/status" }, take, {
     onRefusal({ status, message }) {

@@ -3,7 +3,6 @@ export default {
     "只有留下的成员过半可达时，才能排空或移除成员。",
   Actions: "操作",
   "Add a node": "添加节点",
-  "Add it on this page or from the command line:": "在本页面添加节点，或使用命令行：",
   "Add node": "添加",
   Address: "地址",
   Down: "离线",
@@ -24,8 +23,6 @@ export default {
   "The node hands over its voter roles ({votes}) and leader roles ({leads}) but remains a member. You can then stop or reactivate it.":
     "它会把投票权（{votes} 个）和 Leader 身份（{leads} 个）交给其他成员，但仍是集群成员。之后可以停机，也可以恢复。",
   "This node is already a member.": "该节点已经是集群成员。",
-  "It can become the first member of a cluster and keep its data. All members need TLS between nodes (musterctl tls init), or cluster.plaintext=true in a trusted network.":
-    "它可以保留数据，成为集群的第一个成员。所有成员都需要节点间 TLS（musterctl tls init），或在可信网络中设置 cluster.plaintext=true。",
   Leader: "Leader",
   Leaving: "移除中",
   Member: "成员",
@@ -42,12 +39,8 @@ export default {
     "没有 Leader 的分区：{partitions}。这些分区无法写入。",
   Remove: "移除",
   "Remove {address}": "移除 {address}",
-  "Restart it without standalone, with a member list that contains only its own address as other nodes reach it:":
-    "去掉 standalone 后重启它，成员列表只写它自己（使用其他节点能访问的地址）：",
   "Serves this page": "提供本页面",
   "Start each additional node with an empty data directory:": "用空的数据目录启动其余每个节点：",
-  "Start the node before or after adding it. Use an empty data directory, the same settings as the other nodes (including TLS between nodes), and a member list with an existing member and the node itself:":
-    "请在添加之前或之后启动该节点：数据目录为空，配置与其他节点相同（包括节点间 TLS），成员列表包含一个现有成员和它自己：",
   Starting: "启动中",
   State: "状态",
   Suspicious: "可疑",
@@ -72,8 +65,6 @@ export default {
   "{address} is being removed. Replicas left: {held}.":
     "正在移除 {address}，它还在 {held} 个分区中。",
   "{address} is drained. You can stop or reactivate it.": "{address} 已排空，可以停机或恢复。",
-  "{address} has not joined yet. Start it with --members, listing an existing member and itself.":
-    "正在等待 {address}。请用 --members 启动它，列表包含一个现有成员和它自己。",
   "{address} is no longer a member. You can stop it.": "{address} 已不是集群成员，可以停机。",
   Learner: "Learner",
   "Majority in one zone": "多数派在同一可用区",
@@ -85,4 +76,13 @@ export default {
     "要查看分区，您的账户需要 nacos/metrics 的读权限。",
   "{zone}: if this zone fails, these partitions lose their majority: {list}":
     "{zone}：此可用区故障时，这些分区将失去多数派：{list}",
+  "It can become the first member of a cluster and keep its data. All members need the same secret join token, such as the output of openssl rand -hex 16.":
+    "它可以保留数据，成为集群的第一个成员。所有成员需要相同且保密的加入令牌，例如 openssl rand -hex 16 的输出。",
+  "On this node, replace --bootstrap-expect 1 with the same --join, so that it cannot bootstrap another cluster after losing its disk. No restart is needed.":
+    "在本节点上把 --bootstrap-expect 1 换成相同的 --join，以免它丢失磁盘后创建出另一个集群。无需重启。",
+  "Restart it without standalone, as a cluster of one:": "去掉 standalone，将它重启为单成员集群：",
+  "Start the node with an empty data directory, the same settings as the other nodes, and the join token or its own certificate. With --join it adds itself; only a node with a fixed member list must be added here.":
+    "请使用空的数据目录、与其他节点相同的配置，以及加入令牌或它自己的证书启动该节点。使用 --join 时它会自行加入；只有使用固定成员列表的节点才必须在此添加。",
+  "{address} has not joined yet. Start it with --join {member} and the join token or its own certificate.":
+    "{address} 尚未加入。请使用 --join {member} 以及加入令牌或它自己的证书启动它。",
 };
