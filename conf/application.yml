@@ -195,8 +195,9 @@
 # after it has lost its disk or was removed and is started again.
 #cluster.join: ""
 
-# Found a cluster once at least this many nodes with empty data directories have
-# found each other and every address of cluster.join responds. 0 means never.
+# Bootstrap a cluster once at least this many nodes with empty data directories
+# have found each other and every address of cluster.join responds. 0 means
+# never.
 #cluster.bootstrap-expect: 0
 
 # A random secret of at least 20 characters that is the same on all nodes, or a
@@ -246,10 +247,10 @@
 # cluster node can listen only on a loopback address.
 #cluster.plaintext: false
 
-# What a node with an empty data directory does. new: it founds a cluster if a
-# majority of its member list is empty too and the rest is unreachable.
+# What a node with an empty data directory does. new: it bootstraps a cluster
+# if a majority of its member list is empty too and the rest is unreachable.
 # existing: it only joins a cluster. Set existing on all nodes once the cluster
-# runs, so that members that lose their disks cannot found a second one.
+# runs, so that members that lose their disks cannot bootstrap a second one.
 #cluster.initial-state: new
 
 # Number of writes to a partition after which its replicas compare their tables.

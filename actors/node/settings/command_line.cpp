@@ -103,7 +103,7 @@ struct flags {
     {"--join", "cluster.join",
      "Join the cluster of these nodes; a DNS name may have several addresses"},
     {"--bootstrap-expect", "cluster.bootstrap-expect",
-     "Found a cluster once this many empty nodes have found each other"},
+     "Bootstrap a cluster once this many empty nodes have found each other"},
     {"--join-token", "cluster.join-token",
      "Secret for joining and for TLS between nodes (also MUSTER_CLUSTER_JOIN_TOKEN)"},
     {"--members", "member.list",

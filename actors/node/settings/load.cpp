@@ -359,7 +359,7 @@ std::string cluster_summary(const settings& values) {
     list = "found through " + values.cluster.join;
   if (const auto count = values.cluster.bootstrap_expect; count != 0)
     list += (list.empty() ? "" : "; ") + std::to_string(count)
-            + " needed to found a cluster";
+            + " needed to bootstrap a cluster";
   if (list.empty())
     return summary_line("members", "none configured");
   return summary_line("members", list)
