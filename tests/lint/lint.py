@@ -247,7 +247,7 @@ LOCK = re.compile(r"\b(?:std|boost|caf)::(?:\w+::)*(?:\w*mutex|\w*spinlock|condi
                   r"|\bpthread_(?:mutex|rwlock|spinlock|cond)_t\b")
 LOCK_FILES_MAX = 8
 # The files of `protocols` that declare a lock. Each gives its reason beside it. For alternatives,
-# see "State that threads share" in deploy/docs/internals/architecture.md.
+# see "State that threads share" in protocols/common/README.md.
 LOCK_FILES = (
     "protocols/common/access/authenticator.hpp",
     "protocols/common/calls/batch_queue.hpp",

@@ -1,6 +1,6 @@
 """Runs the commands of a page as a reader would type them, against a real server.
 
-deploy/docs/internals/contributing.md describes which code blocks are run.
+tests/manual/README.md describes which code blocks are run.
 """
 
 import contextlib

@@ -1,7 +1,7 @@
 """board.py OUT COMMAND LOG...: prints the board of a test run, and writes it to OUT.
 
 The board answers one question per row: what did this run show about what the
-server promises? Suites print lines `board: name=value …` (deploy/docs/internals/testing.md);
+server promises? Suites print lines `board: name=value …` (tests/README.md);
 a row adds up what it names. A row without figures shows a dash: what was not
 looked at must not look like what held.
 """

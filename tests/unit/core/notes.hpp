@@ -10,7 +10,7 @@
 #include "actors/core/model/table.hpp"
 #include "notes.pb.h"
 
-/// The small kind of record of deploy/docs/internals/record-types.md, which
+/// The small kind of record of actors/core/model/README.md, which
 /// only tests know. Key of a note: its name.
 namespace muster::test {
 
