@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# about: the manual's links and line lengths, and the commands of its first pages
+# about: the manual's links, size and line lengths, and the commands of its first pages
 # needs: release
 # cpu: 0.4
 # seconds: 20
