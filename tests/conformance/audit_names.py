@@ -98,6 +98,21 @@ def check_nacos(admin: Operator) -> None:
     same(admin.record_of("main", "DELETE /muster/v1/backup/pins?backup=1")[1], "other")
 
 
+def check_updates(admin: Operator) -> None:
+    config = {"dataId": "sdk", "group": "G", "content": "text"}
+    with contextlib.closing(GrpcConnection(HOST, admin.node.ports["sdk"], MAX_WAIT_S)) as client:
+        client.shown = {"accessToken": admin.token}
+        for operation in ("CREATE", "UPDATE"):
+            same(admin.record_of("main", f"POST {CONFIG}?groupName=G&dataId=u&content=text")[0],
+                 operation)
+            client.call("ConfigPublishRequest", config)
+            same(admin.next_record("ConfigPublishRequest")["operationType"], operation)
+    same(admin.record_of("main", f"POST {CONFIG}/clone?targetNamespaceId=public&policy=OVERWRITE",
+                         [{"cfgId": admin.publish("u"), "dataId": "sdk"}])[0], "UPDATE")
+    admin.call("shared", "POST /api/v1/mgt/configs?tenant=t&app=a&env=e&name=n", {"content": "x"})
+    same(admin.next_record("conflux write")["operationType"], "CREATE")
+
+
 def check_consul(admin: Operator) -> None:
     value = base64.b64encode(b"content").decode()
     operations = [{"KV": {"Verb": verb, "Key": key, "Value": value}}
@@ -121,7 +136,7 @@ def check_consul(admin: Operator) -> None:
 
 def check_other_apis(admin: Operator) -> None:
     key = {"userId": "ann", "key": "cart", "value": "content"}
-    for verb, operation in (("set", "CREATE"), ("delete", "DELETE")):
+    for verb, operation in (("set", "UPDATE"), ("delete", "DELETE")):
         same(admin.record_of("shared", f"POST /api/v1/memory/{verb}", key),
              (operation, "other", "memquorum:users:ann", "key=cart"))
     same(admin.record_of("shared", "POST /api/v1/sa/tenants", {"name": "acme"})[3], "name=acme")
@@ -142,7 +157,7 @@ def check_size_limit(admin: Operator) -> None:
 def records_name_what_was_changed() -> None:
     with node_with(STRICT) as node:
         admin = Operator(node)
-        for check in (check_nacos, check_consul, check_other_apis, check_size_limit):
+        for check in (check_nacos, check_updates, check_consul, check_other_apis, check_size_limit):
             check(admin)
         assert node.server.stop(MAX_WAIT_S) == 0
         log = (node.server.data / "audit/audit.log").read_text()

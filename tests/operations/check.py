@@ -506,7 +506,7 @@ def audit_log_outlives_kill() -> None:
                        {"dataId": f"a{number}", "group": "g", "content": "hidden"})
 
         def recorded() -> int:
-            page = ask_as(token, node, "/v3/console/audit/logs?operator=nacos&operationType=CREATE")
+            page = ask_as(token, node, "/v3/console/audit/logs?operator=nacos&resource=g:config/a")
             return int(page["totalCount"])
 
         publish_some(50)

@@ -1,5 +1,6 @@
 #include "protocols/common/access/audit_record.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
@@ -68,6 +69,44 @@ std::string joined_names(std::span<const std::string> names) {
   return out;
 }
 
+/// A POST creates, unless its path ends with an action on something that
+/// exists.
+record::Operation operation_of_post(std::string_view last_segment) {
+  constexpr std::string_view updates[] = {"drain",
+                                          "follow",
+                                          "force-publish",
+                                          "localCache",
+                                          "lookup",
+                                          "merge",
+                                          "offline",
+                                          "online",
+                                          "promote",
+                                          "publish",
+                                          "raft",
+                                          "reloadClient",
+                                          "reloadCurrent",
+                                          "resume",
+                                          "revoke",
+                                          "rewrap",
+                                          "rollback",
+                                          "rotate",
+                                          "set",
+                                          "shutdown",
+                                          "smartReloadCluster",
+                                          "submit",
+                                          "suspend",
+                                          "transfer",
+                                          "transfer-leader",
+                                          "transfer-leadership",
+                                          "{action}"};
+  constexpr std::string_view deletions[] = {"cleanup", "gc", "leave", "prune",
+                                            "remove-node"};
+  if (std::ranges::count(deletions, last_segment) > 0)
+    return record::DELETE;
+  return std::ranges::count(updates, last_segment) > 0 ? record::UPDATE
+                                                       : record::CREATE;
+}
+
 } // namespace
 
 bool is_audited(const audited_request& what) {
@@ -102,10 +141,11 @@ record audit_record(const audited_request& what,
   return out;
 }
 
-record::Operation audit_operation(http::method verb) noexcept {
+record::Operation audit_operation(http::method verb,
+                                  std::string_view pattern) noexcept {
   switch (verb) {
   case http::method::post:
-    return record::CREATE;
+    return operation_of_post(pattern.substr(pattern.rfind('/') + 1));
   case http::method::del:
     return record::DELETE;
   default:

@@ -51,7 +51,8 @@ pb::AuditRecord audit_record(const audited_request& what,
                              audited_exchange how);
 
 /// The operation of an HTTP request that is a change.
-pb::AuditRecord::Operation audit_operation(http::method verb) noexcept;
+pb::AuditRecord::Operation audit_operation(http::method verb,
+                                           std::string_view pattern) noexcept;
 /// Describes an HTTP request to `pattern`. The result refers to `asked`.
 audited_exchange audit_exchange(const http::request& asked,
                                 std::string_view pattern, unsigned status);

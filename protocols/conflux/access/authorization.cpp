@@ -126,7 +126,8 @@ void tell_audit(const call& by, act does, const pb::Name& of,
                                                              : errc::ok),
        .trace = by.meta.trace,
        .detail = text});
-  out.set_operation(operation_of(does));
+  out.set_operation(detail.starts_with("create") ? record::CREATE
+                                                 : operation_of(does));
   by.shared.audit->add(std::move(out));
 }
 

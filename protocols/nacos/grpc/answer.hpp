@@ -42,6 +42,7 @@ struct reply {
   bool failed = false;
   bool delayed = false; ///< goes out late, as refusals of limits do
   code why = code::ok;  ///< of one that failed
+  bool is_update = false; ///< for the audit log: the object existed
 };
 
 /// `{"resultCode":200,"errorCode":0,<members>,"success":true}`; `members` is

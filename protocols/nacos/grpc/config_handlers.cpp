@@ -239,7 +239,10 @@ awaitable<reply> publish_config(request& r) {
     co_return bad(r, formed.error().retriable() ? code::server : code::invalid,
                   formed.error().message);
   const auto outcome = co_await configs::publish(asker_of(r), form, r.rules);
-  co_return published(r, outcome);
+  auto response = published(r, outcome);
+  response.is_update =
+      outcome ? outcome->existed : outcome.error().code == errc::aborted;
+  co_return response;
 }
 
 awaitable<reply> remove_config(request& r) {

@@ -36,7 +36,10 @@ record::Outcome outcome_of(const reply& answer, std::uint32_t sent) {
                                                              : record::FAILED;
 }
 
-record::Operation operation_of(const message_type& type, json_fields& in) {
+record::Operation operation_of(const message_type& type, json_fields& in,
+                               const reply& answer) {
+  if (answer.is_update)
+    return record::UPDATE;
   return type.name.contains("Remove")
                  || in.text_or("type").starts_with("deregister")
              ? record::DELETE
@@ -76,7 +79,7 @@ audit_record_of(const message_type& type, const common::json_value& body,
                                      .outcome = outcome_of(answer, sent),
                                      .who = who,
                                      .claimed = claimed,
-                                     .changes = operation_of(type, in)};
+                                     .changes = operation_of(type, in, answer)};
   if (!common::is_audited(what))
     return std::nullopt;
   const auto detail = instances_of(in);

@@ -9,6 +9,7 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/access/audit_record.hpp"
+#include "protocols/common/requests/audit_overwrite.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/transport/http/request_dispatcher.hpp"
 
@@ -51,13 +52,16 @@ std::optional<record> audit_record_of(const common::bound_route& to,
   const auto status = status_of(answer);
   common::audited_request what{.needs = to.row->needs,
                                .outcome = outcome_of(status, answer, words),
-                               .who = asked.caller,
-                               .changes = common::audit_operation(asked.verb)};
+                               .who = asked.caller};
   const auto is_mark = [](const auto& header) {
     return header.first == audited_header;
   };
   if (!common::is_audited(what) || std::ranges::any_of(answer.headers, is_mark))
     return std::nullopt;
+  what.changes =
+      asked.change_details.text().starts_with(common::overwrite_detail)
+          ? record::UPDATE
+          : common::audit_operation(asked.verb, to.row->pattern);
   if (words.is_deletion != nullptr && words.is_deletion(to.row->pattern))
     what.changes = record::DELETE;
   if (what.outcome != record::DONE)

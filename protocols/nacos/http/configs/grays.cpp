@@ -2,6 +2,7 @@
 
 #include "actors/core/config/choose.hpp"
 #include "actors/core/model/config/records.hpp"
+#include "protocols/common/requests/audit_overwrite.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/configs/content_check.hpp"
@@ -134,6 +135,8 @@ handled put_gray(context& c) {
     co_return refuse(rule.error());
   const auto done =
       co_await publish_gray(asker_of(c), *form, *rule, parts_of(c).rules);
+  if (done && done->existed)
+    c.request.change_details.add(common::overwrite_detail);
   if (!done)
     co_return refuse(write_error(done.error()));
   co_return envelope("true");
