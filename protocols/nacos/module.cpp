@@ -18,6 +18,7 @@
 #include "protocols/nacos/core/routes.hpp"
 #include "protocols/nacos/dns/zone.hpp"
 #include "protocols/nacos/http/audit.hpp"
+#include "protocols/nacos/http/audit_members.hpp"
 #include "protocols/nacos/http/configs/routes.hpp"
 #include "protocols/nacos/http/oauth.hpp"
 #include "protocols/nacos/http/parts.hpp"
@@ -82,6 +83,7 @@ public:
     checks_ = std::move(*checks);
     context.metrics->add(checks_);
     questions_.emplace(probes_topic, tells_of_probes(checks_));
+    questions_.emplace(audit_topic, audit_question_handler(context.audit));
     questions_.emplace("", clients::surveyed(jobs.node, jobs.pool, api_));
     return {};
   }
@@ -167,6 +169,7 @@ private:
     api_->asks_who = context.auth.any();
     api_->log_in_by = port.login_type;
     audit_->log = context.audit;
+    audit_->balancer = port.balancer;
     oauth_->oidc = port.oidc;
     oauth_->authn = context.authenticator;
     oauth_->enter_console = port.enter_console;

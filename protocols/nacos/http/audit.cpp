@@ -13,6 +13,7 @@
 #include "protocols/common/text/times.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/http/audit_members.hpp"
 #include "protocols/nacos/http/calls.hpp"
 #include "protocols/nacos/http/read.hpp"
 #include "protocols/nacos/http/routes.hpp"
@@ -82,9 +83,11 @@ std::string shown_time(std::uint64_t unix_ms) {
   return text;
 }
 
-void write(json_out& out, const record& one) {
-  out.object()
-      .member("id", one.id())
+void write(json_out& out, const record& one, std::string_view member = {}) {
+  out.object();
+  if (!member.empty())
+    out.member("member", member);
+  out.member("id", one.id())
       .member("operationType", name_of(one.operation()))
       .member("resourceType", name_of(one.subject()))
       .member("resourceName", one.resource())
@@ -181,6 +184,7 @@ or_error<void> read_operation(const common::params& params,
 struct asked_page {
   audit::question what;
   std::size_t number = 1;
+  bool of_all_members = false;
 };
 
 or_error<asked_page> read_question(const common::params& params) {
@@ -193,6 +197,12 @@ or_error<asked_page> read_question(const common::params& params) {
       read_count(params, "pageSize", page_size_default, page_size_max);
   if (!size)
     return refuse(size.error());
+  const auto aggregation = trim(params.get("aggregation"));
+  out.of_all_members = http::equal_ignoring_case(aggregation, "true");
+  if (!out.of_all_members && !aggregation.empty()
+      && !http::equal_ignoring_case(aggregation, "false"))
+    return refuse(invalid("aggregation: '" + std::string(aggregation)
+                          + "' must be true or false"));
   out.number = *number;
   what.size = *size;
   what.skipped = (*number - 1) * *size;
@@ -209,7 +219,29 @@ or_error<asked_page> read_question(const common::params& params) {
   return out;
 }
 
-response page_reply(const asked_page& asked, const audit::page& found) {
+void write_items(json_out& out, const audit::page& found) {
+  out.key("pageItems").array();
+  for (const auto& row : found.records)
+    write(out, row);
+  out.end();
+}
+
+void write_items(json_out& out, const merged_audit_page& found) {
+  out.key("missingMembers").array();
+  for (const auto& member : found.missing)
+    out.object()
+        .member("address", member.address)
+        .member("reason", member.reason)
+        .member("message", member.message)
+        .end();
+  out.end().key("pageItems").array();
+  for (const auto& row : found.records)
+    write(out, row.record, row.member);
+  out.end();
+}
+
+template <class Page>
+response page_reply(const asked_page& asked, const Page& found) {
   std::string data;
   json_out out(data);
   const auto size = asked.what.size;
@@ -218,10 +250,8 @@ response page_reply(const asked_page& asked, const audit::page& found) {
       .member("pageNumber", asked.number)
       .member("pagesAvailable", (found.total + size - 1) / size)
       .member("complete", found.complete);
-  out.key("pageItems").array();
-  for (const auto& one : found.records)
-    write(out, one);
-  out.end().end();
+  write_items(out, found);
+  out.end();
   return envelope(data);
 }
 
@@ -249,6 +279,11 @@ awaitable<response> audit_list(context& c) {
   const auto asked = read_question(c.request.params());
   if (!asked)
     co_return refusal_of(c, asked.error());
+  if (asked->of_all_members) {
+    const auto merged = co_await search_all_members(
+        c, static_cast<const audit_parts&>(*c.parts), asked->what);
+    co_return page_reply(*asked, merged);
+  }
   auto look = [what = asked->what](audit::table& in) {
     return audit::search(in, what);
   };

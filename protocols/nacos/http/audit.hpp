@@ -1,17 +1,20 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
+#include "actors/api/clients.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "protocols/common/requests/route.hpp"
 
-/// Serves this node's audit log in the format of Batata's console API. It is a
+/// Serves the audit log in the format of Batata's console API. It is a
 /// separate product on the listener, because it has other dependencies.
 namespace muster::nacos {
 
 struct audit_parts final : common::product_parts {
   std::shared_ptr<audit::recorder> log; ///< null if there is no audit log
+  std::function<api::balancer_actor()> balancer;
 };
 
 /// Errors are formatted as in `http_product`, which has the same context path,

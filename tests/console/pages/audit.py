@@ -1,14 +1,18 @@
 """The audit log. The task of every day that ends in it is in accounts.py."""
 
+import contextlib
 import csv
 import datetime
 import json
 import zoneinfo
 
-from playwright.sync_api import Route, expect
+from playwright.sync_api import Browser, Route, expect
 
-from console.desk import HOSTILE, Desk
+from console.cluster import MAX_WAIT_S, running
+from console.desk import HOSTILE, Desk, Look
+from support.server import wait_until
 
+LOGS = "/nacos/v3/console/audit/logs"
 ZONE = "Asia/Kathmandu"
 
 
@@ -72,7 +76,7 @@ def what_is_cut_says_so(desk: Desk) -> None:
     expect(desk.row(role)).to_be_visible()
     older = desk.main.get_by_text("Older records were not searched.")
     expect(older).to_be_hidden()
-    real = desk.cluster.api("GET", "/nacos/v3/console/audit/logs", {"resource": role}, node=0)
+    real = desk.cluster.api("GET", LOGS, {"resource": role, "aggregation": "true"}, node=0)
     firsts = iter(range(0, 100_000, 990))
 
     def next_page(route: Route) -> None:
@@ -93,4 +97,43 @@ def what_is_cut_says_so(desk: Desk) -> None:
     expect(older).to_be_visible()
 
 
-GUARDED = [what_users_wrote_stays_text, times_are_the_readers, what_is_cut_says_so]
+def all_members_are_searched(desk: Desk) -> None:
+    cluster, role = desk.cluster, desk.name("spread")
+    for number, node in enumerate((0, 1, 1, 2, 0, 2, 2)):
+        cluster.api("DELETE", "/nacos/v3/auth/role", {"role": f"{role}-{number}"}, node=node)
+    expected = [{**record, "member": node.address} for index, node in enumerate(cluster.nodes)
+                for record in cluster.api("GET", LOGS, {"resource": role}, node=index)["pageItems"]]
+    expected.sort(key=lambda record: (-record["id"], record["member"]))
+    query = {"resource": role, "operationType": "DELETE", "aggregation": "true", "pageSize": 3}
+    for index in range(4):
+        page = cluster.api("GET", LOGS, {**query, "pageNo": index + 1}, node=index % 3)
+        assert page["pageItems"] == expected[3 * index:3 * index + 3], page
+        assert (page["totalCount"], page["missingMembers"]) == (7, []), page
+    assert cluster.ask("GET", LOGS, {"aggregation": "all"})[0] == 400
+    desk.open(f"audit?resource={role}")
+    expect(desk.row(f"{role}-3")).to_contain_text(cluster.nodes[2].address)
+    assert [row["member"] for row in download(desk)] == [row["member"] for row in expected]
+
+
+def missing_members_are_named(browser: Browser) -> None:
+    with (running(False, 3, {"audit.enabled": "true"}) as cluster,
+          contextlib.closing(Desk(browser, cluster, Look())) as desk):
+        member = cluster.nodes[2]
+        missing = f"The records of {member.address} are missing. The member "
+        cluster.api("POST", "/nacos/v1/cs/configs", {"dataId": "a", "group": "g", "content": "x"},
+                    node=1)
+        assert member.stop() == 0
+        desk.open("audit?resource=config/a")
+        expect(desk.main).to_contain_text(missing)
+        assert [row["member"] for row in download(desk)] == [cluster.nodes[1].address]
+        expect(desk.dialog).to_contain_text(missing)
+        desk.button("Close", desk.dialog).click()
+        member.args.remove("--audit.enabled=true")
+        member.start()
+        expect(desk.main).to_contain_text(f"{missing}keeps no audit log")
+        wait_until(cluster.is_whole, MAX_WAIT_S, "the member is back")
+
+
+GUARDED = [what_users_wrote_stays_text, times_are_the_readers, what_is_cut_says_so,
+           all_members_are_searched]
+ALONE = [missing_members_are_named]

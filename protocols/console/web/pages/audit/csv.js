@@ -4,7 +4,7 @@ import { call } from "../../lib/api.js";
 import { h } from "../../lib/dom.js";
 import { downloadCsv } from "../../lib/download.js";
 import { t } from "../../lib/words.js";
-import { isoTimeOf, path } from "./records.js";
+import { isoTimeOf, missingNotice, path } from "./records.js";
 
 /** @typedef {import("./records.js").Entry} Entry */
 /** @typedef {import("../../lib/api.js").Values} Values */
@@ -29,21 +29,34 @@ const columns = [
   "detail",
   "requestId",
   "traceId",
+  "member",
 ];
 
 /** @param {Values} query */
 async function collect(query) {
   // New records push others onto the next page, so duplicates are removed by
-  // ID.
-  /** @type {Map<number, Entry>} */
+  // member and ID.
+  /** @type {Map<string, Entry>} */
   const found = new Map();
+  /** @type {Map<string, import("./records.js").MissingMember>} */
+  const missing = new Map();
   for (let pageNo = 1; ; pageNo++) {
     const data = await call({ path, query: { ...query, pageNo, pageSize } });
-    for (const record of data.pageItems) found.set(record.id, record);
+    for (const record of data.pageItems) found.set(`${record.member} ${record.id}`, record);
+    // Without that member the pages shift, which would skip records of the others.
+    for (const member of data.missingMembers) {
+      if (pageNo > 1 && !missing.has(member.address))
+        throw new Error(t("{address} stopped responding during the export. Try again.", member));
+      missing.set(member.address, member);
+    }
     const isLast = pageNo >= data.pagesAvailable;
     if (isLast || found.size >= recordsMax) {
       const isCut = !isLast || !data.complete || found.size > recordsMax;
-      return { records: [...found.values()].slice(0, recordsMax), isCut };
+      return {
+        records: [...found.values()].slice(0, recordsMax),
+        isCut,
+        missing: [...missing.values()],
+      };
     }
   }
 }
@@ -65,20 +78,20 @@ export const downloadRecords = (query) => ({
   ),
   request: () => ({ path, query: { ...query, pageNo: 1, pageSize }, saveAs: "audit.json" }),
   async perform() {
-    const { records, isCut } = await collect(query);
+    const { records, isCut, missing } = await collect(query);
     const rows = records.map((one) => [isoTimeOf(one), ...columns.map((name) => one[name])]);
     downloadCsv("audit.csv", [["time", ...columns], ...rows]);
-    return { isCut, written: rows.length };
+    return { isCut, missing, written: rows.length };
   },
   success: t("The file was created."),
-  onDone({ isCut, written }) {
-    if (!isCut) return;
+  onDone({ isCut, missing, written }) {
+    if (!isCut && !missing.length) return;
     const said = t(
       "The file contains the newest {written} records. For older records, choose an earlier end time.",
       {
         written,
       },
     );
-    inform(t("The export is incomplete"), h("p", {}, said));
+    inform(t("The export is incomplete"), missing.map(missingNotice), isCut && h("p", {}, said));
   },
 });

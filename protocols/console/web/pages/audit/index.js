@@ -1,12 +1,19 @@
-// The audit log of the node that serves the page.
+// The audit logs of all members.
 import { actionButton } from "../../lib/action.js";
 import { button, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
-import { session } from "../../lib/session.js";
 import { LongTable } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { downloadRecords } from "./csv.js";
-import { isoTimeOf, operationOf, operations, outcomeOf, path, showRecord } from "./records.js";
+import {
+  isoTimeOf,
+  missingNotice,
+  operationOf,
+  operations,
+  outcomeOf,
+  path,
+  showRecord,
+} from "./records.js";
 
 /** @typedef {import("./records.js").Entry} Entry */
 
@@ -37,6 +44,7 @@ function fields() {
  * @param {Record<string, string>} entered
  */
 const queryOf = ({ operation, user, resource, from, to }) => ({
+  aggregation: true,
   operationType: operation || null,
   operator: user || null,
   resource: resource || null,
@@ -71,7 +79,7 @@ const columns = () => [
   { title: t("User"), cell: (row) => row.operator },
   { title: t("Operation"), isMinor: true, cell: operationOf },
   { title: t("Resource"), cell: resourceOf },
-  { title: t("Request"), isMinor: true, cell: (row) => row.request },
+  { title: t("Received by"), isMinor: true, cell: (row) => row.member },
   { title: t("Outcome"), cell: outcomeOf },
 ];
 
@@ -94,9 +102,11 @@ export function show(page) {
     { class: "notice warn", hidden: true },
     t("Older records were not searched. Choose an earlier end time to find them."),
   );
+  const missing = h("div", { class: "stack tight", hidden: true });
   /** @param {any} data */
   const read = (data) => {
     cut.hidden = data.complete;
+    fill(missing, data.missingMembers.map(missingNotice)).hidden = !data.missingMembers.length;
     return { total: data.totalCount, rows: data.pageItems };
   };
   const search = filters(page, fields(), (entered) => {
@@ -107,11 +117,8 @@ export function show(page) {
     });
   });
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const whose = t(
-    "Requests received by {node}; each node keeps its own audit log. Times are in {zone}.",
-    { node: session.address, zone },
-  );
+  const whose = t("Requests received by all current members. Times are in {zone}.", { zone });
   records.element.classList.add("audit");
   search.classList.add("audit");
-  fill(page.body, h("p", { class: "dim" }, whose), search, cut, records.element);
+  fill(page.body, h("p", { class: "dim" }, whose), search, missing, cut, records.element);
 }

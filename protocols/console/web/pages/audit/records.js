@@ -1,6 +1,6 @@
 // Queries and displays audit records.
 import { inform } from "../../lib/action.js";
-import { badge, facts } from "../../lib/dom.js";
+import { badge, facts, h } from "../../lib/dom.js";
 import { count, moment, t } from "../../lib/words.js";
 
 /** @typedef {Record<string, any>} Entry an API record */
@@ -32,11 +32,30 @@ export function outcomeOf({ result }) {
   return result === "DENIED" ? badge(t("Denied"), "bad") : badge(t("Failed"), "warn");
 }
 
+/** @typedef {{address: string, reason: string, message: string}} MissingMember */
+
+/** @param {MissingMember} member */
+export function missingNotice({ address, reason, message }) {
+  const cause = {
+    down: t("The member is down."),
+    disabled: t("The member keeps no audit log (audit.enabled)."),
+    "no-response": t("The member did not respond, or its release is too old for this search."),
+  }[reason];
+  return h(
+    "p",
+    { class: "notice warn" },
+    t("The records of {address} are missing.", { address }),
+    " ",
+    cause ?? message,
+  );
+}
+
 /** @param {Entry} record */
 export function showRecord(record) {
   /** @type {[string, import("../../lib/dom.js").Child][]} */
   const all = [
     [t("Time"), moment(isoTimeOf(record))],
+    [t("Received by"), record.member],
     [t("Operation"), operationOf(record)],
     [t("Outcome"), outcomeOf(record)],
     [t("Status code"), String(record.code)],

@@ -37,6 +37,14 @@ export default {
   Time: "时间",
   "Trace ID": "Trace ID",
   Update: "更新",
-  "Requests received by {node}; each node keeps its own audit log. Times are in {zone}.":
-    "仅包含经由 {node} 的请求；每个节点各有自己的日志。时区：{zone}。",
+  "Requests received by all current members. Times are in {zone}.":
+    "包含当前所有成员收到的请求。时区：{zone}。",
+  "Received by": "接收节点",
+  "The member is down.": "该成员已宕机。",
+  "The member keeps no audit log (audit.enabled).": "该成员未启用审计日志（audit.enabled）。",
+  "The member did not respond, or its release is too old for this search.":
+    "该成员没有响应，或其版本过旧，不支持此搜索。",
+  "The records of {address} are missing.": "缺少 {address} 的记录。",
+  "{address} stopped responding during the export. Try again.":
+    "{address} 在导出过程中停止响应，请重试。",
 };
