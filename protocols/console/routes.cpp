@@ -143,40 +143,6 @@ constexpr common::route page_rows[] = {
      true},
 };
 
-/// Returns the host name that the browser used, if it is safe to put in a page.
-std::string host_of(const context& c) {
-  auto host = c.request.header("Host");
-  if (!host.ends_with(']'))
-    host = host.substr(0, host.rfind(':'));
-  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz0123456789"
-                                       "ABCDEFGHIJKLMNOPQRSTUVWXYZ-_.:[]";
-  if (!host.empty() && host.find_first_not_of(allowed) == host.npos)
-    return std::string(host);
-  const auto& own = c.node.facts().advertised_ip;
-  return own.contains(':') ? '[' + own + ']' : own;
-}
-
-awaitable<response> show_signpost(context& c) {
-  const auto& at = static_cast<const signpost_parts&>(*c.parts);
-  std::string page = R"(<!doctype html><html lang="en"><title>Muster</title>)"
-                     R"(<meta name="viewport" content="width=device-width">)"
-                     R"(<meta name="color-scheme" content="light dark">)"
-                     "<h1>Muster</h1><p>";
-  if (const auto port = at.port.load(); port != 0)
-    page += R"(<a href="//)" + host_of(c) + ':' + std::to_string(port)
-            + at.context_path
-            + R"(/">Open the console · <span lang="zh">打开控制台</span></a>)";
-  else
-    page += "This node has no console: see the settings console.port and "
-            "console.ui.enabled.";
-  co_return confined(
-      http::reply(200, "text/html;charset=UTF-8", std::move(page)));
-}
-
-constexpr common::route signpost_rows[] = {
-    common::route{method::get, "/", always_public, {}, &show_signpost}.with(
-        common::route_trait::check_target)};
-
 } // namespace
 
 response json_reply(std::string json) {
@@ -193,13 +159,6 @@ common::product page_product(std::shared_ptr<const parts> with) {
   return {.name = "console",
           .context_path = {},
           .routes = page_rows,
-          .parts = std::move(with)};
-}
-
-common::product signpost_product(std::shared_ptr<const signpost_parts> with) {
-  return {.name = "console",
-          .context_path = {},
-          .routes = signpost_rows,
           .parts = std::move(with)};
 }
 

@@ -19,7 +19,7 @@
 #include "actors/node/settings/modules.hpp"
 #include "protocols/common/calls/questions.hpp"
 #include "protocols/common/limits/send_budget.hpp"
-#include "protocols/console/routes.hpp"
+#include "protocols/console/signposts.hpp"
 #include "protocols/muster/database.hpp"
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/import.hpp"
@@ -78,14 +78,16 @@ public:
     questions.erase("");
     parts_.node.serve_questions(std::make_shared<api::question_handler>(
         common::by_topic(std::move(questions), std::move(without_topic))));
-    const auto signpost = std::make_shared<console::signpost_parts>();
+    const auto& signpost = parts_.modules->signpost;
     signpost->context_path = s.console.context_path;
     add_own_products(products_, s.server.context_path, &parts_, backup_,
                      signpost);
     if (s.security.is_strict())
       strict_routes_.apply(products_);
+    served_ = products_;
+    console::add_bookmark_redirects(served_, s.server.context_path, signpost);
     http_ = std::make_unique<http::server>(
-        with_other_apis(), parts_.node, parts_.pool, products_, parts_.metrics);
+        with_other_apis(), parts_.node, parts_.pool, served_, parts_.metrics);
     if (auto started = http_->start(); !started)
       return started;
     if (s.console.has_page) {
@@ -141,6 +143,7 @@ private:
   std::shared_ptr<const void> locks_;
   strict_routes strict_routes_;
   std::vector<common::product> products_;
+  std::vector<common::product> served_; ///< those and the redirects
   std::vector<std::vector<common::product>> modules_;
   std::unique_ptr<http::server> http_;
   side_port console_{side_port::for_console(parts_.chosen)};

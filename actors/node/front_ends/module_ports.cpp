@@ -128,6 +128,16 @@ std::string endpoints_of(const module_port& port) {
   return (port.port != 0 ? tcp + " and " : "") + "unix://" + port.socket_path;
 }
 
+/// Empty unless the name by which a browser reached `port` cannot be the
+/// console's.
+std::string console_host(const module_port& port, const settings& s) {
+  const auto is_any = [](const std::string& address) {
+    return address == "0.0.0.0" || address == "::";
+  };
+  const auto& own = s.server.address;
+  return own == port.address || is_any(own) || is_any(port.address) ? "" : own;
+}
+
 /// One module with its ports, or all modules that use the shared ones.
 class module_ports final : public front_end {
 public:
@@ -205,6 +215,9 @@ private:
         strict_routes_.apply(own);
       std::ranges::move(own, std::back_inserter(products));
     }
+    if (port.spec->name == "consul")
+      console::add_bookmark_redirects(products, "/ui", parts_.modules->signpost,
+                                      console_host(port, parts_.chosen));
     auto wanted = http_of(parts_);
     wanted.label = port.spec->name;
     wanted.bind = port.address;

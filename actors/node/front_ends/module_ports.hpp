@@ -5,6 +5,7 @@
 
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/settings/modules.hpp"
+#include "protocols/console/signposts.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 
 /// Runs the modules, and opens the HTTP and gRPC ports that they declare.
@@ -21,6 +22,9 @@ struct module_set {
   std::vector<std::unique_ptr<frontend::api_module>> all;
   std::vector<enabled_module> enabled;
   frontend::module_context context;
+  /// Where the console is, for the ports that redirect to it.
+  std::shared_ptr<console::signpost_parts> signpost =
+      std::make_shared<console::signpost_parts>();
 };
 
 } // namespace muster

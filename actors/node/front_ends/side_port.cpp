@@ -9,6 +9,7 @@
 
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/settings/modules.hpp"
+#include "protocols/console/signposts.hpp"
 
 namespace muster {
 
@@ -71,8 +72,10 @@ void side_port::open(const front_end_parts& parts,
     if (!rows.empty())
       products_.push_back(std::move(product));
   }
-  if (own)
+  if (own) {
     products_.emplace_back(std::move(*own)).context_path = plan_.context_path;
+    console::add_slash_redirect(products_, plan_.context_path);
+  }
   auto server = std::make_unique<http::server>(wanted, parts.node, parts.pool,
                                                products_, parts.metrics);
   const auto started =

@@ -33,6 +33,18 @@ def the_main_port_links_to_the_page(desk: Desk) -> None:
     assert main.call("POST", "/ui/api/call", publish("main"), JSON).status == 404
 
 
+def bookmarks_lead_to_the_page(desk: Desk) -> None:
+    node = desk.cluster.nodes[0]
+    for port, path in ((node.port, "/nacos/index.html"), (node.ports.api.port, "/ui/")):
+        desk.page.goto(f"http://127.0.0.1:{port}{path}#/serviceManagement")
+        expect(desk.page.get_by_role("heading", level=1)).to_have_text("Overview")
+        for sent, host in (("[::1]:1", "[::1]"), ("a@b/c:1", "127.0.0.1")):
+            headers = Api(port).call("GET", path, None, {"Host": sent}).headers
+            assert headers["Location"] == f"//{host}:{node.console_port}/#/", headers
+            assert headers["Cache-Control"] == "no-store"
+    assert Api(node.port).call("GET", "/nacos/").status == 200
+
+
 def settings_move_the_page(browser: Browser) -> None:
     moved = {"console.context-path": "/ops", "server.context-path": "/api"}
     with contextlib.closing(Node({**moved, "consul.address": "127.0.0.2"})) as node:
@@ -44,10 +56,16 @@ def settings_move_the_page(browser: Browser) -> None:
             page.get_by_role("link").click()
             expect(page.get_by_role("row")).to_contain_text(["Node", node.address])
             assert page.url.startswith(f"{node.console}/ops/"), page.url
+            for url in (f"{node.console}/ops", node.url("/index.html", context="/api")):
+                page.goto(url)
+                assert page.url.startswith(f"{node.console}/ops/"), page.url
+        bookmark = Api(node.ports.api.port, host="127.0.0.2").call("GET", "/ui/")
+        assert f"http:{bookmark.headers['Location']}" == f"{node.console}/ops/#/", bookmark
         assert ask(node, "call", publish("moved")).status == 200
         # Only its address guards Consul's port, so the console has no way there.
         assert ask(node, "call", {"method": "GET", "target": "/v1/session/list"}).status == 404
 
 
 OPEN = [the_browser_refuses_markup_and_other_hosts, the_main_port_links_to_the_page]
+GUARDED = [bookmarks_lead_to_the_page]
 ALONE = [settings_move_the_page]

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "protocols/common/requests/route.hpp"
+
+/// Leads browsers from other addresses to the console.
+namespace muster::console {
+
+struct signpost_parts final : common::product_parts {
+  std::atomic<std::uint16_t> port{0}; ///< 0 if there is no console
+  std::string context_path;
+};
+
+/// Serves `/` on the main port, with a link to the page.
+common::product signpost_product(std::shared_ptr<const signpost_parts> with);
+
+// The paths of these redirects come from settings, so they are in no route
+// table. A path that `products` already serves, such as `/nacos/` for health
+// checks, is not redirected.
+
+/// Redirects the start page of another product's console below `prefix`. An
+/// empty `host` stands for the one that the browser used.
+void add_bookmark_redirects(std::vector<common::product>& products,
+                            const std::string& prefix,
+                            std::shared_ptr<const signpost_parts> console,
+                            std::string host = {});
+/// Adds the slash to the console's context path, which relative links need.
+void add_slash_redirect(std::vector<common::product>& products,
+                        const std::string& context_path);
+
+} // namespace muster::console
