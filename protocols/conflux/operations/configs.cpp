@@ -86,6 +86,25 @@ awaitable<result<bool>> examine_schema(const std::string& schema) {
   co_return co_await common::run_on_worker(std::move(job));
 }
 
+/// For `validate_only`. A real change is checked when it is applied.
+awaitable<result<void>> examine_webhook(const call& by,
+                                        const whole_config& it) {
+  const auto id = it.wanted.approval().webhook();
+  if (id == 0 || !it.first.is_only_checked)
+    co_return result<void>{};
+  pb::Read query;
+  query.set_webhook(id);
+  const auto found = co_await read(by.node, by.meta, std::move(query));
+  if (!found)
+    co_return why(found);
+  for (const auto& webhook : found->webhooks())
+    if (webhook.tenant().empty() || webhook.tenant() == it.name.tenant())
+      co_return result<void>{};
+  co_return fail(errc::invalid_argument, "tenant " + it.name.tenant()
+                                             + " has no webhook "
+                                             + std::to_string(id));
+}
+
 /// Checks write permission, and finds the config of that name if it exists.
 awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
   pb::Read what;
@@ -98,6 +117,8 @@ awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
       !authorized)
     co_return why(authorized);
   if (const auto good = co_await examine_schema(it.wanted.schema()); !good)
+    co_return why(good);
+  if (const auto good = co_await examine_webhook(by, it); !good)
     co_return why(good);
   co_return found;
 }
@@ -228,6 +249,16 @@ bool sift_configs(const access::caller& who, pb::Found& page) {
   return !all.empty();
 }
 
+result<answer> validate_deletion(const result<pb::Found>& found) {
+  if (!found)
+    return why(found);
+  if (found->configs(0).approval().is_required())
+    return fail(errc::failed_precondition,
+                "the config requires approval; disable approval before "
+                "deleting it");
+  return valid();
+}
+
 answer done_with(unsigned status, std::string_view message) {
   return {status, json::object{{"success", true}, {"message", message}}};
 }
@@ -332,7 +363,8 @@ awaitable<result<answer>> get_config(const call& by, json::object asked) {
 }
 
 awaitable<result<answer>> update_config(const call& by, json::object asked) {
-  if (const auto known = given::check_words(asked, given::settings_words);
+  if (const auto known =
+          given::check_change_words(asked, given::settings_words);
       !known)
     co_return why(known);
   auto wanted = given::settings(asked);
@@ -359,9 +391,15 @@ awaitable<result<answer>> update_config(const call& by, json::object asked) {
 }
 
 awaitable<result<answer>> delete_config(const call& by, json::object asked) {
-  if (const auto known = given::check_words(asked, {}); !known)
+  if (const auto known = given::check_change_words(asked, "validate_only");
+      !known)
     co_return why(known);
+  const auto is_only_checked = given::flag(asked, "validate_only");
+  if (!is_only_checked)
+    co_return why(is_only_checked);
   const auto found = co_await locate(by, asked, act::remove);
+  if (*is_only_checked)
+    co_return validate_deletion(found);
   auto what = change_by(by, "delete", asked);
   if (found) {
     const auto& config = found->configs(0);
@@ -386,7 +424,7 @@ awaitable<result<answer>> delete_config(const call& by, json::object asked) {
 }
 
 awaitable<result<answer>> create_version(const call& by, json::object asked) {
-  if (const auto known = given::check_words(asked, given::content_words);
+  if (const auto known = given::check_change_words(asked, given::content_words);
       !known)
     co_return why(known);
   auto content = given::content_of(asked);
@@ -416,6 +454,7 @@ awaitable<result<answer>> create_version(const call& by, json::object asked) {
     (*to)["config_id"] = done->config().id();
     (*to)["version_id"] = done->version();
   }
+  out.body.get_object()["etag"] = etag_of(done->config());
   out.body.get_object()["data"] = std::move(data);
   co_return out;
 }

@@ -334,6 +334,11 @@ result<std::string> text(const json::object& all, std::string_view name) {
   return in.finish(in.text(all, name));
 }
 
+result<bool> flag(const json::object& all, std::string_view name) {
+  reader in;
+  return in.finish(in.flag(all, name).value_or(false));
+}
+
 result<std::uint64_t> number(const json::object& all, std::string_view name) {
   reader in;
   return in.finish(in.id(all, name));

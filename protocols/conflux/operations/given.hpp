@@ -26,6 +26,11 @@ std::string fingerprint(const json::object& all);
 /// `known` is a space-delimited list. Fields that name a config or the caller
 /// are always allowed.
 result<void> check_words(const json::object& all, std::string_view known);
+/// The same for a change of an existing config, which can be conditional.
+inline result<void> check_change_words(const json::object& all,
+                                       std::string_view known) {
+  return check_words(all, std::string(known).append(" if_etag"));
+}
 inline constexpr std::string_view content_words =
     " content content_encoding encoding format description encryption"
     " validate_only if_format ";
@@ -44,6 +49,8 @@ std::optional<Whole> whole_number(const json::value& from) {
 
 /// Returns "" if the field is absent.
 result<std::string> text(const json::object& all, std::string_view name);
+/// Returns false if the field is absent.
+result<bool> flag(const json::object& all, std::string_view name);
 /// Returns 0 if the field is absent.
 result<std::uint64_t> number(const json::object& all, std::string_view name);
 

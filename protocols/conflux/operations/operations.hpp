@@ -50,6 +50,10 @@ using operation = awaitable<result<answer>>(const call& by, json::object asked);
 //   releases}`, or 202 `{message, proposal_id, approval_status, version_id}`.
 //   With `if_revision`, the change applies only if the rules still have that
 //   `revision`.
+//
+// Changes of an existing config, except `put_config`, accept its `etag` as
+// `if_etag`. Unlike `if_revision`, it is compared just before the change is
+// proposed, because the commands in the log have no such condition.
 
 /// name (its first parts can also be in `namespace`), content, settings ->
 /// config, with `version_id`
@@ -58,7 +62,7 @@ operation create_config;
 operation list_configs;
 /// (settings) -> config
 operation get_config, update_config;
-/// -> `{success, message}`
+/// (`validate_only`) -> `{success, message}`
 operation delete_config;
 /// Works like `create_config`. For an existing config, it applies the settings
 /// and calls `publish`, unless the default release already has that content.

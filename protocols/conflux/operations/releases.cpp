@@ -35,7 +35,7 @@ constexpr way by_publish{
 
 awaitable<result<answer>> change_rules(const call& by, const way& how,
                                        json::object asked) {
-  if (const auto known = given::check_words(asked, how.words); !known)
+  if (const auto known = given::check_change_words(asked, how.words); !known)
     co_return why(known);
   auto plan = how.read_plan(asked);
   if (!plan)

@@ -52,6 +52,10 @@ result<void> admit_to(const call& by, const json::object& asked, act wants,
     return admitted;
   if (!is_there)
     return fail(errc::not_found, "there is no config " + path_text(name));
+  if (const auto* etag = asked.if_contains("if_etag");
+      etag != nullptr && !etag->is_null()
+      && *etag != json::value(etag_of(found.configs(0))))
+    return fail(errc::aborted, "the config has changed since it was read");
   return check_same_name(asked, name);
 }
 

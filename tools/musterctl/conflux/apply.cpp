@@ -1,80 +1,137 @@
 // Implements `apply`, which reads and validates everything before it changes
 // anything.
+#include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 
 #include "tools/musterctl/apply/file_tree.hpp"
 #include "tools/musterctl/apply/report.hpp"
 #include "tools/musterctl/conflux/plan.hpp"
+#include "tools/musterctl/conflux/preconditions.hpp"
 
 namespace muster::ctl::conflux {
 
 namespace {
 
 using gitops::can_be_folder;
+using gitops::fault_list;
 using gitops::report;
 using gitops::stop_for;
 
+using configs_by_path = std::map<std::string, json::value>;
+
 /// In a dry run, a user with read-only access still sees the differences.
-void check(const client& api_client, const plan& what, bool is_dry) {
+void check(const std::string& path, bool is_dry,
+           const std::function<void()>& validation) {
   try {
-    validate(api_client, what);
+    validation();
   } catch (const stop& refusal) {
     if (!is_dry || refusal.why.code != errc::permission_denied)
       throw;
-    say(what.wanted->path() + " was not validated: " + refusal.why.message);
+    say(path + " was not validated: " + refusal.why.message);
   }
 }
 
-/// Reports the errors of all files together, but an unavailable node only once.
-std::vector<plan> plans_for(const client& api_client,
-                            const wanted_folder& folder,
-                            const std::string& message, bool is_dry) {
-  std::vector<plan> plans;
-  std::vector<std::string> faults;
-  for (const auto& config : folder.configs)
-    try {
-      plans.push_back(make_plan(api_client, config, message));
-      if (plans.back().changes())
-        check(api_client, plans.back(), is_dry);
-    } catch (const stop& refusal) {
-      const auto& why = refusal.why;
-      if (why.code == errc::unauthenticated || why.code == errc::unavailable)
-        refuse(without_unknown_outcome(why).message + "; nothing was changed",
-               why.code);
-      faults.push_back(config.path() + ": " + why.message);
-    }
-  stop_for(faults);
-  return plans;
+/// Collects the errors of all configs, but reports an unavailable node at once.
+void collect_fault(fault_list& faults, const std::string& path,
+                   const std::function<void()>& step) {
+  try {
+    step();
+  } catch (const stop& refusal) {
+    faults.add(path, refusal.why);
+  }
 }
 
-/// Returns, by path, the configs in the folder's applications that have no
-/// file.
-std::map<std::string, json::value> strays_of(const client& api_client,
-                                             const wanted_folder& folder) {
+/// Returns the configs in the folder's applications that have no file.
+configs_by_path strays_of(const client& api_client, const wanted_folder& folder,
+                          const std::string& tenant) {
   std::set<std::string> known;
   for (const auto& config : folder.configs)
     known.insert(config.path());
-  std::map<std::string, json::value> out;
-  for (const auto& [tenant, app] : folder.applications)
-    for (const auto& config :
-         api_client.all("/api/v1/mgt/configs?"
-                            + encoded({{"tenant", tenant}, {"app", app}}),
-                        "configs")) {
-      std::string path;
-      for (const auto* part : {"tenant", "app", "env"})
-        path += text_at(member(config, "namespace"), part) + '/';
-      const auto name = text_at(config, "name");
-      if (!known.contains(path + name) && can_be_config(name)
-          && can_be_folder(text_at(member(config, "namespace"), "env")))
-        out[path + name] = config;
-    }
-  std::vector<std::string> faults;
-  for (const auto& [path, config] : out)
-    if (member(member(config, "approval_settings"), "required") == true)
-      faults.push_back(path + ": cannot be pruned while it requires approval");
-  stop_for(faults);
-  return out;
+  configs_by_path strays;
+  std::set<std::string> unmanaged;
+  for (const auto& config : api_client.all(
+           "/api/v1/mgt/configs?" + encoded({{"tenant", tenant}}), "configs")) {
+    const auto& place = member(config, "namespace");
+    std::string path;
+    for (const auto* part : {"tenant", "app", "env"})
+      path += text_at(place, part) + '/';
+    const auto app = text_at(place, "app");
+    const auto name = text_at(config, "name");
+    if (std::ranges::count(folder.applications, std::pair{tenant, app}) == 0)
+      unmanaged.insert(app);
+    else if (!known.contains(path + name) && can_be_config(name)
+             && can_be_folder(text_at(place, "env")))
+      strays[path + name] = config;
+  }
+  // Git removes a directory together with its last file.
+  for (const auto& app : unmanaged)
+    say((tenant + '/')
+            .append(app)
+            .append(" has configs but no directory, so --prune skips it; to "
+                    "delete them, add the directory with a .gitkeep file"));
+  return strays;
+}
+
+void validate_deletion(const client& api_client, const json::value& config) {
+  if (member(member(config, "approval_settings"), "required") == true)
+    refuse("cannot be pruned while it requires approval");
+  // A node without entity tags cannot validate a deletion either.
+  if (!member(config, "etag").is_null())
+    api_client.send("DELETE", path_by_id(config) + "?validate_only=true",
+                    nullptr);
+}
+
+configs_by_path deletions_for(const client& api_client,
+                              const wanted_folder& folder, bool prunes,
+                              bool is_dry, fault_list& faults) {
+  std::set<std::string> tenants;
+  if (prunes || is_dry)
+    for (const auto& application : folder.applications)
+      tenants.insert(application.first);
+  configs_by_path strays;
+  for (const auto& tenant : tenants)
+    collect_fault(faults, tenant,
+                  [&] { strays.merge(strays_of(api_client, folder, tenant)); });
+  for (const auto& stray : strays) {
+    const auto& path = stray.first;
+    const auto validation = [&] {
+      validate_deletion(api_client, stray.second);
+    };
+    if (prunes)
+      collect_fault(faults, path, [&] { check(path, is_dry, validation); });
+    else
+      say(path + " has no file; --prune would delete it");
+  }
+  return prunes ? strays : configs_by_path{};
+}
+
+std::vector<plan> plans_for(const client& api_client,
+                            const wanted_folder& folder,
+                            const std::string& message, bool is_dry,
+                            fault_list& faults) {
+  std::vector<plan> plans;
+  for (const auto& config : folder.configs)
+    collect_fault(faults, config.path(), [&] {
+      plans.push_back(make_plan(api_client, config, message));
+      if (plans.back().changes())
+        check(config.path(), is_dry,
+              [&] { validate(api_client, plans.back()); });
+    });
+  return plans;
+}
+
+/// Names the effects that the action alone would hide.
+void explain(const plan& change, const std::string& action) {
+  const auto path = change.wanted->path();
+  if (action == "create" && change.needs_approval()
+      && change.versions.size() > 1)
+    say(path
+        + ": the default release needs no approval, but the other rules become "
+          "a proposal");
+  if ((action == "propose" || action == "rejected") && !change.settings.empty())
+    say(path + ": the settings change without approval");
 }
 
 std::string action_of(const plan& what) {
@@ -88,12 +145,13 @@ std::string action_of(const plan& what) {
 }
 
 void carry_all(const client& api_client, std::vector<plan>& plans,
-               const std::map<std::string, json::value>& strays, report& to) {
+               const configs_by_path& strays, report& to) {
   std::string at;
   try {
     for (auto& one : plans) {
       at = one.wanted->path();
       const auto action = action_of(one);
+      explain(one, action);
       if (one.changes() && !to.is_dry())
         follow(api_client, one);
       to.add(at, action, text_at(one.proposal, "id"), one.diff);
@@ -101,7 +159,7 @@ void carry_all(const client& api_client, std::vector<plan>& plans,
     for (const auto& [path, config] : strays) {
       at = path;
       if (!to.is_dry())
-        api_client.send("DELETE", path_by_id(config), nullptr);
+        send_if_unchanged(api_client, config, "DELETE", "", {});
       to.add(path, "delete", "", "");
     }
   } catch (const stop& refusal) {
@@ -116,10 +174,14 @@ std::string apply_folder(const wishes& wanted) {
   auto api_client = client::of_user(wanted);
   api_client.be_patient();
   report done(wanted);
-  auto plans = plans_for(api_client, folder, wanted.description, done.is_dry());
-  std::map<std::string, json::value> strays;
-  if (wanted.prunes)
-    strays = strays_of(api_client, folder);
+  fault_list faults;
+  // These are listed first, so that a config created during the run is kept.
+  const auto strays =
+      deletions_for(api_client, folder, wanted.prunes, done.is_dry(), faults);
+  auto plans =
+      plans_for(api_client, folder, wanted.description, done.is_dry(), faults);
+  faults.stop_if_any();
+  stop_for(exceeded_quotas(api_client, plans), errc::resource_exhausted);
   carry_all(api_client, plans, strays, done);
   done.finish();
   return {};

@@ -7,6 +7,7 @@
 
 #include "actors/accounts/sha256.hpp"
 #include "actors/core/base/percent.hpp"
+#include "tools/musterctl/conflux/preconditions.hpp"
 #include "tools/musterctl/io/text_diff.hpp"
 
 namespace muster::ctl::conflux {
@@ -194,6 +195,26 @@ void compare_settings(plan& to) {
     compare("approval_settings", wanted.approval);
 }
 
+/// Shows the options that call for another version even of the same content.
+void compare_storage(plan& to, const wanted_rule& rule,
+                     const json::value& before) {
+  const auto& wanted = *to.wanted;
+  const auto add = [&](const char* option, const std::string& old_value,
+                       const std::string& new_value) {
+    add_diff(to, labels_text(rule.labels) + ", " + option, old_value + '\n',
+             new_value + '\n');
+  };
+  if (!wanted.format.empty())
+    add("format", text_at(before, "format"), wanted.format);
+  const auto encrypts =
+      wanted.encrypts.value_or(member(to.there, "is_encrypted") == true);
+  add("encrypted", text_at(before, "is_encrypted"),
+      encrypts ? "true" : "false");
+  if (const auto kek = text_at(before, "kek_id");
+      !wanted.kek.empty() && !is_same_kek(kek, wanted.kek))
+    add("kek_id", kek, wanted.kek);
+}
+
 /// A new rule is compared with the default release, which its clients got so
 /// far.
 void compare_content(plan& to, history& known, const wanted_rule& rule,
@@ -201,6 +222,8 @@ void compare_content(plan& to, history& known, const wanted_rule& rule,
   if (released == 0)
     released = released_for(to.there, nullptr);
   const auto before = released == 0 ? json::value() : known.whole(released);
+  if (released != 0)
+    compare_storage(to, rule, before);
   const auto text = content_of(before);
   if (text == rule.content)
     return;
@@ -233,6 +256,18 @@ json::value proposal_for(const client& api_client, const plan& what) {
       rejected = one;
   }
   return rejected;
+}
+
+/// Returns the version's ID, and makes the next write expect that version.
+std::int64_t add_version(const client& api_client, plan& change,
+                         const wanted_rule& rule) {
+  const auto added =
+      send_if_unchanged(api_client, change.there, "POST", "/versions",
+                        content_given(change, rule));
+  auto& config = change.there.as_object();
+  config["etag"] = member(added, "etag");
+  config["latest_version_id"] = member(added, "version_id");
+  return number_at(added, "version_id");
 }
 
 } // namespace
@@ -295,24 +330,24 @@ void follow(const client& api_client, plan& what) {
       return;
     made[wanted.rules.back().content] = number_at(what.there, "version_id");
   } else if (!what.settings.empty()) {
-    api_client.send("PUT", path_by_id(what.there), what.settings);
+    const auto revision = member(what.there, "revision");
+    what.there =
+        send_if_unchanged(api_client, what.there, "PUT", "", what.settings);
+    what.there.as_object()["revision"] = revision;
   }
   if (!what.changes_rules())
     return;
-  const auto path = path_by_id(what.there);
   for (std::size_t i = 0; i < wanted.rules.size(); ++i) {
     if (what.versions[i] != 0)
       continue;
     auto& id = made[wanted.rules[i].content];
     if (id == 0)
-      id = number_at(api_client.send("POST", path + "/versions",
-                                     content_given(what, wanted.rules[i])),
-                     "version_id");
+      id = add_version(api_client, what, wanted.rules[i]);
     what.versions[i] = id;
   }
   // `if_revision` protects a release that was made since the plan was built.
-  const auto answer = api_client.send(
-      "PUT", path + "/releases",
+  const auto answer = send_if_unchanged(
+      api_client, what.there, "PUT", "/releases",
       json::object{{"releases", rules_of(what)},
                    {"comment", what.comment},
                    {"if_revision", member(what.there, "revision")}});
