@@ -8,6 +8,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "protocols/conflux/access/address.hpp"
 #include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/access/routes.hpp"
 #include "protocols/conflux/cluster/routes.hpp"
@@ -36,8 +37,10 @@ using console_route = std::pair<http::method, std::string_view>;
 /// Tenants, roles, webhooks, keys and cluster operations are not among these.
 constexpr console_route console_rows[] = {
     {http::method::get, "/v1/mgt/configs"},
+    {http::method::post, "/v1/mgt/configs"},
     {http::method::get, "/v1/configs/{tenant}/{app}/{env}/{name}"},
     {http::method::get, "/v1/configs/{tenant}/{app}/{env}/{name}/versions"},
+    {http::method::post, "/v1/configs/{tenant}/{app}/{env}/{name}/versions"},
     {http::method::get,
      "/v1/configs/{tenant}/{app}/{env}/{name}/versions/{version_id}"},
     {http::method::get, "/v1/configs/{tenant}/{app}/{env}/{name}/resolve"},
@@ -58,13 +61,17 @@ std::optional<common::permission> console_permission(const common::route& row) {
   return row.needs.what == common::action::none ? gated : row.needs;
 }
 
+/// Whether a port at `address` is reachable wherever the main port is.
+bool covers(std::string_view address, std::string_view main_address) {
+  return address == main_address || address == "0.0.0.0" || address == "::";
+}
+
 /// Without accounts, only its address keeps callers away from the shared port,
 /// and the console must not bypass that.
 bool may_offer_in_console(const frontend::settings_context& node) {
   const auto port = frontend::shared_http_port.read(node.settings);
   const auto address = node.address_of(port);
-  return node.has_accounts || address == node.server_address
-         || address == "0.0.0.0" || address == "::";
+  return node.has_accounts || covers(address, node.server_address);
 }
 
 bool is_offered_in_console(const frontend::module_context& context) {
@@ -77,6 +84,8 @@ bool is_offered_in_console(const frontend::module_context& context) {
 }
 
 std::string data_of(std::string_view pattern) {
+  if (pattern.ends_with("/address"))
+    return "server status";
   if (pattern.contains("/_cluster/") && !pattern.contains("/gc"))
     return "cluster members";
   if (pattern.contains("/webhooks"))
@@ -90,6 +99,9 @@ class conflux_module final : public frontend::api_module {
 public:
   result<void> start(const frontend::module_context& context) override {
     const auto& own = context.settings.of<api_settings>();
+    address_->port = context.http_port;
+    if (!covers(context.address, context.server_address))
+      address_->host = context.address;
     shared_ = std::make_shared<api_context>();
     shared_->auth = context.auth;
     shared_->authn = context.authenticator;
@@ -124,7 +136,8 @@ public:
     frontend::api_tables out{{webhook_product(shared_), rewrap_product(shared_),
                               maintenance_product(shared_),
                               watch_product(shared_), graphql_product(shared_)},
-                             {grpc_services(shared_)}};
+                             {grpc_services(shared_)},
+                             {address_product(address_)}};
     for (auto& one : config_products(shared_))
       out.http.push_back(std::move(one));
     for (auto* products_of : {access_products, cluster_products})
@@ -176,6 +189,8 @@ public:
 
 private:
   std::shared_ptr<api_context> shared_;
+  const std::shared_ptr<address_parts> address_ =
+      std::make_shared<address_parts>();
 };
 
 } // namespace

@@ -128,6 +128,20 @@ def cli_logs_in_and_administers() -> None:
     root.fails("admin cluster node add 127.0.0.1:1", "is standalone")
 
 
+def one_login_serves_both_apis() -> None:
+    admin, user = Shell(), fresh("ann")
+    admin.does(f"config create a.txt {admin.at} --from-stdin", "one")
+    admin.does(f"admin user create {user} --tenant {admin.tenant}", PASSWORD)
+    ann, node = Shell(admin.tenant, is_admin=False), f"--node {admin.node.server.address}"
+    read = f"config get a.txt {ann.at} --server {ann.node.url}"
+    ann.does(f"login {node} --user {user}", PASSWORD)
+    assert ann.does(read) == "one"
+    # Another port of the same host gets no token.
+    ann.fails(f"auth status --server 127.0.0.1:{ann.node.grpc_port}", "not logged in")
+    ann.does(f"logout {node}")
+    ann.fails(read, "not logged in")
+
+
 def cli_releases_and_rolls_back() -> None:
     me = Shell()
     one, first, second = f"db.toml {me.at}", "n = 1 # 值\r\n", "n = 2\n"
@@ -291,4 +305,4 @@ def apply_accepts_a_kek_id_without_its_prefix() -> None:
 
 CHECKS = [cli_logs_in_and_administers, cli_releases_and_rolls_back, apply_follows_git,
           apply_checks_all_before_it_changes, apply_proposes_once_and_hides_secrets,
-          apply_accepts_a_kek_id_without_its_prefix]
+          apply_accepts_a_kek_id_without_its_prefix, one_login_serves_both_apis]

@@ -1,7 +1,10 @@
 #include "tools/musterctl/accounts/cluster_login.hpp"
 
+#include "actors/core/cluster/members.hpp"
 #include "tools/musterctl/accounts/account_client.hpp"
+#include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/login_files.hpp"
+#include "tools/musterctl/conflux/documents.hpp"
 
 namespace muster::ctl {
 
@@ -10,6 +13,29 @@ namespace {
 bool is_local_address(const std::string& address) {
   return address.starts_with("127.") || address.starts_with("[::1]")
          || address.starts_with("localhost:");
+}
+
+/// Where the node serves the Conflux API, which accepts the same token. Empty
+/// if it does not, or if a port mapping or proxy makes its ports meaningless.
+std::vector<std::string> conflux_addresses(const node_client& node) {
+  const auto body = node.ask({.path = "/muster/v1/conflux/address"});
+  const auto fields = object_in(body.value_or(""));
+  if (!fields)
+    return {};
+  const boost::json::value reported = *fields;
+  if (conflux::number_at(reported, "mainPort") != node.where().port)
+    return {};
+  const auto port =
+      static_cast<std::uint16_t>(conflux::number_at(reported, "port"));
+  const auto host = text_in(*fields, "host");
+  std::vector out{
+      cluster::address_text(host.empty() ? node.where().host : host, port)};
+  if (is_local_address(out.front()) && !is_local_address(node.name()))
+    return {};
+  // This is how the Conflux commands spell their default server.
+  if (out.front().starts_with("localhost:"))
+    out.push_back(cluster::address_text("127.0.0.1", port));
+  return out;
 }
 
 } // namespace
@@ -45,9 +71,11 @@ result<std::vector<std::string>> log_in_and_save(const node_client& node,
   if (!token)
     return std::unexpected(token.error());
   saved_login login{user, *token, node.ca()};
-  if (const auto members =
-          cluster_client(node.at_port(node.where().port, *token)).members())
+  const auto logged_in = node.at_port(node.where().port, *token);
+  if (const auto members = cluster_client(logged_in).members())
     login.members = trusted_members(*members, node.name());
+  for (auto& address : conflux_addresses(logged_in))
+    login.members.push_back(std::move(address));
   if (const auto saved = files->save(node.where(), login); !saved)
     return cannot_save_login(saved.error());
   return login.members;

@@ -13,8 +13,8 @@ namespace muster::ctl {
 std::vector<std::string> trusted_members(const member_table& members,
                                          const std::string& node);
 
-/// Logs in and saves the token. Returns the other members that it is saved for:
-/// none if the node is standalone or the user cannot list the members.
+/// Logs in and saves the token. Returns the other addresses that it is saved
+/// for: the members, if the user can list them, and the node's Conflux API.
 result<std::vector<std::string>> log_in_and_save(const node_client& node,
                                                  const std::string& user,
                                                  const std::string& password);
