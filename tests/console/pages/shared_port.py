@@ -12,6 +12,7 @@ from playwright.sync_api import Browser, Locator, expect
 
 from console.cluster import MAX_WAIT_S, Cluster, running
 from console.desk import HOSTILE, Desk, Look
+from console.pages import conflux_editing
 from console.routes import ask
 from support.consul_api import Answer, Api
 from support.server import SDK_OFFSET, PortFamily, wait_until
@@ -74,7 +75,7 @@ def rows(desk: Desk, table: str) -> Locator:
 
 def versions_are_compared_and_released(desk: Desk, at: Products) -> None:
     desk.open("conflux")
-    expect(desk.main).to_contain_text("musterctl config create")
+    expect(desk.main).to_contain_text(desk.t("No configs match or are visible to you."))
     at.add_config("db.txt", "pool = 10\n", f"pool = 20\n{HOSTILE}\n")
     at.add_config("many.txt", *(f"n = {each}\n" for each in range(101)))
     desk.button("Refresh").click()
@@ -88,7 +89,7 @@ def versions_are_compared_and_released(desk: Desk, at: Products) -> None:
     desk.button("Diff", newest).click()
     expect(desk.dialog.locator("del")).to_contain_text("pool = 10")
     desk.field("Compare with version", desk.dialog).select_option("0")
-    expect(desk.field("Content", desk.dialog)).to_have_value(f"pool = 20\n{HOSTILE}\n")
+    desk.expect_text(desk.field("Content", desk.dialog), f"pool = 20\n{HOSTILE}\n")
     desk.button("Close", desk.dialog).click()
     desk.button("Publish", newest).click()
     expect(desk.dialog).to_contain_text("acme / shop / prod")
@@ -140,7 +141,7 @@ def encrypted_content_is_shown_on_request(desk: Desk, at: Products) -> None:
     expect(desk.button("Show content", desk.dialog)).to_be_visible()
     expect(desk.field("Content", desk.dialog)).to_have_count(0)
     desk.button("Show content", desk.dialog).click()
-    expect(desk.field("Content", desk.dialog)).to_have_value("s3cret")
+    desk.expect_text(desk.field("Content", desk.dialog), "s3cret")
     desk.button("Close", desk.dialog).click()
     desk.button("Publish").click()
     expect(desk.button("Show content", desk.dialog)).to_be_visible()
@@ -162,7 +163,7 @@ def keys_are_set_and_deleted(desk: Desk, at: Products) -> None:
     assert f":{at.port}{MEMORY}/" in desk.line("curl")
     desk.confirm("Save")
     desk.button("View", desk.row("onerror")).click()
-    expect(desk.field("Value", desk.dialog)).to_have_value(HOSTILE)
+    desk.expect_text(desk.field("Value", desk.dialog), HOSTILE)
     desk.inspect()
     desk.button("Edit", desk.dialog).click()
     desk.enter({"Value": "pears"})
@@ -188,6 +189,10 @@ def both_apis_without_accounts(browser: Browser) -> None:
               contextlib.closing(Desk(browser, at.cluster, Look("zh", 390, "dark"))) as desk):
             versions_are_compared_and_released(desk, at)
             encrypted_content_is_shown_on_request(desk, at)
+            conflux_editing.a_config_is_created(desk, at)
+            conflux_editing.a_copy_leads_to_an_edit_that_keeps_a_concurrent_one(desk, at)
+            conflux_editing.an_edit_keeps_encryption_and_other_bytes(desk, at)
+            conflux_editing.edits_wait_for_a_release_or_approval(desk, at)
             keys_are_set_and_deleted(desk, at)
 
 
@@ -232,7 +237,7 @@ def readers_see_no_buttons(desk: Desk, reader: str) -> None:
         expect(other.row("still open")).to_be_visible()
         expect(rows(other, "Versions")).to_have_count(2)
         other.settle()
-        for label in ("Publish", "Remove rule", "Approve"):
+        for label in ("Publish", "Remove rule", "Approve", "Edit", "New version"):
             expect(other.button(label)).to_have_count(0)
         other.open("memquorum?user=ann")
         expect(other.row("cart")).to_be_visible()
@@ -255,6 +260,8 @@ def the_relay_refuses_what_the_own_port_refuses(at: Products, reader: str) -> No
              ("GET", proposal, None), ("GET", f"{MEMORY}/users/ann/keys", None),
              ("POST", f"{MEMORY}/get", entry)]
     changes = [("POST", f"{CONFIG}/publish", {"version_id": 1}),
+               ("POST", f"{CONFIG}/versions", {"content": "x"}),
+               ("POST", f"/api/v1/mgt/configs?{PLACE}", {"name": "new", "content": "x"}),
                ("PUT", f"{CONFIG}/releases", {"releases": []}),
                ("POST", f"{proposal}/approve", None), ("POST", f"{proposal}/reject", None),
                ("POST", f"{MEMORY}/set", {**entry, "value": "x"}),

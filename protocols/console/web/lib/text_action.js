@@ -19,7 +19,6 @@ import { t } from "./words.js";
  * @property {string} label
  * @property {string | ((content: string, entered: Entered) => string)} [format]
  * @property {string} [hint]
- * @property {boolean} [needsValidSyntax] the server rejects a text with a syntax error
  * @property {boolean} [isStrict] text with a syntax error cannot be saved
  * @property {Base} base the version that is edited
  * @property {string} [content] the editor's first text, if it is not that of `base`

@@ -35,8 +35,7 @@ export default {
   "Labels of a client": "客户端的标签",
   "Load more": "加载更多",
   Name: "名称",
-  "No configs match or are visible to you. Add one with musterctl config create --tenant.":
-    "没有匹配或您可见的配置。可用 musterctl config create --tenant 添加。",
+  "No configs match or are visible to you.": "没有匹配或您可见的配置。",
   "No proposals found. A release becomes a proposal if its config requires approval.":
     "未找到提案。如果配置需要审批，发布时会生成提案。",
   "None: show the content": "不对比，显示内容",
@@ -79,4 +78,25 @@ export default {
   "Who gets what": "客户端会获得哪个版本",
   'Write the label "{pair}" as name=value.': "请按 name=value 的格式填写标签“{pair}”。",
   "{usual} (canary: {others})": "{usual}（灰度：{others}）",
+  "Add a schema": "添加 Schema",
+  "Create and publish": "创建并发布",
+  Edit: "编辑",
+  "Encrypt the content": "加密内容",
+  Format: "配置格式",
+  "From the name": "根据名称判断",
+  "New config": "新建配置",
+  "New version": "新建版本",
+  "New version of {name}, based on version {id}": "基于版本 {id} 新建 {name} 的版本",
+  "Publishing gives this rule the highest priority.": "发布后，此规则的优先级最高。",
+  "Require approval for later releases": "之后的发布需要审批",
+  "Save without publishing": "保存但不发布",
+  "Someone else has removed this rule or config.": "此规则或配置已被他人删除。",
+  "The config was created.": "配置已创建。",
+  "The content has not changed.": "内容没有变化。",
+  "The content must match a schema": "内容必须符合 Schema",
+  "The new version was published.": "新版本已发布。",
+  "The version was saved. No client gets it until it is published.":
+    "版本已保存，发布前不会下发给客户端。",
+  "This content is not UTF-8 text, so it cannot be edited here.":
+    "内容不是 UTF-8 文本，无法在此编辑。",
 };

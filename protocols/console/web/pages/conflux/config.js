@@ -1,0 +1,88 @@
+// The page of one config.
+import { call } from "../../lib/api.js";
+import { badge, button, card, fill, h, text } from "../../lib/dom.js";
+import { href } from "../../lib/page.js";
+import { moment, t } from "../../lib/words.js";
+import { editButton } from "./edit.js";
+import { problemOf } from "./loading.js";
+import { marksOf, pathOf } from "./names.js";
+import { proposalList } from "./proposals.js";
+import { resolver, ruleTable } from "./rules.js";
+import { versionTable } from "./versions.js";
+
+/** @typedef {import("../../lib/page.js").Page} Page */
+/** @typedef {import("./names.js").Config} Config */
+/** @typedef {import("./names.js").Shown} Shown */
+
+/** @param {Config} config */
+function summaryOf(config) {
+  const { tenant, app, env } = config.namespace;
+  const { next_default: next, mirror_note: note } = config;
+  const trail = [{ tenant }, { tenant, app }, { tenant, app, env }].flatMap((params) => [
+    "›",
+    h("a", { href: href("conflux", params) }, Object.values(params).at(-1)),
+  ]);
+  const promotion =
+    next &&
+    t("Version {id} becomes the default release at {time}.", {
+      id: String(next.version_id),
+      time: moment(next.at),
+    });
+  return [
+    h(
+      "nav",
+      { class: "row dim", "aria-label": t("Breadcrumb") },
+      h("a", { href: href("conflux") }, "Conflux"),
+      trail,
+      badge(config.format),
+      marksOf(config),
+    ),
+    promotion && h("p", { class: "notice" }, promotion),
+    note && h("p", { class: "notice warn" }, t("Copy for Nacos clients: {note}", { note })),
+  ];
+}
+
+/** @param {Page} page */
+export async function showConfig(page) {
+  const [tenant, app, env, name] = ["tenant", "app", "env", "name"].map((one) => page.param(one));
+  const path = pathOf({ namespace: { tenant, app, env }, name });
+  const refresh = button(t("Refresh"), reload);
+  const tools = h("span");
+  page.head(text(name), refresh, tools);
+  const shown = /** @type {Shown} */ ({ reload });
+  const [problem, summary] = [h("div", { role: "alert" }), h("div", { class: "stack" })];
+  const [rules, versions, who] = [ruleTable(shown), versionTable(shown), resolver(shown)];
+  const proposals = proposalList(false, reload);
+  const pending = card(t("In review"), proposals.element);
+  const order = t("A client gets the first rule whose labels it has.");
+  const content = h(
+    "div",
+    { class: "stack", hidden: true },
+    summary,
+    pending,
+    card(t("Release rules"), h("p", { class: "dim" }, order), rules.element),
+    who.element,
+    card(t("Versions"), versions.element),
+  );
+
+  async function reload() {
+    try {
+      shown.config = await call({ path });
+    } catch (error) {
+      return fill(problem, problemOf(error));
+    }
+    const { config } = shown;
+    fill(problem);
+    if (content.hidden) fill(tools, editButton(shown, {}, { class: "primary" }));
+    fill(summary, summaryOf(config));
+    content.hidden = false;
+    pending.hidden = !config.approval_settings.required;
+    if (!pending.hidden) proposals.load({ tenant, config_id: config.id, status: "PENDING" });
+    rules.show([...config.releases].sort((a, b) => b.priority - a.priority));
+    versions.load({ path: `${path}/versions` });
+    who.update();
+  }
+
+  fill(page.body, problem, content);
+  await reload();
+}

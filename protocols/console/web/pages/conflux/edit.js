@@ -1,0 +1,197 @@
+// Edits a config's content. The schema is checked only on saving, because checks
+// during typing would use up the tenant's request quota.
+import { inform, openAction } from "../../lib/action.js";
+import { call, nullIfMissing } from "../../lib/api.js";
+import { button, h } from "../../lib/dom.js";
+import { field } from "../../lib/form.js";
+import { textAction } from "../../lib/text_action.js";
+import { t } from "../../lib/words.js";
+import { veil } from "../configs/changes.js";
+import { loadVersion } from "./content.js";
+import { problemOf } from "./loading.js";
+import { bannerOf, canaryField, clientsOf, isDefault, labelsIn, pathOf } from "./names.js";
+import { restrict } from "./permissions.js";
+
+/** @typedef {import("./content.js").Content} Content */
+/** @typedef {import("./names.js").Config} Config */
+/** @typedef {import("./names.js").Labels} Labels */
+/** @typedef {import("./names.js").Named} Named */
+/** @typedef {import("./names.js").Shown} Shown */
+
+/** @typedef {Content & {config: Config}} Base */
+
+/**
+ * @param {Config} config
+ * @param {number} id
+ * @returns {Promise<Base>}
+ */
+async function loadBase(config, id) {
+  const version = await loadVersion(config, id);
+  if (version.content_encoding !== "text")
+    throw new Error(t("This content is not UTF-8 text, so it cannot be edited here."));
+  return { ...version, config };
+}
+
+/**
+ * Reads what the rule with these labels releases now; null if it is gone.
+ * @param {Named} of
+ * @param {Labels} labels
+ */
+async function loadRelease(of, labels) {
+  /** @type {Config | null} */
+  const config = await call({ path: pathOf(of) }).catch(nullIfMissing);
+  if (!config) return null;
+  const rule = config.releases.find(
+    (each) => JSON.stringify(each.labels) === JSON.stringify(labels),
+  );
+  // A missing default release starts from the newest version.
+  if (!rule && !isDefault({ labels })) return null;
+  return loadBase(config, rule?.version_id ?? config.latest_version_id);
+}
+
+/**
+ * @param {string} ending
+ * @param {Base} base
+ * @param {object} fields
+ * @returns {import("../../lib/api.js").Call}
+ */
+const contentRequest = (ending, { config, format, is_encrypted, kek_id }, fields) => ({
+  method: "POST",
+  path: pathOf(config) + ending,
+  // By default the server follows the newest version, which may be plain text.
+  body: JSON.stringify({ ...fields, format, encryption: is_encrypted ? { kek_id } : undefined }),
+  isBodySecret: is_encrypted || config.is_encrypted,
+});
+
+/**
+ * What both dialogs share.
+ * @param {Base} base
+ * @param {import("../../lib/form.js").Field[]} fields
+ */
+function editing(base, ...fields) {
+  const { schema } = base.config;
+  return {
+    ...bannerOf(base.config),
+    base,
+    label: t("Content"),
+    format: base.format,
+    isStrict: true,
+    about: [
+      h(
+        "div",
+        { class: "panes" },
+        [{ name: "description", label: t("Description") }, ...fields].map(field),
+      ),
+      schema && schemaField(schema),
+    ],
+  };
+}
+
+/** @param {string} [value] an existing schema, which is only shown */
+export const schemaField = (value) =>
+  h(
+    "details",
+    {},
+    h("summary", {}, value ? t("The content must match a schema") : t("Add a schema")),
+    field({
+      name: "schema",
+      label: "JSON Schema",
+      type: "editor",
+      format: "json",
+      value,
+      attributes: { readonly: !!value },
+    }),
+  );
+
+/**
+ * @param {Shown} shown
+ * @param {Promise<Base | null>} loading
+ * @param {(base: Base) => import("../../lib/action.js").Action} make
+ */
+async function openEditor({ config, reload }, loading, make) {
+  const address = location.hash;
+  try {
+    const base = await loading;
+    if (address !== location.hash || document.querySelector("dialog")) return;
+    if (!base) throw new Error(t("Someone else has removed this rule or config."));
+    const open = () => openAction(Object.assign(make(base), { onDone: reload }));
+    if (!base.is_encrypted) return open();
+    const question = inform(
+      config.name,
+      veil(() => {
+        question.close();
+        open();
+      }),
+    );
+  } catch (error) {
+    inform(config.name, problemOf(error));
+  }
+}
+
+/**
+ * @param {Base} first
+ * @param {Labels} labels
+ */
+function publication(first, labels) {
+  const { name, approval_settings } = first.config;
+  const isCanary = !isDefault({ labels });
+  /** @type {import("../../lib/action.js").Action} */
+  const action = textAction({
+    ...(isCanary ? editing(first) : editing(first, canaryField())),
+    title: `${t("Edit")} · ${name} · ${clientsOf(labels)}`,
+    confirm: approval_settings.required ? t("Request approval") : t("Publish"),
+    hint: isCanary ? t("Publishing gives this rule the highest priority.") : undefined,
+    load: () => loadRelease(first.config, labels),
+    request: (content, base, entered) =>
+      contentRequest("/publish", base, {
+        content,
+        description: entered.description,
+        strategy:
+          isCanary || entered.labels.trim()
+            ? { type: "canary", canary_labels: isCanary ? labels : labelsIn(entered.labels) }
+            : undefined,
+        if_revision: base.config.revision,
+      }),
+    async perform(request, content, base) {
+      if (content === base.content) throw new Error(t("The content has not changed."));
+      if ((await call(request)).proposal_id)
+        action.success = t("The change is waiting for approval.");
+    },
+    success: t("The new version was published."),
+  });
+  return action;
+}
+
+/**
+ * Edits what a rule releases, and publishes the result in the same step.
+ * @param {Shown} shown
+ * @param {Labels} labels
+ * @param {Record<string, string>} [attributes]
+ */
+export function editButton(shown, labels, attributes) {
+  const open = () =>
+    openEditor(shown, loadRelease(shown.config, labels), (base) => publication(base, labels));
+  return restrict(button(t("Edit"), open, attributes), shown.config, ["write", "publish"]);
+}
+
+/**
+ * Stores an edited copy of a version. That replaces nothing, so it cannot conflict.
+ * @param {Shown} shown
+ * @param {number} id
+ */
+export function newVersionButton(shown, id) {
+  const make = (/** @type {Base} */ base) =>
+    textAction({
+      ...editing(base),
+      title: t("New version of {name}, based on version {id}", {
+        name: base.config.name,
+        id: String(id),
+      }),
+      confirm: t("Save without publishing"),
+      request: (content, _, { description }) =>
+        contentRequest("/versions", base, { content, description }),
+      success: t("The version was saved. No client gets it until it is published."),
+    });
+  const open = () => openEditor(shown, loadBase(shown.config, id), make);
+  return restrict(button(t("New version"), open), shown.config, ["write"]);
+}
