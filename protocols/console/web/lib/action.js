@@ -142,7 +142,11 @@ export function openAction(action) {
       commands.element.hidden = true;
     }
   };
-  form.addEventListener("input", showCommands);
+  form.addEventListener("input", (event) => {
+    // The last error was about other input.
+    if (event instanceof InputEvent || event.target instanceof Editor) fill(problem);
+    showCommands();
+  });
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
     if (confirm.ariaDisabled === "true") return;
@@ -184,3 +188,39 @@ export const actionButton = (label, need, make, attributes) =>
     button(label, () => openAction(make()), attributes),
     need,
   );
+
+/**
+ * A button whose dialog needs something from the server first.
+ * @param {string} label
+ * @param {() => Promise<() => unknown>} prepare returns the function that opens
+ *   the dialog
+ * @param {Record<string, import("./dom.js").Attribute>} [attributes]
+ */
+export function lateButton(label, prepare, attributes) {
+  const press = async () => {
+    if (made.ariaDisabled) return;
+    made.ariaDisabled = "true";
+    const address = location.hash;
+    const open = await prepare().catch(
+      (why) => () => inform(label, h("p", { class: "notice bad" }, messageOf(why))),
+    );
+    made.ariaDisabled = null;
+    if (location.hash === address) open();
+  };
+  const made = button(label, press, attributes);
+  return made;
+}
+
+/**
+ * A button for an action that may be built asynchronously.
+ * @param {string} label
+ * @param {() => Action | Promise<Action>} make
+ * @param {Record<string, import("./dom.js").Attribute>} [attributes]
+ */
+export function dialogButton(label, make, attributes) {
+  const prepare = async () => {
+    const action = await make();
+    return () => openAction(action);
+  };
+  return lateButton(label, prepare, attributes);
+}

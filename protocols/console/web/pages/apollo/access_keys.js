@@ -1,4 +1,5 @@
 // The keys with which an application's clients sign their requests.
+import { dialogButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { copy } from "../../lib/commands.js";
 import { badge, button, fill, h, text } from "../../lib/dom.js";
@@ -6,7 +7,7 @@ import { href, tabs } from "../../lib/page.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { reviewed } from "./changes.js";
-import { dialogButton, inRow } from "./parts.js";
+import { inRow } from "./parts.js";
 import { pathOf, placeOf, trail, whereOf, write } from "./place.js";
 
 /** @typedef {{id: number, secret: string, enabled: boolean, mode: number, dataChangeCreatedTime: string}} Key */

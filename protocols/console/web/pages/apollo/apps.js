@@ -1,5 +1,6 @@
 // The list of applications, and one application's environments, clusters and
 // namespaces.
+import { dialogButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
@@ -8,7 +9,6 @@ import { session } from "../../lib/session.js";
 import { LongTable, table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { associateNamespace, createApp, createCluster, createNamespace } from "./creating.js";
-import { dialogButton } from "./parts.js";
 import { clusterLabel, clustersIn, pathOf, placeOf, trail } from "./place.js";
 
 /** @typedef {import("../../lib/page.js").Page} Page */

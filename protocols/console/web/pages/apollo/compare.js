@@ -1,4 +1,5 @@
 // Compares a namespace across environments and clusters.
+import { dialogButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
@@ -8,15 +9,7 @@ import { Selection } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { diffOf, diffView } from "./changes.js";
 import { Snapshot, detailsAt, overlay, valuesIn } from "./details.js";
-import {
-  dialogButton,
-  filterField,
-  inRow,
-  itemTable,
-  matches,
-  valueView,
-  warning,
-} from "./parts.js";
+import { filterField, inRow, itemTable, matches, valueView, warning } from "./parts.js";
 import { around, clusterLabel, clustersIn, pathOf, placeOf, whereOf } from "./place.js";
 import { hiddenNotice } from "./sources.js";
 import { synchronize } from "./synchronize.js";

@@ -1,12 +1,12 @@
 // A namespace's gray branch: its rules, its items and the instances that read
 // it.
+import { dialogButton } from "../../lib/action.js";
 import { fill, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 import { Snapshot, detailsAt } from "./details.js";
 import { rulesView } from "./gray_rules.js";
 import { instancesView } from "./instances.js";
 import { itemsView } from "./items.js";
-import { dialogButton } from "./parts.js";
 import { around, pathAt, placeOf, whereOf, write } from "./place.js";
 import { abandonBranch, mergeBranch } from "./publishing.js";
 

@@ -1,9 +1,10 @@
 // The rules that select the clients of a gray branch.
+import { dialogButton } from "../../lib/action.js";
 import { h } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { reviewedChange } from "./changes.js";
-import { dialogButton, inRow } from "./parts.js";
+import { inRow } from "./parts.js";
 
 /** @typedef {import("./details.js").Rule} Rule */
 /** @typedef {import("./details.js").Snapshot} Snapshot */

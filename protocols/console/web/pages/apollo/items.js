@@ -1,4 +1,5 @@
 // Lists the items of a namespace or its gray branch, with the inherited values.
+import { dialogButton } from "../../lib/action.js";
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
@@ -12,15 +13,7 @@ import {
   revokeAll,
   revokeItem,
 } from "./item_actions.js";
-import {
-  dialogButton,
-  filterField,
-  inRow,
-  itemTable,
-  matches,
-  valueView,
-  warning,
-} from "./parts.js";
+import { filterField, inRow, itemTable, matches, valueView, warning } from "./parts.js";
 import { around, placeOf } from "./place.js";
 import { publish } from "./publishing.js";
 import { fallbackNotice, hiddenNotice, sourceLink } from "./sources.js";

@@ -1,7 +1,5 @@
 // Elements that several Apollo pages use.
-import { openAction } from "../../lib/action.js";
-import { messageOf } from "../../lib/api.js";
-import { button, fill, h, text, toast } from "../../lib/dom.js";
+import { fill, h, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
 import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
@@ -10,29 +8,6 @@ import { t } from "../../lib/words.js";
 
 export const pageSize = 10;
 const rowsMax = 500;
-
-/**
- * Unlike `actionButton`, it can load data first. The caller decides who sees
- * it, because the console's permission check does not know Apollo's roles.
- * @param {string} label
- * @param {() => Action | Promise<Action>} make
- * @param {Record<string, import("../../lib/dom.js").Attribute>} [attributes]
- */
-export function dialogButton(label, make, attributes) {
-  async function open() {
-    if (element.ariaDisabled) return;
-    element.ariaDisabled = "true";
-    try {
-      const action = await make();
-      if (element.isConnected) openAction(action);
-    } catch (error) {
-      toast(messageOf(error));
-    }
-    element.ariaDisabled = null;
-  }
-  const element = button(label, open, attributes);
-  return element;
-}
 
 /** @param {import("../../lib/dom.js").Child[]} children */
 export const inRow = (...children) => h("div", { class: "row" }, ...children);

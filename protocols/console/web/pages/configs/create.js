@@ -1,6 +1,6 @@
 // The page that creates a config.
 import { fill, h } from "../../lib/dom.js";
-import { openAction } from "../../lib/action.js";
+import { lateButton, openAction } from "../../lib/action.js";
 import { field, valuesOf } from "../../lib/form.js";
 import { chosenSpace, spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
@@ -8,7 +8,7 @@ import { Bench } from "./bench.js";
 import { changes } from "./changes.js";
 import { isEncrypted, keyOf, linkTo, types, writing } from "./names.js";
 import { publishing, remarkFields, setValues } from "./publish.js";
-import { isAllowed, lateButton, withRights } from "./subject.js";
+import { isAllowed, withRights } from "./subject.js";
 
 /** @param {string} dataId */
 function typeByEnding(dataId) {

@@ -1,5 +1,5 @@
 // The formal version of a config, and the draft of its next one.
-import { openAction } from "../../lib/action.js";
+import { lateButton, openAction } from "../../lib/action.js";
 import { badge, button, facts, fill, h, text } from "../../lib/dom.js";
 import { confirmDiscard } from "../../lib/drafts.js";
 import { field } from "../../lib/form.js";
@@ -14,15 +14,7 @@ import { reachCard } from "./listeners.js";
 import { cloneTargets, cloning, deleting } from "./manage.js";
 import { isEncrypted, keyOf, linkTo, writing } from "./names.js";
 import { changedRemarks, publishing, remarkFields, remarksOf, setValues } from "./publish.js";
-import {
-  around,
-  formalOf,
-  graysOf,
-  isAllowed,
-  lateAction,
-  lateButton,
-  withRights,
-} from "./subject.js";
+import { around, formalOf, graysOf, isAllowed, lateAction, withRights } from "./subject.js";
 
 /** @typedef {import("./names.js").Config} Config */
 /** @typedef {import("./publish.js").Remarks} Remarks */

@@ -1,5 +1,5 @@
 // The gray releases of a config, in evaluation order.
-import { actionButton, inform, openAction } from "../../lib/action.js";
+import { actionButton, inform, lateButton, openAction } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { gate } from "../../lib/rights.js";
@@ -11,7 +11,7 @@ import { whoGetsWhat } from "./listeners.js";
 import { keyOf, linkTo, writing } from "./names.js";
 import { publishing, remarksOf } from "./publish.js";
 import { checkUnchanged } from "./review.js";
-import { around, formalOf, grayOf, graysOf, lateAction, lateButton } from "./subject.js";
+import { around, formalOf, grayOf, graysOf, lateAction } from "./subject.js";
 
 /** @typedef {import("./names.js").Key} Key */
 /** @typedef {import("./gray_rules.js").Gray} Gray */

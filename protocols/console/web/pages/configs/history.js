@@ -1,7 +1,7 @@
 // The history of a config. An `I` row holds the created version; `U` and `D`
 // rows hold the previous one. The page hides this: a row stands for the version
 // that its change produced.
-import { inform } from "../../lib/action.js";
+import { inform, lateButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { badge, facts, fill, h, text } from "../../lib/dom.js";
 import { LongTable } from "../../lib/table.js";
@@ -10,7 +10,7 @@ import { changes } from "./changes.js";
 import { configCommand, keyOf, writing } from "./names.js";
 import { callGuarded, changedRemarks, nobodysMd5, remarksOf } from "./publish.js";
 import { checkUnchanged } from "./review.js";
-import { around, formalOf, grayOf, lateAction, lateButton } from "./subject.js";
+import { around, formalOf, grayOf, lateAction } from "./subject.js";
 
 /** @typedef {import("./names.js").Key} Key */
 /**

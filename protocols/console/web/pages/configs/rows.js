@@ -1,12 +1,11 @@
 // The columns of the list of configs, and the actions on one row or on several.
-import { openAction } from "../../lib/action.js";
+import { lateButton, openAction } from "../../lib/action.js";
 import { badge, button, fill, h, text } from "../../lib/dom.js";
 import { spaceTag } from "../../lib/spaces.js";
 import { Selection } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { cloning, deleting, deletingAll } from "./manage.js";
 import { linkTo } from "./names.js";
-import { lateButton } from "./subject.js";
 
 /** @typedef {import("./names.js").Config & {mayWrite: boolean, mayClone: boolean}} Row */
 

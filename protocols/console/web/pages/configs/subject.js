@@ -1,7 +1,6 @@
 // Code shared by the pages of one config.
-import { inform, openAction } from "../../lib/action.js";
-import { messageOf } from "../../lib/api.js";
-import { button, fill, h, text } from "../../lib/dom.js";
+import { dialogButton } from "../../lib/action.js";
+import { fill, h, text } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
 import { gate, may } from "../../lib/rights.js";
 import { session, sessionEvents } from "../../lib/session.js";
@@ -102,28 +101,6 @@ export function withRights(page, work) {
 }
 
 /**
- * A button whose dialog needs something from the server first.
- * @param {string} label
- * @param {() => Promise<() => unknown>} prepare returns the function that opens
- *   the dialog
- * @param {Record<string, import("../../lib/dom.js").Attribute>} [attributes]
- */
-export function lateButton(label, prepare, attributes) {
-  const press = async () => {
-    if (made.ariaDisabled) return;
-    made.ariaDisabled = "true";
-    const address = location.hash;
-    const open = await prepare().catch(
-      (why) => () => inform(label, h("p", { class: "notice bad" }, messageOf(why))),
-    );
-    made.ariaDisabled = null;
-    if (location.hash === address) open();
-  };
-  const made = button(label, press, attributes);
-  return made;
-}
-
-/**
  * Like `actionButton`, for an action that is built asynchronously.
  * @param {string} label
  * @param {import("../../lib/rights.js").Need} need
@@ -131,6 +108,5 @@ export function lateButton(label, prepare, attributes) {
  * @param {Record<string, import("../../lib/dom.js").Attribute>} [attributes]
  */
 export function lateAction(label, need, make, attributes) {
-  const prepare = () => make().then((action) => () => openAction(action));
-  return gate(lateButton(label, prepare, attributes), need);
+  return gate(dialogButton(label, make, attributes), need);
 }
