@@ -231,3 +231,6 @@ def find_an_item_of_a_branch(desk: Desk, portal: Portal) -> None:
     desk.page.get_by_role("option").filter(has_text="broker").click()
     expect(desk.link("Gray branch")).to_have_attribute("aria-current", "page")
     expect_values(desk, {"broker": "Kafka-7"})
+    perform(desk, "Merge and publish", "Merge and publish")
+    expect(desk.button("Create gray branch")).to_be_visible()
+    assert served(portal, app) == {"broker": "Kafka-7", "other": "1"}

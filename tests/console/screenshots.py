@@ -9,11 +9,13 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[0] = str(HERE.parent)
 
-from playwright.sync_api import expect
+from playwright.sync_api import Browser, expect
 
+from apollo.shared import path_of
 from console import crowd
 from console.cluster import Cluster, running
 from console.desk import Desk, Look, chromium
+from console.pages.apollo_apps import desk_with_apollo
 
 IMAGES = HERE.parents[1] / "deploy/docs/images"
 CONFIG = "/nacos/v3/admin/cs/config"
@@ -58,10 +60,22 @@ def shoot(desk: Desk, name: str) -> None:
     desk.page.screenshot(path=IMAGES / f"{name}.png")
 
 
+def shoot_apollo(browser: Browser) -> None:
+    with desk_with_apollo(browser, True, Look(width=1366)) as (desk, portal):
+        app = portal.new_app()
+        path = path_of(app, env="PRO")
+        portal.release(path, {"orders.max-items": "50", "payment.timeout-ms": "2000",
+                              "payment.url": "http://payment.service.consul"})
+        portal.put(path, {"payment.timeout-ms": "3500", "payment.retries": "3"})
+        desk.open(f"apollo/items?app={app}&env=PRO")
+        expect(desk.row("payment.retries")).to_be_visible()
+        shoot(desk, "apollo")
+
+
 def main() -> None:
     with chromium() as browser, running(True) as cluster:
         stock(cluster)
-        with contextlib.closing(Desk(browser, cluster, Look())) as desk:
+        with contextlib.closing(Desk(browser, cluster, Look(width=1366))) as desk:
             desk.open()
             curve = desk.main.locator("polyline").first
             while (curve.get_attribute("points") or "").count(" ") < 20:
@@ -74,15 +88,17 @@ def main() -> None:
             expect(desk.row("orders.yaml")).to_have_count(3)
             shoot(desk, "configs")
             desk.row("orders.yaml").first.get_by_role("link").first.click()
-            desk.main.locator("textarea").first.fill(ORDERS.replace("2000", "3500"))
+            desk.main.locator(".cm-content").fill(ORDERS.replace("2000", "3500"))
             desk.button("Review and publish").click()
             expect(desk.dialog).to_contain_text("The syntax is valid.")
+            expect(desk.dialog.locator("ins")).to_be_visible()
             shoot(desk, "publish")
-        with contextlib.closing(Desk(browser, cluster, Look("zh", theme="dark"))) as desk:
+        with contextlib.closing(Desk(browser, cluster, Look("zh", 1366, "dark"))) as desk:
             desk.open("services")
             desk.row("orders").get_by_role("link").first.click()
             expect(desk.row("127.0.1.22")).to_be_visible()
             shoot(desk, "service")
+        shoot_apollo(browser)
 
 
 if __name__ == "__main__":

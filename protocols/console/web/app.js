@@ -111,6 +111,13 @@ async function followSession() {
   coverPage(owner, leave.signal, showSession);
 }
 
+// A dialog's draft may have postponed a change of the session.
+addEventListener(
+  "close",
+  () => document.querySelector("dialog[open]:not(.cover)") || followSession(),
+  true,
+);
+
 // If the node does not respond yet, the session arrives once the stream opens.
 await Promise.all([useWords(), loadSession().catch(refresh)]);
 sessionEvents.addEventListener("change", followSession);

@@ -104,6 +104,9 @@ def a_dialog_keeps_its_draft(desk: Desk) -> None:
     expect(desk.dialog.get_by_role("alert")).to_contain_text("not responding")
     desk.page.unroute("**/ui/api/call")
     append(desk, value, "er")
+    expect(desk.dialog.get_by_role("alert")).to_be_empty()
+    press(desk, "Tab")
+    expect(value).not_to_be_focused()
     expect_diff(desk, ["old"], ["old newer"])
     desk.confirm("Save")
     assert keys.stored(desk.cluster, key)["Value"] == b"old newer"

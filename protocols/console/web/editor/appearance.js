@@ -46,8 +46,7 @@ const phrases = () => ({
 });
 
 /** @param {string} label for screen readers */
-export const appearance = (label, firstLine = 1) => [
-  cm.lineNumbers({ formatNumber: (line) => `${line + firstLine - 1}` }),
+export const appearance = (label) => [
   cm.highlightSpecialChars(),
   cm.syntaxHighlighting(colors),
   cm.EditorState.phrases.of(phrases()),

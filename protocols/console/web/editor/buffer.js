@@ -32,6 +32,7 @@ export class Buffer {
     "aria-pressed": "false",
   });
   #hint = h("small", {}, t("Tab indents. To leave the editor, press Escape and then Tab."));
+  #format = "text";
   #element;
   #original;
   /** @type {string | undefined} cached, because restoring line endings can need a diff */
@@ -47,8 +48,14 @@ export class Buffer {
     this.#element = element;
     this.#original = content;
     const escape = { key: "Escape", run: () => this.#escape() };
+    const tab = {
+      key: "Tab",
+      run: () => this.#indents() && cm.indentMore(this.view),
+      shift: () => this.#indents() && cm.indentLess(this.view),
+    };
     const extensions = [
       cm.lintGutter(),
+      cm.lineNumbers(),
       appearance(label),
       cm.foldGutter(),
       cm.history(),
@@ -60,12 +67,13 @@ export class Buffer {
       cm.keymap.of([
         ...cm.searchKeymap,
         escape,
-        cm.indentWithTab,
+        tab,
         ...cm.defaultKeymap,
         ...cm.historyKeymap,
         ...cm.foldKeymap,
       ]),
       cm.EditorView.updateListener.of(({ docChanged, transactions }) => {
+        this.#hint.hidden = !this.#indents();
         if (!docChanged || transactions.some((change) => change.annotation(cm.Transaction.remote)))
           return;
         this.#content = undefined;
@@ -103,7 +111,7 @@ export class Buffer {
   configure({ format, isReadOnly }) {
     const indent = cm.indentUnit.of(indentOf(this.#original, format));
     const options = [languageOf(format), indent, cm.EditorState.readOnly.of(isReadOnly)];
-    this.#hint.hidden = isReadOnly;
+    this.#format = format;
     this.view.dispatch({ effects: this.#options.reconfigure(options) });
   }
 
@@ -132,6 +140,12 @@ export class Buffer {
   #line(number) {
     const { doc } = this.view.state;
     return doc.line(Math.min(number, doc.lines));
+  }
+
+  /** A single value is filled in like a form field, where Tab must not add spaces. */
+  #indents() {
+    const { readOnly, doc } = this.view.state;
+    return !readOnly && (this.#format !== "text" || doc.lines > 1);
   }
 
   /** @param {boolean} isFull */

@@ -67,7 +67,11 @@ export function showDiff(element, { before, after, format, firstLine }) {
   const parent = h("div", { class: "diff" });
   fill(element, summary, parent);
   const extensions = [
-    appearance(t("Differences"), firstLine),
+    // No line follows the last line break.
+    cm.lineNumbers({
+      formatNumber: (line, state) => (line === state.doc.lines ? "" : `${line + firstLine - 1}`),
+    }),
+    appearance(t("Differences")),
     languageOf(format),
     cm.EditorView.editable.of(false),
     cm.EditorState.readOnly.of(true),

@@ -2,7 +2,13 @@
 // a bundle, so no other file can import a package.
 import { StyleModule } from "style-mod";
 
-export { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
+export {
+  defaultKeymap,
+  history,
+  historyKeymap,
+  indentLess,
+  indentMore,
+} from "@codemirror/commands";
 export { jsonLanguage } from "@codemirror/lang-json";
 export { xmlLanguage } from "@codemirror/lang-xml";
 export { yamlLanguage } from "@codemirror/lang-yaml";

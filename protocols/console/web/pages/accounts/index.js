@@ -3,7 +3,7 @@ import { actionButton } from "../../lib/action.js";
 import { fill, h } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
 import { may } from "../../lib/rights.js";
-import { loadSession, session, sessionEvents } from "../../lib/session.js";
+import { loadSession, session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 import { showConsulRoles, showPolicies, showTokens } from "./acl.js";
 import { showOwn } from "./own.js";
@@ -52,8 +52,7 @@ const firstAdmin = () =>
     request: () => ({ method: "POST", path: `${auth}/user/admin` }),
     words: () => ["user", "add", "--first-admin", "--ask-password"],
     success: t("The administrator was created."),
-    // If the new session arrived while the dialog was open, the page was kept.
-    onDone: () => loadSession().then(() => sessionEvents.dispatchEvent(new Event("change"))),
+    onDone: loadSession,
   });
 
 function switchedOff() {
