@@ -177,7 +177,7 @@ def releases_gray_and_sees_who_gets_what(desk: Desk) -> None:
     with listening(desk, key, "127.0.0.2", "new=on\n"), \
             listening(desk, key, "127.0.0.3", "new=off\n"):
         expect(desk.row(desk.t("Gray {name}", name="beta"))).to_contain_text("127.0.0.2")
-        expect(desk.row("127.0.0.3")).to_contain_text(desk.t("Formal"))
+        expect(desk.row("127.0.0.3")).to_contain_text(desk.t("Main version"))
         desk.inspect()
     desk.button("Promote").click()
     expect_diff(desk, ["new=off"], ["new=on"])
@@ -360,7 +360,7 @@ def a_listener_has_what_it_last_reported(desk: Desk) -> None:
     node = desk.cluster.nodes[-1]
     with contextlib.closing(PushedConnection(node.host, node.sdk_port)) as sdk:
         for md5, shown in (("", "No version yet"), ("0" * 32, "Outdated"),
-                           (hashlib.md5(SHOP.encode()).hexdigest(), "Formal")):
+                           (hashlib.md5(SHOP.encode()).hexdigest(), "Main version")):
             sdk.call("ConfigBatchListenRequest", {"listen": True, "configListenContexts": [
                 {"tenant": key["namespaceId"], "group": "orders", "dataId": "shop.yml",
                  "md5": md5}]})

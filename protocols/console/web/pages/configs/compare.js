@@ -175,7 +175,7 @@ export async function show(page) {
   const own = { name: "namespace", label: t("Namespace"), options: spaceOptions(namespace) };
   const other = otherField(namespace, page.param("with") || undefined);
   const form = filters(page, [{ ...own, value: namespace }, other, ...nameFilters()], load);
-  const hint = t("The formal versions are compared by the MD5 of their content.");
+  const hint = t("The main versions are compared by the MD5 of their content.");
   const parts = [form, h("p", { class: "dim" }, hint), summary, list.element];
   fill(page.body, h("div", { class: "stack lists" }, parts));
 }

@@ -90,8 +90,8 @@ async function releasing(key, origin, bench, entered) {
       replaces && h("p", { class: "notice warn" }, replaces),
       facts([[ruleKinds()[rule.grayType].label, rule.grayRuleExp]]),
       running
-        ? changes(key, t("Current gray version → your draft"), running, version)
-        : changes(key, t("Formal version → gray version"), formal, version),
+        ? changes(key, t("Current gray release → your draft"), running, version)
+        : changes(key, t("Main version → gray release"), formal, version),
     ],
     request: () => ({
       method: "POST",

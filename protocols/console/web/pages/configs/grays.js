@@ -27,7 +27,7 @@ async function besideFormal(key, name) {
   return {
     formal,
     gray,
-    shown: changes(key, t("Formal version → gray version"), formal, gray),
+    shown: changes(key, t("Main version → gray release"), formal, gray),
   };
 }
 
@@ -47,7 +47,7 @@ const stopping = (key, name, first = "") => ({
     {},
     first,
     " ",
-    t("Its clients receive the next matching gray version, or the formal version."),
+    t("Its clients receive the next matching gray release, or the main version."),
   ),
   request: () => ({ method: "DELETE", ...grayOf(key, name) }),
   success: t("The gray release was stopped."),
@@ -69,7 +69,7 @@ async function promoting(key, name) {
     title: t("Promote gray release {name}", { name }),
     confirm: t("Publish"),
     about: [
-      h("p", {}, t("Step 1 of 2: its content becomes the formal version. Then you can stop it.")),
+      h("p", {}, t("Step 1 of 2: its content becomes the main version. Then you can stop it.")),
       shown,
     ],
     perform: (request) =>
@@ -81,7 +81,7 @@ async function promoting(key, name) {
         ...stopping(
           key,
           name,
-          t("Step 2 of 2: the formal version now has the gray release's content."),
+          t("Step 2 of 2: the main version now has the gray release's content."),
         ),
         perform: (request) => checkGray().then(() => call(request)),
       }),
@@ -127,7 +127,7 @@ export function show(page) {
   const key = keyOf(page);
   const grays = table({
     label: t("Gray releases"),
-    empty: t("There are no gray releases. All clients receive the formal version."),
+    empty: t("There are no gray releases. All clients receive the main version."),
     /** @type {import("../../lib/table.js").Column<Gray & {place: number}>[]} */
     columns: [
       { title: t("Name"), cell: (gray) => `${gray.place}. ${gray.grayName}`, width: "22%" },
@@ -154,7 +154,7 @@ export function show(page) {
       "p",
       { class: "dim" },
       t(
-        "A client receives the first gray version whose rule matches it, or the formal version if none does.",
+        "A client receives the first gray release whose rule matches it, or the main version if none does.",
       ),
     ),
     h("div", { class: "grays" }, grays.element),

@@ -92,7 +92,7 @@ const factsOf = (row, held) =>
     [t("Time"), moment(row.modifyTime)],
     [t("Changed by"), row.srcUser ?? "–"],
     [t("Source address"), row.srcIp],
-    [t("Version"), held.grayName ? t("Gray {name}", { name: held.grayName }) : t("Formal")],
+    [t("Version"), held.grayName ? t("Gray {name}", { name: held.grayName }) : t("Main version")],
   ]);
 
 /**

@@ -20,7 +20,8 @@ function holdingOf(md5, formal, grays) {
     .filter((one) => one.md5 === md5)
     .map((one) => t("Gray {name}", { name: one.grayName }));
   // Versions with the same content cannot be told apart.
-  if (md5 === formal?.md5) return { label: [t("Formal"), ...names].join(" = "), tone: "good" };
+  if (md5 === formal?.md5)
+    return { label: [t("Main version"), ...names].join(" = "), tone: "good" };
   return names.length > 0
     ? { label: names.join(" = "), tone: "warn" }
     : { label: t("Outdated"), tone: "bad" };

@@ -96,7 +96,7 @@ export function openExport(search) {
     "--tags": configTags,
   });
   const about = [
-    h("p", {}, t("Exports the formal versions of all matching configs as a ZIP archive.")),
+    h("p", {}, t("Exports the main versions of all matching configs as a ZIP archive.")),
     facts(conditions.filter(([, value]) => value)),
   ];
   exportArchive(search, about, search.ignoreCase || type ? undefined : flags);

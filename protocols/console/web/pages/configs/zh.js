@@ -3,7 +3,7 @@ export default {
   "This routing rule has problems: {problems}. Confirm again to publish it anyway.":
     "此路由规则存在问题：{problems}。如仍要发布，请再次确认。",
   "Change to {name}": "{name} 的一次变更",
-  "A client receives the first gray version whose rule matches it, or the formal version if none does.":
+  "A client receives the first gray release whose rule matches it, or the main version if none does.":
     "客户端按顺序获取第一个规则匹配的灰度版本，都不匹配时获取正式版本。",
   "A config needs a data ID and a group.": "请填写 Data ID 和分组。",
   "A config with this name already exists. Nothing was overwritten.":
@@ -39,14 +39,14 @@ export default {
   "Unrecognized files": "未识别的文件",
   "Fill in the rule first.": "请先填写完整的灰度规则。",
   "First published": "新建配置",
-  Formal: "正式版本",
+  "Main version": "正式版本",
   Format: "配置格式",
   "Before this change → after it": "变更前 → 变更后",
   "Source address": "来源 IP",
-  "Formal version → gray version": "正式版本 → 灰度版本",
+  "Main version → gray release": "正式版本 → 灰度版本",
   "Current version → restored version": "当前版本 → 回滚后的版本",
   "Current version → your draft": "当前版本 → 您的草稿",
-  "Current gray version → your draft": "当前灰度版本 → 您的草稿",
+  "Current gray release → your draft": "当前灰度版本 → 您的草稿",
   "Version you started from → current version": "开始编辑时的版本 → 当前版本",
   "Continue with my draft": "继续使用我的草稿",
   "Gray started": "开始灰度",
@@ -59,7 +59,7 @@ export default {
   Import: "导入",
   "Import nothing if any config has a syntax error": "任一配置有语法错误时全部不导入",
   "Target namespace": "目标命名空间",
-  "Its clients receive the next matching gray version, or the formal version.":
+  "Its clients receive the next matching gray release, or the main version.":
     "其客户端将获取下一个匹配的灰度版本，没有则获取正式版本。",
   "Last change": "更新时间",
   Listeners: "监听查询",
@@ -108,9 +108,9 @@ export default {
   "Someone else deleted this config while you were editing.": "在您编辑期间，他人删除了此配置。",
   "Someone else published different content while you were editing.":
     "在您编辑期间，他人发布了新的内容。",
-  "Step 1 of 2: its content becomes the formal version. Then you can stop it.":
+  "Step 1 of 2: its content becomes the main version. Then you can stop it.":
     "第 1 步（共 2 步）：将灰度内容发布为正式版本，随后即可停止灰度。",
-  "Step 2 of 2: the formal version now has the gray release's content.":
+  "Step 2 of 2: the main version now has the gray release's content.":
     "第 2 步（共 2 步）：灰度内容已成为正式版本。",
   Stop: "停止",
   "Stop gray release {name}": "停止灰度 {name}",
@@ -118,7 +118,7 @@ export default {
   Tags: "标签",
   "The response is not a ZIP archive.": "返回的内容不是压缩包。",
   "The content must not be empty.": "配置内容不能为空。",
-  "Exports the formal versions of all matching configs as a ZIP archive.":
+  "Exports the main versions of all matching configs as a ZIP archive.":
     "将搜索到的所有配置的正式版本导出为 ZIP 文件。",
   "The gray release was stopped.": "已停止灰度。",
   "The import is complete.": "导入完成。",
@@ -130,7 +130,7 @@ export default {
   "The version is based on the MD5 that the client last reported, which can take the Python SDK up to five minutes. Only one client is shown per address.":
     "版本依据客户端最近一次上报的 MD5 判断；Python SDK 最多五分钟后才上报新值。同一地址有多个客户端时只显示一个。",
   "Their change": "对方的修改",
-  "There are no gray releases. All clients receive the formal version.":
+  "There are no gray releases. All clients receive the main version.":
     "没有灰度发布，所有客户端均获取正式版本。",
   "This config does not exist. If it was deleted, you can restore it from its history.":
     "配置不存在。如果已被删除，可从历史版本恢复。",
@@ -189,7 +189,7 @@ export default {
   "Selected: {count}": "已选 {count} 项",
   "Show the datacenters": "查看数据中心",
   "Source namespace": "源命名空间",
-  "The formal versions are compared by the MD5 of their content.": "按内容的 MD5 对比正式版本。",
+  "The main versions are compared by the MD5 of their content.": "按内容的 MD5 对比正式版本。",
   "The list is incomplete. Search by data ID or by the exact name of a group.":
     "列表不完整，请按 Data ID 或完整的分组名称搜索。",
   "The version below is published again.": "将重新发布下面的版本。",
