@@ -236,10 +236,11 @@ def consuls_tokens_and_policies(desk: Desk) -> None:
     desk.enter({"Name": policy, "Rules": 'acl = "deny"'})
     desk.confirm("Save policy")
     desk.button("Edit", desk.row(policy)).click()
-    expect(desk.field("Rules", desk.dialog)).to_have_value('acl = "deny"')
+    desk.expect_text(desk.field("Rules", desk.dialog), 'acl = "deny"')
     desk.enter({"Rules": 'acl = "read"\n'})
     assert json.loads(desk.run(desk.line("musterctl")))["Rules"] == 'acl = "read"\n'
-    desk.button("Cancel", desk.dialog).click()
+    with desk.asked_to_discard():
+        desk.button("Cancel", desk.dialog).click()
     desk.link("Consul tokens").click()
     for stays in ("Anonymous", "Initial Management"):
         expect(desk.row(stays).locator("button")).to_have_text(["Details", "Edit"])

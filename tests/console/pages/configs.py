@@ -224,10 +224,12 @@ def hostile_texts_stay_text(desk: Desk) -> None:
     desk.inspect()
     desk.link("Details").click()
     desk.expect_text(editor(desk), HOSTILE + "\n")
-    expect(editor(desk)).to_have_text(HOSTILE)
+    # A change of direction could disguise the text, so it is shown as a mark.
+    shown = HOSTILE.replace("\u202e", "•")
+    expect(editor(desk)).to_have_text(shown)
     editor(desk).fill(f"{HOSTILE}!\n")
     desk.button("Review and publish").click()
-    expect_diff(desk, [HOSTILE], [f"{HOSTILE}!"])
+    expect_diff(desk, [HOSTILE], [f"{shown}!"])
     desk.inspect()
 
 

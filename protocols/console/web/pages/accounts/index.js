@@ -52,7 +52,7 @@ const firstAdmin = () =>
     request: () => ({ method: "POST", path: `${auth}/user/admin` }),
     words: () => ["user", "add", "--first-admin", "--ask-password"],
     success: t("The administrator was created."),
-    onDone: loadSession,
+    onDone: () => loadSession(),
   });
 
 function switchedOff() {
