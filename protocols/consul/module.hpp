@@ -174,8 +174,12 @@ inline constexpr keys::row settings[] = {
 };
 
 inline constexpr frontend::port_spec own_port{
-    "consul", frontend::port_kind::http, &keys::value_of<&api_settings::http>,
-    "consul.port", "consul.address"};
+    "consul",
+    frontend::port_kind::http,
+    &keys::value_of<&api_settings::http>,
+    "consul.port",
+    "consul.address",
+    "/ui"};
 
 inline constexpr frontend::strict_setting strict_settings[] = {
     {"consul.acl.enabled", "true", "'false'", "opens the Consul API"},

@@ -215,8 +215,9 @@ private:
         strict_routes_.apply(own);
       std::ranges::move(own, std::back_inserter(products));
     }
-    if (port.spec->name == "consul")
-      console::add_bookmark_redirects(products, "/ui", parts_.modules->signpost,
+    if (!port.spec->ui_path.empty())
+      console::add_bookmark_redirects(products, std::string(port.spec->ui_path),
+                                      parts_.modules->signpost,
                                       console_host(port, parts_.chosen));
     auto wanted = http_of(parts_);
     wanted.label = port.spec->name;

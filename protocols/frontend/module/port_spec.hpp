@@ -41,6 +41,8 @@ struct port_spec {
   /// The settings that an error message tells the operator to change.
   std::string_view setting;
   std::string_view address_setting = "server.address";
+  /// The path of the replaced product's web UI, which redirects to the console.
+  std::string_view ui_path = {};
 };
 
 /// The values of `shared.*`.
