@@ -121,6 +121,49 @@ def a_list_never_empties_the_registry() -> None:
         becomes(lambda: (present(node), config(node, "k")), ([], 404))
 
 
+def missing_roles_are_reported_and_fail_a_prune() -> None:
+    def problems() -> list[str]:
+        return [row["message"] for row in tasks(node)["import-services"]["problems"]]
+
+    with (three_services() as server,
+          node_for(server, namespaced="true", namespaces="default,east,west") as node):
+        becomes(lambda: present(node), ["a", "b", "c"])
+        node.server.stop()
+        server.forbidden_namespaces = {"east", "west"}
+        del server.objects["services"][0]
+        node.server.start()
+        becomes(lambda: [text.split()[-1] for text in problems()], ["east", "east", "west", "west"])
+        assert tasks(node)["import-services"]["problemCount"] == 4
+        status, text = attempt(node, "POST", "/muster/v1/k8s/prune", cluster="default")
+        assert status == 503 and "incomplete" in text and "no Role in east" in text, text
+        series = 'muster_k8s_problems{cluster="default",task="import-services"}'
+        becomes(lambda: node.metric(series), 4)
+        assert present(node) == ["a", "b", "c"]
+        server.forbidden_namespaces = set()
+        becomes(lambda: (present(node), problems(), states(node)), (["b", "c"], [], {"synced"}))
+        assert "is removed" in prune(node, "default")
+
+
+def a_misspelled_namespace_removes_nothing() -> None:
+    marked = {"metadata": {"name": "m", "annotations": {"muster.io/sync": "true"}},
+              "data": {"k": "v"}}
+    with (three_services(configmaps=[marked]) as server,
+          node_for(server, namespaced="true", namespaces="default",
+                   config_namespaces="default=public") as node):
+        becomes(lambda: (present(node), config(node, "k")), (["a", "b", "c"], "v"))
+        server.forbidden_namespaces = {"typo"}
+        node.server.args[:] = [word.replace("namespaces=default", "namespaces=typo")
+                               for word in node.server.args]
+        node.server.restart()
+        # The metric is set at the end of a round.
+        becomes(lambda: [node.metric(f'muster_k8s_synced{{cluster="default",task="import-{kind}"}}')
+                         for kind in ("services", "configs")], [3, 1])
+        becomes(lambda: states(node), {"failing"})
+        assert (present(node), config(node, "k")) == (["a", "b", "c"], "v")
+        server.forbidden_namespaces = set()
+        becomes(lambda: (present(node), config(node, "k")), ([], 404))
+
+
 def several_clusters_feed_one_service() -> None:
     old_style = {"metadata": {"name": "a"}, "subsets": [{
         "ports": [{"name": "http", "port": 81}], "notReadyAddresses": [{"ip": "10.9.0.1"}]}]}
@@ -174,5 +217,6 @@ def roles_need_named_namespaces() -> None:
 
 
 CHECKS = [lists_and_watches_follow_the_protocol, a_list_never_empties_the_registry,
+          missing_roles_are_reported_and_fail_a_prune, a_misspelled_namespace_removes_nothing,
           several_clusters_feed_one_service, unusable_credentials_are_reported_and_read_again,
           a_restored_cluster_waits_for_the_operator, roles_need_named_namespaces]

@@ -21,6 +21,7 @@ class ScriptedServer(http.server.ThreadingHTTPServer):
         self.requests: list[tuple[str, dict[str, str]]] = []
         # Each is used once, for the next request whose target contains its text.
         self.replies: list[tuple[str, Reply]] = []
+        self.forbidden_namespaces: set[str] = set()
         # Bytes for the watch of a resource. None cuts the connection, and b"" ends the response.
         self.events = {name: queue.SimpleQueue[bytes | None]() for name in objects}
         self.lock = threading.Lock()
@@ -54,6 +55,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         path, _, text = self.path.partition("?")
         resource, query = path.rpartition("/")[2], dict(urllib.parse.parse_qsl(text))
+        namespace = path.partition("/namespaces/")[2].partition("/")[0]
         with self.server.lock:
             self.server.requests.append((resource, query))
             scripted = next((one for one in self.server.replies if one[0] in self.path), None)
@@ -61,12 +63,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self.server.replies.remove(scripted)
         if scripted:
             self.reply(*scripted[1])
+        elif namespace in self.server.forbidden_namespaces:
+            self.reply(403, {"message": f"no Role in {namespace}"}, {})
         elif resource not in self.server.objects:
             self.reply(404, {"message": "no such resource"}, {})
         elif "watch" in query:
             self.stream(self.server.events[resource])
         else:
             at, objects = int(query.get("continue", 0)), self.server.objects[resource]
+            objects = [body for body in objects
+                       if namespace in ("", body["metadata"].get("namespace", "default"))]
             self.reply(200, {
                 "kind": "List", "items": [stamped(one, "1") for one in objects[at:at + 1]],
                 "metadata": {"resourceVersion": "1",

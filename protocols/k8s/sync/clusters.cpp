@@ -166,10 +166,12 @@ void clusters::release(std::string cluster, responder done) {
   on_loop([this, cluster = std::move(cluster), done = std::move(done)] {
     if (!leads())
       return done(std::string());
+    std::string outcome(release_complete);
     for (const auto& one : slots_)
       if (one->parts.rules->cluster == cluster)
-        one->running->release();
-    done(std::string("ok"));
+        if (const auto released = one->running->release(); !released)
+          outcome = released.error().message;
+    done(std::move(outcome));
   });
 }
 

@@ -15,6 +15,7 @@ namespace muster::k8s {
 
 inline constexpr std::string_view service_import_name = "import-services";
 inline constexpr std::string_view config_import_name = "import-configs";
+inline constexpr std::string_view release_complete = "ok";
 
 struct cluster_settings {
   sync_rules rules;
@@ -44,7 +45,8 @@ public:
   using responder = std::function<void(result<std::string>)>;
   /// A JSON array of the clusters, with the items that contain `text`.
   void describe(std::string text, responder done);
-  /// Confirms the removals that are held back for a cluster.
+  /// Confirms the removals that are held back for a cluster. Responds with
+  /// `release_complete`, or with the reason why some may remain undone.
   void release(std::string cluster, responder done);
 
 private:

@@ -149,7 +149,9 @@ awaitable<result<void>> config_import::settle(frontend::job_round& round,
   stored().set_missing(id, is_missing && rivals.empty());
   if (rivals.empty()) {
     claimants_.erase(id);
-    if (known == nullptr || is_missing)
+    // A namespace that cannot be listed may be a misspelling of the owner's.
+    if (known == nullptr || is_missing
+        || (maps == maps_.end() && !has_all_lists()))
       co_return result<void>{};
     co_return co_await remove(round, id);
   }

@@ -96,9 +96,10 @@ awaitable<result<void>> remove_entries(api::node& node, std::string source,
   co_return result<void>{};
 }
 
-void import_task::release() {
+result<void> import_task::release() {
   stored_.release();
   on_change();
+  return check_current();
 }
 
 awaitable<result<bool>> import_task::load(frontend::job_round& round) {

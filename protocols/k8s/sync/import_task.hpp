@@ -16,7 +16,7 @@ public:
   import_task(task_parts parts, bool of_configs)
       : task(std::move(parts)), of_configs_(of_configs) {}
 
-  void release() override;
+  result<void> release() override;
 
 protected:
   /// Reads what is stored, at the start, for a resync, and after a write whose

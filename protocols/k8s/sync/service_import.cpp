@@ -234,6 +234,9 @@ void service_import::plan(const std::string& id, bool is_by_event) {
   if (services_.awaits_list(id) || slices_.awaits_list(id)
       || pods_.awaits_list(id))
     return;
+  // A namespace that cannot be listed may be a misspelling of this one.
+  if (services_.part_of(id) == nullptr && !has_all_lists())
+    return;
   const bool is_external = id.ends_with(external_suffix);
   const auto space = namespace_in(id);
   const auto* slice = slices_.find(id);
@@ -311,7 +314,7 @@ awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
   const auto loaded = co_await load(round);
   if (!loaded)
     co_return std::unexpected(loaded.error());
-  if (rules().watched_namespaces.empty() ? std::ranges::count(lists(), 0U) != 0
+  if (rules().watched_namespaces.empty() ? !has_all_lists()
                                          : nodes_ && nodes_->lists() == 0)
     co_return result<void>{};
   if (take_new_lists() || *loaded)

@@ -84,11 +84,13 @@ awaitable<http::response> prune(common::context& c) {
   const std::string cluster(c.request.params().get("cluster").substr(0, 256));
   const auto& sync = *shared_of(c).sync;
   const auto source = std::string(source_prefix) + cluster;
+  std::string outcome(release_complete);
   if (sync.has(cluster)) {
     const auto done = co_await ask_leader(c, release_question, cluster);
     if (!done || done->empty())
       co_return with_message(503, done ? "no member runs the sync at the moment"
                                        : done.error().message);
+    outcome = *done;
   } else {
     const auto sources = co_await read_sources(c.node);
     if (!sources)
@@ -105,6 +107,9 @@ awaitable<http::response> prune(common::context& c) {
         !done)
       co_return with_message(503, done.error().message);
   }
+  if (outcome != release_complete)
+    co_return with_message(503, "pruning is incomplete, because " + outcome
+                                    + "; see `musterctl k8s status`");
   co_return with_message(200, "what is no longer listed or synced is removed");
 }
 

@@ -58,11 +58,14 @@ void task::add_follower(watched_objects what,
                         std::function<std::uint64_t()> lists) {
   follower::listener tell{
       [this] { on_change(); },
-      [this](const std::string& reason) { note_error(reason); }};
-  followers_.push_back(
-      {follower::start(parts_.executor, parts_.client, std::move(what),
-                       std::move(into), std::move(tell)),
-       std::move(lists)});
+      [this, index = followers_.size()](const std::string& reason) {
+        followers_[index].last_failure = reason;
+        note_error(reason);
+      }};
+  followers_.push_back({nullptr, std::move(lists), what.path, {}});
+  followers_.back().runs =
+      follower::start(parts_.executor, parts_.client, std::move(what),
+                      std::move(into), std::move(tell));
 }
 
 std::vector<std::uint64_t> task::lists() const {
@@ -71,6 +74,22 @@ std::vector<std::uint64_t> task::lists() const {
   for (const auto& one : followers_)
     out.push_back(one.lists());
   return out;
+}
+
+bool task::has_all_lists() const {
+  return std::ranges::count(lists(), 0U) == 0;
+}
+
+result<void> task::check_current() const {
+  const std::string name(parts_.name);
+  const auto failing = std::ranges::find_if(followers_, &followed::is_failing);
+  if (failing != followers_.end())
+    return fail(errc::unavailable, name + " " + failing->last_failure);
+  if (has_failed_)
+    return fail(errc::unavailable, name + " is failing: " + last_error_);
+  if (!is_loaded_)
+    return fail(errc::unavailable, name + " is still loading");
+  return {};
 }
 
 bool task::take_new_lists() {
@@ -177,7 +196,7 @@ awaitable<bool> task::run(frontend::job_round& round) {
   }
   if (const auto changed = std::exchange(changed_at_, {}); !waiting_since_)
     waiting_since_ = changed;
-  const bool has_all = std::ranges::count(lists(), 0U) == 0;
+  const bool has_all = has_all_lists();
   const auto done = co_await reconcile(round);
   if (done && rules().creates_events)
     co_await create_events(round);
@@ -210,9 +229,7 @@ milliseconds task::lag() const {
 
 std::string_view task::state() const {
   const bool is_failing =
-      has_failed_ || std::ranges::any_of(followers_, [](const followed& one) {
-        return one.runs->failing_since().has_value();
-      });
+      has_failed_ || std::ranges::any_of(followers_, &followed::is_failing);
   return is_failing          ? "failing"
          : !is_loaded_       ? "loading"
          : held_count() != 0 ? "holding"
@@ -227,7 +244,9 @@ void task::update_counters() const {
                  "because most objects are missing from a list; "
                  "`musterctl k8s prune {}` confirms it",
                  rules().cluster, parts_.name, held, rules().cluster);
-  counters.problems = problems_.size();
+  counters.problems = problems_.size()
+                      + static_cast<std::size_t>(std::ranges::count_if(
+                          followers_, &followed::is_failing));
   counters.lag_ms = static_cast<std::uint64_t>(lag().count());
 }
 
@@ -247,11 +266,18 @@ void task::write_status(common::json_out& to, std::string_view text) const {
         .end();
   std::size_t count = 0;
   to.key("problems").array();
+  const auto add_problem = [&](const std::string& subject,
+                               const std::string& message) {
+    if ((subject.contains(text) || message.contains(text))
+        && ++count <= status_rows_max)
+      to.object().member("object", subject).member("message", message).end();
+  };
+  for (const auto& watch : followers_)
+    if (watch.is_failing())
+      add_problem(watch.path, watch.last_failure);
   for (const auto& [subject, messages] : problems_)
     for (const auto& message : messages)
-      if ((subject.contains(text) || message.contains(text))
-          && ++count <= status_rows_max)
-        to.object().member("object", subject).member("message", message).end();
+      add_problem(subject, message);
   to.end().member("problemCount", std::exchange(count, 0)).key("items").array();
   visit_items([&](std::string_view from, std::string_view copy, std::size_t n) {
     if ((from.contains(text) || copy.contains(text))

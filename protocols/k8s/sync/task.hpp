@@ -57,8 +57,9 @@ public:
   boost::asio::awaitable<bool> run(frontend::job_round& round);
   /// Ends the watches.
   virtual void stop();
-  /// An operator confirms the removals that are held back.
-  virtual void release() {}
+  /// An operator confirms the removals that are held back. Fails if some
+  /// may remain undone.
+  virtual result<void> release() { return {}; }
   /// Lists only the items that contain `text`.
   void write_status(common::json_out& to, std::string_view text) const;
 
@@ -87,6 +88,9 @@ protected:
   }
   /// The number of complete lists of each collection.
   std::vector<std::uint64_t> lists() const;
+  bool has_all_lists() const;
+  /// Fails with the cause while the task is loading or failing.
+  result<void> check_current() const;
   /// Whether any list has been completed since the last call.
   bool take_new_lists();
   /// Notes the time for the lag, and causes a round.
@@ -107,6 +111,10 @@ private:
   struct followed {
     std::shared_ptr<follower> runs;
     std::function<std::uint64_t()> lists;
+    std::string path;
+    std::string last_failure;
+
+    bool is_failing() const { return runs->failing_since().has_value(); }
   };
 
   void add_follower(watched_objects what, std::shared_ptr<object_store> into,
