@@ -17,6 +17,10 @@ namespace {
 namespace hosts {
 
 constexpr std::size_t namesakes_max = 16;
+/// A namespace, a domain suffix of three labels, and a group.
+constexpr std::size_t trailing_labels_max = 5;
+
+enum class index_use : std::uint8_t { store, search };
 
 /// A better kind wins regardless of age.
 enum class kind : std::uint8_t {
@@ -82,17 +86,32 @@ std::vector<claim> claims_of(const service_resources& service,
   return out;
 }
 
-/// Services can clash only if they share one of these.
-std::vector<std::uint64_t> index_keys_of(const service_key& key) {
+/// Services can clash only if one searches for a key that the other stores.
+std::vector<std::uint64_t> index_keys_of(const service_key& key,
+                                         index_use use) {
   const auto hash = [](const std::string& space, const std::string& name) {
     auto text = ascii::lower(space + '/' + name);
     std::ranges::replace(text, '_', '-');
     return stable_hash(text);
   };
-  std::vector out{hash(key.space, key.service),
-                  hash(key.space, key.service + '.' + key.group)};
+  auto host = key.service + '.' + key.group;
+  const auto own = hash(key.space, host);
+  std::vector out{hash(key.space, key.service), own};
   if (const auto meant = parse_platform_host(key.service))
     out.push_back(hash(meant->space, meant->service));
+  // A name with dots can read like another service's full host. Such keys are
+  // stored inverted, so that names with a common prefix do not find each other.
+  if (use == index_use::search)
+    out.push_back(~own);
+  for (std::size_t labels = 0;
+       labels < trailing_labels_max && std::ranges::count(host, '.') > 1;
+       ++labels) {
+    const auto dot = host.rfind('.');
+    const auto space = host.substr(dot + 1);
+    host.resize(dot);
+    const auto imitated = hash(space, host);
+    out.push_back(use == index_use::search ? imitated : ~imitated);
+  }
   return out;
 }
 
@@ -147,19 +166,22 @@ assign_hosts(std::span<const service_resources* const> services,
 }
 
 void namesake_index::add(const service_resources& service) {
-  for (const auto key : hosts::index_keys_of(service.key))
+  for (const auto key :
+       hosts::index_keys_of(service.key, hosts::index_use::store))
     names_.emplace(key, service.name);
 }
 
 void namesake_index::remove(const service_resources& service) {
-  for (const auto key : hosts::index_keys_of(service.key))
+  for (const auto key :
+       hosts::index_keys_of(service.key, hosts::index_use::store))
     names_.erase({key, service.name});
 }
 
 std::vector<std::string>
 namesake_index::namesakes_of(const service_resources& service) const {
   std::vector<std::string> out;
-  for (const auto key : hosts::index_keys_of(service.key)) {
+  for (const auto key :
+       hosts::index_keys_of(service.key, hosts::index_use::search)) {
     const auto limit = out.size() + hosts::namesakes_max;
     for (auto at = names_.lower_bound({key, {}});
          at != names_.end() && at->first == key && out.size() < limit; ++at)
@@ -205,11 +227,16 @@ void settle_clashes(service_resources& service,
         && (rank == own.rank || tied.contains({own.domain, rank})))
       notes.push_back("the host " + own.domain + " leads nowhere, because "
                       + name + " has it too; add the group to the host");
-    // Otherwise a name without its group is the default group's, as documented.
+    // A name without its group yields to a better kind. That takes traffic only
+    // from a service that was there first.
     else if (std::pair(own.rank, service.name) > found->second
-             && (!is_shared || rank.what == own.rank.what)
+             && (!is_shared || rank.what == own.rank.what
+                 || own.rank.since < rank.since)
              && (!lost || own.domain.size() < lost->first.size()))
       lost = &*found;
+    else if (is_shared && rank < own.rank && rank.since == own.rank.since)
+      notes.push_back("the host " + own.domain + " leads to " + name
+                      + "; add the group to the host");
   }
   if (lost)
     problems.push_back("the host " + lost->first + " leads to "

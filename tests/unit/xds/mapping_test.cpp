@@ -90,6 +90,59 @@ TEST_CASE("a newer service never takes a host of an older one") {
   }
 }
 
+TEST_CASE("a host that a newer service gets by precedence is reported") {
+  struct contest {
+    std::string host;
+    service_key older, newer;
+  };
+  const std::string plain = "DEFAULT_GROUP";
+  const std::vector<contest> all{
+      {"api", {"public", "SHOP", "api"}, {"public", plain, "api"}},
+      {"x.b", {"public", "A", "x.B"}, {"public", "B", "x"}},
+      {"x.b.prod", {"public", plain, "x.B.prod"}, {"prod", "B", "x"}},
+      {"x.b.prod", {"public", "prod", "x.B"}, {"prod", "B", "x"}},
+      {"x.b.prod.nacos",
+       {"public", "A", "x.B.prod.nacos"},
+       {"prod", "B", "x"}}};
+  for (const auto& pair : all) {
+    const auto older = encoded_service(pair.older, 1);
+    const auto newer = encoded_service(pair.newer, 2);
+    CHECK(owner_of(pair.host, {older, newer}) == newer->name);
+    namesake_index index;
+    index.add(*older);
+    index.add(*newer);
+    CHECK(index.namesakes_of(*newer) == std::vector{older->name});
+    CHECK(index.namesakes_of(*older) == std::vector{newer->name});
+    std::vector<std::string> problems, notes;
+    settle_clashes(*older, std::vector<const service_resources*>{newer.get()},
+                   {.domain_suffix = "nacos"}, false, problems, notes);
+    REQUIRE_MESSAGE(problems.size() == 1, pair.host);
+    CHECK(problems[0].contains(pair.host + " leads to " + newer->name));
+    index.remove(*older);
+    CHECK(index.namesakes_of(*newer).empty());
+  }
+}
+
+TEST_CASE("a bare name that a service never had is no problem") {
+  const auto holder = encoded_service(xds_test::key_named("api"), 1);
+  for (const auto since : {1U, 2U}) {
+    std::vector<std::string> problems, notes;
+    settle_clashes(*encoded_service({"public", "SHOP", "api"}, since),
+                   std::vector<const service_resources*>{holder.get()}, {},
+                   false, problems, notes);
+    CHECK(problems.empty());
+    CHECK(notes.empty() == (since == 2));
+  }
+}
+
+TEST_CASE("names with a common prefix are no namesakes") {
+  namesake_index index;
+  index.add(*encoded_service({"dev", "G", "com.shop.api.Cart"}));
+  index.add(*encoded_service({"prod", "G", "com.shop.api.Pay"}));
+  CHECK(index.namesakes_of(*encoded_service({"prod", "G", "com.shop.api.Cart"}))
+            .empty());
+}
+
 TEST_CASE("a name that two groups have had equally long is nobody's") {
   std::vector<service_ptr> all{encoded_service({"public", "ADS", "cart"}),
                                encoded_service({"public", "SHOP", "cart"})};
