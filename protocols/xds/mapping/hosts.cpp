@@ -86,6 +86,13 @@ std::vector<claim> claims_of(const service_resources& service,
   return out;
 }
 
+/// Whether clients of other namespaces can use `domain` for the service.
+bool is_global_host(const service_resources& service, const std::string& domain,
+                    std::string_view domain_suffix) {
+  const auto claims = claims_of(service, {}, domain_suffix);
+  return std::ranges::count(claims, domain, &claim::domain) != 0;
+}
+
 /// Services can clash only if one searches for a key that the other stores.
 std::vector<std::uint64_t> index_keys_of(const service_key& key,
                                          index_use use) {
@@ -209,6 +216,11 @@ void settle_clashes(service_resources& service,
   std::set<std::pair<std::string, hosts::precedence>> tied;
   for (const auto* other : others)
     for (auto& one : hosts::claims_of(*other, other->key.space, suffix)) {
+      // No client sees the short hosts of two namespaces.
+      if (other->key.space != service.key.space
+          && !hosts::is_global_host(*other, one.domain, suffix)
+          && !hosts::is_global_host(service, one.domain, suffix))
+        continue;
       const std::pair rival(one.rank, other->name);
       const auto [at, is_new] = best.try_emplace(one.domain, rival);
       if (!is_new && rival.first == at->second.first)
