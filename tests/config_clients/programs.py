@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
 from clients.harness.accounts import ask
-from conflux.shared import ok
+from conflux.shared import PASSWORD, fresh, nacos, ok
 from support.api_nodes import MAX_WAIT_S, Node
 from support.server import wait_until
 
@@ -50,6 +50,16 @@ def release(node: Node, path: str, content: str, token: str = "", **labels: str)
         return
     strategy = {"strategy": {"type": "canary", "canary_labels": labels}} if labels else {}
     ok(node.ask("POST", f"{target}/publish", {"content": content, **strategy}, token=token))
+
+
+def restricted_user(node: Node, token: str, permissions: Mapping[str, str]) -> tuple[str, str]:
+    """Returns the name and token of a new Nacos user. `permissions` maps resources to actions."""
+    user = fresh("ann")
+    nacos(node, "/v3/auth/user", token, username=user, password=PASSWORD)
+    nacos(node, "/v3/auth/role", token, username=user, role=user)
+    for resource, action in permissions.items():
+        nacos(node, "/v3/auth/permission", token, role=user, resource=resource, action=action)
+    return user, nacos(node, "/v3/auth/user/login", username=user, password=PASSWORD)["accessToken"]
 
 
 def publish(node: Node, name: str, content: str, token: str = "", **more: str) -> None:

@@ -6,7 +6,7 @@ import stat
 from collections.abc import Iterator
 from pathlib import Path
 
-from config_clients.programs import Program, becomes, publish, release, running
+from config_clients.programs import Program, becomes, publish, release, restricted_user, running
 
 from conflux import shared
 from conflux.command_line import Shell
@@ -54,6 +54,27 @@ def a_nacos_config_reaches_its_file() -> None:
     shell.fails(f"config watch {name} --node {shell.node.url} --to out --once", "is this the port")
     del shell.environment["MUSTER_TOKEN"]
     shell.fails(f"config watch {at} --to out", "HTTP 403")
+
+
+def read_permission_for_the_config_is_enough() -> None:
+    shell, name = Shell(), shared.fresh("app")
+    user, shell.environment["MUSTER_TOKEN"] = restricted_user(
+        shell.node, shell.token, {f"public:DEFAULT_GROUP:config/{name}": "r"})
+    at = f"--node {shell.node.server.address}"
+    listen = (f"api {at} POST /nacos/v1/cs/configs/listener"
+              f"?Listening-Configs={name}%02DEFAULT_GROUP%02md5%01")
+    shell.does(listen)
+    for other in ("b%02DEFAULT_GROUP%02md5", f"{name}%02G%02md5",
+                  f"{name}%02DEFAULT_GROUP%02md5%02dev"):
+        shell.fails(f"{listen}{other}%01", "403")
+    del shell.environment["MUSTER_TOKEN"]
+    shell.save({"password": shared.PASSWORD})
+    publish(shell.node, name, "one", shell.token)
+    with watching(shell, f"{name} {at} --user {user} --password-file password") as program:
+        has_seen(shell, "one")
+        publish(shell.node, name, "two", shell.token)
+        has_seen(shell, "onetwo")
+        assert "HTTP 403" not in program.output(), program.output()
 
 
 def a_local_edit_is_reported_or_undone() -> None:
@@ -117,4 +138,4 @@ def it_logs_in_again_and_starts_from_its_snapshot() -> None:
 
 CHECKS = [a_nacos_config_reaches_its_file, a_local_edit_is_reported_or_undone,
           a_conflux_config_follows_its_labels_and_a_failed_command_is_repeated,
-          it_logs_in_again_and_starts_from_its_snapshot]
+          read_permission_for_the_config_is_enough, it_logs_in_again_and_starts_from_its_snapshot]

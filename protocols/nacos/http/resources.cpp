@@ -37,10 +37,22 @@ std::string group_of(const common::params& params) {
       {params.get("namespaceId"), group.empty() ? default_group : group, {}});
 }
 
+/// A long list needs permission for whole namespaces, which limits the number
+/// of checks on an I/O thread.
 std::vector<std::string> listened_of(const common::params& params) {
+  constexpr std::size_t checked_configs_max = 200;
   const auto text = common::url_decode(params.get("Listening-Configs"));
+  const auto items = parse_listening(text);
+  if (items && !items->empty() && items->size() <= checked_configs_max) {
+    std::vector<std::string> configs;
+    configs.reserve(items->size());
+    for (const auto& item : *items)
+      configs.push_back(
+          resource_name(config_type, {item.tenant, item.group, item.data_id}));
+    return configs;
+  }
   std::vector<std::string_view> spaces;
-  if (const auto items = parse_listening(text))
+  if (items)
     for (const auto& item : *items)
       spaces.push_back(item.tenant);
   return whole_spaces(config_type, std::move(spaces));

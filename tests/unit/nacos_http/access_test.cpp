@@ -134,7 +134,7 @@ TEST_CASE("access: resources are spelled as in Nacos' permissions") {
   CHECK(named(method::post, "/v1/ns/instance", "serviceName=%20g@@s%20")
         == names{"public:g:naming/s"});
   CHECK(listener("a%02g%02md5%01b%02h%02md5%02dev%01c%02h%02md5%02dev%01")
-        == names{"dev:*:config/*", "public:*:config/*"});
+        == names{"public:g:config/a", "dev:h:config/b", "dev:h:config/c"});
   CHECK(listener("") == names{"public:*:config/*"});
   CHECK(listener("nonsense%01") == names{"public:*:config/*"});
 }
