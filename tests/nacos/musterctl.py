@@ -80,6 +80,13 @@ def check_published_versions(at: Operator) -> None:
     assert "already in effect" in at.does("config", "rollback", "ls", "--as-of", third)
     assert at.tries("config", "rollback", "ls").returncode == 2
     at.does("config", "rollback", "ls", "--as-of", second)
+    for row, remark in ((rows[5], "belongs to"), (rows[3], "republished")):
+        gray = at.tries("config", "rollback", "ls", "--as-of", row["version"])
+        assert gray.returncode == 0 and f"{remark} the gray release 'tag_t'" in gray.stderr, gray
+    for command in ("get", "diff", "rollback"):
+        for flag in ("--as-of", "--version"):
+            at.fails("config", command, "ls", flag, "2027-01-01", says=f"{flag} takes a version")
+            at.fails("config", command, "a.yml", flag, second, says="belongs to another config")
     assert at.does("config", "get", "ls") == "2"
     at.does("config", "delete", "ls")
     assert at.does("config", "get", "ls", "--as-of", third) == "3"

@@ -70,6 +70,20 @@ result<json::object> fetch_stored(const node_client& node,
   auto found = ask_object(
       node, {.path = wanted.version.empty() ? config_path : history_path,
              .query = key_of(wanted)});
+  if (!found && found.error().code == errc::failed_precondition
+      && !wanted.version.empty() && !parse_number<std::int64_t>(wanted.version))
+    return fail(
+        errc::invalid_argument,
+        std::string(wanted.is_as_of ? "--as-of" : "--version")
+            + " takes a version number from 'musterctl config history', not '"
+            + printable(wanted.version) + "'");
+  // Nacos reports this case with status 403, whatever the permissions are.
+  if (!found && found.error().message.contains("Please check dataId, group"))
+    return fail(
+        errc::not_found,
+        "version " + name_of(wanted)
+            + " does not exist: the number belongs to another config, or "
+              "the version has expired; see 'musterctl config history'");
   if (!found && found.error().reason == error_reason::config_version_not_found)
     return fail(errc::not_found,
                 "version " + name_of(wanted)
@@ -344,17 +358,27 @@ result<std::string> roll_back(const node_client& node,
   auto stored = wanted;
   // With --version, this only warns: the caller may lack the read permission.
   const auto version = fetch(node, wanted);
+  if (!version
+      && (wanted.is_as_of || version.error().code == errc::not_found
+          || version.error().code == errc::invalid_argument))
+    return std::unexpected(version.error());
+  const auto gray = version ? printable(text_in(*version, "grayName")) : "";
   if (wanted.is_as_of) {
-    if (!version)
-      return std::unexpected(version.error());
-    if (!version->contains("opType"))
+    if (!version->contains("opType")) {
+      if (!gray.empty())
+        warn("this version belongs to the gray release '" + gray
+             + "', not to the main version");
       return name_of(wanted) + ": already in effect\n";
+    }
     stored.version = text_in(*version, "id");
   }
   const auto done = change(
       node, "POST", std::string{history_path} + "/rollback", key_of(stored));
   if (!done)
     return std::unexpected(done.error());
+  if (!gray.empty())
+    warn("this republished the gray release '" + gray
+         + "'; the main version is unchanged");
   return name_of(wanted) + ": done\n";
 }
 
