@@ -4,13 +4,14 @@ import contextlib
 import functools
 import http.client
 import http.server
+import json
 import os
 import shutil
 import subprocess
 import threading
 from collections.abc import Callable, Iterator
 
-from config_clients.programs import becomes, publish, release
+from config_clients.programs import becomes, publish, release, restricted_user
 
 from clients.harness.accounts import ask
 from conflux import shared
@@ -104,6 +105,37 @@ def a_preview_names_what_has_no_file() -> None:
     assert actions(shell, "--prune") == {"G/a": "none", "gone/last": "delete"}
     assert "warning" not in shell.said
     shell.fails("apply -f repo", "add --nacos")
+
+
+def groups_that_the_server_manages_are_left_alone() -> None:
+    shell = in_a_new_namespace()
+    space, listed = shell.tenant, f"config list -n {shell.tenant}"
+    release(shell.node, f"{space}/shop/prod/copy", "of Conflux", shell.token)
+    shared.nacos(shell.node, "/v3/admin/ai/mcp", shell.token, namespaceId=space,
+                 toolSpecification=json.dumps({"tools": [{"name": "add"}]}),
+                 serverSpecification=json.dumps(
+                     {"name": "sums", "protocol": "stdio", "versionDetail": {"version": "1"}}))
+    groups = {"mcp-server", "mcp-server-versions", "mcp-tools", "shop.prod"}
+    becomes(lambda: {row["groupName"] for row in shell.json(listed)}, groups)
+    shell.save({"G/a": "1"}, f"repo/{space}")
+    shell.does(f"{APPLY} --check", code=1)
+    assert "warning" not in shell.said and "not checked" not in shell.said, shell.said
+    shell.save({f"{group}/.gitkeep": "" for group in groups}, f"repo/{space}")
+    assert actions(shell, "--prune") == {"G/a": "create"}
+    assert "mcp-server belongs to an AI registry" in shell.said, shell.said
+    assert {row["groupName"] for row in shell.json(listed)} == {"G", *groups}
+
+
+def a_preview_says_that_the_run_would_be_denied() -> None:
+    shell = in_a_new_namespace()
+    space = shell.tenant
+    publish(shell.node, "stray", "1", shell.token, tenant=space, group="G")
+    shell.save({"G/a": "1", "G/own": "1"}, f"repo/{space}")
+    _, shell.environment["MUSTER_TOKEN"] = restricted_user(
+        shell.node, shell.token, {f"{space}:G:config/*": "r", f"{space}:G:config/own": "w"})
+    shell.does(f"{APPLY} --prune --dry-run", says="a real run would be denied")
+    assert f"changes to {space}/G/a, {space}/G/stray\n" in shell.said, shell.said
+    shell.fails(f"{APPLY} --prune", "403")
 
 
 @contextlib.contextmanager
@@ -227,4 +259,5 @@ def opentofu_manages_configs() -> None:
 CHECKS = [a_folder_is_the_source_of_nacos_configs, a_bad_file_changes_nothing,
           a_preview_names_what_has_no_file, concurrent_changes_are_kept,
           exit_codes_tell_drift_from_errors, a_denial_names_user_action_and_resource,
-          opentofu_manages_configs]
+          groups_that_the_server_manages_are_left_alone,
+          a_preview_says_that_the_run_would_be_denied, opentofu_manages_configs]

@@ -121,6 +121,7 @@ def the_preview_predicts_the_run() -> None:
         shell.does(f"admin permission add ci --resource /tenants/{tenant}/* --action {action}")
     shell.environment["MUSTER_TOKEN"] = shared.user_of(shell.node, shell.token, tenant, "ci")
     shell.does("apply -f repo --prune --dry-run", says="stray.txt was not validated")
+    assert "a real run would be denied" in shell.said.splitlines()[-1], shell.said
     shell.fails("apply -f repo --prune", "nothing was changed")
     assert ok(shell.config("a.txt").ask("GET"))["version_count"] == 1
     assert len(shell.state()["configs"]) == len(before["configs"])

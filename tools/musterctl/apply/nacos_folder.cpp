@@ -29,6 +29,21 @@ using config_folder::nacos_layout;
 
 constexpr const char* configs_path = "/v3/admin/cs/config";
 
+/// The AI registries store each entry as several configs in these groups.
+bool is_registry_group(const std::string& group) {
+  static const std::set<std::string> groups{"agent",
+                                            "agent-version",
+                                            "mcp-server",
+                                            "mcp-server-versions",
+                                            "mcp-tools",
+                                            "nacos-ai-agentspec",
+                                            "nacos-ai-agentspec-version",
+                                            "nacos-ai-prompt",
+                                            "nacos-ai-skill",
+                                            "nacos-ai-skill-version"};
+  return groups.contains(group) || group.starts_with("agentspec__");
+}
+
 struct config_name {
   std::string space, group, data_id;
 
@@ -60,6 +75,8 @@ public:
         node_(must(node_client::of_user({wanted.server, wanted.ca}))),
         done_(wanted) {
     plan(wanted.prunes);
+    if (done_.is_dry())
+      check_write_permissions();
   }
 
   void carry_out() {
@@ -96,6 +113,12 @@ private:
     return spaces;
   }
 
+  bool has_files(const std::string& space, const std::string& group) const {
+    const auto first = files_.lower_bound({space, group, ""});
+    return first != files_.end() && first->first.space == space
+           && first->first.group == group;
+  }
+
   /// Returns the MD5 of each config in the folder's groups.
   std::map<config_name, std::string>
   stored(const std::set<std::string>& spaces) const {
@@ -105,6 +128,14 @@ private:
         refuse("the namespace " + space
                + " does not exist; create it with "
                  "'musterctl namespace add'. Nothing was changed");
+      // With files, a group such as "agent" can be the user's own.
+      if (is_registry_group(group) && !has_files(space, group)) {
+        warn((space + '/')
+                 .append(group)
+                 .append(" belongs to an AI registry, so its empty directory "
+                         "is ignored"));
+        continue;
+      }
       const auto rows = must(list(node_, {configs_path, {"dataId", "md5"}},
                                   {{"namespaceId", space},
                                    {"groupName", group},
@@ -233,7 +264,7 @@ private:
         continue;
       if (prunes)
         plan_deletion(name);
-      else
+      else if (!is_registry_group(name.group))
         kept.push_back(name.path());
     }
     warn_of_configs_without_file(kept);
@@ -248,6 +279,47 @@ private:
     auto& file = files_[name];
     file.there = std::move(config);
     file.action = "delete";
+  }
+
+  /// The preview of an import needs the permission of a write, but changes
+  /// nothing and is not audited. Without an archive, only its status matters.
+  void check_write_permissions() {
+    for (const auto& [name, file] : files_) {
+      if (file.action == "none")
+        continue;
+      const auto response =
+          node_.send({.method = "POST",
+                      .path = "/v3/console/cs/config/import/preview",
+                      .query = name.key()});
+      if (response && (response->status == 200 || response->status == 400))
+        continue;
+      const auto why = response ? node_.failure(*response) : response.error();
+      if (why.code != errc::permission_denied)
+        return say("Write permissions were not checked: "
+                   + without_unknown_outcome(why).message);
+      done_.add_denied(name.path());
+    }
+  }
+
+  /// Judges by the group's first configs, because each takes a request. The
+  /// result only selects a warning, so an error does not stop the run.
+  bool has_only_copies(const std::string& space,
+                       const std::string& group) const {
+    try {
+      const auto page =
+          must(ask_data(node_, {.path = std::string(configs_path) + "/list",
+                                .query = {{"namespaceId", space},
+                                          {"groupName", group},
+                                          {"search", "accurate"},
+                                          {"pageSize", "20"}}}));
+      return std::ranges::none_of(
+          list_of(member(page, "pageItems")), [&](const json::value& row) {
+            const auto config = fetch({space, group, text_at(row, "dataId")});
+            return text_at(config, "readOnlyReason").empty();
+          });
+    } catch (const stop&) {
+      return false;
+    }
   }
 
   std::vector<std::string>
@@ -266,7 +338,8 @@ private:
       }
       for (const auto& row : list_of(*groups))
         if (const auto group = text_at(row, "groupName");
-            !std::ranges::binary_search(tree_.scopes, std::pair(space, group)))
+            !std::ranges::binary_search(tree_.scopes, std::pair(space, group))
+            && !is_registry_group(group) && !has_only_copies(space, group))
           out.push_back((space + '/').append(group));
     }
     return out;

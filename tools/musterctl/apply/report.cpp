@@ -129,6 +129,10 @@ void report::finish() const {
   if (count("wait") > 0)
     summary += ", " + std::to_string(count("wait")) + " waiting for approval";
   say(summary + ", " + std::to_string(count("none")) + " unchanged");
+  if (!denied_.empty())
+    warn("a real run would be denied, because this user lacks the permission "
+         "for the changes to "
+         + first_paths(denied_));
   if (std::ferror(stdout) != 0)
     refuse("standard output cannot be written", errc::internal);
   if (count("rejected") > 0)

@@ -52,6 +52,8 @@ public:
   /// `action`: none, create, update, delete, propose, wait or rejected.
   void add(const std::string& path, const std::string& action,
            const std::string& proposal, const std::string& diff);
+  /// Records a change of a preview that this user is not allowed to make.
+  void add_denied(const std::string& path) { denied_.push_back(path); }
   /// Throws `conflux::stop` if the exit code must not be 0.
   void finish() const;
   [[noreturn]] void abort(const std::string& path, const error& why) const;
@@ -66,6 +68,7 @@ private:
   bool fails_on_drift_;
   boost::json::array rows_;
   std::map<std::string, std::size_t> counts_;
+  std::vector<std::string> denied_;
 };
 
 } // namespace muster::ctl::gitops

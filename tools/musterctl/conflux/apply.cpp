@@ -22,14 +22,15 @@ using gitops::stop_for;
 using configs_by_path = std::map<std::string, json::value>;
 
 /// In a dry run, a user with read-only access still sees the differences.
-void check(const std::string& path, bool is_dry,
+void check(const std::string& path, report& outcome,
            const std::function<void()>& validation) {
   try {
     validation();
   } catch (const stop& refusal) {
-    if (!is_dry || refusal.why.code != errc::permission_denied)
+    if (!outcome.is_dry() || refusal.why.code != errc::permission_denied)
       throw;
     say(path + " was not validated: " + refusal.why.message);
+    outcome.add_denied(path);
   }
 }
 
@@ -85,9 +86,9 @@ void validate_deletion(const client& api_client, const json::value& config) {
 
 configs_by_path deletions_for(const client& api_client,
                               const wanted_folder& folder, bool prunes,
-                              bool is_dry, fault_list& faults) {
+                              report& outcome, fault_list& faults) {
   std::set<std::string> tenants;
-  if (prunes || is_dry)
+  if (prunes || outcome.is_dry())
     for (const auto& application : folder.applications)
       tenants.insert(application.first);
   configs_by_path strays;
@@ -100,7 +101,7 @@ configs_by_path deletions_for(const client& api_client,
       validate_deletion(api_client, stray.second);
     };
     if (prunes)
-      collect_fault(faults, path, [&] { check(path, is_dry, validation); });
+      collect_fault(faults, path, [&] { check(path, outcome, validation); });
     else
       say(path + " has no file; --prune would delete it");
   }
@@ -109,14 +110,14 @@ configs_by_path deletions_for(const client& api_client,
 
 std::vector<plan> plans_for(const client& api_client,
                             const wanted_folder& folder,
-                            const std::string& message, bool is_dry,
+                            const std::string& message, report& outcome,
                             fault_list& faults) {
   std::vector<plan> plans;
   for (const auto& config : folder.configs)
     collect_fault(faults, config.path(), [&] {
       plans.push_back(make_plan(api_client, config, message));
       if (plans.back().changes())
-        check(config.path(), is_dry,
+        check(config.path(), outcome,
               [&] { validate(api_client, plans.back()); });
     });
   return plans;
@@ -177,9 +178,8 @@ std::string apply_folder(const wishes& wanted) {
   fault_list faults;
   // These are listed first, so that a config created during the run is kept.
   const auto strays =
-      deletions_for(api_client, folder, wanted.prunes, done.is_dry(), faults);
-  auto plans =
-      plans_for(api_client, folder, wanted.description, done.is_dry(), faults);
+      deletions_for(api_client, folder, wanted.prunes, done, faults);
+  auto plans = plans_for(api_client, folder, wanted.description, done, faults);
   faults.stop_if_any();
   stop_for(exceeded_quotas(api_client, plans), errc::resource_exhausted);
   carry_all(api_client, plans, strays, done);
