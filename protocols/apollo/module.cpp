@@ -214,6 +214,8 @@ public:
     auto own = std::make_shared<api_context>(*shared_);
     own->is_consoles = true;
     frontend::console_api out{{}, context.http_port};
+    // Access keys are the clients' access control, which strict mode requires.
+    out.has_acl = context.is_strict;
     add_open_api(out.routes, own);
     return out;
   }

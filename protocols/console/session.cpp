@@ -92,6 +92,7 @@ std::string session_json(const context& c) {
     const auto* found = parts.find_module(name);
     return found != nullptr ? found->port : std::uint16_t{0};
   };
+  const auto* apollo_info = parts.find_module("apollo");
   const auto user = parts.to_apis->user_of(c.request);
   const auto table_snapshot = c.node.account_snapshot();
   std::string json;
@@ -109,6 +110,8 @@ std::string session_json(const context& c) {
       .member("isStandalone", c.node.facts().standalone)
       .member("hasAudit", parts.has_audit)
       .member("apolloPort", port_of("apollo"))
+      .member("apolloRequiresKey",
+              user && apollo_info != nullptr && apollo_info->has_acl)
       .member("xdsPort", port_of("xds"))
       .member("hasKubernetes", parts.find_module("k8s") != nullptr)
       .member("hasFederation", parts.find_module("federation") != nullptr);

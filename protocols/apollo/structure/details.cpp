@@ -65,8 +65,8 @@ awaitable<json::object> namespace_details(call& in, const st::Shown& shown) {
   co_return out;
 }
 
-/// The values of the first release override those of the second.
-awaitable<json::array> served_releases(call& in) {
+/// The read that the config service would make for the described client.
+serving_domain::read client_query(call& in) {
   serving_domain::read query;
   auto& config = *query.mutable_config();
   config.set_env(in.place.env());
@@ -77,7 +77,12 @@ awaitable<json::array> served_releases(call& in) {
   client.set_cluster(in.place.cluster());
   client.set_ip(to_utf8(in.query("ip")));
   client.set_data_center(to_utf8(in.query("dataCenter")));
-  const auto found = co_await fetch<serving_domain>(in, query);
+  return query;
+}
+
+/// The values of the first release override those of the second.
+awaitable<json::array> served_releases(call& in,
+                                       const serving_domain::found& found) {
   json::array out;
   for (const auto& source : found.served().sources()) {
     auto release = co_await release_details(in, source.release());
@@ -90,7 +95,9 @@ awaitable<step> collect(call& in, st::Read query, st::Shown shown) {
   auto out = co_await namespace_details(in, shown);
   out["canModify"] = in.who.may(right::modify, in.place);
   out["canRelease"] = in.who.may(right::release, in.place);
-  auto served = co_await served_releases(in);
+  const auto for_client = co_await fetch<serving_domain>(in, client_query(in));
+  out["hasEnabledAccessKey"] = !for_client.guard().secrets().empty();
+  auto served = co_await served_releases(in, for_client);
   out["servedReleases"] = std::move(served);
   if (!shown.row().branch().empty()) {
     query.mutable_place()->set_cluster(shown.row().branch());
