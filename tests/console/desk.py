@@ -141,6 +141,24 @@ class Desk:
         expect(box.filter(has_not=self.page.locator("[role=alert] p"))).to_have_count(0)
         assert box.count() == 0, f"refused: {box.get_by_role('alert').all_inner_texts()}"
 
+    def confirm_without_a_response(self, label: str) -> None:
+        """The dialog's write is applied, but the connection fails from then until its error."""
+        writes = []
+
+        def relay(route: Route) -> None:
+            call = route.request.post_data_json or {}
+            if not writes and (call["method"] == "GET" or "/validat" in call["target"]):
+                route.fallback()
+                return
+            if not writes:
+                writes.append(route.fetch())
+            route.abort()
+
+        self.page.route("**/ui/api/call", relay)
+        self.button(label, self.dialog).click()
+        expect(self.dialog.get_by_role("alert")).to_have_text(self.t("The node is not responding."))
+        self.page.unroute("**/ui/api/call", relay)
+
     @contextlib.contextmanager
     def asked_to_discard(self, accepts: bool = True) -> Iterator[None]:
         """What is done in the block must ask before it discards a draft."""

@@ -133,6 +133,35 @@ def an_edit_keeps_all_else_and_merges(desk: Desk) -> None:
     assert saved == {**theirs, "description": "mine"}, saved
 
 
+def a_stdio_server_gets_a_command_and_one_description(desk: Desk) -> None:
+    space = desk.name("ai")
+    desk.open(f"ai?namespace={space}")
+    desk.button("New MCP server").click()
+    desk.field("Protocol", desk.dialog).select_option("stdio")
+    desk.field("Arguments", desk.dialog).press_sequentially(r'-y "D:\my maps"')
+    desk.enter({"Command": "npx", "Name": "maps"})
+    desk.confirm("Create")
+    server = read_server(desk, space)
+    assert server["localServerConfig"] == {
+        "mcpServers": {"maps": {"command": "npx", "args": ["-y", r"D:\my maps"]}}}, server
+
+    desk.button("Edit").click()
+    desk.enter({"Description": "mine"})
+    theirs = {**server, "description": "theirs", "localServerConfig": {"command": "uvx"}}
+    desk.cluster.api("PUT", MCP, {"namespaceId": space, "serverSpecification": json.dumps(theirs)})
+    is_refused(desk, "Save", "merged into your text")
+    expect(desk.dialog.locator(".verdict")).to_contain_text("repeats the key description")
+    expect(desk.field("Description", desk.dialog)).to_be_disabled()
+    is_refused(desk, "Save", "repeats the key description")
+    assert read_server(desk, space)["description"] == "theirs"
+    text = desk.dialog.locator("text-editor").evaluate("(editor) => editor.value")
+    desk.enter({"Full definition": text.replace('"description": "theirs",', "")})
+    expect(desk.field("Command", desk.dialog)).to_have_value("uvx")
+    desk.confirm_without_a_response("Save")
+    is_refused(desk, "Save", "already has this content")
+    assert read_server(desk, space)["description"] == "mine"
+
+
 def a_reader_cannot_delete(desk: Desk) -> None:
     space, user = desk.name("ai"), desk.name("reader")
     add_agent(desk, space)
@@ -149,5 +178,6 @@ def a_reader_cannot_delete(desk: Desk) -> None:
         expect(other.main.get_by_role("button")).to_have_count(0)
 
 
-OPEN = [servers_and_agents_are_shown_and_deleted, an_edit_keeps_all_else_and_merges]
+OPEN = [servers_and_agents_are_shown_and_deleted, an_edit_keeps_all_else_and_merges,
+        a_stdio_server_gets_a_command_and_one_description]
 GUARDED = [a_reader_cannot_delete, a_server_is_created_and_gets_a_version]

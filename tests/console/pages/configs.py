@@ -160,6 +160,7 @@ def rolls_back_from_the_history(desk: Desk) -> None:
     desk.button("Compare", changes.last).click()
     desk.button("Undo this change", desk.dialog).click()
     expect_diff(desk, ["size=2"], ["size=1"])
+    desk.confirm_without_a_response("Roll back")
     desk.confirm("Roll back")
     assert stored(desk, key)["content"] == "size=1\n"
 
@@ -181,6 +182,7 @@ def releases_gray_and_sees_who_gets_what(desk: Desk) -> None:
         desk.inspect()
     desk.button("Promote").click()
     expect_diff(desk, ["new=off"], ["new=on"])
+    desk.confirm_without_a_response("Publish")
     desk.confirm("Publish")
     desk.confirm("Stop")
     assert stored(desk, key)["content"] == "new=on\n"

@@ -208,6 +208,59 @@ def conflicts_are_decided_by_the_user(desk: Desk) -> None:
     assert keys.stored(desk.cluster, key)["Value"] == b"again"
 
 
+def repeated_keys_are_pointed_out(desk: Desk) -> None:
+    key = put(desk, key_of("public", desk.name("twice")), "a=1\nb=2\n", type="properties")
+    visit(desk, "edit", key)
+    editor(desk).fill("timeout=5\na=1\nb=2\n")
+    put(desk, key, "a=1\nb=2\ntimeout=60\n", type="properties")
+    desk.button("Merge into my draft").click()
+    warning = "Line 4 repeats the key timeout of line 1."
+    expect(desk.main.locator(".verdict")).to_contain_text(warning)
+    desk.button("Review and publish").click()
+    expect(desk.dialog).to_contain_text(warning)
+    desk.confirm("Publish anyway")
+    assert stored(desk, key)["content"] == "timeout=5\na=1\nb=2\ntimeout=60\n"
+    for kind, content, line in (
+            ("properties", "a=1\\\n  a=2\n#a=3\n#a=3\na\\:b=1\n#---\na=4", None),
+            ("properties", "# c\\\r\na:1\\\\\r\n\r\n  \\u0061 2", 4),
+            ("json", '{"a": {"a": "a", "b": "\\"b\\":}"}, "b": [{"c": 1}, {"c": 2}]}', None),
+            ("json", '{"a": {"b": "{"},\n"\\u0061" : 2}', 2)):
+        assert line == desk.page.evaluate("""async ([format, content]) =>
+          (await import("/ui/lib/duplicates.js")).duplicateKey(format, content)?.line
+        """, [kind, content]), content
+
+
+def a_retry_recognizes_its_own_write(desk: Desk) -> None:
+    name, known = desk.name("retry"), "The server already has this content."
+    key = put(desk, key_of("public", name), "old")
+    visit(desk, "edit", key)
+    append(desk, editor(desk), "er")
+    desk.field("Tags").fill("b, a")
+    desk.button("Review and publish").click()
+    desk.confirm_without_a_response("Publish")
+    desk.confirm("Publish")
+    expect(desk.page.get_by_text(known)).to_be_visible()
+    assert stored(desk, key)["content"] == "older"
+
+    visit(desk, "gray", key)
+    desk.field("Rule").fill("127.0.0.2")
+    desk.button("Review and publish").click()
+    desk.confirm_without_a_response("Publish")
+    desk.button("Publish", desk.dialog).click()
+    expect(desk.dialog.get_by_role("alert")).to_contain_text(known)
+    desk.confirm("Publish")
+
+    value = edit_key(desk, name, "old")
+    for ending in ("e", "r"):
+        append(desk, value, ending)
+        desk.confirm_without_a_response("Save")
+    desk.button("Save", desk.dialog).click()
+    expect(desk.dialog.get_by_role("alert")).to_contain_text(known)
+    desk.button("Cancel", desk.dialog).click()
+    expect(desk.dialog).to_have_count(0)
+    assert keys.stored(desk.cluster, name)["Value"] == b"older"
+
+
 def call_for_each(desk: Desk, function: str, cases: list[list[str]]) -> Any:
     return json.loads(desk.page.evaluate("""async ([name, cases]) => {
       const module = await import("/ui/editor/index.js");
@@ -247,5 +300,6 @@ def random_merges_lose_no_edit(desk: Desk) -> None:
 
 
 OPEN = [edits_two_thousand_lines_of_yaml, a_dialog_keeps_its_draft, two_people_keep_their_edits,
-        conflicts_are_decided_by_the_user, random_merges_lose_no_edit]
+        conflicts_are_decided_by_the_user, random_merges_lose_no_edit,
+        repeated_keys_are_pointed_out, a_retry_recognizes_its_own_write]
 GUARDED = [a_page_asks_before_it_discards_a_draft, drafts_outlive_an_expired_login]

@@ -16,7 +16,7 @@ import { merge } from "./lines.js";
 function choose(conflicts) {
   /** @type {[string, string][]} */
   const options = [
-    ["", ""],
+    ["", t("Choose…")],
     ["mine", t("Keep my lines")],
     ["theirs", t("Keep their lines")],
     ["both", t("Keep both, theirs first")],

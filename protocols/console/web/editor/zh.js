@@ -31,4 +31,5 @@ export default {
   "Whole words": "全字匹配",
   "You both changed these lines. Theirs are marked − and yours +.":
     "双方都修改了这些行。− 表示对方的内容，+ 表示您的内容。",
+  "Choose…": "请选择…",
 };

@@ -90,6 +90,20 @@ export function placeOf({ namespace, where, isProduction: isMarked }) {
   return draw();
 }
 
+/** Stops an action without being a failure. Confirming again continues. */
+export class Caution extends Error {}
+
+/** `perform` returns this if all that it would write is already stored. */
+export const alreadySaved = Symbol();
+
+/** For a dialog that cannot tell whether its other fields are stored too. */
+export const sameContent = () =>
+  new Caution(
+    t("{problem} Confirm again to save it anyway.", {
+      problem: t("The server already has this content."),
+    }),
+  );
+
 export const notApplied = () =>
   new Error(t("The change was not applied. Someone else may have changed this first."));
 
@@ -160,11 +174,12 @@ export function openAction(action) {
       // 200.
       if (data === false) throw notApplied();
       box.close();
-      toast(action.success);
+      toast(data === alreadySaved ? t("The server already has this content.") : action.success);
       refresh();
       action.onDone?.(data, entered);
     } catch (error) {
-      fill(problem, h("p", { class: "notice bad" }, messageOf(error)));
+      const tone = error instanceof Caution ? "warn" : "bad";
+      fill(problem, h("p", { class: `notice ${tone}` }, messageOf(error)));
       buttons.scrollIntoView({ block: "nearest" });
     }
     confirm.ariaDisabled = null;

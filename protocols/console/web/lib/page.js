@@ -95,6 +95,14 @@ export class Page {
     this.#storeSpace();
   }
 
+  #hideRepeatedProblems() {
+    const seen = new Set();
+    for (const problem of this.#problems.querySelectorAll("p")) {
+      problem.hidden = seen.has(problem.textContent);
+      seen.add(problem.textContent);
+    }
+  }
+
   /**
    * Keeps the data of a GET up to date. A page can have 32 watches. An error is
    * shown above the page while it lasts, unless `onRefusal` returns true.
@@ -105,17 +113,22 @@ export class Page {
   watch(call, onData, { signal, onRefusal } = {}) {
     const until = signal ? AbortSignal.any([signal, this.signal]) : this.signal;
     const problem = h("p", { class: "notice bad" });
-    until.addEventListener("abort", () => problem.remove());
+    const clear = () => {
+      problem.remove();
+      this.#hideRepeatedProblems();
+    };
+    until.addEventListener("abort", clear);
     watch(
       call,
       until,
       (data) => {
-        problem.remove();
+        clear();
         onData(data);
       },
       (why) => {
         if (onRefusal?.(why) === true) problem.remove();
         else this.#problems.append(fill(problem, why.message));
+        this.#hideRepeatedProblems();
       },
     );
   }

@@ -17,6 +17,7 @@ import { read, send } from "./api.js";
  * @property {boolean} hasKubernetes the sync with Kubernetes is enabled
  * @property {boolean} hasFederation links to other datacenters are enabled
  * @property {number} apolloPort 0 if the Apollo API is disabled
+ * @property {boolean} apolloRequiresKey strict mode rejects unsigned Apollo clients
  * @property {Record<string, number>} ports of the modules that are offered here
  * @property {number} xdsPort 0 if xDS is disabled
  * @property {{port: number, hasAcl: boolean, configPrefix: string, token: string} | null} consul

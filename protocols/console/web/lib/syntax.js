@@ -1,10 +1,12 @@
 // Checks an editor's text while the user types.
 import { call, messageOf } from "./api.js";
 import { button, debounce, fill, h } from "./dom.js";
+import { duplicateKey } from "./duplicates.js";
 import { t } from "./words.js";
 
 /**
- * Without `valid`, the text was not checked, and `cause` can say why.
+ * Without `valid`, the text was not checked, and `cause` can say why. Unless the
+ * text is invalid, a `line` and its `cause` are a warning.
  * @typedef {{valid?: boolean, line?: number, cause?: string}} Verdict
  */
 
@@ -20,8 +22,17 @@ export async function checkSyntax(
   key = { dataId: "value", groupName: "DEFAULT_GROUP" },
 ) {
   if (!["json", "yaml", "xml", "toml", "properties"].includes(type) || !content.trim()) return {};
+  const verdict = await validate({ ...key, type, content });
+  return verdict.valid === false ? verdict : { ...verdict, ...duplicateKey(type, content) };
+}
+
+/**
+ * @param {{type: string, content: string}} form
+ * @returns {Promise<Verdict>}
+ */
+async function validate(form) {
+  const { type, content } = form;
   try {
-    const form = { ...key, type, content };
     return await call({ method: "POST", path: "/nacos/v3/console/cs/config/validate", form });
   } catch (refusal) {
     if (type !== "json") return { cause: messageOf(refusal) };
@@ -36,6 +47,7 @@ export async function checkSyntax(
 
 /** @param {Verdict} verdict */
 export function noticeOf({ valid, line, cause = "" }) {
+  if (line && valid !== false) return h("p", { class: "notice warn row" }, h("span", {}, cause));
   if (valid) return h("p", { class: "notice good" }, t("The syntax is valid."));
   if (valid === undefined)
     return cause

@@ -4,6 +4,9 @@ import { call, messageOf } from "./api.js";
 import { button, debounce, fill, h, text, toast } from "./dom.js";
 import { t } from "./words.js";
 
+/** The style sheet hides this while the page shows an error. */
+const loading = () => h("span", { class: "loading" }, t("Loading…"));
+
 /**
  * @template Row
  * @typedef {object} Column
@@ -241,7 +244,7 @@ export function table({ label, empty, columns, selection }) {
   if (selection) columns = [selection.column(() => shown ?? []), ...columns];
   const rows = new Rows();
   const head = new Head(columns, () => shown && show(shown));
-  const note = h("p", { class: "empty" }, t("Loading…"));
+  const note = h("p", { class: "empty" }, loading());
   const grid = h("table", { "aria-label": label }, head.element, rows.element);
   /** @param {Row[]} all */
   function show(all) {
@@ -347,7 +350,7 @@ export class LongTable {
     this.#view.scrollTop = 0;
     this.#total = 0;
     this.#draw();
-    fill(this.#note, t("Loading…")).hidden = false;
+    fill(this.#note, loading()).hidden = false;
     this.#watch();
   }
 

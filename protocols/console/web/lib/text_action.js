@@ -1,6 +1,6 @@
 // The dialog that edits a text: the editor, its syntax check, the diff, and the
 // merge with what others have saved in the meantime.
-import { notApplied } from "./action.js";
+import { Caution, notApplied, sameContent } from "./action.js";
 import { call, messageOf } from "./api.js";
 import { differences } from "./diff_view.js";
 import { debounce, fill, h } from "./dom.js";
@@ -23,6 +23,7 @@ import { t } from "./words.js";
  * @property {Base} base the version that is edited
  * @property {string} [content] the editor's first text, if it is not that of `base`
  * @property {() => Promise<Base | null>} [load] reads the current version; null if it was deleted
+ * @property {(content: string) => unknown} [parse] for comparing texts that the server reformats
  * @property {Base} [absent] the base for creating it again after a deletion
  * @property {(content: string) => Promise<import("./syntax.js").Verdict>} [check]
  * @property {(content: string, base: Base, entered: Entered) => Call} request
@@ -31,11 +32,21 @@ import { t } from "./words.js";
  * @property {(request: Call, content: string, base: Base, entered: Entered) => Promise<any>} [perform]
  */
 
+/** @param {unknown} data */
+const sortedJson = (data) =>
+  JSON.stringify(data, (_, value) =>
+    value && typeof value === "object" && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  );
+
 /** @template {{content: string}} Base */
 class TextDraft {
   #edit;
   #format = "text";
   #status;
+  /** @type {string | undefined} the text of a failed save, which may have been applied */
+  #sent;
   #diff = h("div");
   #anyway = field({ name: "anyway", type: "checkbox", label: t("Save despite the error") });
   #compareSoon = debounce(200, () => this.#compare());
@@ -85,12 +96,36 @@ class TextDraft {
     fill(this.#diff, differences(this.base.content, this.editor.value, this.#format));
   }
 
-  /** Moves the draft onto the current version. Returns what the user must know before saving. */
+  /** @type {(stored: string, typed: string) => boolean} */
+  #isSame(stored, typed) {
+    const { parse = String } = this.#edit;
+    try {
+      return sortedJson(parse(stored)) === sortedJson(parse(typed));
+    } catch {
+      return false;
+    }
+  }
+
+  /**
+   * Moves the draft onto the current version. Returns what the user must know
+   * before saving, or throws a `Caution` if that version is the draft.
+   */
   async #rebase() {
     const { load, absent } = this.#edit;
     const current = load ? await load() : this.base;
     if (current ? current.content === this.base.content : this.base === absent) {
       this.base = current ?? this.base;
+      return "";
+    }
+    const sent = this.#sent;
+    this.#sent = undefined;
+    const isSaved = current && this.#isSame(current.content, this.editor.value);
+    if (isSaved || (current && sent !== undefined && this.#isSame(current.content, sent))) {
+      // This takes the server's formatting, and lets the dialog close without a question.
+      if (isSaved) await this.editor.merge(this.editor.value, current.content);
+      this.base = current;
+      this.editor.dispatchEvent(new Event("input", { bubbles: true }));
+      if (isSaved) throw sameContent();
       return "";
     }
     if (current && !(await this.editor.merge(this.base.content, current.content)))
@@ -119,7 +154,12 @@ class TextDraft {
       if (data === false) throw notApplied();
       return data;
     } catch (error) {
-      throw new Error(`${messageOf(error)} ${await this.#rebase().catch(() => "")}`.trim());
+      this.#sent = content;
+      const outcome = await this.#rebase().catch((cause) => {
+        if (cause instanceof Caution) throw cause;
+        return "";
+      });
+      throw new Error(`${messageOf(error)} ${outcome}`.trim());
     }
   }
 }

@@ -41,4 +41,8 @@ export default {
   "The text was not saved, because it has a syntax error.": "文本有语法错误，未保存。",
   "You have unsaved changes. Discard them?": "输入的内容尚未保存，要放弃吗？",
   "Your changes": "您的修改",
+  "Line {line} repeats the key {key} of line {first}. Keep only one of them.":
+    "第 {line} 行的键 {key} 与第 {first} 行重复，请只保留一个。",
+  "The server already has this content.": "服务器上已是此内容。",
+  "{problem} Confirm again to save it anyway.": "{problem}如仍要保存，请再次确认。",
 };

@@ -36,6 +36,7 @@ function serverAction(namespace, fixed, edit) {
     label: t("Full definition"),
     format: "json",
     isStrict: true,
+    parse: readDefinition,
     request(content, base, { latest = "false" }) {
       const definition = readDefinition(content);
       const name = fixed.find(

@@ -1,6 +1,7 @@
 // A version of an MCP server as one JSON text, with the three parts that the
 // API takes.
 import { call, messageOf, nullIfMissing, onTheWire, send, unwrap } from "../../lib/api.js";
+import { duplicateKey } from "../../lib/duplicates.js";
 import { may } from "../../lib/rights.js";
 import { t } from "../../lib/words.js";
 
@@ -107,6 +108,8 @@ export function readDefinition(content) {
   } catch (error) {
     throw new Error(t("Syntax error: {cause}", { cause: messageOf(error) }));
   }
+  const duplicate = duplicateKey("json", content);
+  if (duplicate) throw new Error(duplicate.cause);
   if (
     !definition?.serverSpecification ||
     Object.keys(definition).some((name) => !parts.includes(name))

@@ -1,13 +1,15 @@
 // Fields for the common members of an MCP server. They edit the text of its
 // definition, so the diff and the merge cover them, and other members stay.
 import { button, h } from "../../lib/dom.js";
+import { duplicateKey } from "../../lib/duplicates.js";
 import { field } from "../../lib/form.js";
 import { t } from "../../lib/words.js";
+import { commandPath, joinArguments, splitArguments } from "./command.js";
 import { format, isLocal, parse } from "./definition.js";
 
 /** @typedef {import("./definition.js").Definition} Definition */
 /**
- * `name` is the path of the member.
+ * `name` is the path of the member. Without a dot, it is below `commandPath`.
  * @typedef {import("../../lib/form.js").Field & {isShown?: (definition: Definition) => boolean}} Member
  */
 
@@ -15,7 +17,9 @@ const [server, endpoint] = ["serverSpecification", "endpointSpecification"];
 const protocols = ["mcp-streamable", "mcp-sse", "stdio", "http", "dubbo"];
 
 /** @param {Definition} definition */
-const isRemote = (definition) => !isLocal(definition.serverSpecification);
+const hasCommand = (definition) => isLocal(definition.serverSpecification);
+/** @param {Definition} definition */
+const isRemote = (definition) => !hasCommand(definition);
 /** @type {(type: string) => (definition: Definition) => boolean} */
 const hasEndpoint = (type) => (definition) =>
   isRemote(definition) && definition.endpointSpecification?.type === type;
@@ -65,11 +69,22 @@ const members = () => [
     isShown: hasEndpoint("REF"),
   },
   { name: `${server}.remoteServerConfig.exportPath`, label: t("Path"), isShown: isRemote },
+  { name: "command", label: t("Command"), attributes: { placeholder: "npx" }, isShown: hasCommand },
+  {
+    name: "args",
+    label: t("Arguments"),
+    attributes: { placeholder: '-y package "two words"' },
+    isShown: hasCommand,
+  },
 ];
+
+/** @type {(definition: Definition, name: string) => string[]} */
+const pathOf = (definition, name) =>
+  name.includes(".") ? name.split(".") : [...commandPath(definition.serverSpecification), name];
 
 /** @type {(root: any, path: string[], value: unknown) => any} */
 const withMember = (root, [name, ...rest], value) =>
-  name ? { ...root, [name]: withMember(root?.[name], rest, value) } : value;
+  name !== undefined ? { ...root, [name]: withMember(root?.[name], rest, value) } : value;
 
 /** @type {(definition: Definition, path: string, value: string) => Definition} */
 function withField(definition, path, value) {
@@ -79,7 +94,15 @@ function withField(definition, path, value) {
     spec.frontProtocol = value;
   if (path === `${endpoint}.type` && target?.data)
     target.data = { transportProtocol: target.data.transportProtocol };
-  return withMember(definition, path.split("."), value);
+  const local = spec?.localServerConfig;
+  const [first, second] = Object.entries(local?.mcpServers ?? {});
+  if (path === `${server}.name` && first && !second && first[0] === spec.name)
+    local.mcpServers = { [value]: first[1] };
+  return withMember(
+    definition,
+    pathOf(definition, path),
+    path === "args" ? splitArguments(value) : value,
+  );
 }
 
 /**
@@ -121,7 +144,8 @@ export function definitionFields(editor, fixed, more) {
   function follow() {
     let definition;
     try {
-      definition = parse(editor.value);
+      // A field would rewrite the text with only one value of a repeated key.
+      if (!duplicateKey("json", editor.value)) definition = parse(editor.value);
     } catch {
       // The fields are disabled until the text is valid again.
     }
@@ -129,9 +153,18 @@ export function definitionFields(editor, fixed, more) {
     for (const { name, isShown, isFixed, element, control } of inputs) {
       if (definition) {
         element.hidden = isShown?.(definition) === false;
-        const value = name.split(".").reduce((parent, member) => parent?.[member], definition);
-        const shown = typeof value === "object" ? "" : String(value ?? "");
-        if (control.value !== shown) control.value = shown;
+        const value = pathOf(definition, name).reduce(
+          (parent, member) => parent?.[member],
+          definition,
+        );
+        const shown = Array.isArray(value)
+          ? joinArguments(value)
+          : typeof value === "object"
+            ? ""
+            : String(value ?? "");
+        const typed =
+          name === "args" ? joinArguments(splitArguments(control.value)) : control.value;
+        if (typed !== shown) control.value = shown;
       }
       control.disabled = !definition || isFixed || Boolean(element.hidden);
     }

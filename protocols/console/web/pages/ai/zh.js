@@ -54,4 +54,6 @@ export default {
   "Tool {number} needs a name that no other tool has.":
     "第 {number} 个工具需要一个不与其他工具重复的名称。",
   "Version {version} already exists.": "版本 {version} 已存在。",
+  Arguments: "参数",
+  Command: "命令",
 };

@@ -104,7 +104,7 @@ export class Bench {
     const notice = this.#subject?.isEncrypted
       ? h("p", { class: "notice warn" }, asTyped)
       : noticeOf(verdict);
-    const isDangerous = verdict.valid === false;
+    const isDangerous = verdict.valid === false || !!verdict.line;
     return { notice, isDangerous, confirm: isDangerous ? t("Publish anyway") : t("Publish") };
   }
 }

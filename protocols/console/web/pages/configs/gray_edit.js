@@ -1,5 +1,6 @@
 // The draft of a gray release: a new one, or new content or a new rule for an
 // active one.
+import { sameContent } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { facts, fill, h, text } from "../../lib/dom.js";
 import { field, valuesOf } from "../../lib/form.js";
@@ -75,6 +76,7 @@ async function releasing(key, origin, bench, entered) {
     call(formalOf(key)),
     call(grayOf(key, rule.grayName)),
   ]);
+  let expectedMd5 = running?.md5;
   const replaces =
     running &&
     t("This replaces the active gray release with the same name, whose rule is {rule}.", {
@@ -101,9 +103,12 @@ async function releasing(key, origin, bench, entered) {
     }),
     // The server has no conditional write for gray releases.
     async perform(request) {
-      if ((await call(grayOf(key, rule.grayName)))?.md5 !== running?.md5)
+      const current = await call(grayOf(key, rule.grayName));
+      if (current?.md5 === expectedMd5) return call(request);
+      if (current?.content !== version.content)
         throw new Error(t("Someone else has changed this config. Nothing was overwritten."));
-      return call(request);
+      expectedMd5 = current.md5;
+      throw sameContent();
     },
     success: t("Published."),
   };
@@ -148,7 +153,8 @@ export async function show(page) {
       origin = /** @type {Config} */ ({ ...origin, md5: current?.md5, content: current?.content });
       follow();
     };
-    fill(overtaken, publish.hidden && bench.conflictNotice(key, origin, current, onRebased));
+    if (publish.hidden && current?.content === bench.content) onRebased();
+    else fill(overtaken, publish.hidden && bench.conflictNotice(key, origin, current, onRebased));
   };
   page.watch(name ? grayOf(key, name) : formalOf(key), follow);
   fill(

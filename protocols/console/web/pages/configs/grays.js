@@ -73,8 +73,11 @@ async function promoting(key, name) {
       shown,
     ],
     perform: (request) =>
-      Promise.all([checkUnchanged(formalOf(key), formal), checkGray()]).then(() =>
-        publish.perform(request),
+      checkGray().then(() =>
+        checkUnchanged(formalOf(key), formal).then(
+          () => publish.perform(request),
+          publish.onFailure,
+        ),
       ),
     onDone: () =>
       openAction({

@@ -8,7 +8,14 @@ import { LongTable } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
 import { configCommand, keyOf, writing } from "./names.js";
-import { callGuarded, changedRemarks, nobodysMd5, remarksOf } from "./publish.js";
+import {
+  callGuarded,
+  changedRemarks,
+  hasVersion,
+  nobodysMd5,
+  remarksOf,
+  unlessStored,
+} from "./publish.js";
 import { checkUnchanged } from "./review.js";
 import { around, formalOf, grayOf, lateAction } from "./subject.js";
 
@@ -138,6 +145,12 @@ export async function rollingBack(key, row) {
 async function republishing(key, row, held) {
   const present = await presentOf(key, held);
   const name = key.dataId;
+  /** @type {(current: any) => boolean} */
+  const isRestored = held.grayName
+    ? (gray) =>
+        gray.content === held.content &&
+        gray.grayRule === JSON.parse(held.extInfo || "{}").gray_rule
+    : hasVersion(held, remarksIn(held));
   const withIt = held.grayName
     ? t("Its gray rule is also restored.")
     : t("Its format, description, tags and application are also restored.");
@@ -158,7 +171,9 @@ async function republishing(key, row, held) {
     musterctl: () =>
       held.grayName ? configCommand("rollback", key, "--version", held.id) : undefined,
     perform: (request) =>
-      checkUnchanged(readingOf(key, held), present).then(() => callGuarded(request)),
+      checkUnchanged(readingOf(key, held), present)
+        .then(() => callGuarded(request))
+        .catch(unlessStored(readingOf(key, held), isRestored)),
     success: present ? t("Rolled back.") : t("Restored."),
   };
 }

@@ -1,9 +1,11 @@
 // Publishes a formal version.
+import { alreadySaved } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { facts, text } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 import { configCommand, configPath, isEncrypted, options, types } from "./names.js";
+import { formalOf } from "./subject.js";
 
 /** @typedef {import("./names.js").Config} Config */
 /** @typedef {Record<"type" | "desc" | "configTags" | "appName", string>} Remarks */
@@ -66,6 +68,22 @@ export const callGuarded = (request) =>
   });
 
 /**
+ * Returns a handler for a failed write. A write without a response may have been
+ * applied, and its retry then looks like a conflict with someone else.
+ * @param {import("../../lib/api.js").Call} reading
+ * @param {(current: any) => boolean} isWanted
+ */
+export const unlessStored = (reading, isWanted) => async (/** @type {unknown} */ error) => {
+  const current = await call(reading).catch(() => null);
+  if (current && isWanted(current)) return alreadySaved;
+  throw error;
+};
+
+/** @type {(version: {content: string}, remarks: Remarks) => (current: Config) => boolean} */
+export const hasVersion = (version, remarks) => (current) =>
+  current.content === version.content && !changedRemarks(remarksOf(current), remarks);
+
+/**
  * Returns a function that throws on its first call if the config is a routing
  * rule with problems. A rule may be published before what it refers to.
  * @param {import("./names.js").Key} key
@@ -125,6 +143,7 @@ export function publishing(key, replaced, version, remarks) {
   const put =
     !isSecret && !empties && types.includes(remarks.type) && configCommand("put", key, ...flags);
   const checkRule = ruleCheck(key, content);
+  const onFailure = unlessStored(formalOf(key), hasVersion(version, remarks));
   return {
     namespace: key.namespaceId,
     isWide: true,
@@ -138,7 +157,8 @@ export function publishing(key, replaced, version, remarks) {
     }),
     musterctl: () => (put ? { ...put, input: content } : undefined),
     /** @param {import("../../lib/api.js").Call} request */
-    perform: (request) => checkRule().then(() => callGuarded(request)),
+    perform: (request) => checkRule().then(() => callGuarded(request).catch(onFailure)),
+    onFailure,
     success: t("Published."),
   };
 }

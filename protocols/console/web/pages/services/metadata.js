@@ -3,6 +3,7 @@
 import { messageOf } from "../../lib/api.js";
 import { tagBadges } from "../../lib/consul.js";
 import { card, facts, h, text } from "../../lib/dom.js";
+import { duplicateKey } from "../../lib/duplicates.js";
 import { t } from "../../lib/words.js";
 
 /** @typedef {import("./parts.js").Metadata} Metadata */
@@ -42,6 +43,8 @@ function unquoted(word) {
  * @returns {Metadata}
  */
 function readJson(typed) {
+  const duplicate = duplicateKey("json", typed);
+  if (duplicate) throw new Error(duplicate.cause, { cause: duplicate.line });
   try {
     const all = JSON.parse(typed);
     if (Object.values(all).every((value) => typeof value === "string")) return all;
@@ -81,6 +84,7 @@ export const metadataEditor = () => ({
   format: "properties",
   hint: t('One name=value per line. A quoted value can contain line breaks: "a\\nb".'),
   isStrict: true,
+  parse: readMetadata,
   /** @param {string} content */
   async check(content) {
     try {
