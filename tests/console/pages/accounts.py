@@ -102,6 +102,18 @@ def picked_permissions_work(desk: Desk) -> None:
     for part in ("namespaceId", "groupName", "dataId"):
         assert status(f"{admin}/cs/config", **{part: "other"}) == 403, part
 
+    desk.button("New permission").click()
+    desk.enter({"Group": "SHPO"})
+    expect(desk.dialog.get_by_text("No config or service matches")).to_be_visible()
+    for values, warning in (({"Group": "G, R"}, "Commas and spaces"),
+                            ({"Resource": "public:*:configs/*"}, "The type configs"),
+                            ({"Resource": "later:*:*"}, "The namespace later does not exist")):
+        desk.enter(values)
+        desk.button("Add permission", desk.dialog).click()
+        expect(desk.dialog.get_by_role("alert")).to_contain_text(warning)
+    desk.confirm("Add permission")
+    assert len(listed(desk, "permission", role=user)) == 5
+
 
 def hostile_names_stay_text(desk: Desk) -> None:
     name = f"-{HOSTILE}"

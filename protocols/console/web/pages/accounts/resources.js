@@ -48,7 +48,7 @@ function resourceOf({ kind, namespace, group, entry }) {
 /**
  * Finds existing names to suggest. They can be typed if this fails.
  * @param {Record<string, string>} chosen
- * @returns {Promise<Record<string, string>[]>}
+ * @returns {Promise<{rows: Record<string, string>[], isComplete: boolean}>}
  */
 async function matching({ kind, namespace: namespaceId, group, entry }) {
   const lists = {
@@ -64,7 +64,11 @@ async function matching({ kind, namespace: namespaceId, group, entry }) {
         query: { ...query, namespaceId, search: "blur", pageNo: 1, pageSize: 50 },
       }).catch(() => null),
     );
-  return (await Promise.all(pages)).flatMap((page) => page?.pageItems ?? []);
+  const results = await Promise.all(pages);
+  return {
+    rows: results.flatMap((page) => page?.pageItems ?? []),
+    isComplete: results.length > 0 && results.every(Boolean),
+  };
 }
 
 /** @param {Element} element */
@@ -112,11 +116,19 @@ export function resourcePicker() {
     hint: t("The form is namespace:group:type/name, and * matches any text."),
     attributes: { autocapitalize: "none" },
   });
+  const unmatched = h(
+    "p",
+    { class: "notice warn", role: "status", hidden: true },
+    t("No config or service matches this yet. Check the spelling."),
+  );
   let searches = 0;
   const suggest = debounce(200, async () => {
     const number = ++searches;
-    const rows = await matching(valuesOf(choices));
+    const chosen = valuesOf(choices);
+    const { rows, isComplete } = await matching(chosen);
     if (number !== searches) return;
+    const isLiteral = hasGroups(chosen.kind) && /^[^*]+$/.test(chosen.group + chosen.entry);
+    unmatched.hidden = !isComplete || !isLiteral || rows.some((row) => row.groupName);
     group.offer(rows.map((row) => row.groupName));
     entry.offer(rows.map((row) => row.dataId ?? row.name));
   });
@@ -131,6 +143,7 @@ export function resourcePicker() {
   resource.addEventListener("input", () => {
     controlOf(kind).value = "";
     scope.hidden = true;
+    suggest();
   });
   loadSpaces().then(() => {
     const options = [...spaceOptions("public"), ["*", t("All namespaces")]];
@@ -139,5 +152,5 @@ export function resourcePicker() {
       options.map(([value, label]) => h("option", { value }, label)),
     ).value = "public";
   });
-  return [choices, resource];
+  return [choices, resource, unmatched];
 }

@@ -6,6 +6,7 @@ import { href } from "../../lib/page.js";
 import { LongTable } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { adminRole, nameField, pagesOf, whole } from "./lists.js";
+import { resourceMistake, roleMistake, warningOf } from "./mistakes.js";
 import { auth, isArgument, isFromElsewhere, newPassword, passwordAction } from "./passwords.js";
 import { resourcePicker } from "./resources.js";
 
@@ -144,6 +145,7 @@ function giveRole() {
     request: ({ role, username }) => ({ method: "POST", path: rolePath, form: { role, username } }),
     musterctl: ({ role, username }) =>
       isArgument(role) ? { words: ["role", "add", role, "--user", username] } : undefined,
+    perform: warningOf(roleMistake),
     success: t("The role was assigned."),
   };
 }
@@ -276,6 +278,7 @@ function addPermission(searchedRole) {
       return { method: "POST", path: permissionPath, form: { role, resource, action } };
     },
     musterctl: (entered) => commandOf("add", entered),
+    perform: warningOf(resourceMistake),
     success: t("The permission was added."),
   };
 }

@@ -160,4 +160,15 @@ export default {
   "Server operations and connections": "服务器运维和连接",
   "The form is namespace:group:type/name, and * matches any text.":
     "格式为 namespace:group:type/name，* 匹配任意文本。",
+  "Apollo has no role of this form.": "Apollo 没有这种形式的角色。",
+  "Commas and spaces are part of the name. Add a separate permission for each name.":
+    "逗号和空格会被视为名称的一部分。请为每个名称分别添加权限。",
+  "No config or service matches this yet. Check the spelling.":
+    "目前没有匹配的配置或服务，请检查拼写。",
+  "The Apollo app {app} does not exist.": "Apollo 应用 {app} 不存在。",
+  "The app has no environment or cluster {name}.": "该应用没有环境或集群 {name}。",
+  "The names could not be checked ({cause}).": "未能检查名称（{cause}）。",
+  "The namespace {name} does not exist.": "命名空间 {name} 不存在。",
+  "The type {type} is not config, naming, ai or lock.":
+    "类型 {type} 不是 config、naming、ai 或 lock。",
 };
