@@ -86,9 +86,11 @@ def edit_text_beside_someone_else(desk: Desk, portal: Portal) -> None:
     desk.field("Content", desk.dialog).press("Control+End")
     desk.page.keyboard.insert_text("er\nadded")
     expect(desk.dialog).to_contain_text("Syntax error in line 7")
-    desk.page.keyboard.insert_text(r" = a\nb")
+    desk.page.keyboard.insert_text(r"=a\nb")
     portal.put(path, {"first": "2"})
     expect_refusal(desk, "Save", "merged into your text")
+    desk.confirm_without_a_response("Save")
+    expect_refusal(desk, "Save", "already has this content")
     desk.confirm("Save")
     assert items_in(portal, path) == {"first": "2", **UNUSUAL, "cache": r"C:\newer",
                                       "added": "a\nb"}
@@ -106,6 +108,8 @@ def create_an_app_with_a_file_and_a_key(desk: Desk, portal: Portal) -> None:
     desk.enter({"Content": '{\n"a": }'})
     expect_refusal(desk, "Save", "syntax error")
     expect(desk.dialog).to_contain_text("Syntax error in line 2")
+    desk.enter({"Content": '{"a": 1,\n"a": 2}'})
+    expect(desk.dialog).to_contain_text("Line 2 repeats the key a")
     desk.enter({"Content": '{"a": 1}'})
     desk.confirm("Save")
     assert items_in(portal, path_of(app, "routes.json")) == {"content": '{"a": 1}'}
@@ -156,6 +160,76 @@ def inherit_and_override(desk: Desk, portal: Portal) -> None:
     expect_values(desk, served(portal, app, f"east/{name}"))
 
 
+def edit_an_inherited_file(desk: Desk, portal: Portal) -> None:
+    owner, app = portal.new_app(), portal.new_app()
+    name = portal.new_namespace(owner, fresh("routes"), "yaml", public=True)
+    portal.release(path_of(owner, name), {"content": "a: 1\n"})
+    branch = portal.do("POST", f"{path_of(owner, name)}/branches")["clusterName"]
+    portal.do("POST", f"/envs/DEV/apps/{owner}/clusters", {"appId": owner, "name": "east"})
+    portal.do("POST", "/namespaces", [
+        {"appId": app, "env": "DEV", "clusterName": "default", "appNamespaceName": name}])
+    for page, path in ((f"gray?app={owner}", path_of(owner, name, branch)),
+                       (f"items?app={owner}&cluster=east", path_of(owner, name, "east")),
+                       (f"items?app={app}", path_of(app, name))):
+        desk.open(f"apollo/{page}&env=DEV&name={name}")
+        expect(desk.button("Override")).to_be_visible()
+        desk.button("Edit as text").click()
+        desk.field("Content", desk.dialog).press("Control+End")
+        desk.page.keyboard.insert_text("b: 2")
+        desk.confirm("Save")
+        assert items_in(portal, path) == {"content": "a: 1\nb: 2"}, page
+        expect(desk.button("Override")).to_have_count(0)
+
+
+def assign_mistyped_roles(desk: Desk, portal: Portal) -> None:
+    app, user = portal.new_app(), desk.name("releaser")
+    desk.cluster.add_user(user, {})
+    desk.open("accounts/roles")
+    desk.button("Assign a role").click()
+    for role, warning in (("ReleaseNamespace+shpo+application", "app shpo does not exist"),
+                          (f"ReleaseNamespace+{app}", "no role of this form"),
+                          (f"ReleaseNamespace+{app}+aplication", "aplication does not exist"),
+                          (f"ModifyNamespacesInCluster+{app}+PRO+west", "cluster west")):
+        desk.enter({"Role": f"apollo/{role}", "User": user})
+        expect_refusal(desk, "Assign role", warning)
+    role = f"apollo/ReleaseNamespace+{app.upper()}+application+pro"
+    desk.enter({"Role": role})
+    desk.confirm("Assign role")
+    roles = desk.cluster.api("GET", "/nacos/v3/auth/role/list",
+                             {"username": user, "pageNo": 1, "pageSize": 9})
+    assert {row["role"] for row in roles["pageItems"]} == {user, role}, roles
+
+
+def require_a_key_in_strict_mode(desk: Desk, portal: Portal) -> None:
+    app = portal.new_app()
+    portal.release(path_of(app), {"timeout": "100"})
+    assert portal.node.ask("GET", f"/configs/{app}/default/application").status == 401
+    desk.open(f"apollo/client?app={app}&env=DEV")
+    expect(desk.main).to_contain_text("clients get 401")
+    expect(desk.row("timeout")).to_have_count(0)
+    desk.link(app).click()
+    desk.button("Create namespace").click()
+    expect(desk.dialog).to_contain_text("each with its own access key")
+    desk.confirm("Cancel")
+    desk.link("Access keys").click()
+    perform(desk, "Create access key", "Create")
+    desk.button("Edit").click()
+    expect(desk.dialog).to_contain_text("Strict mode rejects")
+    desk.field("State", desk.dialog).select_option("enforced")
+    desk.confirm("Save")
+    desk.open(f"apollo/client?app={app}&env=DEV")
+    expect(desk.row("timeout")).to_be_visible()
+    expect(desk.main).to_contain_text("only clients with an access key")
+
+    desk.cluster.add_user(app, {})
+    with desk.other(app) as guest:
+        for page, label in (("items", "Items"), ("releases", "Releases")):
+            guest.open(f"apollo/{page}?app={app}&env=DEV")
+            expect(guest.link(label)).to_have_attribute("aria-current", "page")
+            expect(guest.main.locator(".notice.bad:visible")).to_have_text(["Access is denied"])
+            expect(guest.main.get_by_text("Loading…")).to_be_hidden()
+
+
 def compare_and_synchronize(desk: Desk, portal: Portal) -> None:
     app = portal.new_app()
     portal.do("POST", f"/envs/PRO/apps/{app}/clusters", {"appId": app, "name": "east"})
@@ -193,8 +267,7 @@ def release_through_a_gray_branch(desk: Desk, portal: Portal) -> None:
     desk.button("Publish").click()
     assert '"color":"blue"' in desk.run(desk.line("curl"), {"APOLLO_TOKEN": portal.token})
     desk.enter({"Release title": "by the page"})
-    expect_refusal(desk, "Publish", desk.t(
-        "Someone else has changed this. Review the new diff and confirm again."))
+    expect_refusal(desk, "Publish", desk.t("The server already has this content."))
     desk.confirm("Publish")
     assert served(portal, app) == first["configurations"]
     expect_values(desk, served(portal, app, canary))

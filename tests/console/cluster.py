@@ -130,7 +130,9 @@ def running(is_guarded: bool, size: int = 3,
         harness.Cluster(nodes, standalone=size == 1).start()
         cluster = Cluster(nodes, settings)
         if is_guarded:
-            first = ("POST", "/nacos/v3/auth/user/admin", {"password": PASSWORD})
+            route = "login" if "security.initial-admin-password" in settings else "admin"
+            first = ("POST", f"/nacos/v3/auth/user/{route}",
+                     {"username": "nacos", "password": PASSWORD})
             # Accounts wait until each member has heard the others' versions.
             wait_until(lambda: cluster.ask(*first, node=0)[0] == 200, MAX_WAIT_S, "an admin", 0.2)
             cluster.token = cluster.log_in("nacos")

@@ -8,19 +8,21 @@ from playwright.sync_api import Browser, expect
 from apollo.callers import new_consumer
 from apollo.shared import SETTINGS, Portal, path_of
 from console import apollo_tasks
-from console.cluster import running
+from console.cluster import PASSWORD, running
 from console.desk import HOSTILE, Desk, Look
 from support.api_nodes import Node
 from support.server import PortFamily
 
 
 @contextlib.contextmanager
-def desk_with_apollo(browser: Browser, is_guarded: bool,
-                     look: Look) -> Iterator[tuple[Desk, Portal]]:
+def desk_with_apollo(browser: Browser, is_guarded: bool, look: Look,
+                     is_strict: bool = False) -> Iterator[tuple[Desk, Portal]]:
     with contextlib.ExitStack() as stack:
         ports = PortFamily()
         stack.callback(ports.release)
         settings = {**SETTINGS, "shared.http-port": ports.port}
+        if is_strict:
+            settings |= {"security.mode": "strict", "security.initial-admin-password": PASSWORD}
         if not is_guarded:
             # An admin token without accounts disables the console's Apollo pages.
             del settings["apollo.admin-token"]
@@ -73,6 +75,9 @@ def edit_publish_and_roll_back(desk: Desk, portal: Portal) -> None:
     expect(desk.dialog.locator(".place")).to_have_text(place)
     expect(desk.dialog.locator("ins")).to_contain_text("100")
     desk.inspect()
+    portal.release(path, {"timeout": "400"})
+    apollo_tasks.expect_refusal(desk, "Roll back", "Review the new diff")
+    expect(desk.dialog.locator("del")).to_have_text("timeout = 400")
     desk.confirm("Roll back")
     assert portal.do("GET", f"{path}/releases/latest")["id"] == first["id"]
 
@@ -94,6 +99,13 @@ def daily_tasks_with_accounts(browser: Browser) -> None:
         apollo_tasks.find_an_item_of_a_branch(desk, portal)
 
 
+def tasks_in_strict_mode(browser: Browser) -> None:
+    with desk_with_apollo(browser, True, Look(), is_strict=True) as (desk, portal):
+        apollo_tasks.edit_an_inherited_file(desk, portal)
+        apollo_tasks.assign_mistyped_roles(desk, portal)
+        apollo_tasks.require_a_key_in_strict_mode(desk, portal)
+
+
 def a_gray_branch_without_accounts(browser: Browser) -> None:
     with desk_with_apollo(browser, False, Look("zh", 390, "dark")) as (desk, portal):
         apollo_tasks.release_through_a_gray_branch(desk, portal)
@@ -108,4 +120,4 @@ def a_gray_branch_without_accounts(browser: Browser) -> None:
             assert answer.status == status, (target, site, answer.status)
 
 
-ALONE = [daily_tasks_with_accounts, a_gray_branch_without_accounts]
+ALONE = [daily_tasks_with_accounts, tasks_in_strict_mode, a_gray_branch_without_accounts]

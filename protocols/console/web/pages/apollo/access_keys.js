@@ -4,10 +4,11 @@ import { call } from "../../lib/api.js";
 import { copy } from "../../lib/commands.js";
 import { badge, button, fill, h, text } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
+import { session } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { reviewed } from "./changes.js";
-import { inRow } from "./parts.js";
+import { inRow, missingKeyNotice } from "./parts.js";
 import { pathOf, placeOf, trail, whereOf, write } from "./place.js";
 
 /** @typedef {{id: number, secret: string, enabled: boolean, mode: number, dataChangeCreatedTime: string}} Key */
@@ -22,7 +23,7 @@ const stateOf = ({ enabled, mode }) => (!enabled ? "disabled" : mode ? "observed
 /** @returns {Record<string, string>} */
 const stateLabels = () => ({
   disabled: t("Disabled"),
-  observed: t("Observed only"),
+  observed: session.apolloRequiresKey ? t("Observed (strict mode)") : t("Observed only"),
   enforced: t("Enforced"),
 });
 
@@ -56,9 +57,13 @@ async function changeKey(owner, key, review) {
 /** @type {(owner: Owner, key: Key) => HTMLElement} */
 function actionsOf(owner, key) {
   const title = t("Access key {id}", { id: String(key.id) });
-  const hint = t(
-    "While any key is enforced, clients without an enforced key are rejected. An observed key only logs them.",
-  );
+  const hint = session.apolloRequiresKey
+    ? t(
+        "Strict mode rejects all clients without an enabled key. An observed key is accepted only while no key is enforced.",
+      )
+    : t(
+        "While any key is enforced, clients without an enforced key are rejected. An observed key only logs them.",
+      );
   const options = Object.entries(stateLabels());
   const edit = () =>
     changeKey(owner, key, {
@@ -119,21 +124,29 @@ export function showAccessKeys(page) {
     ...whereOf(owner),
     title: t("Create access key"),
     confirm: t("Create"),
-    about: h("p", {}, t("A new key is disabled. Give it to all clients before you enforce it.")),
+    about: h(
+      "p",
+      {},
+      session.apolloRequiresKey
+        ? t("A new key is disabled. Enforce it before clients use it.")
+        : t("A new key is disabled. Give it to all clients before you enforce it."),
+    ),
     request: () => write("POST", keysAt(owner)),
     success: t("Created."),
   });
   const create = dialogButton(t("Create access key"), createKey, { class: "primary" });
-  const envTabs = h("div");
+  const [envTabs, notice] = [h("div"), h("div", { hidden: true })];
   create.hidden = list.element.hidden = true;
   page.head(t("Access keys"), create);
   fill(
     page.body,
     trail(h("a", { href: href("apollo/app", owner) }, text(app))),
     envTabs,
+    notice,
     list.element,
   );
-  page.watch({ path: keysAt(owner) }, (keys) => {
+  page.watch({ path: keysAt(owner) }, (/** @type {Key[]} */ keys) => {
+    notice.hidden = !fill(notice, missingKeyNotice(keys.some((key) => key.enabled))).firstChild;
     create.hidden = list.element.hidden = false;
     list.show(keys);
   });

@@ -1,4 +1,5 @@
 // Shows changes as diffs, and makes a change only if its diff is still true.
+import { sameContent } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { differences } from "../../lib/diff_view.js";
 import { fill, h, text } from "../../lib/dom.js";
@@ -32,6 +33,9 @@ export function diffOf({ name }, before, after, title = "") {
       : (lines[0]?.value ?? "");
   return { title, before: textOf(before), after: textOf(after), format };
 }
+
+/** @param {Diff[]} diffs */
+const hasChanges = (diffs) => diffs.some(({ before, after }) => before !== after);
 
 /** @param {Diff} diff */
 export const diffView = ({ title, before, after, format }) =>
@@ -75,10 +79,12 @@ export function reviewed(state, load, review) {
     onInput: redrawIfChanged,
     request: (entered) => review.request(state, entered),
     async perform(_, entered) {
+      const hadChanges = hasChanges(review.diffs(state, entered));
       state = await load();
-      if (redrawIfChanged(entered))
-        throw new Error(t("Someone else has changed this. Review the new diff and confirm again."));
-      return call(review.request(state, entered));
+      if (!redrawIfChanged(entered)) return call(review.request(state, entered));
+      const diffs = review.diffs(state, entered);
+      if (hadChanges && !hasChanges(diffs)) throw sameContent();
+      throw new Error(t("Someone else has changed this. Review the new diff and confirm again."));
     },
   };
 }

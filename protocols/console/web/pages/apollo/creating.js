@@ -78,7 +78,9 @@ export const createNamespace = (shown, envs) => ({
         ["public", t("Public")],
         ["prefixed", t("Public, with the department as a prefix")],
       ],
-      hint: t("All applications can read a public namespace, even without an access key."),
+      hint: session.apolloRequiresKey
+        ? t("All applications can read a public namespace, each with its own access key.")
+        : t("All applications can read a public namespace, even without an access key."),
     },
     { name: "comment", label: t("Comment") },
   ],

@@ -37,7 +37,7 @@ import { pathAt, write } from "./place.js";
  */
 /**
  * @typedef {Version & {canModify: boolean, canRelease: boolean, nacosDataId?: string,
- *   servedReleases: Release[], branch?: Version}} Details
+ *   hasEnabledAccessKey: boolean, servedReleases: Release[], branch?: Version}} Details
  */
 
 /** @param {Place} place */

@@ -1,6 +1,7 @@
 // The dialogs that change the items of a namespace or its gray branch.
 import { Refusal, call, messageOf } from "../../lib/api.js";
 import { h } from "../../lib/dom.js";
+import { duplicateKey } from "../../lib/duplicates.js";
 import { field } from "../../lib/form.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
@@ -37,7 +38,7 @@ async function checkFile({ place }, configText) {
   if (formatOf(place.name) === "text") return {};
   try {
     await call(write("POST", pathAt(place, "items", "validation"), { configText }));
-    return { valid: true };
+    return { valid: true, ...duplicateKey(formatOf(place.name), configText) };
   } catch (error) {
     const fault = error instanceof Refusal && / content: line (\d+): (.*)/s.exec(error.message);
     return fault ? { valid: false, line: +fault[1], cause: fault[2] } : { cause: messageOf(error) };
@@ -50,9 +51,17 @@ export function editAsText(snapshot) {
   const format = formatOf(name);
   const isFile = format !== "properties";
   /** @param {Snapshot} state */
+  const fileOf = (state) => state.item("content") ?? only(state.inherited, "content").at(0);
+  const isInherited = fileOf(snapshot) && !snapshot.item("content");
+  const fileHint = isInherited
+    ? t(
+        "This starts from the inherited file. Your copy replaces all of it, and does not follow its later changes.",
+      )
+    : undefined;
+  /** @param {Snapshot} state */
   const baseOf = (state) => ({
     state,
-    content: isFile ? (state.item("content")?.value ?? "") : state.items.map(lineText).join("\n"),
+    content: isFile ? (fileOf(state)?.value ?? "") : state.items.map(lineText).join("\n"),
   });
   return textAction({
     ...saving(snapshot),
@@ -60,10 +69,11 @@ export function editAsText(snapshot) {
     label: t("Content"),
     format,
     hint: isFile
-      ? undefined
+      ? fileHint
       : t("Each line is key = value or a # comment. \\n is a line break; \\\\n is the text \\n."),
     base: baseOf(snapshot),
     load: async () => baseOf((snapshot = await snapshot.reload())),
+    parse: isFile ? undefined : (content) => parseText(content, snapshot.items).map(lineText),
     async check(content) {
       if (isFile) return checkFile(snapshot, content);
       try {
@@ -164,7 +174,8 @@ export function editItem(snapshot, original) {
         : base.state.write("PUT", itemPath(key), item);
     },
     async perform(request, _, { item: { comment = "" } }, entered) {
-      if (entered.comment === firstComment || comment === seenComment) return call(request);
+      if (entered.comment === firstComment || [seenComment, entered.comment].includes(comment))
+        return call(request);
       seenComment = comment;
       throw new Error(
         t("Someone else has changed the comment to “{comment}”. Confirm again to replace it.", {

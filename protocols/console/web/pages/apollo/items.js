@@ -13,7 +13,15 @@ import {
   revokeAll,
   revokeItem,
 } from "./item_actions.js";
-import { filterField, inRow, itemTable, matches, valueView, warning } from "./parts.js";
+import {
+  filterField,
+  inRow,
+  itemTable,
+  matches,
+  missingKeyNotice,
+  valueView,
+  warning,
+} from "./parts.js";
 import { around, placeOf } from "./place.js";
 import { publish } from "./publishing.js";
 import { fallbackNotice, hiddenNotice, sourceLink } from "./sources.js";
@@ -103,6 +111,7 @@ function noticesOf(snapshot) {
   return [
     name &&
       warning(t("This namespace follows the Nacos config {name}. Change it there.", { name })),
+    missingKeyNotice(main.hasEnabledAccessKey),
     fallbackNotice(snapshot),
     hiddenNotice(main),
     !isGray &&

@@ -1,6 +1,7 @@
 // Elements that several Apollo pages use.
 import { fill, h, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
+import { session } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 
@@ -14,6 +15,16 @@ export const inRow = (...children) => h("div", { class: "row" }, ...children);
 
 /** @param {string} message */
 export const warning = (message) => h("p", { class: "notice warn" }, message);
+
+/** @param {boolean} hasEnabledKey */
+export const missingKeyNotice = (hasEnabledKey) =>
+  session.apolloRequiresKey &&
+  !hasEnabledKey &&
+  warning(
+    t(
+      "This application's clients get 401: strict mode requires an access key, and none is enabled in this environment.",
+    ),
+  );
 
 /** @type {(value: string, tag?: "div" | "del") => HTMLElement} */
 export const valueView = (value, tag = "div") => h(tag, { class: "item-value" }, text(value));

@@ -5,6 +5,7 @@ import { moment, t } from "../../lib/words.js";
 import { diffOf, reviewedChange } from "./changes.js";
 import { Snapshot } from "./details.js";
 import { ruleText } from "./gray_rules.js";
+import { missingKeyNotice } from "./parts.js";
 import { pathAt, whereOf } from "./place.js";
 import { fallbackNotice } from "./sources.js";
 
@@ -40,7 +41,7 @@ export const publish = async (snapshot) =>
   reviewedChange(snapshot, {
     title: t("Publish {name}", { name: snapshot.place.name }),
     confirm: t("Publish"),
-    about: fallbackNotice(snapshot),
+    about: [missingKeyNotice(snapshot.main.hasEnabledAccessKey), fallbackNotice(snapshot)],
     fields: await releaseFields(snapshot, snapshot.isGray ? "gray" : "release"),
     diffs: (state) => [diffOf(state.place, state.served, state.afterPublish, audienceOf(state))],
     request: (state, entered) =>

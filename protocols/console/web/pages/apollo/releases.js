@@ -4,7 +4,7 @@ import { call, messageOf } from "../../lib/api.js";
 import { badge, button, fill, h, text, toast } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
-import { diffOf, diffView } from "./changes.js";
+import { diffOf, diffView, reviewed } from "./changes.js";
 import { Snapshot, detailsAt } from "./details.js";
 import { pageLinks, pageNumberOf, pageSize } from "./parts.js";
 import { appFirstPathAt, around, operator, pathOf, placeOf, whereOf } from "./place.js";
@@ -40,7 +40,7 @@ const operations = () => [
   t("Merged branch deleted"),
 ];
 
-/** @type {(place: Place, from: number, to: number) => Promise<HTMLElement>} */
+/** @type {(place: Place, from: number, to: number) => Promise<import("./changes.js").Diff>} */
 async function difference(place, baseReleaseId, toCompareReleaseId) {
   const path = pathOf("envs", place.env, "releases", "comparison");
   /** @type {{changes: Record<string, string>[]}} */
@@ -50,7 +50,7 @@ async function difference(place, baseReleaseId, toCompareReleaseId) {
     changes
       .filter(({ changeType }) => changeType !== absentIn)
       .map((change) => ({ key: change.key, value: change[member] }));
-  return diffView(diffOf(place, side("oldValue", "ADDED"), side("newValue", "DELETED")));
+  return diffOf(place, side("oldValue", "ADDED"), side("newValue", "DELETED"));
 }
 
 /** @type {(place: Place, row: Row) => Promise<unknown>} */
@@ -59,7 +59,7 @@ async function compare(place, row) {
   const base = row.branchName === row.clusterName ? 0 : row.operationContext.baseReleaseId;
   const shown = await difference(place, row.previousReleaseId || base || 0, row.releaseId);
   const comment = row.releaseComment ? h("p", {}, text(row.releaseComment)) : null;
-  return inform(row.releaseTitle, comment, shown).classList.add("wide");
+  return inform(row.releaseTitle, comment, diffView(shown)).classList.add("wide");
 }
 
 /** @type {(place: Place, row: Row) => Promise<unknown>} */
@@ -68,21 +68,28 @@ async function rollBack(place, row) {
     "Clients receive this release again, and all newer releases are permanently abandoned.",
   );
   const items = t("The items are not modified, and appear as unreleased changes.");
-  return openAction({
+  const load = async () => {
+    const { id = 0, name = "" } = (await call(detailsAt(place))).release ?? {};
+    const diff = await difference(place, id, row.releaseId);
+    // With the ID, even a release of the same values needs a new review.
+    return { ...diff, id, title: `${name} → ${row.releaseTitle}` };
+  };
+  const action = reviewed(await load(), load, {
     title: t("Roll back to {title}", { title: row.releaseTitle }),
     ...whereOf(place),
     confirm: t("Roll back"),
     isDangerous: true,
-    isWide: true,
-    about: [h("p", {}, effect, " ", items), await difference(place, row.inEffect, row.releaseId)],
+    about: h("p", {}, effect, " ", items),
+    diffs: (diff) => [diff],
     // The server rejects this if there has been another release meanwhile.
-    request: () => ({
+    request: ({ id }) => ({
       method: "PUT",
-      path: pathOf("envs", place.env, "releases", row.inEffect, "rollback"),
+      path: pathOf("envs", place.env, "releases", id, "rollback"),
       query: { toReleaseId: row.releaseId, operator: operator() },
     }),
     success: t("Rolled back."),
   });
+  return openAction(action);
 }
 
 /** @type {(place: Place, row: Row) => HTMLElement} */

@@ -2,9 +2,10 @@
 import { fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
+import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 import { detailsAt, valuesIn } from "./details.js";
-import { filterField, itemTable, matches, valueView, warning } from "./parts.js";
+import { filterField, itemTable, matches, missingKeyNotice, valueView, warning } from "./parts.js";
 import { around, placeOf } from "./place.js";
 
 /** @typedef {import("./details.js").Release} Release */
@@ -45,7 +46,7 @@ export function showClientView(page) {
       { title: t("Release"), cell: (row) => row.source.name, width: "20%", isMinor: true },
     ],
   });
-  const notices = h("div");
+  const notices = h("div", { class: "stack" });
   const fields = [
     filterField(),
     { name: "ip", label: t("Client address") },
@@ -58,7 +59,16 @@ export function showClientView(page) {
     until = new AbortController();
     /** @param {import("./details.js").Details} details */
     const draw = (details) => {
-      fill(notices, hiddenNotice(details));
+      const rejection = missingKeyNotice(details.hasEnabledAccessKey);
+      const signedOnly =
+        session.apolloRequiresKey &&
+        h(
+          "p",
+          { class: "notice" },
+          t("In strict mode, only clients with an access key get these values."),
+        );
+      fill(notices, rejection || [signedOnly, hiddenNotice(details)]);
+      list.element.hidden = !!rejection;
       list.show(valuesIn(details.servedReleases).filter((line) => matches(line, filter)));
     };
     page.watch({ ...detailsAt(place), query }, draw, { signal: until.signal });

@@ -202,4 +202,17 @@ export default {
     "只要有密钥启用了强制校验，未持有此类密钥的客户端就会被拒绝。仅观察的密钥只记录日志。",
   "{address} matches no client. Use single addresses or *.":
     "{address} 无法匹配任何客户端。请使用单个地址或 *。",
+  "A new key is disabled. Enforce it before clients use it.":
+    "新密钥处于禁用状态。请在客户端使用前将其设为强制校验。",
+  "All applications can read a public namespace, each with its own access key.":
+    "所有应用都可以用各自的访问密钥读取公共命名空间。",
+  "This application's clients get 401: strict mode requires an access key, and none is enabled in this environment.":
+    "此应用的客户端会收到 401：严格模式要求访问密钥，而该环境中没有已启用的密钥。",
+  "In strict mode, only clients with an access key get these values.":
+    "严格模式下，只有持有访问密钥的客户端才能获取这些值。",
+  "Observed (strict mode)": "观察（严格模式）",
+  "Strict mode rejects all clients without an enabled key. An observed key is accepted only while no key is enforced.":
+    "严格模式会拒绝所有未持有已启用密钥的客户端。仅当没有强制校验的密钥时，才接受观察状态的密钥。",
+  "This starts from the inherited file. Your copy replaces all of it, and does not follow its later changes.":
+    "初始内容为继承的文件。您的副本将整体取代它，且不再跟随它的后续修改。",
 };
