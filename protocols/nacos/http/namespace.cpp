@@ -138,8 +138,8 @@ awaitable<result<std::vector<space_row>>> load_space(context& c,
 
 awaitable<or_error<std::string>> namespaces_json(context& c) {
   // The older lists need no login.
-  const bool with_uncreated = c.row->pattern.starts_with("/v3/")
-                              && truth(c.request.params().get("withUncreated"));
+  const bool with_uncreated = truth(c.request.params().get("withUncreated"))
+                              && c.row->pattern.starts_with("/v3/");
   const auto rows = co_await load_spaces(c, with_uncreated);
   if (!rows)
     co_return refuse(to_api_error(rows.error()));
