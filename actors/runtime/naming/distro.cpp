@@ -50,6 +50,13 @@ constexpr milliseconds tick_every{100};
 /// Longer than an election, but shorter than a heartbeat takes to be overdue.
 constexpr milliseconds majority_lost_after{3'000};
 
+/// Whether at least half of the members are down.
+bool is_minority(const distro::ring_ptr& ring) {
+  return ring
+         && 2 * std::ranges::count(ring->all(), true, &distro::peer::down)
+                >= std::ssize(ring->all());
+}
+
 class distro_state {
 public:
   static constexpr const char* actor_name = "distro";
@@ -146,9 +153,13 @@ void distro_state::follow_members() {
   if (!members || members == members_)
     return;
   members_ = std::move(members);
-  if (parts_.share.holds_expiry)
-    hold_expiry();
   auto ring = distro::ring_of(*members_);
+  // Members can count as down before Raft shows the loss of the majority, and
+  // their clients must not be adopted in between.
+  const bool has_lost_most = ready_ && is_minority(ring)
+                             && !is_minority(parts_.share.ring.load());
+  if (parts_.share.holds_expiry || has_lost_most)
+    hold_expiry();
   parts_.share.ring.store(ring);
   core_.set_members(std::move(ring), now());
 }
@@ -166,7 +177,8 @@ void distro_state::follow_majority() {
   const auto since =
       partitions.empty() ? 0 : partitions.front().leaderless_since.get();
   if (ready_ && since != 0
-      && at - steady_time{milliseconds{since}} >= majority_lost_after)
+      && (at < expiry_held_until_
+          || at - steady_time{milliseconds{since}} >= majority_lost_after))
     hold_expiry();
   const bool holds = at < expiry_held_until_;
   if (parts_.share.holds_expiry.exchange(holds) == holds)
