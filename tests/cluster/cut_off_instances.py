@@ -21,6 +21,12 @@ TIMEOUTS = json.dumps({"preserved.heart.beat.interval": "1000",
                        "preserved.heart.beat.timeout": "12000",
                        "preserved.ip.delete.timeout": "13000"})
 LIVING, DYING = set(range(1, 13)), set(range(21, 41))
+DEREGISTERED = set(range(51, 57))
+FOR_A_MOMENT = json.dumps({"preserved.heart.beat.interval": "1000",
+                           "preserved.heart.beat.timeout": "2000",
+                           "preserved.ip.delete.timeout": "2000"})
+FOR_AN_HOUR = json.dumps({"preserved.heart.beat.timeout": "3600000",
+                          "preserved.ip.delete.timeout": "3600000"})
 
 
 def call(node: Server, method: str, path: str, **values: object) -> str:
@@ -61,9 +67,19 @@ def the_minority_neither_loses_nor_revives_instances() -> None:
             places.cut_both(2, other)
         wait_until(lambda: is_only_living(first), 2 * MAX_WAIT_S, "the majority's expiry", 0.5)
         assert healthy_ports(last) == LIVING | DYING
+        # The majority has never listed these, and they would not expire.
+        for port in DEREGISTERED:
+            call(last, "POST", "", ip="127.0.0.1", port=port, metadata=FOR_AN_HOUR)
+        wait_until(lambda: healthy_ports(last) >= DEREGISTERED, MAX_WAIT_S, "the new instances")
+        # Only the clocks order the two sides, and an expiry shows that they have moved on.
+        call(first, "POST", "", ip="127.0.0.1", port=60, metadata=FOR_A_MOMENT)
+        wait_until(lambda: is_only_living(first), MAX_WAIT_S, "another expiry", 0.2)
+        for port in DEREGISTERED:
+            call(first, "DELETE", "", ip="127.0.0.1", port=port)
         seen.clear()
         places.heal()
         wait_until(lambda: is_only_living(last), 2 * MAX_WAIT_S, "the minority's expiry", 0.2)
+        assert not seen & DEREGISTERED, "a deregistered instance came back"
         # Only its own clients, about a third, can return to the others for a moment.
         assert not seen >= DYING, "the minority brought back the clients of other nodes"
         wait_until(lambda: is_only_living(first), MAX_WAIT_S, "the same list everywhere", 0.2)

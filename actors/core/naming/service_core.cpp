@@ -358,17 +358,6 @@ void service_core::replace_orphans(const client& c) {
   erase(std::vector<hosted_ptr>(gone.begin(), gone.end()));
 }
 
-bool service_core::retract(std::string_view client_id, steady_time now) {
-  const auto found = clients_.find(client_id);
-  if (found == clients_.end())
-    return false;
-  told_removed(found->second, true);
-  erase(found->second.hosts);
-  clients_.erase(found);
-  touched(now);
-  return true;
-}
-
 void service_core::disconnect(std::string_view client_id, steady_time now) {
   const auto found = clients_.find(client_id);
   if (found == clients_.end())

@@ -8,6 +8,21 @@ namespace muster::naming {
 
 namespace {
 
+publication_ptr make_removal(std::shared_ptr<const service_key> service,
+                             const auto& client_id, const origin& from,
+                             bool is_deregistration) {
+  auto out = std::make_shared<publication>();
+  out->service = std::move(service);
+  out->client_id = client_id;
+  out->from = from;
+  out->asked = is_deregistration;
+  return out;
+}
+
+} // namespace
+
+namespace {
+
 /// Whether the client is known to have registered `a` after `b`.
 bool is_registered_later(const origin& a, const origin& b) {
   return b.registered != 0 && a.registered > b.registered;
@@ -43,12 +58,25 @@ void service_core::told(client& c) {
 void service_core::told_removed(const client& c, bool asked) {
   if (!shared_)
     return;
-  auto out = std::make_shared<publication>();
-  out->service = key_;
-  out->client_id = c.hosts.front()->client_id;
-  out->from = asked || is_own(c) ? *own_origin(false) : *c.from();
-  out->asked = asked;
-  unsent_.edit().removals.push_back(std::move(out));
+  const auto from = asked || is_own(c) ? *own_origin(false) : *c.from();
+  unsent_.edit().removals.push_back(
+      make_removal(key_, c.hosts.front()->client_id, from, asked));
+}
+
+bool service_core::retract(std::string_view client_id, steady_time now) {
+  const auto found = clients_.find(client_id);
+  if (found == clients_.end()) {
+    // The other side of a network partition may still list the client.
+    if (shared_ && lives_by_beats(client_id))
+      unsent_.edit().removals.push_back(
+          make_removal(key_, client_id, *own_origin(false), true));
+    return false;
+  }
+  told_removed(found->second, true);
+  erase(found->second.hosts);
+  clients_.erase(found);
+  touched(now);
+  return true;
 }
 
 std::vector<publication_ptr> service_core::take_changes() {

@@ -80,6 +80,9 @@ void service::handle(const api::retract_instances& m, reply to) {
     return;
   }
   core_.retract(m.client_id, now());
+  // The removal of an unknown client changes no view, so no flush sends it.
+  if (!core_.dirty())
+    tell_others();
   spdlog::debug("client {} has no instances in {}", m.client_id, core_.key());
   answer_shown(std::move(to), api::done{});
 }

@@ -135,9 +135,8 @@ void distro_node::step(steady_time now, bool tick) {
 
 void distro_node::publish_views(steady_time now) {
   for (auto& [key, s] : services_) {
-    if (!s.core.dirty())
-      continue;
-    s.view = s.core.publish_view(wall(now));
+    if (s.core.dirty())
+      s.view = s.core.publish_view(wall(now));
     for (auto& p : s.core.take_changes())
       to_distro_.push_back(
           {{}, [this, p](steady_time at) { distro_->changed(p, at); }});
