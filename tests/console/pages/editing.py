@@ -299,7 +299,29 @@ def random_merges_lose_no_edit(desk: Desk) -> None:
         assert patched == after, (text, after)
 
 
-OPEN = [edits_two_thousand_lines_of_yaml, a_dialog_keeps_its_draft, two_people_keep_their_edits,
+def random_diffs_show_both_versions(desk: Desk) -> None:
+    rng = random.Random(7)
+    pairs = [["".join(rng.choices(["a\n", "ab\n", "b a\n", " \n", "\n"], k=rng.randint(0, 5)))
+              for _ in range(2)] for _ in range(150)]
+    pairs = [pair for pair in pairs if pair[0] != pair[1]]
+    desk.open("configs")
+    shown = desk.page.evaluate("""async (pairs) => {
+      const { showDiff } = await import("/ui/editor/index.js");
+      const element = document.createElement("div");
+      return pairs.map(([before, after]) => {
+        const view = showDiff(element, { before, after, format: "text", firstLine: 1 });
+        const texts = [".cm-line:not(.cm-changedLine), .cm-deletedLine", ".cm-line"].map((lines) =>
+          [...element.querySelectorAll(lines)].map((line) => line.textContent).join("\\n"));
+        view.destroy();
+        return texts;
+      });
+    }""", pairs)
+    wrong = [(pair, texts) for pair, texts in zip(pairs, shown, strict=True) if pair != texts]
+    assert not wrong, wrong
+
+
+OPEN = [random_diffs_show_both_versions,
+        edits_two_thousand_lines_of_yaml, a_dialog_keeps_its_draft, two_people_keep_their_edits,
         conflicts_are_decided_by_the_user, random_merges_lose_no_edit,
         repeated_keys_are_pointed_out, a_retry_recognizes_its_own_write]
 GUARDED = [a_page_asks_before_it_discards_a_draft, drafts_outlive_an_expired_login]

@@ -34,7 +34,8 @@ export async function loadEditorFor(element) {
 export class Editor extends HTMLElement {
   name = "";
   #label;
-  #initial;
+  /** The text that is not a draft. */
+  defaultValue;
   /** The text while there is no buffer. */
   #value;
   #options = { format: "text", isReadOnly: false };
@@ -46,7 +47,7 @@ export class Editor extends HTMLElement {
   constructor(label, value = "") {
     super();
     this.#label = label;
-    this.#initial = this.#value = value;
+    this.defaultValue = this.#value = value;
   }
 
   connectedCallback() {
@@ -76,7 +77,7 @@ export class Editor extends HTMLElement {
   }
 
   get isEdited() {
-    return this.value !== this.#initial;
+    return this.value !== this.defaultValue;
   }
 
   /** @param {{format?: string, isReadOnly?: boolean}} changes */
@@ -99,21 +100,6 @@ export class Editor extends HTMLElement {
   /** @param {number} line */
   goTo(line) {
     this.#buffer?.goTo(line);
-  }
-
-  /**
-   * Adds someone else's change to the text. Returns false if the user leaves a
-   * conflict unresolved.
-   * @param {string} base the version that both started from
-   * @param {string} theirs
-   */
-  async merge(base, theirs) {
-    const { mergeEdits } = await loadEditor();
-    const merged = await mergeEdits(base, this.value, theirs);
-    if (merged === null) return false;
-    this.#initial = theirs;
-    this.value = merged;
-    return true;
   }
 }
 customElements.define("text-editor", Editor);

@@ -6,6 +6,7 @@ import { differences } from "./diff_view.js";
 import { debounce, fill, h } from "./dom.js";
 import { Editor } from "./editor.js";
 import { field, valuesOf } from "./form.js";
+import { mergeInto } from "./merge.js";
 import { checkSyntax, syntaxStatus } from "./syntax.js";
 import { t } from "./words.js";
 
@@ -122,13 +123,13 @@ class TextDraft {
     const isSaved = current && this.#isSame(current.content, this.editor.value);
     if (isSaved || (current && sent !== undefined && this.#isSame(current.content, sent))) {
       // This takes the server's formatting, and lets the dialog close without a question.
-      if (isSaved) await this.editor.merge(this.editor.value, current.content);
+      if (isSaved) await mergeInto(this.editor, this.editor.value, current.content);
       this.base = current;
       this.editor.dispatchEvent(new Event("input", { bubbles: true }));
       if (isSaved) throw sameContent();
       return "";
     }
-    if (current && !(await this.editor.merge(this.base.content, current.content)))
+    if (current && !(await mergeInto(this.editor, this.base.content, current.content)))
       return t("Someone else has changed the same lines. Confirm again to resolve the conflicts.");
     this.base = current ?? absent ?? this.base;
     this.#compare();

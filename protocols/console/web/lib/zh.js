@@ -45,4 +45,14 @@ export default {
     "第 {line} 行的键 {key} 与第 {first} 行重复，请只保留一个。",
   "The server already has this content.": "服务器上已是此内容。",
   "{problem} Confirm again to save it anyway.": "{problem}如仍要保存，请再次确认。",
+  "All conflicts": "全部冲突",
+  "Choose…": "请选择…",
+  "Conflict near line {line}": "第 {line} 行附近的冲突",
+  "Keep both, theirs first": "两者都保留，对方的在前",
+  "Keep my lines": "保留我的修改",
+  "Keep their lines": "保留对方的修改",
+  Merge: "合并",
+  "Resolve conflicts": "解决冲突",
+  "You both changed these lines. Theirs are marked − and yours +.":
+    "双方都修改了这些行。− 表示对方的内容，+ 表示您的内容。",
 };

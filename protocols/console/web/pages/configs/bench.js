@@ -3,6 +3,7 @@
 import { inform } from "../../lib/action.js";
 import { button, fill, h, toast } from "../../lib/dom.js";
 import { Editor } from "../../lib/editor.js";
+import { mergeInto } from "../../lib/merge.js";
 import { checkSyntax, noticeOf, syntaxStatus } from "../../lib/syntax.js";
 import { t } from "../../lib/words.js";
 import { changes, veil } from "./changes.js";
@@ -72,7 +73,7 @@ export class Bench {
       inform(t("Their change"), changes(key, title, base, current)).classList.add("wide");
     };
     const merge = async () => {
-      if (!(await this.#editor.merge(base?.content ?? "", current?.content ?? ""))) return;
+      if (!(await mergeInto(this.#editor, base?.content ?? "", current?.content ?? ""))) return;
       toast(t("Their change was merged into your draft."));
       this.#status.checkSoon();
       this.#editor.focus();

@@ -1,16 +1,15 @@
 // Merges a draft with someone else's change. The user decides each conflict in
 // a dialog, so conflict markers can never be published.
-import { dialog } from "../lib/action.js";
-import { differences } from "../lib/diff_view.js";
-import { button, h } from "../lib/dom.js";
-import { field, valuesOf } from "../lib/form.js";
-import { t } from "../lib/words.js";
-import { asOriginal, forTyping } from "./line_ends.js";
-import { merge } from "./lines.js";
+import { dialog } from "./action.js";
+import { differences } from "./diff_view.js";
+import { button, h } from "./dom.js";
+import { loadEditor } from "./editor.js";
+import { field, valuesOf } from "./form.js";
+import { t } from "./words.js";
 
 /**
  * Returns the chosen text for each conflict, or null if the user cancels.
- * @param {import("./lines.js").Conflict[]} conflicts
+ * @param {import("../editor/lines.js").Conflict[]} conflicts
  * @returns {Promise<string[] | null>}
  */
 function choose(conflicts) {
@@ -62,19 +61,22 @@ function choose(conflicts) {
 }
 
 /**
- * Returns the merged text with the line endings of `theirs`, or null if the
- * user cancels.
- * @param {string} base
- * @param {string} mine
+ * Adds someone else's change to the editor's text, which gets their line
+ * endings. Returns false if the user leaves a conflict unresolved.
+ * @param {import("./editor.js").Editor} editor
+ * @param {string} base the version that both started from
  * @param {string} theirs
  */
-export async function mergeEdits(base, mine, theirs) {
+export async function mergeInto(editor, base, theirs) {
+  const { asOriginal, forTyping, merge } = await loadEditor();
   // The added line feed keeps a last line from being joined with another line.
   const complete = (/** @type {string} */ text) => `${forTyping(text)}\n`;
-  const parts = merge(complete(base), complete(mine), complete(theirs));
+  const parts = merge(complete(base), complete(editor.value), complete(theirs));
   const conflicts = parts.filter((part) => typeof part !== "string");
   const chosen = conflicts.length > 0 ? await choose(conflicts) : [];
-  if (!chosen) return null;
+  if (!chosen) return false;
   const merged = parts.map((part) => (typeof part === "string" ? part : chosen.shift()));
-  return asOriginal(theirs, merged.join("").slice(0, -1));
+  editor.defaultValue = theirs;
+  editor.value = asOriginal(theirs, merged.join("").slice(0, -1));
+  return true;
 }
