@@ -143,7 +143,7 @@ class Desk:
 
     def confirm_without_a_response(self, label: str) -> None:
         """The dialog's write is applied, but the connection fails from then until its error."""
-        writes = []
+        writes: list[object] = []
 
         def relay(route: Route) -> None:
             call = route.request.post_data_json or {}
