@@ -7,6 +7,7 @@ import itertools
 import re
 import threading
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 
 from conflux import shared
 from conflux.command_line import Shell
@@ -127,7 +128,21 @@ def the_preview_predicts_the_run() -> None:
     assert len(shell.state()["configs"]) == len(before["configs"])
 
 
+def one_of_simultaneous_conditional_writes_wins() -> None:
+    shell = Shell()
+    ask = functools.partial(shell.node.ask, token=shell.token)
+    shared.create(shell.node, name="a.toml", tenant=shell.tenant, token=shell.token)
+    path = f"/api/v1/configs/{shell.tenant}/shop/prod/a.toml"
+    with ThreadPoolExecutor(8) as pool:
+        for _ in range(5):
+            body = {"content": "n = 7", "if_etag": ok(ask("GET", path))["etag"]}
+            writes = [pool.submit(ask, "POST", f"{path}/versions", body) for _ in range(8)]
+            statuses = sorted(write.result().status for write in writes)
+            assert statuses == [201] + [409] * 7, statuses
+
+
 CHECKS = [
+    one_of_simultaneous_conditional_writes_wins,
     apply_keeps_concurrent_changes,
     apply_keeps_configs_created_during_the_run,
     the_preview_predicts_the_run,

@@ -156,8 +156,8 @@ void distro_state::follow_members() {
   auto ring = distro::ring_of(*members_);
   // Members can count as down before Raft shows the loss of the majority, and
   // their clients must not be adopted in between.
-  const bool has_lost_most = ready_ && is_minority(ring)
-                             && !is_minority(parts_.share.ring.load());
+  const bool has_lost_most =
+      ready_ && is_minority(ring) && !is_minority(parts_.share.ring.load());
   if (parts_.share.holds_expiry || has_lost_most)
     hold_expiry();
   parts_.share.ring.store(ring);

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/model/releases/domain.hpp"
 #include "actors/core/model/releases/rules.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/offload.hpp"
@@ -454,7 +455,8 @@ awaitable<result<answer>> create_version(const call& by, json::object asked) {
     (*to)["config_id"] = done->config().id();
     (*to)["version_id"] = done->version();
   }
-  out.body.get_object()["etag"] = etag_of(done->config());
+  out.body.get_object()["etag"] =
+      model::releases_domain::etag_of(done->config());
   out.body.get_object()["data"] = std::move(data);
   co_return out;
 }

@@ -52,8 +52,8 @@ using operation = awaitable<result<answer>>(const call& by, json::object asked);
 //   `revision`.
 //
 // Changes of an existing config, except `put_config`, accept its `etag` as
-// `if_etag`. Unlike `if_revision`, it is compared just before the change is
-// proposed, because the commands in the log have no such condition.
+// `if_etag`. While a member has an older version, it is compared only just
+// before the change is proposed.
 
 /// name (its first parts can also be in `namespace`), content, settings ->
 /// config, with `version_id`

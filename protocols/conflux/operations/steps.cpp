@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/core/model/releases/domain.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/conflux/guards/content.hpp"
 #include "protocols/conflux/guards/sealer.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::conflux::steps {
 
@@ -52,10 +54,16 @@ result<void> admit_to(const call& by, const json::object& asked, act wants,
     return admitted;
   if (!is_there)
     return fail(errc::not_found, "there is no config " + path_text(name));
-  if (const auto* etag = asked.if_contains("if_etag");
-      etag != nullptr && !etag->is_null()
-      && *etag != json::value(etag_of(found.configs(0))))
-    return fail(errc::aborted, "the config has changed since it was read");
+  if (const auto* given_etag = asked.if_contains("if_etag");
+      given_etag != nullptr && !given_etag->is_null()) {
+    const auto etag = given::text(asked, "if_etag");
+    if (!etag)
+      return why(etag);
+    if (auto holds =
+            model::releases_domain::check_etag(found.configs(0), *etag);
+        !holds)
+      return holds;
+  }
   return check_same_name(asked, name);
 }
 
@@ -171,6 +179,9 @@ pb::Change change_by(const call& by, std::string_view kind,
                      const json::object& asked) {
   pb::Change out;
   out.set_actor(actor_of(by.caller));
+  if (frontend::is_upgrade_complete(by.node,
+                                    model::releases_domain::etag_command_set))
+    out.set_if_etag(given::text(asked, "if_etag").value_or(""));
   if (const auto& key = by.idempotency_key; !key.empty()) {
     // The hash includes the key, which is not stored, so it reveals nothing
     // about encrypted content.

@@ -3,6 +3,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/model/releases/domain.hpp"
 
 namespace muster::conflux {
 
@@ -58,12 +59,6 @@ std::string proposal_text(std::uint64_t id) {
   return "prop-" + std::to_string(id);
 }
 
-std::string etag_of(const pb::Config& config) {
-  return std::to_string(config.release_revision()) + '-'
-         + std::to_string(config.latest_version()) + '-'
-         + std::to_string(config.updated_ms());
-}
-
 json::object view_of(const pb::Rule& rule) {
   json::object out;
   out["labels"] = labels_view(rule.labels());
@@ -103,7 +98,7 @@ json::object view_of(const pb::Config& config) {
   out["version_count"] = config.versions();
   out["releases"] = rules_view(config.rules());
   out["revision"] = config.release_revision();
-  out["etag"] = etag_of(config);
+  out["etag"] = model::releases_domain::etag_of(config);
   out["schema"] = text_or_null(config.schema());
   out["retention_policy"] = view_of(config.retention());
   auto& approval = out["approval_settings"].emplace_object();

@@ -22,8 +22,6 @@ std::string time_text(std::uint64_t unix_ms);
 std::string path_text(const pb::Name& name);
 /// `prop-7`
 std::string proposal_text(std::uint64_t id);
-/// Changes with every release, new version and change of the settings.
-std::string etag_of(const pb::Config& config);
 
 /// `{labels: {name: value}, version_id, priority}`
 json::object view_of(const pb::Rule& rule);

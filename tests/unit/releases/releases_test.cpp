@@ -770,3 +770,20 @@ TEST_CASE_FIXTURE(cluster, "the SQL mirror hears of grays that come and go") {
   does(rollback(1, 1, true));
   CHECK(reported_rows().contains("-conflux-01"));
 }
+
+TEST_CASE_FIXTURE(cluster, "a change needs the entity tag that it names") {
+  does(creation("a"));
+  Change settings;
+  settings.mutable_configure()->set_config(1);
+  for (auto conditional : {addition(1, "v2"), publication(1, "v3"), settings,
+                           about(&Change::set_remove, 1)}) {
+    conditional.set_if_etag(limits::etag_of(changed.config()));
+    CHECK(limits::command_set_of(conditional) == 9);
+    does(addition(1, "theirs"));
+    pb::Command outdated;
+    model::pack(limits::number, conditional, outdated);
+    CHECK(apply(outdated, home).code == errc::aborted);
+    conditional.set_if_etag(limits::etag_of(changed.config()));
+    does(conditional);
+  }
+}

@@ -215,7 +215,21 @@ void forget_outcomes(work& on, std::size_t at_most) {
       outcomes::erase(on.state, key, row);
 }
 
+result<void> check_condition(const work& on, const Change& change) {
+  if (change.if_etag().empty())
+    return {};
+  // At most one of these is set. The change itself reports a missing config.
+  const auto id =
+      std::max({change.add_version().config(), change.act().config(),
+                change.configure().config(), change.remove()});
+  const auto config = config_with(on.state, id);
+  return config ? releases_domain::check_etag(*config, change.if_etag())
+                : result<void>{};
+}
+
 result<void> dispatch(work& on, const Change& change) {
+  if (auto holds = check_condition(on, change); !holds)
+    return holds;
   switch (change.what_case()) {
   case Change::kCreate:
     return create(on, change.create());
@@ -291,6 +305,19 @@ result<void> dispatch_once(work& on, const Change& change) {
 
 } // namespace releases
 
+std::string releases_domain::etag_of(const pb::conflux::Config& config) {
+  return std::to_string(config.release_revision()) + '-'
+         + std::to_string(config.latest_version()) + '-'
+         + std::to_string(config.updated_ms());
+}
+
+result<void> releases_domain::check_etag(const pb::conflux::Config& config,
+                                         const std::string& expected) {
+  if (etag_of(config) != expected)
+    return fail(errc::aborted, "the config has changed since it was read");
+  return {};
+}
+
 result<void> releases_domain::check(const pb::conflux::Change& change) {
   using releases::check_text;
   return releases::all(
@@ -299,6 +326,7 @@ result<void> releases_domain::check(const pb::conflux::Change& change) {
                   key_bytes_max),
        releases::require(change.request_hash().size() <= key_bytes_max,
                          "the request's hash is too long"),
+       check_text("the entity tag", change.if_etag(), key_bytes_max),
        releases::check_body(change)});
 }
 

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "actors/core/model/domain_list.hpp"
 #include "actors/core/model/releases/numbers.hpp"
@@ -15,6 +16,7 @@ namespace muster::model {
 struct releases_domain {
   static constexpr std::uint32_t number = releases::domain_number;
   static constexpr std::uint32_t command_set = 6;
+  static constexpr std::uint32_t etag_command_set = 9;
 
   static constexpr std::uint64_t day_ms = 86'400'000;
   static constexpr std::uint64_t ended_proposal_ms = 90 * day_ms;
@@ -34,6 +36,14 @@ struct releases_domain {
   using commands = packed_command<number, pb::conflux::Change>;
   using queries = packed_query<number, pb::conflux::Read, pb::conflux::Found>;
 
+  /// Changes with every release, new version and change of the settings.
+  static std::string etag_of(const pb::conflux::Config& config);
+  static result<void> check_etag(const pb::conflux::Config& config,
+                                 const std::string& expected);
+
+  static std::uint32_t command_set_of(const pb::conflux::Change& change) {
+    return change.if_etag().empty() ? command_set : etag_command_set;
+  }
   static result<void> check(const pb::conflux::Change& change);
   static applied apply(const apply_step& step,
                        const pb::conflux::Change& change);
