@@ -101,6 +101,8 @@ def allowed_changes_are_recorded() -> None:
     # The traceparent of a Nacos message is read only if tracing is enabled.
     with span_collector() as (port, _), node_with({
             **STRICT, "otel.exporter.otlp.endpoint": f"http://127.0.0.1:{port}/v1/traces",
+            # Pruning fails while an import cannot reach Kubernetes.
+            "k8s.sync.services": "false", "k8s.sync.export": "public",
             "otel.exporter.otlp.protocol": "http/protobuf"}) as node:
         link = node.connect("main")
         link.request("POST", f"/nacos/v3/auth/user/login?username=nacos&password={PASSWORD}")
