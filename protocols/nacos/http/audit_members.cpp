@@ -324,8 +324,8 @@ audit_question_handler(std::shared_ptr<audit::recorder> log) {
       return done(problem_response(
           "disabled", "the member keeps no audit log; set audit.enabled=true"));
     recorder->read([query = std::move(question), send = std::move(done)](
-                       const result<audit::table*>& table) {
-      auto response = audit_members::respond(table, query);
+                       const result<audit::table*>& records) {
+      auto response = audit_members::respond(records, query);
       send(response ? std::move(*response)
                     : problem_response("failed", response.error().message));
     });

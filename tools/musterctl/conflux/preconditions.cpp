@@ -41,7 +41,8 @@ json::value send_if_unchanged(const client& api_client,
     // Some proxies drop the body of a DELETE.
     const auto query = encoded({{"if_etag", text_of(etag)}});
     return api_client.send(method, path + below + '?' + query,
-                           body.empty() ? json::value() : std::move(body));
+                           body.empty() ? json::value()
+                                        : json::value(std::move(body)));
   }
   // A node of an older release cannot compare.
   const auto current = api_client.get(path);
@@ -51,7 +52,8 @@ json::value send_if_unchanged(const client& api_client,
       refuse("the config has changed since it was read",
              errc::failed_precondition);
   return api_client.send(method, path + below,
-                         body.empty() ? json::value() : std::move(body));
+                         body.empty() ? json::value()
+                                      : json::value(std::move(body)));
 }
 
 std::vector<std::string> exceeded_quotas(const client& api_client,
