@@ -35,14 +35,14 @@ std::int64_t new_versions(const plan& change) {
 json::value send_if_unchanged(const client& api_client,
                               const json::value& config,
                               const std::string& method,
-                              const std::string& below, json::object body) {
+                              const std::string& below,
+                              const json::object& body) {
   const auto path = path_by_id(config);
   if (const auto& etag = member(config, "etag"); !etag.is_null()) {
     // Some proxies drop the body of a DELETE.
     const auto query = encoded({{"if_etag", text_of(etag)}});
     return api_client.send(method, path + below + '?' + query,
-                           body.empty() ? json::value()
-                                        : json::value(std::move(body)));
+                           body.empty() ? json::value() : json::value(body));
   }
   // A node of an older release cannot compare.
   const auto current = api_client.get(path);
@@ -52,8 +52,7 @@ json::value send_if_unchanged(const client& api_client,
       refuse("the config has changed since it was read",
              errc::failed_precondition);
   return api_client.send(method, path + below,
-                         body.empty() ? json::value()
-                                      : json::value(std::move(body)));
+                         body.empty() ? json::value() : json::value(body));
 }
 
 std::vector<std::string> exceeded_quotas(const client& api_client,

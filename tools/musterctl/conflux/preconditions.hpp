@@ -13,7 +13,8 @@ namespace muster::ctl::conflux {
 json::value send_if_unchanged(const client& api_client,
                               const json::value& config,
                               const std::string& method,
-                              const std::string& below, json::object body);
+                              const std::string& below,
+                              const json::object& body);
 
 /// Describes the quotas that the plans would exceed. The node validates one
 /// content at a time, so it cannot count them.
