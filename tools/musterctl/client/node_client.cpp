@@ -163,6 +163,9 @@ error_reason reason_of_nacos_text(std::string_view text) {
     return error_reason::wrong_credentials;
   if (text.ends_with("the config does not exist"))
     return error_reason::config_not_found;
+  // Nacos sends this with status 403 for another config's history ID.
+  if (text.contains("Please check dataId, group"))
+    return error_reason::config_version_not_found;
   // This is Nacos' message for an unknown history ID.
   return text.ends_with("Source must not be null")
              ? error_reason::config_version_not_found

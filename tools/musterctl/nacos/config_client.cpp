@@ -77,8 +77,8 @@ result<json::object> fetch_stored(const node_client& node,
         std::string(wanted.is_as_of ? "--as-of" : "--version")
             + " takes a version number from 'musterctl config history', not '"
             + printable(wanted.version) + "'");
-  // Nacos reports this case with status 403, whatever the permissions are.
-  if (!found && found.error().message.contains("Please check dataId, group"))
+  if (!found && found.error().reason == error_reason::config_version_not_found
+      && found.error().code == errc::permission_denied)
     return fail(
         errc::not_found,
         "version " + name_of(wanted)
