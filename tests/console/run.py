@@ -5,8 +5,8 @@
 The parts are --open, --guarded and --alone; each is a suite.
 
 A module of pages/ lists functions that take a `Desk`:
-  TASKS     what people do every day; each runs with accounts in one language; with
-            MUSTER_TEST_LONG=1 also in the other, and without accounts
+  TASKS     what people do every day; each runs with accounts in one language and without in the
+            other one; with MUSTER_TEST_LONG=1 in all four ways
   OPEN      run once, without accounts
   GUARDED   run once, with accounts and Consul's ACLs
   ALONE     take the browser instead, and start nodes of their own
@@ -67,7 +67,6 @@ def tests(browser: Browser, parts: set[str]) -> Iterator[Test]:
         if f"--{kind.lower()}" not in parts:
             continue
         wanted = [(name, work, look) for turn, (name, work) in enumerate(listed("TASKS"))
-                  if is_guarded or IS_LONG
                   for look in (looks if IS_LONG else [looks[(turn + is_guarded) % 2]])]
         wanted += [(name, work, Look()) for name, work in listed(kind)]
         with contextlib.ExitStack() as stack:
