@@ -2,13 +2,10 @@
 
 import contextlib
 import functools
-import http.client
-import http.server
 import json
 import os
 import shutil
 import subprocess
-import threading
 from collections.abc import Callable, Iterator
 
 from config_clients.programs import becomes, publish, release, restricted_user
@@ -20,6 +17,7 @@ from manual.pages import read
 from support.api_nodes import MAX_WAIT_S, nodes
 from support.checks import SkipError, from_conda
 from support.consul_api import ConsulPorts
+from support.interposer import interposed
 from support.server import ROOT
 
 APPLY = "apply --nacos -f repo"
@@ -141,24 +139,12 @@ def a_preview_says_that_the_run_would_be_denied() -> None:
 @contextlib.contextmanager
 def relay(address: str, before_write: Callable[[], None]) -> Iterator[str]:
     """Yields an address that forwards to the node."""
-    class Forwarder(http.server.BaseHTTPRequestHandler):
-        def forward(self) -> None:
-            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            if self.command != "GET" and "/validate" not in self.path:
-                before_write()
-            with contextlib.closing(http.client.HTTPConnection(address)) as node:
-                node.request(self.command, self.path, body, dict(self.headers))
-                response = node.getresponse()
-                self.wfile.write(b"HTTP/1.0 %d -\r\n\r\n" % response.status + response.read())
+    def before(request: str) -> None:
+        if not request.startswith("GET ") and "/validate" not in request:
+            before_write()
 
-        do_GET = do_POST = do_DELETE = forward  # noqa: N815
-
-    with http.server.HTTPServer(("127.0.0.1", 0), Forwarder) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        try:
-            yield f"127.0.0.1:{server.server_port}"
-        finally:
-            server.shutdown()
+    with interposed(address, before) as proxy:
+        yield proxy
 
 
 def concurrent_changes_are_kept() -> None:

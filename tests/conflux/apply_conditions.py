@@ -2,16 +2,15 @@
 
 import contextlib
 import functools
-import http.server
 import itertools
 import re
-import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 from conflux import shared
 from conflux.command_line import Shell
 from conflux.shared import ok
+from support.interposer import interposed
 
 
 @contextlib.contextmanager
@@ -21,27 +20,15 @@ def interfering(
     """A proxy that makes `change` just before it forwards the first request matching `trigger`."""
     pending = [change]
 
-    class Proxy(http.server.BaseHTTPRequestHandler):
-        def forward(self) -> None:
-            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            if pending and re.match(trigger, f"{self.command} {self.path}"):
-                pending.pop()()
-            response = shell.node.ask(self.command, self.path, body, token=shell.token)
-            self.send_response_only(response.status)
-            self.send_header("Content-Length", str(len(response.body)))
-            self.end_headers()
-            self.wfile.write(
-                response.body if has_etags else response.body.replace(b"etag", b"none")
-            )
+    def before(request: str) -> None:
+        if pending and re.match(trigger, request):
+            pending.pop()()
 
-        do_GET = do_PUT = do_POST = do_DELETE = forward  # noqa: N815
+    def rewrite(body: bytes) -> bytes:
+        return body if has_etags else body.replace(b"etag", b"none")
 
-    with http.server.HTTPServer(("127.0.0.1", 0), Proxy) as server:
-        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-        try:
-            yield f"apply -f repo --prune --server 127.0.0.1:{server.server_port}"
-        finally:
-            server.shutdown()
+    with interposed(f"127.0.0.1:{shell.node.http_port}", before, rewrite) as proxy:
+        yield f"apply -f repo --prune --server {proxy}"
     assert not pending, f"no request matched {trigger}"
 
 
