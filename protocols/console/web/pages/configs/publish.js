@@ -79,9 +79,11 @@ export const unlessStored = (reading, isWanted) => async (/** @type {unknown} */
   throw error;
 };
 
-/** @type {(version: {content: string}, remarks: Remarks) => (current: Config) => boolean} */
+/** @type {(version: import("./names.js").Version, remarks: Remarks) => (current: Config) => boolean} */
 export const hasVersion = (version, remarks) => (current) =>
-  current.content === version.content && !changedRemarks(remarksOf(current), remarks);
+  current.content === version.content &&
+  (current.encryptedDataKey ?? "") === (version.encryptedDataKey ?? "") &&
+  !changedRemarks(remarksOf(current), remarks);
 
 /**
  * Returns a function that throws on its first call if the config is a routing
