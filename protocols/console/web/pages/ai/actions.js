@@ -1,7 +1,7 @@
 // Creates and edits MCP servers and their versions.
-import { actionButton, openAction } from "../../lib/action.js";
-import { call, messageOf, nullIfMissing } from "../../lib/api.js";
-import { button, h, toast } from "../../lib/dom.js";
+import { actionButton, dialogButton } from "../../lib/action.js";
+import { call, nullIfMissing } from "../../lib/api.js";
+import { h } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { gate } from "../../lib/rights.js";
@@ -142,12 +142,8 @@ function addVersion(base) {
 export function editButtons(page, { namespace, name }) {
   /** @type {(label: string, make: typeof editVersion) => HTMLElement} */
   const opener = (label, make) => {
-    const open = () =>
-      loadServer(namespace, name, page.param("version")).then(
-        (base) => page.signal.aborted || document.querySelector("dialog") || openAction(make(base)),
-        (error) => toast(messageOf(error)),
-      );
-    return gate(button(label, open), {
+    const load = () => loadServer(namespace, name, page.param("version")).then(make);
+    return gate(dialogButton(label, load), {
       method: "PUT",
       path: mcpPath,
       form: { namespaceId: namespace, mcpName: name },

@@ -1,4 +1,5 @@
 // The deleted configs of a namespace, as far as its history reaches.
+import { dialogButton } from "../../lib/action.js";
 import { call, messageOf } from "../../lib/api.js";
 import { button, fill, h } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
@@ -9,7 +10,7 @@ import { moment, t } from "../../lib/words.js";
 import { historyPath, rollingBack } from "./history.js";
 import { anywhere, keyIn, linkTo, writing } from "./names.js";
 import { restoringAll } from "./restore.js";
-import { nameColumns, opener } from "./rows.js";
+import { nameColumns } from "./rows.js";
 import { backToList, lateAction, nameFilters } from "./subject.js";
 
 /** @typedef {import("./names.js").Key & import("./history.js").Row} Row */
@@ -43,7 +44,7 @@ function selectionTools(listed, reload) {
   const hint = h("span", { class: "dim" }, t("Select configs to restore them together."));
   const bar = h("div", { class: "row" }, hint);
   const size = h("strong", { role: "status" });
-  const restore = opener(t("Restore selected"), () => restoringAll(selection.rows, reload));
+  const restore = dialogButton(t("Restore selected"), () => restoringAll(selection.rows, reload));
   const extend = button(t("Add those deleted at the same time"), () => {
     const { rows } = selection;
     const belongs = (/** @type {Row} */ row) =>

@@ -1,5 +1,5 @@
 // The columns of the list of configs, and the actions on one row or on several.
-import { lateButton, openAction } from "../../lib/action.js";
+import { dialogButton, lateButton } from "../../lib/action.js";
 import { badge, button, fill, h, text } from "../../lib/dom.js";
 import { spaceTag } from "../../lib/spaces.js";
 import { Selection } from "../../lib/table.js";
@@ -9,18 +9,14 @@ import { linkTo } from "./names.js";
 
 /** @typedef {import("./names.js").Config & {mayWrite: boolean, mayClone: boolean}} Row */
 
-/** @type {(label: string, make: () => Promise<import("../../lib/action.js").Action>) => HTMLElement} */
-export const opener = (label, make) =>
-  lateButton(label, () => make().then((action) => () => openAction(action)));
-
 /** @param {Row} row */
 const actionsOf = (row) =>
   h(
     "div",
     { class: "row row-actions" },
     h("a", { href: linkTo("history", row) }, t("History")),
-    row.mayClone && opener(t("Clone"), () => cloning([row])),
-    row.mayWrite && opener(t("Delete"), () => deleting(row)),
+    row.mayClone && dialogButton(t("Clone"), () => cloning([row])),
+    row.mayWrite && dialogButton(t("Delete"), () => deleting(row)),
   );
 
 /** @param {string | null} name may be cut off in its cell */
@@ -89,8 +85,8 @@ export function selectionTools(otherwise) {
     const { openExportOf } = await import("./transfer.js");
     return () => openExportOf(selection.rows);
   });
-  const clone = opener(t("Clone selected"), () => cloning(selection.rows));
-  const remove = opener(t("Delete selected"), async () => ({
+  const clone = dialogButton(t("Clone selected"), () => cloning(selection.rows));
+  const remove = dialogButton(t("Delete selected"), async () => ({
     ...deletingAll(selection.rows),
     onDone: clear,
   }));
