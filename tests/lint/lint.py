@@ -582,7 +582,7 @@ def module_settings_are_obeyed(tree):
 def modules_stay_in_their_folders(tree):
     for word, (pattern, under, allowed) in CONFINED.items():
         for name in tree.of("", under=under):
-            if word not in name and not name.startswith(allowed) and not name.endswith(".md"):
+            if word not in name and not name.startswith(allowed):
                 for line, what in lines_with(tree.text(name), pattern):
                     yield f"{name}:{line}: {what}: declare this in protocols/{word}/module.hpp"
 
