@@ -16,7 +16,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/naming/view.hpp"
-#include "actors/trace/span.hpp"
+#include "actors/support/trace/span.hpp"
 #include "muster/query.pb.h"
 
 namespace muster::watch {

@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
-#include "actors/accounts/passwords.hpp"
-#include "actors/accounts/signing_key.hpp"
+#include "actors/support/accounts/passwords.hpp"
+#include "actors/support/accounts/signing_key.hpp"
 #include "actors/core/accounts/permissions.hpp"
 #include "actors/node/ldap_users.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster {
 

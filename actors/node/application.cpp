@@ -16,7 +16,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/catalog/names.hpp"

@@ -4,7 +4,7 @@
 
 #include <prometheus/collectable.h>
 
-#include "actors/audit/journal.hpp"
+#include "actors/support/audit/journal.hpp"
 #include "actors/node/settings/settings.hpp"
 
 namespace muster {

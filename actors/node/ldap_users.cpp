@@ -9,8 +9,8 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/accounts/ldap/directory.hpp"
-#include "actors/accounts/ldap/log_in_queue.hpp"
+#include "actors/support/accounts/ldap/directory.hpp"
+#include "actors/support/accounts/ldap/log_in_queue.hpp"
 #include "actors/core/model/check.hpp"
 #include "muster/command.pb.h"
 

@@ -3,7 +3,7 @@
 #include <memory>
 #include <utility>
 
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/node/accounts.hpp"
 #include "protocols/outbound/client.hpp"
 #include "protocols/probing/networks.hpp"

@@ -1,4 +1,4 @@
-muster_library(muster_protocols_apollo ROOMS PCH net DEPS muster_protocols_http
+muster_library(muster_protocols_apollo SUBFOLDERS PCH net DEPS muster_protocols_http
   COLD access/ items/ nacos/ open_api/ releasing/ structure/)
 target_link_libraries(muster_protocols_apollo PRIVATE muster_frontend_watch muster_protocols_probing
   ${MUSTER_YAML})

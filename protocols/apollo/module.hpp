@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "actors/core/base/secret.hpp"
-#include "actors/settings/row_kinds.hpp"
+#include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
 /// What the node needs to know of this product (protocols/frontend/module).

@@ -1,4 +1,4 @@
-muster_library(muster_protocols_conflux ROOMS PCH net BATCH 24
+muster_library(muster_protocols_conflux SUBFOLDERS PCH net BATCH 24
   COLD cluster/ graphql/ guards/ maintenance/ webhooks/ "access/(login|routes|tenants)"
   DEPS muster_protocols_http muster_protocols_grpc muster_outbound muster_door_proto)
 target_link_libraries(muster_protocols_conflux PRIVATE muster_protocols_probing

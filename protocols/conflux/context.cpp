@@ -1,6 +1,6 @@
 #include "protocols/conflux/context.hpp"
 
-#include "actors/core/model/releases/domain.hpp"
+#include "actors/core/model/conflux/domain.hpp"
 #include "protocols/frontend/pipeline/unchecked.hpp"
 
 namespace muster::conflux {

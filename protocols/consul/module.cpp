@@ -12,7 +12,7 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
-#include "actors/resolver/look_up.hpp"
+#include "actors/support/resolver/look_up.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/consul/checks/heartbeat_channel.hpp"
 #include "protocols/consul/checks/runner.hpp"

@@ -12,8 +12,8 @@
 
 #include "actors/core/base/secret.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "actors/settings/row_kinds.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/row_kinds.hpp"
+#include "actors/support/settings/values.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
 /// What the node needs to know of this product (protocols/frontend/module).

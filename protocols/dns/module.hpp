@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "actors/core/base/host_port.hpp"
-#include "actors/settings/row_kinds.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/row_kinds.hpp"
+#include "actors/support/settings/values.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
 /// What the node needs to know of this product (protocols/frontend/module).

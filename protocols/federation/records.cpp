@@ -5,7 +5,7 @@
 #include <bit>
 #include <utility>
 
-#include "actors/accounts/random.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/federation/homes.hpp"
 #include "actors/core/model/federation/domain.hpp"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/core/base/utf8.hpp"
-#include "actors/core/model/memory/domain.hpp"
+#include "actors/core/model/memquorum/domain.hpp"
 #include "protocols/memquorum/engines.hpp"
 #include "protocols/memquorum/subscriptions.hpp"
 #include "protocols/memquorum/values.hpp"

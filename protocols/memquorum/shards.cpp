@@ -1,6 +1,6 @@
 #include "protocols/memquorum/shards.hpp"
 
-#include "actors/core/model/memory/domain.hpp"
+#include "actors/core/model/memquorum/domain.hpp"
 
 namespace muster::memquorum {
 

@@ -5,7 +5,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "actors/core/model/memory/rules.hpp"
+#include "actors/core/model/memquorum/rules.hpp"
 #include "muster/memory.pb.h"
 #include "protocols/common/calls/node_calls.hpp"
 #include "protocols/frontend/store/store.hpp"

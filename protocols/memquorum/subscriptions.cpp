@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/core/model/memory/domain.hpp"
+#include "actors/core/model/memquorum/domain.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/requests/request_id.hpp"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/core/model/memory/value_row.hpp"
+#include "actors/core/model/memquorum/value_row.hpp"
 
 namespace muster::memquorum {
 

@@ -12,7 +12,7 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/api/node.hpp"
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
 

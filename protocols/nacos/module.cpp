@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/api/node.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "actors/core/config/capacity.hpp"
-#include "actors/settings/row_kinds.hpp"
+#include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 #include "protocols/nacos/codec/request_rules.hpp"
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
-#include "actors/trace/sink.hpp"
+#include "actors/support/trace/sink.hpp"
 
 namespace muster::otlp {
 

@@ -7,7 +7,7 @@
 #include <grpcpp/generic/generic_stub.h>
 #include <spdlog/spdlog.h>
 
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "muster/otlp.pb.h"
 #include "protocols/otlp/transport.hpp"
 

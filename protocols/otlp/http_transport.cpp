@@ -4,9 +4,9 @@
 
 #include <boost/asio/ssl/context.hpp>
 
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/text.hpp"
-#include "actors/tls/pem.hpp"
+#include "actors/support/tls/pem.hpp"
 #include "protocols/common/text/gzip.hpp"
 #include "protocols/otlp/transport.hpp"
 #include "protocols/outbound/blocking.hpp"

@@ -9,7 +9,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/this_coro.hpp>
 
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/error_reason.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/request_writer.hpp"

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "actors/core/base/result.hpp"
-#include "actors/resolver/look_up.hpp"
+#include "actors/support/resolver/look_up.hpp"
 #include "protocols/outbound/trust_store.hpp"
 
 namespace muster::outbound {

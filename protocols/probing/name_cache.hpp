@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/resolver/look_up.hpp"
+#include "actors/support/resolver/look_up.hpp"
 
 namespace muster::probing {
 

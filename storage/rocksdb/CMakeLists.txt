@@ -1,2 +1,2 @@
-muster_library(muster_storage_rocksdb ROOMS DEPS muster_core muster_sealing muster_storage_descriptors)
+muster_library(muster_storage_rocksdb SUBFOLDERS DEPS muster_core muster_sealing muster_storage_descriptors)
 target_link_libraries(muster_storage_rocksdb PUBLIC RocksDB::rocksdb PRIVATE OpenSSL::Crypto)

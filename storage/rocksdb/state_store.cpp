@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "actors/core/model/command_set.hpp"
-#include "actors/core/model/memory/value_row.hpp"
+#include "actors/core/model/memquorum/value_row.hpp"
 #include "storage/overlay.hpp"
 #include "storage/rocksdb/codec.hpp"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/mirror/backlog.hpp"
 #include "storage/sql/reconciler.hpp"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/accounts/oidc/provider.hpp"
+#include "actors/support/accounts/oidc/provider.hpp"
 #include "actors/core/base/base64.hpp"
 
 using namespace muster;

@@ -4,7 +4,7 @@
 #include <iostream>
 #include <string>
 
-#include "actors/accounts/ldap/directory.hpp"
+#include "actors/support/accounts/ldap/directory.hpp"
 #include "actors/node/settings/settings.hpp"
 
 using namespace muster;

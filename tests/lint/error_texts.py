@@ -14,7 +14,7 @@ PHRASE = re.compile(rf'{SEARCH}\s*"[^"\n\\]*[a-z] [a-z][^"\n\\]*"', re.IGNORECAS
 
 # The files that read texts which this version does not write, and whose texts they are.
 FOREIGN_TEXTS = {
-    "actors/accounts/ldap/configuration.cpp": "PEM",
+    "actors/support/accounts/ldap/configuration.cpp": "PEM",
     "actors/core/base/released_errors.cpp": "released versions of Muster",
     "protocols/conflux/guards/schema.cpp": "the JSON Schema validator",
     "protocols/k8s/sync/task.cpp": "a user's filter for the status",

@@ -38,51 +38,51 @@ DIRECTIONS = {
                             CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
     "actors/api/": (("actors/core/", "actors/api/", "muster/"),
                     GRPC + DISK + UI + ("boost/",)),
-    "actors/resolver/": (("actors/core/base/", "actors/resolver/"),
+    "actors/support/resolver/": (("actors/core/base/", "actors/support/resolver/"),
                          CAF + GRPC + DISK + UI + ("boost/", "openssl/")),
-    "actors/accounts/": (("actors/core/base/", "actors/accounts/"),
+    "actors/support/accounts/": (("actors/core/base/", "actors/support/accounts/"),
                          CAF + GRPC + NET + DISK + UI),
-    "actors/audit/": (("actors/core/audit/", "actors/core/base/", "actors/audit/", "muster/"),
+    "actors/support/audit/": (("actors/core/audit/", "actors/core/base/", "actors/support/audit/", "muster/"),
                       CAF + GRPC + NET + DISK + ("boost/", "openssl/", "yaml-cpp/",
                                                  "prometheus/")),
-    "actors/trace/": (("actors/core/base/", "muster/"), CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/breakers/": (("actors/core/base/",), CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/scheduler/": (("actors/api/", "actors/scheduler/"), GRPC + DISK + UI + ("boost/",)),
-    "actors/settings/": (("actors/core/base/", "actors/settings/"),
+    "actors/support/trace/": (("actors/core/base/", "muster/"), CAF + GRPC + DISK + UI + ("boost/",)),
+    "actors/support/breakers/": (("actors/core/base/",), CAF + GRPC + DISK + UI + ("boost/",)),
+    "actors/runtime/scheduler/": (("actors/api/", "actors/runtime/scheduler/"), GRPC + DISK + UI + ("boost/",)),
+    "actors/support/settings/": (("actors/core/base/", "actors/support/settings/"),
                          CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/sealing/": (("actors/core/base/", "actors/sealing/"),
+    "actors/support/sealing/": (("actors/core/base/", "actors/support/sealing/"),
                         CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/tls/": (("actors/core/base/", "actors/core/cluster/node_role.hpp", "actors/tls/"),
+    "actors/support/tls/": (("actors/core/base/", "actors/core/cluster/node_role.hpp", "actors/support/tls/"),
                     CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/accounts/ldap/": (("actors/core/base/", "actors/resolver/", "actors/accounts/ldap/"),
+    "actors/support/accounts/ldap/": (("actors/core/base/", "actors/support/resolver/", "actors/support/accounts/ldap/"),
                               CAF + GRPC + DISK + UI + ("boost/", "openssl/")),
-    "actors/runtime/": (("actors/core/", "actors/api/", "actors/resolver/", "actors/tls/",
-                         "actors/runtime/", "actors/scheduler/", "muster/"),
+    "actors/runtime/": (("actors/core/", "actors/api/", "actors/support/resolver/", "actors/support/tls/",
+                         "actors/runtime/", "actors/runtime/scheduler/", "muster/"),
                         GRPC + DISK + ("boost/asio", "boost/beast", "yaml-cpp/", "CLI/")),
     "actors/node/": (("",), ()),
     "actors/node/version/": (("actors/node/version/", "muster_version.inc"),
                              CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/node/settings/": (("actors/core/base/", "actors/resolver/", "actors/node/settings/",
-                               "actors/settings/", "actors/accounts/ldap/settings.hpp",
-                               "actors/accounts/oidc/settings.hpp",
+    "actors/node/settings/": (("actors/core/base/", "actors/support/resolver/", "actors/node/settings/",
+                               "actors/support/settings/", "actors/support/accounts/ldap/settings.hpp",
+                               "actors/support/accounts/oidc/settings.hpp",
                                "protocols/frontend/module/module_spec.hpp",
                                "actors/node/version/"), CAF + GRPC + DISK + ("boost/",)),
     "storage/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET + DISK),
-    "storage/rocksdb/": (("actors/core/", "actors/sealing/", "storage/", "muster/"), CAF + GRPC + NET),
+    "storage/rocksdb/": (("actors/core/", "actors/support/sealing/", "storage/", "muster/"), CAF + GRPC + NET),
     "storage/fault/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET),
-    "protocols/common/": (("actors/accounts/", "actors/core/", "actors/api/", "protocols/common/",
+    "protocols/common/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/common/",
                            "muster/"),
                           GRPC + DISK + ("yaml-cpp/", "CLI/")),
-    "protocols/transport/net/": (("actors/core/base/", "actors/tls/", "protocols/common/",
+    "protocols/transport/net/": (("actors/core/base/", "actors/support/tls/", "protocols/common/",
                         "protocols/transport/net/"), GRPC + DISK + UI),
     "protocols/transport/http2/": (("actors/core/base/", "protocols/common/limits/", "protocols/transport/net/",
                           "protocols/transport/http2/"),
                          CAF + GRPC + DISK + UI + ("boost/beast",)),
     "protocols/transport/http/": (("actors/core/", "actors/api/", "protocols/common/", "protocols/transport/net/",
                          "protocols/transport/http2/", "protocols/transport/http/", "muster/"), GRPC + DISK),
-    "protocols/outbound/": (("actors/core/base/", "actors/resolver/", "protocols/outbound/"),
+    "protocols/outbound/": (("actors/core/base/", "actors/support/resolver/", "protocols/outbound/"),
                             CAF + GRPC + DISK + UI),
-    "protocols/otlp/": (("actors/core/base/", "actors/tls/", "protocols/common/text/",
+    "protocols/otlp/": (("actors/core/base/", "actors/support/tls/", "protocols/common/text/",
                          "protocols/common/calls/batch_queue.hpp",
                          "protocols/outbound/", "protocols/otlp/", "muster/"), CAF + DISK),
     "protocols/transport/grpc/": (("actors/core/base/", "protocols/common/", "protocols/transport/net/",
@@ -93,14 +93,14 @@ DIRECTIONS = {
                                   "protocols/frontend/checks/", "protocols/outbound/",
                                   "protocols/probing/", "protocols/consul/checks/"),
                                  CAF + GRPC + DISK + UI),
-    "protocols/consul/v1/": (("actors/core/", "actors/accounts/", "protocols/common/text/",
+    "protocols/consul/v1/": (("actors/core/", "actors/support/accounts/", "protocols/common/text/",
                               "protocols/common/requests/params.hpp", "protocols/consul/dns/",
                               "protocols/frontend/filter/", "protocols/consul/v1/"),
                              CAF + GRPC + NET + DISK + UI + ("thread",)),
     "protocols/consul/http/": (("actors/core/", "actors/api/", "protocols/common/",
                                 "protocols/outbound/", "protocols/probing/", "protocols/consul/"),
                                GRPC + DISK + ("boost/beast",)),
-    "protocols/probing/": (("actors/core/base/", "actors/resolver/", "protocols/probing/",
+    "protocols/probing/": (("actors/core/base/", "actors/support/resolver/", "protocols/probing/",
                             "protocols/common/text/words.hpp"), CAF + GRPC + NET + DISK + UI),
     "protocols/nacos/checks/": (("actors/core/", "protocols/common/text/words.hpp",
                                  "protocols/outbound/", "protocols/probing/",
@@ -129,13 +129,13 @@ DIRECTIONS = {
     "protocols/frontend/watch/": (("actors/core/base/", "actors/api/", "protocols/common/",
                                    "protocols/transport/grpc/call.hpp", "protocols/frontend/watch/"),
                                   CAF + GRPC + DISK + UI + ("boost/beast",)),
-    "protocols/apollo/": (("actors/accounts/", "actors/core/", "actors/api/", "protocols/common/",
+    "protocols/apollo/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/common/",
                            "protocols/apollo/", "protocols/probing/networks.hpp", "muster/"),
                           GRPC + DISK + ("boost/beast",)),
-    "protocols/conflux/": (("actors/accounts/", "actors/core/", "actors/api/", "actors/resolver/",
+    "protocols/conflux/": (("actors/support/accounts/", "actors/core/", "actors/api/", "actors/support/resolver/",
                             "protocols/common/", "protocols/conflux/", "protocols/transport/grpc/",
                             "protocols/outbound/", "protocols/probing/", "muster/",
-                            "actors/sealing/", "doors/conflux"), GRPC + DISK + ("boost/beast",)),
+                            "actors/support/sealing/", "doors/conflux"), GRPC + DISK + ("boost/beast",)),
     "protocols/memquorum/": (("actors/core/", "actors/api/", "protocols/common/",
                               "protocols/transport/grpc/", "protocols/memquorum/", "muster/",
                               "doors/memquorum"), GRPC + DISK + ("boost/beast",)),
@@ -170,21 +170,21 @@ DIRECTIONS["protocols/k8s/"] = (
     ("actors/core/", "actors/api/", "protocols/common/", "protocols/k8s/", "muster/"),
     CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/federation/"] = (
-    ("actors/core/", "actors/api/", "actors/accounts/random.hpp", "actors/accounts/sha256.hpp",
-     "actors/tls/", "protocols/common/", "protocols/federation/", "protocols/outbound/",
+    ("actors/core/", "actors/api/", "actors/support/accounts/random.hpp", "actors/support/accounts/sha256.hpp",
+     "actors/support/tls/", "protocols/common/", "protocols/federation/", "protocols/outbound/",
      "protocols/transport/net/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/frontend/module/"] = (
     ("actors/core/", "actors/api/", "protocols/common/"), CAF + GRPC + DISK + ("boost/beast",))
 
 # A module.cpp connects the folders of its product, whose own rules are narrower.
-for product, more in (("consul", ("actors/resolver/", "protocols/outbound/", "protocols/probing/")),
-                      ("dns", ("actors/accounts/random.hpp", "protocols/transport/dns/"))):
+for product, more in (("consul", ("actors/support/resolver/", "protocols/outbound/", "protocols/probing/")),
+                      ("dns", ("actors/support/accounts/random.hpp", "protocols/transport/dns/"))):
     DIRECTIONS[f"protocols/{product}/module.cpp"] = (
         ("actors/core/", "actors/api/", "protocols/common/", f"protocols/{product}/", *more),
         CAF + GRPC + DISK + ("boost/beast",))
 
 SERVER_FILES = (*PRODUCT, "conf/", "tools/cmake/", "tools/lib/", "CMakeLists.txt")
-WIRING = ("actors/node/", "actors/settings/", "protocols/frontend/module/")
+WIRING = ("actors/node/", "actors/support/settings/", "protocols/frontend/module/")
 # The list of modules, the settings' documentation, and two texts for operators.
 MODULE_LISTS = ("actors/node/CMakeLists.txt", "conf/application.yml")
 EXAMPLES, RECOVERY = "actors/node/settings/command_line.cpp", "actors/node/recovery/commands.cpp"
@@ -195,14 +195,14 @@ EXAMPLES, RECOVERY = "actors/node/settings/command_line.cpp", "actors/node/recov
 CONFINED = {
     "memquorum": ("(?i)memquorum", SERVER_FILES, (*MODULE_LISTS, "protocols/console/web/")),
     "conflux": ("(?i)conflux", SERVER_FILES, (*MODULE_LISTS, "actors/core/",
-                "actors/sealing/README.md", "protocols/apollo/module.cpp",
+                "actors/support/sealing/README.md", "protocols/apollo/module.cpp",
                 "protocols/console/web/")),
     "apollo": ("(?i)apollo", SERVER_FILES, (*MODULE_LISTS, RECOVERY, "actors/core/",
                                            "protocols/console/")),
     "xds": (r"\bxds(?:\.\w|::|/)", SERVER_FILES, (*MODULE_LISTS, "protocols/console/web/")),
     "k8s": (r"\bk8s(?:\.\w|::|/)", WIRING, MODULE_LISTS),
     "consul": ("(?i)consul", WIRING, (*MODULE_LISTS, EXAMPLES, RECOVERY)),
-    "dns": (r"\bdns(?:\.\w|::|/)", ("actors/node/", "actors/settings/"), (EXAMPLES,)),
+    "dns": (r"\bdns(?:\.\w|::|/)", ("actors/node/", "actors/support/settings/"), (EXAMPLES,)),
 }
 
 BANNED = {
@@ -219,7 +219,7 @@ BANNED = {
 LOOP_OVER_LOST = re.compile(r"\bfor \([^;{}()]*: (?:[^;{}()]|\([^()]*\))*(?<!leading)\(\)->")
 RANDOM = r"(?<![\w.>])s?rand\s*\(|\brandom_device\b"
 RANDOM_ALLOWED = ("actors/node/", "actors/runtime/", "actors/core/base/", "storage/",
-                  "actors/trace/", "protocols/common/", "protocols/otlp/")
+                  "actors/support/trace/", "protocols/common/", "protocols/otlp/")
 # GCC 12 destroys such an aggregate twice (protocols/common/calls/ask.hpp).
 BRACED_ASK = re.compile(r"\bco_await\s+(?:\w+::)*ask\s*\([^;]*?,\s*[\w:]+(?:<[^;{}]*>)?"
                         r"\s*\{\s*[^}\s]")
@@ -314,9 +314,9 @@ def directions_of(name):
         folder = "/".join(name.split("/")[:2]) + "/"
         allowed += (folder,)
     if name.startswith("protocols/") and "actors/api/" in allowed and folder != "protocols/common/":
-        allowed += ("protocols/frontend/", "actors/settings/")
+        allowed += ("protocols/frontend/", "actors/support/settings/")
     if not name.startswith("actors/core/"):  # spans and breakers read the clock
-        allowed += ("actors/trace/", "actors/breakers/")
+        allowed += ("actors/support/trace/", "actors/support/breakers/")
     return folder, (allowed, forbidden)
 
 
@@ -536,10 +536,10 @@ def settings_are_obeyed(tree):
                                 ("certificates.cpp", "from.", "tls.")):
         wiring += strip(tree.text(f"actors/node/{name}")).replace(called, group)
     # The directory's settings go as a whole to who asks it.
-    for name in tree.of(".cpp", under="actors/accounts/ldap/"):
+    for name in tree.of(".cpp", under="actors/support/accounts/ldap/"):
         wiring += re.sub(r"\b(?:values|v)\.", "ldap.", strip(tree.text(name)))
     # The provider's settings go as a whole to who asks it.
-    for name in [*tree.of(".cpp", under="actors/accounts/oidc/"),
+    for name in [*tree.of(".cpp", under="actors/support/accounts/oidc/"),
                  "protocols/common/access/oidc_log_in.cpp"]:
         wiring += re.sub(r"\b(?:values|v)\.", "oidc.", strip(tree.text(name)))
     row = re.compile(r"(not_yet\()?\w+<&s::(\w+), &s::\w+::(\w+)>")

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/settings/row_kinds.hpp"
+#include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
 /// A sample product that counts ticks. The architecture page explains it.

@@ -7,8 +7,8 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/accounts/passwords.hpp"
-#include "actors/accounts/tokens.hpp"
+#include "actors/support/accounts/passwords.hpp"
+#include "actors/support/accounts/tokens.hpp"
 #include "actors/api/accounts.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/base/atomic_ptr.hpp"

@@ -17,7 +17,7 @@
 #include <openssl/rsa.h>
 #include <openssl/sha.h>
 
-#include "actors/accounts/oidc/provider.hpp"
+#include "actors/support/accounts/oidc/provider.hpp"
 #include "actors/core/base/base64.hpp"
 
 /// An OpenID Connect provider in memory.

@@ -8,7 +8,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/base/clock.hpp"
-#include "actors/tls/certificates.hpp"
+#include "actors/support/tls/certificates.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace muster::test {

@@ -20,18 +20,24 @@ function(muster_link_statically pattern)
   endforeach()
 endfunction()
 
-# muster_library(name DEPS … [PCH kind] [ROOMS] [BATCH n] [COLD regex…] [ALONE file…]
-# [SOURCES file…]): a static library of the .cpp files of the calling folder, with ROOMS
-# also of its subfolders, or of SOURCES. BATCH, COLD and ALONE: see muster_unity.
+# muster_library(name DEPS … [PCH kind] [SUBFOLDERS] [BATCH n] [COLD regex…] [ALONE file…]
+# [SOURCES file…]): a static library of the .cpp files of the calling folder, or of SOURCES.
+# SUBFOLDERS adds those of the subfolders that have no CMakeLists.txt of their own.
+# BATCH, COLD and ALONE: see muster_unity.
 function(muster_library name)
-  cmake_parse_arguments(ARG "ROOMS" "PCH;BATCH" "DEPS;COLD;ALONE;SOURCES" ${ARGN})
+  cmake_parse_arguments(ARG "SUBFOLDERS" "PCH;BATCH" "DEPS;COLD;ALONE;SOURCES" ${ARGN})
   set(sources ${ARG_SOURCES})
   if(NOT sources)
     file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
   endif()
-  if(ARG_ROOMS)
-    file(GLOB rooms CONFIGURE_DEPENDS "*/*.cpp")
-    list(APPEND sources ${rooms})
+  if(ARG_SUBFOLDERS)
+    file(GLOB nested CONFIGURE_DEPENDS "*/*.cpp")
+    foreach(source IN LISTS nested)
+      cmake_path(REPLACE_FILENAME source CMakeLists.txt OUTPUT_VARIABLE own_library)
+      if(NOT EXISTS "${own_library}")
+        list(APPEND sources "${source}")
+      endif()
+    endforeach()
   endif()
   if(NOT sources) # headers only
     add_library(${name} INTERFACE)

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "actors/core/model/memory/rules.hpp"
+#include "actors/core/model/memquorum/rules.hpp"
 
 namespace muster::kafka {
 

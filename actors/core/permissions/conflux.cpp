@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "actors/core/base/ascii.hpp"
-#include "actors/core/model/releases/rules.hpp"
+#include "actors/core/model/conflux/rules.hpp"
 
 namespace muster::conflux {
 

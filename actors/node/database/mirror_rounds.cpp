@@ -4,8 +4,8 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/trace/commands.hpp"
-#include "actors/trace/span.hpp"
+#include "actors/support/trace/commands.hpp"
+#include "actors/support/trace/span.hpp"
 
 namespace muster {
 

@@ -3,7 +3,7 @@
 #include <array>
 #include <functional>
 
-#include "actors/accounts/random.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/jobs/integration.hpp"
 #include "actors/core/model/suspension/domain.hpp"

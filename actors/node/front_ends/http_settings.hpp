@@ -7,7 +7,7 @@
 
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 #include "protocols/transport/http/server.hpp"
 
 namespace muster {

@@ -22,7 +22,7 @@
 #include "actors/node/security/strict_routes.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/runtime/cluster/messages.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 #include "muster/peer.pb.h"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/datacenters.hpp"

@@ -13,7 +13,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "actors/node/settings/member_list.hpp"
-#include "actors/resolver/look_up.hpp"
+#include "actors/support/resolver/look_up.hpp"
 
 namespace muster {
 

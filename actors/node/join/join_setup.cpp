@@ -10,7 +10,7 @@
 #include "actors/node/own_data.hpp"
 #include "actors/node/settings/joining.hpp"
 #include "actors/node/settings/member_list.hpp"
-#include "actors/tls/join_token.hpp"
+#include "actors/support/tls/join_token.hpp"
 
 namespace muster {
 

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "actors/api/tallies.hpp"
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "actors/node/version/version.hpp"
 #include "protocols/common/metric_list.hpp"

@@ -15,7 +15,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "actors/accounts/passwords.hpp"
+#include "actors/support/accounts/passwords.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/raft/most_complete.hpp"
 #include "actors/node/encryption.hpp"

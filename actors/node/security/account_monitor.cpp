@@ -5,7 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/accounts/passwords.hpp"
+#include "actors/support/accounts/passwords.hpp"
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/audit/text.hpp"

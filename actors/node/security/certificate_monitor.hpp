@@ -9,7 +9,7 @@
 #include <prometheus/collectable.h>
 
 #include "actors/core/base/clock.hpp"
-#include "actors/tls/expiry.hpp"
+#include "actors/support/tls/expiry.hpp"
 #include "protocols/common/metrics.hpp"
 
 namespace muster {

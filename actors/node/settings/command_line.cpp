@@ -16,7 +16,7 @@
 #include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/text_file.hpp"
 #include "actors/node/version/version.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster {
 namespace {

@@ -16,7 +16,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/modules.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster::source {
 namespace {

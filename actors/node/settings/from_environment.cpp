@@ -6,7 +6,7 @@
 #include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/node/settings/source.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 /// Names of Nacos' Docker image and of Batata, and Spring's spelling of keys.
 namespace muster::source {

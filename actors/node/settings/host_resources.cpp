@@ -11,7 +11,7 @@
 #include <sched.h>
 #include <unistd.h>
 
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster {
 namespace {

@@ -7,7 +7,7 @@
 #include <system_error>
 
 #include "actors/node/settings/member_list.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster {
 

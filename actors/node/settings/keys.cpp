@@ -4,7 +4,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster::keys {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/node/settings/settings.hpp"
-#include "actors/settings/row.hpp"
+#include "actors/support/settings/row.hpp"
 
 /// The table of known settings, and how a written name finds its row.
 ///

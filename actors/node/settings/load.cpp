@@ -21,7 +21,7 @@
 #include "actors/node/settings/security_mode.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/security_rows.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster {
 namespace {

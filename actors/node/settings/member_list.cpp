@@ -17,8 +17,8 @@
 #include <unistd.h>
 
 #include "actors/node/settings/text_file.hpp"
-#include "actors/resolver/look_up.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/resolver/look_up.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/node/settings/security_rows.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster::keys {
 namespace {

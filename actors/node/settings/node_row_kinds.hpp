@@ -6,8 +6,8 @@
 
 #include "actors/core/base/host_port.hpp"
 #include "actors/node/settings/keys.hpp"
-#include "actors/settings/row_kinds.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/row_kinds.hpp"
+#include "actors/support/settings/values.hpp"
 
 /// The kinds of rows that only the node's own table needs.
 namespace muster::keys::kinds {

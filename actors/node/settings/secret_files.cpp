@@ -10,7 +10,7 @@
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/source.hpp"
 #include "actors/node/settings/text_file.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster::source {
 namespace {

@@ -9,12 +9,12 @@
 #include <utility>
 #include <vector>
 
-#include "actors/accounts/ldap/settings.hpp"
-#include "actors/accounts/oidc/settings.hpp"
+#include "actors/support/accounts/ldap/settings.hpp"
+#include "actors/support/accounts/oidc/settings.hpp"
 #include "actors/core/base/circuit_breaker.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/secret.hpp"
-#include "actors/settings/row.hpp"
+#include "actors/support/settings/row.hpp"
 
 /// What the operator can set, and where the values come from.
 ///

@@ -11,7 +11,7 @@
 
 #include "actors/core/base/lines.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster::source {
 namespace {

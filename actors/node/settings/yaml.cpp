@@ -7,7 +7,7 @@
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/node/settings/source.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 namespace muster::source {
 namespace {

@@ -9,7 +9,7 @@
 #include "actors/core/watch/push_pace.hpp"
 #include "actors/runtime/base/key_text.hpp"
 #include "actors/runtime/client/spawn_connection.hpp"
-#include "actors/scheduler/scheduler.hpp"
+#include "actors/runtime/scheduler/scheduler.hpp"
 
 namespace muster::runtime {
 

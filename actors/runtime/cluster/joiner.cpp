@@ -12,7 +12,7 @@
 
 #include "actors/core/cluster/discovery.hpp"
 #include "actors/core/cluster/record.hpp"
-#include "actors/resolver/look_up.hpp"
+#include "actors/support/resolver/look_up.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/cluster/join_admission.hpp"
 #include "actors/runtime/cluster/join_calls.hpp"

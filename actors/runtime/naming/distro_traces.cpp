@@ -1,7 +1,7 @@
 #include "actors/runtime/naming/distro_traces.hpp"
 
-#include "actors/trace/propagation.hpp"
-#include "actors/trace/span.hpp"
+#include "actors/support/trace/propagation.hpp"
+#include "actors/support/trace/span.hpp"
 #include "muster/peer.pb.h"
 
 namespace muster::runtime {

@@ -12,7 +12,7 @@
 #include "actors/runtime/naming/instance_journal.hpp"
 #include "actors/runtime/naming/service_actor.hpp"
 #include "actors/runtime/watch/memory_events.hpp"
-#include "actors/scheduler/scheduler.hpp"
+#include "actors/runtime/scheduler/scheduler.hpp"
 
 namespace muster::runtime {
 

@@ -22,7 +22,7 @@
 #include "actors/runtime/naming/service.hpp"
 #include "actors/runtime/naming/service_steps.hpp"
 #include "actors/runtime/naming/service_watchers.hpp"
-#include "actors/trace/commands.hpp"
+#include "actors/support/trace/commands.hpp"
 
 /// The inside of a service's actor. Others use `spawn_service`.
 namespace muster::runtime {

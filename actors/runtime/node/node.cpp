@@ -31,7 +31,7 @@
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
 #include "actors/runtime/watch/row_hub.hpp"
-#include "actors/scheduler/scheduler.hpp"
+#include "actors/runtime/scheduler/scheduler.hpp"
 
 namespace muster::runtime {
 

@@ -23,8 +23,8 @@
 #include "actors/runtime/partition/config_cache.hpp"
 #include "actors/runtime/partition/partition_wire.hpp"
 #include "actors/runtime/raft/leader_forwarder.hpp"
-#include "actors/trace/commands.hpp"
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/commands.hpp"
+#include "actors/support/trace/propagation.hpp"
 
 namespace muster::runtime {
 

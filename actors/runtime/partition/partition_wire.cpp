@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "actors/core/model/config/queries.hpp"
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/propagation.hpp"
 
 namespace muster::runtime {
 

@@ -22,7 +22,7 @@
 #include "actors/runtime/peer/peer_calls.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
 #include "actors/runtime/peer/random_node_id.hpp"
-#include "actors/scheduler/scheduler.hpp"
+#include "actors/runtime/scheduler/scheduler.hpp"
 #include "muster/command.pb.h"
 #include "muster/peer.pb.h"
 #include "muster/query.pb.h"

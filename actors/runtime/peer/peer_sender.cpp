@@ -9,7 +9,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/backoff.hpp"
 #include "actors/core/cluster/peer_checks.hpp"
 #include "actors/core/raft/wire.hpp"
@@ -18,7 +18,7 @@
 #include "actors/runtime/peer/peer_calls.hpp"
 #include "actors/runtime/peer/peer_outbox.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
-#include "actors/scheduler/scheduler.hpp"
+#include "actors/runtime/scheduler/scheduler.hpp"
 #include "muster/peer.pb.h"
 
 namespace muster::runtime {

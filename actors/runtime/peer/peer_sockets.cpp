@@ -23,7 +23,7 @@
 #include <caf/io/scribe.hpp>
 
 #include "actors/api/errors.hpp"
-#include "actors/resolver/look_up.hpp"
+#include "actors/support/resolver/look_up.hpp"
 #include "actors/runtime/base/owned_socket.hpp"
 #include "actors/runtime/peer/tls_session.hpp"
 #include "actors/runtime/peer/tls_streams.hpp"

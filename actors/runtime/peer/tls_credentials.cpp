@@ -8,7 +8,7 @@
 #include <openssl/x509v3.h>
 
 #include "actors/core/cluster/node_role.hpp"
-#include "actors/tls/pem.hpp"
+#include "actors/support/tls/pem.hpp"
 
 namespace muster::runtime {
 

@@ -8,7 +8,7 @@
 
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/result.hpp"
-#include "actors/tls/join_token.hpp"
+#include "actors/support/tls/join_token.hpp"
 
 namespace muster::runtime {
 

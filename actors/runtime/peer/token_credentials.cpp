@@ -10,7 +10,7 @@
 #include "actors/core/cluster/node_role.hpp"
 #include "actors/runtime/peer/tls_credentials.hpp"
 #include "actors/runtime/peer/tls_session.hpp"
-#include "actors/tls/certificates.hpp"
+#include "actors/support/tls/certificates.hpp"
 
 namespace muster::runtime {
 

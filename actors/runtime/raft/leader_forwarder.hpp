@@ -16,8 +16,8 @@
 
 #include "actors/core/model/command_set.hpp"
 #include "actors/runtime/raft/member.hpp"
-#include "actors/trace/commands.hpp"
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/commands.hpp"
+#include "actors/support/trace/propagation.hpp"
 #include "muster/command.pb.h"
 
 /// Writes and reads of one partition that a member which leads it does for this

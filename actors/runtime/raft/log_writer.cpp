@@ -11,7 +11,7 @@
 #include "actors/api/actor_runner.hpp"
 #include "actors/api/errors.hpp"
 #include "actors/runtime/raft/log_writer.hpp"
-#include "actors/trace/commands.hpp"
+#include "actors/support/trace/commands.hpp"
 
 namespace muster::runtime {
 

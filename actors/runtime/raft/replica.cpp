@@ -14,8 +14,8 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/describe.hpp"
 #include "actors/runtime/node/messages.hpp"
-#include "actors/scheduler/scheduler.hpp"
-#include "actors/trace/commands.hpp"
+#include "actors/runtime/scheduler/scheduler.hpp"
+#include "actors/support/trace/commands.hpp"
 
 namespace muster::runtime {
 

@@ -26,8 +26,8 @@
 #include "actors/runtime/node/context.hpp"
 #include "actors/runtime/partition/partition_wire.hpp"
 #include "actors/runtime/raft/state_worker.hpp"
-#include "actors/trace/commands.hpp"
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/commands.hpp"
+#include "actors/support/trace/propagation.hpp"
 
 namespace muster::runtime {
 

@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "actors/accounts/sha256.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"

@@ -8,8 +8,8 @@
 #include <openssl/crypto.h>
 #include <openssl/sha.h>
 
-#include "actors/accounts/random.hpp"
-#include "actors/accounts/sha256.hpp"
+#include "actors/support/accounts/random.hpp"
+#include "actors/support/accounts/sha256.hpp"
 
 /// Helpers for generating and comparing tokens.
 namespace muster::apollo {

@@ -3,7 +3,7 @@
 #include <limits>
 #include <utility>
 
-#include "actors/accounts/sha256.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "protocols/apollo/access/actions.hpp"
 #include "protocols/apollo/access/routes.hpp"

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/accounts/random.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/apollo/lists.hpp"
 #include "protocols/apollo/open_api/views.hpp"
 #include "protocols/apollo/structure/asking.hpp"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/propagation.hpp"
 
 namespace muster::common {
 

@@ -5,7 +5,7 @@
 
 #include <openssl/crypto.h>
 
-#include "actors/accounts/ldap/text.hpp"
+#include "actors/support/accounts/ldap/text.hpp"
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/base/clock.hpp"
 #include "muster/command.pb.h"

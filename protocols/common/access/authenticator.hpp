@@ -10,10 +10,10 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "actors/accounts/login_throttle.hpp"
-#include "actors/accounts/password_checker.hpp"
-#include "actors/accounts/passwords.hpp"
-#include "actors/accounts/tokens.hpp"
+#include "actors/support/accounts/login_throttle.hpp"
+#include "actors/support/accounts/password_checker.hpp"
+#include "actors/support/accounts/passwords.hpp"
+#include "actors/support/accounts/tokens.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/base/atomic_ptr.hpp"

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/accounts/password_checker.hpp"
-#include "actors/accounts/password_memory.hpp"
+#include "actors/support/accounts/password_checker.hpp"
+#include "actors/support/accounts/password_memory.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/ids.hpp"
 #include "protocols/common/access/company_directory.hpp"

@@ -9,7 +9,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "actors/accounts/oidc/provider.hpp"
+#include "actors/support/accounts/oidc/provider.hpp"
 #include "protocols/common/access/authenticator.hpp"
 #include "protocols/common/limits/limits.hpp"
 

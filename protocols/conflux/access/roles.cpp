@@ -4,7 +4,7 @@
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/error_reason.hpp"
-#include "actors/core/model/releases/numbers.hpp"
+#include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "muster/command.pb.h"
 #include "protocols/common/calls/ask.hpp"

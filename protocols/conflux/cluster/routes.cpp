@@ -5,7 +5,7 @@
 
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/cluster/member_address.hpp"
-#include "actors/core/model/releases/numbers.hpp"
+#include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/leadership.hpp"

@@ -9,7 +9,7 @@
 
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/base/result.hpp"
-#include "actors/sealing/keys.hpp"
+#include "actors/support/sealing/keys.hpp"
 #include "protocols/outbound/message.hpp"
 
 /// The providers of the keys that wrap data keys.

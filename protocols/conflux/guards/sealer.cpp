@@ -14,8 +14,8 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/thread_pool.hpp>
 
-#include "actors/accounts/sha256.hpp"
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/accounts/sha256.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/base64.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/conflux/guards/key_holders.hpp"

@@ -7,9 +7,9 @@
 
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/federation/tables.hpp"
-#include "actors/core/model/releases/domain.hpp"
-#include "actors/core/model/releases/mirror.hpp"
-#include "actors/core/model/releases/rules.hpp"
+#include "actors/core/model/conflux/domain.hpp"
+#include "actors/core/model/conflux/mirror.hpp"
+#include "actors/core/model/conflux/rules.hpp"
 #include "protocols/common/calls/node_calls.hpp"
 #include "protocols/frontend/store/store.hpp"
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/core/base/base64.hpp"
-#include "actors/core/model/releases/mirror.hpp"
+#include "actors/core/model/conflux/mirror.hpp"
 #include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/maintenance/maintenance_jobs.hpp"

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/core/model/releases/domain.hpp"
-#include "actors/core/model/releases/rules.hpp"
+#include "actors/core/model/conflux/domain.hpp"
+#include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/conflux/guards/content.hpp"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/accounts/sha256.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/words.hpp"

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/core/model/releases/rules.hpp"
+#include "actors/core/model/conflux/rules.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/operations/steps.hpp"
 

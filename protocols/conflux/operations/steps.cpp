@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/core/base/base64.hpp"
-#include "actors/core/model/releases/domain.hpp"
+#include "actors/core/model/conflux/domain.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/conflux/guards/content.hpp"
 #include "protocols/conflux/guards/sealer.hpp"

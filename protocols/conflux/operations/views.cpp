@@ -3,7 +3,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "actors/core/model/releases/domain.hpp"
+#include "actors/core/model/conflux/domain.hpp"
 
 namespace muster::conflux {
 

@@ -6,8 +6,8 @@
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/split.hpp"
-#include "actors/core/model/releases/numbers.hpp"
-#include "actors/core/model/releases/rules.hpp"
+#include "actors/core/model/conflux/numbers.hpp"
+#include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/actor_bridge.hpp"
 #include "protocols/conflux/access/authorization.hpp"

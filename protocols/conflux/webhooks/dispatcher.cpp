@@ -13,9 +13,9 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/http_url.hpp"
-#include "actors/core/model/releases/numbers.hpp"
+#include "actors/core/model/conflux/numbers.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/conflux/webhooks/messages.hpp"
 #include "protocols/outbound/client.hpp"

@@ -5,7 +5,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/base64.hpp"
-#include "actors/sealing/keys.hpp"
+#include "actors/support/sealing/keys.hpp"
 #include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/operations/given.hpp"
 #include "protocols/conflux/operations/steps.hpp"

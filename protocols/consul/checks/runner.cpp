@@ -8,8 +8,8 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/model/catalog/tables.hpp"
-#include "actors/trace/propagation.hpp"
-#include "actors/trace/span.hpp"
+#include "actors/support/trace/propagation.hpp"
+#include "actors/support/trace/span.hpp"
 #include "protocols/consul/checks/heartbeat_channel.hpp"
 #include "protocols/consul/checks/probe.hpp"
 #include "protocols/consul/checks/schedule.hpp"

@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "actors/accounts/random.hpp"
-#include "actors/accounts/sha256.hpp"
+#include "actors/support/accounts/random.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/federation/peers.hpp"

@@ -6,7 +6,7 @@
 #include <boost/asio/ssl/context.hpp>
 #include <unistd.h>
 
-#include "actors/tls/certificates.hpp"
+#include "actors/support/tls/certificates.hpp"
 #include "protocols/federation/link/frames.hpp"
 
 namespace muster::federation {

@@ -6,7 +6,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/accounts/sha256.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/federation/peers.hpp"
 #include "actors/core/federation/stream.hpp"

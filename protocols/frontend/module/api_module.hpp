@@ -16,7 +16,7 @@
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/raft/quick_reader.hpp"
-#include "actors/settings/row.hpp"
+#include "actors/support/settings/row.hpp"
 #include "protocols/common/access/authorizer.hpp"
 #include "protocols/common/calls/questions.hpp"
 #include "protocols/common/metric_list.hpp"

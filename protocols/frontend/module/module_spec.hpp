@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/settings/row.hpp"
+#include "actors/support/settings/row.hpp"
 #include "protocols/frontend/module/exposed_api.hpp"
 #include "protocols/frontend/module/foreign_format.hpp"
 #include "protocols/frontend/module/port_spec.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/settings/row.hpp"
+#include "actors/support/settings/row.hpp"
 
 /// The ports that modules listen on. See README.md.
 namespace muster::frontend {

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/propagation.hpp"
 #include "protocols/common/access/audit_record.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/limits/limits.hpp"

@@ -11,7 +11,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/core/audit/ports.hpp"
-#include "actors/trace/span.hpp"
+#include "actors/support/trace/span.hpp"
 #include "muster/audit.pb.h"
 #include "protocols/common/access/basic_credentials.hpp"
 #include "protocols/common/metrics.hpp"

@@ -16,7 +16,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/readiness.hpp"
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/propagation.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/text/json.hpp"

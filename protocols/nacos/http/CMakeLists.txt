@@ -1,4 +1,4 @@
-muster_library(muster_protocols_nacos ROOMS BATCH 24
+muster_library(muster_protocols_nacos SUBFOLDERS BATCH 24
   COLD accounts audit cluster log_level metric namespace oauth prometheus state topology
   transfer "configs/(grays|groups|history|operations|routes|search)"
   DEPS muster_protocols_nacos_udp muster_protocols_nacos_codec

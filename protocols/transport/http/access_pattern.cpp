@@ -8,7 +8,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/propagation.hpp"
 #include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/common/text/digest.hpp"

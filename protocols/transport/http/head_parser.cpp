@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/propagation.hpp"
 
 namespace muster::http {
 

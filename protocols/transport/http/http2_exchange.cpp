@@ -10,7 +10,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "actors/core/base/utf8.hpp"
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/propagation.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/transport/http/http2_answer.hpp"
 #include "protocols/transport/http/params_check.hpp"

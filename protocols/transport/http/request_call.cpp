@@ -8,7 +8,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "actors/core/base/utf8.hpp"
-#include "actors/trace/propagation.hpp"
+#include "actors/support/trace/propagation.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/requests/params.hpp"

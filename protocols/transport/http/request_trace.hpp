@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "actors/trace/span.hpp"
+#include "actors/support/trace/span.hpp"
 #include "protocols/common/requests/http_types.hpp"
 #include "protocols/common/requests/router.hpp"
 

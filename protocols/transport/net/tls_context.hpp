@@ -8,7 +8,7 @@
 
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/result.hpp"
-#include "actors/tls/pem.hpp"
+#include "actors/support/tls/pem.hpp"
 
 namespace muster::net {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/sealing/keys.hpp"
+#include "actors/support/sealing/keys.hpp"
 #include "storage/rocksdb/data_dir.hpp"
 
 namespace muster::storage {

@@ -6,7 +6,7 @@
 #include <random>
 #include <string>
 
-#include "actors/accounts/login_throttle.hpp"
+#include "actors/support/accounts/login_throttle.hpp"
 
 using namespace muster;
 using namespace muster::accounts;

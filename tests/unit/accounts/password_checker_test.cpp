@@ -8,8 +8,8 @@
 #include <thread>
 #include <vector>
 
-#include "actors/accounts/password_checker.hpp"
-#include "actors/accounts/passwords.hpp"
+#include "actors/support/accounts/password_checker.hpp"
+#include "actors/support/accounts/passwords.hpp"
 
 using namespace muster;
 using namespace muster::accounts;

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "actors/accounts/password_memory.hpp"
+#include "actors/support/accounts/password_memory.hpp"
 
 using namespace muster;
 using namespace muster::accounts;

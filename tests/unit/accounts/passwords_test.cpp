@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "actors/accounts/passwords.hpp"
+#include "actors/support/accounts/passwords.hpp"
 
 using namespace muster;
 using namespace muster::accounts;

@@ -6,7 +6,7 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
-#include "actors/accounts/signing_key.hpp"
+#include "actors/support/accounts/signing_key.hpp"
 #include "actors/core/base/base64.hpp"
 
 using namespace muster;

@@ -4,7 +4,7 @@
 #include <random>
 #include <string>
 
-#include "actors/accounts/tokens.hpp"
+#include "actors/support/accounts/tokens.hpp"
 #include "actors/core/base/base64.hpp"
 
 using namespace muster;

@@ -5,7 +5,7 @@
 #include <mutex>
 #include <thread>
 
-#include "actors/audit/journal.hpp"
+#include "actors/support/audit/journal.hpp"
 #include "actors/core/audit/search.hpp"
 #include "storage/rocksdb/audit_table.hpp"
 #include "tests/support/temporary_directory.hpp"

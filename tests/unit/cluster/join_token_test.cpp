@@ -13,7 +13,7 @@
 #include "actors/runtime/base/owned_socket.hpp"
 #include "actors/runtime/peer/tls_credentials.hpp"
 #include "actors/runtime/peer/tls_session.hpp"
-#include "actors/tls/join_token.hpp"
+#include "actors/support/tls/join_token.hpp"
 
 using namespace muster;
 

@@ -10,7 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "actors/tls/certificates.hpp"
+#include "actors/support/tls/certificates.hpp"
 
 namespace muster::test {
 

@@ -8,7 +8,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/lock/domain.hpp"
-#include "actors/core/model/memory/domain.hpp"
+#include "actors/core/model/memquorum/domain.hpp"
 #include "actors/core/model/suspension/domain.hpp"
 #include "muster/catalog.pb.h"
 #include "muster/peer.pb.h"

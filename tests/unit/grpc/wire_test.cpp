@@ -9,7 +9,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
-#include "actors/tls/certificates.hpp"
+#include "actors/support/tls/certificates.hpp"
 #include "protocols/transport/net/tls_context.hpp"
 #include "tests/support/grpc_client.hpp"
 #include "tests/support/http2_client.hpp"

@@ -4,7 +4,7 @@
 #include <random>
 
 #include "actors/core/kafka/progress.hpp"
-#include "actors/core/model/memory/domain.hpp"
+#include "actors/core/model/memquorum/domain.hpp"
 #include "tests/support/map_state.hpp"
 
 using namespace muster;

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <functional>
 
-#include "actors/accounts/ldap/configuration.hpp"
+#include "actors/support/accounts/ldap/configuration.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 using namespace muster;

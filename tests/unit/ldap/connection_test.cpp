@@ -3,7 +3,7 @@
 
 #include <future>
 
-#include "actors/accounts/ldap/connection.hpp"
+#include "actors/support/accounts/ldap/connection.hpp"
 #include "tests/unit/ldap/listener.hpp"
 
 // libldap has a type of this name.

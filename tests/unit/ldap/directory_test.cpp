@@ -1,7 +1,7 @@
 // Logins without a directory. Those with one: tests/ldap.
 #include <doctest/doctest.h>
 
-#include "actors/accounts/ldap/directory.hpp"
+#include "actors/support/accounts/ldap/directory.hpp"
 #include "tests/unit/ldap/listener.hpp"
 
 using namespace muster;

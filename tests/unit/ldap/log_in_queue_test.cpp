@@ -5,7 +5,7 @@
 #include <latch>
 #include <vector>
 
-#include "actors/accounts/ldap/log_in_queue.hpp"
+#include "actors/support/accounts/ldap/log_in_queue.hpp"
 #include "tests/unit/ldap/listener.hpp"
 
 using namespace muster;

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "actors/accounts/ldap/text.hpp"
+#include "actors/support/accounts/ldap/text.hpp"
 
 using namespace muster::ldap;
 using namespace std::string_literals;

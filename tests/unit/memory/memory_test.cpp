@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/core/model/memory/domain.hpp"
-#include "actors/core/model/memory/glob.hpp"
+#include "actors/core/model/memquorum/domain.hpp"
+#include "actors/core/model/memquorum/glob.hpp"
 #include "tests/support/map_state.hpp"
 
 using namespace muster;

@@ -12,7 +12,7 @@
 
 #include "actors/core/cluster/node_role.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "actors/tls/certificates.hpp"
+#include "actors/support/tls/certificates.hpp"
 #include "tools/musterctl/tls/tls_files.hpp"
 
 using namespace muster;

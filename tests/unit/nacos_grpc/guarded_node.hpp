@@ -17,7 +17,7 @@
 
 #include <caf/scoped_actor.hpp>
 
-#include "actors/accounts/passwords.hpp"
+#include "actors/support/accounts/passwords.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "protocols/nacos/grpc/payload.hpp"
 #include "protocols/nacos/grpc/sdk_server.hpp"

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 #include <openssl/ssl.h>
 
-#include "actors/tls/pem.hpp"
+#include "actors/support/tls/pem.hpp"
 #include "protocols/common/metric_list.hpp"
 #include "tests/support/test_authority.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/accounts/oidc/configuration.hpp"
+#include "actors/support/accounts/oidc/configuration.hpp"
 #include "tests/support/oidc_provider.hpp"
 
 using namespace muster;

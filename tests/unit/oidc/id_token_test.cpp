@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/accounts/oidc/id_token.hpp"
+#include "actors/support/accounts/oidc/id_token.hpp"
 #include "tests/support/oidc_provider.hpp"
 
 using namespace muster;

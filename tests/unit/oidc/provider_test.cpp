@@ -4,7 +4,7 @@
 #include <chrono>
 #include <string>
 
-#include "actors/accounts/oidc/provider.hpp"
+#include "actors/support/accounts/oidc/provider.hpp"
 #include "tests/support/oidc_provider.hpp"
 
 using namespace muster;

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "actors/accounts/oidc/requests.hpp"
+#include "actors/support/accounts/oidc/requests.hpp"
 #include "tests/support/oidc_provider.hpp"
 
 using namespace muster;

@@ -15,7 +15,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 
-#include "actors/breakers/breaker.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/client.hpp"
 #include "tests/support/gzipped.hpp"

@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "actors/accounts/sha256.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/percent.hpp"
 #include "protocols/common/requests/http_types.hpp"

@@ -9,10 +9,10 @@
 #include "actors/core/mirror/backlog.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/admin.hpp"
-#include "actors/core/model/releases/domain.hpp"
-#include "actors/core/model/releases/mirror.hpp"
-#include "actors/core/model/releases/rules.hpp"
-#include "actors/core/model/releases/tables.hpp"
+#include "actors/core/model/conflux/domain.hpp"
+#include "actors/core/model/conflux/mirror.hpp"
+#include "actors/core/model/conflux/rules.hpp"
+#include "actors/core/model/conflux/tables.hpp"
 #include "tests/support/map_state.hpp"
 
 using namespace muster;

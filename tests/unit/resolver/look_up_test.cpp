@@ -5,7 +5,7 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "actors/resolver/look_up.hpp"
+#include "actors/support/resolver/look_up.hpp"
 
 using namespace muster;
 using namespace std::chrono_literals;

@@ -17,8 +17,8 @@
 #include <doctest/doctest.h>
 
 #include "actors/api/actor_runner.hpp"
-#include "actors/scheduler/scheduler.hpp"
-#include "actors/scheduler/timer_queue.hpp"
+#include "actors/runtime/scheduler/scheduler.hpp"
+#include "actors/runtime/scheduler/timer_queue.hpp"
 
 using namespace muster;
 using namespace std::chrono_literals;

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "actors/node/settings/keys.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 using namespace muster;
 

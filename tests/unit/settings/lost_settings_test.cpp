@@ -12,7 +12,7 @@
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/node/settings/source.hpp"
 #include "actors/node/settings/text_file.hpp"
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 #include "tests/support/source_folder.hpp"
 #include "tests/unit/settings/load_helper.hpp"
 #include "tests/unit/settings/temp_file.hpp"

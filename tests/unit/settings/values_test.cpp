@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "actors/settings/values.hpp"
+#include "actors/support/settings/values.hpp"
 
 using namespace muster;
 

@@ -2,9 +2,9 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "actors/trace/commands.hpp"
-#include "actors/trace/propagation.hpp"
-#include "actors/trace/sink.hpp"
+#include "actors/support/trace/commands.hpp"
+#include "actors/support/trace/propagation.hpp"
+#include "actors/support/trace/sink.hpp"
 #include "muster/command.pb.h"
 
 using namespace muster;

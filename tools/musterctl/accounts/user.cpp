@@ -4,7 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "actors/accounts/passwords.hpp"
+#include "actors/support/accounts/passwords.hpp"
 #include "tools/musterctl/accounts/account_client.hpp"
 #include "tools/musterctl/accounts/cluster_login.hpp"
 #include "tools/musterctl/cli/options.hpp"

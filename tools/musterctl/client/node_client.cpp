@@ -16,7 +16,7 @@
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
-#include "actors/tls/pem.hpp"
+#include "actors/support/tls/pem.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/trust_store.hpp"
 #include "tools/musterctl/client/json_fields.hpp"

@@ -6,7 +6,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/text.hpp"
-#include "actors/core/model/releases/rules.hpp"
+#include "actors/core/model/conflux/rules.hpp"
 #include "tools/musterctl/apply/file_tree.hpp"
 
 namespace muster::ctl::conflux {

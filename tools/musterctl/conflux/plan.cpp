@@ -5,7 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "actors/accounts/sha256.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/percent.hpp"
 #include "tools/musterctl/conflux/preconditions.hpp"
 #include "tools/musterctl/io/text_diff.hpp"

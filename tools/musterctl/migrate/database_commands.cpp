@@ -10,7 +10,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
 
-#include "actors/accounts/random.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/hex.hpp"
 #include "protocols/k8s/client/object.hpp"
 #include "tools/musterctl/cli/options.hpp"

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "actors/core/cluster/node_role.hpp"
-#include "actors/tls/certificates.hpp"
+#include "actors/support/tls/certificates.hpp"
 
 namespace muster::ctl {
 

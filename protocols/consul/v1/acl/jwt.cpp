@@ -5,7 +5,7 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
-#include "actors/accounts/oidc/key_set.hpp"
+#include "actors/support/accounts/oidc/key_set.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/http_url.hpp"
 #include "protocols/common/text/words.hpp"

@@ -6,7 +6,7 @@
 
 #include <google/protobuf/util/time_util.h>
 
-#include "actors/accounts/random.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/accounts/sha256.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/result.hpp"
 #include "protocols/frontend/filter/literals.hpp"

@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "actors/trace/span.hpp"
+#include "actors/support/trace/span.hpp"
 #include "protocols/transport/dns/responder.hpp"
 
 namespace muster::dns {

@@ -10,7 +10,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/api/node.hpp"
-#include "actors/trace/span.hpp"
+#include "actors/support/trace/span.hpp"
 #include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/transport/dns/responder.hpp"
 #include "protocols/transport/dns/server/counts.hpp"

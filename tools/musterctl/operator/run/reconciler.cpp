@@ -9,7 +9,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "actors/accounts/random.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "protocols/outbound/trust_store.hpp"

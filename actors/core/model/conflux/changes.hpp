@@ -1,0 +1,72 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "actors/core/model/apply_step.hpp"
+#include "actors/core/model/conflux/tables.hpp"
+
+/// Declarations shared by the source files of this domain.
+namespace muster::model::releases {
+
+/// A change in progress. `state` is a draft that is discarded if the change is
+/// rejected, so a step may write before all checks are done.
+struct work {
+  state_writer& state;
+  std::uint64_t time_ms;
+  std::uint64_t index;
+  const std::string& actor;
+  cx::Changed out = {};
+
+  /// Returns an ID above all earlier ones of this kind, and at least `floor`.
+  std::uint64_t draw(std::string_view kind, std::uint64_t floor = 1);
+};
+
+// -- configs.cpp
+
+/// Fails with `permission_denied` if the tenant is suspended. An unknown tenant
+/// has no quotas.
+result<cx::Tenant> active_tenant(const work& on, const std::string& name);
+
+result<void> create(work& on, const cx::Change::Create& what);
+result<void> add_version(work& on, const cx::Change::AddVersion& what);
+result<void> act(work& on, const cx::Change::Act& what);
+result<void> configure(work& on, const cx::Change::Configure& what);
+result<void> remove(work& on, std::uint64_t id);
+result<void> promote(work& on, std::uint64_t id);
+result<void> prune(work& on, std::uint64_t id);
+/// Changes nothing if it fails.
+result<void> execute(work& on, const cx::Proposal& approved);
+
+// -- proposals.cpp
+
+result<void> propose(work& on, const cx::Config& config, cx::Plan plan);
+result<void> decide(work& on, const cx::Change::Decide& what);
+/// Ends the proposals of a deleted config.
+void end_proposals(work& on, std::uint64_t config);
+std::vector<cx::Proposal> open_proposals(const state_reader& state,
+                                         std::uint64_t config);
+result<void> add_webhook(work& on, cx::Webhook hook);
+result<void> remove_webhook(work& on, std::uint64_t id);
+void delivered(work& on, const cx::Change::Delivered& what);
+
+// -- plans.cpp
+
+/// Applies the plan to the rules and the promotion. The plan's versions must
+/// have their IDs. Returns the version that it releases, or else the default
+/// version, or else 0.
+std::uint64_t follow(const cx::Plan& plan, std::uint64_t time_ms,
+                     cx::Config& config);
+/// Promotes the waiting canary to the default and removes its rules.
+void make_canary_default(cx::Config& config);
+std::vector<std::uint64_t> versions_in(const cx::Plan& plan);
+
+/// Calls `visit` with each version, newest first, and the reason for keeping it
+/// (empty if there is none). Stops when `visit` returns false.
+void judge_versions(
+    const state_reader& state, const cx::Config& config, std::uint64_t now_ms,
+    const std::function<bool(const cx::Version&, std::string_view)>& visit);
+
+} // namespace muster::model::releases

@@ -1,0 +1,88 @@
+#include "actors/support/accounts/ldap/log_in_queue.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
+namespace muster::ldap {
+
+namespace {
+
+void wipe(std::string& text) {
+  explicit_bzero(text.data(), text.size());
+}
+
+std::unexpected<error> stopping() {
+  return fail(errc::unavailable, "this node is stopping");
+}
+
+} // namespace
+
+log_in_queue::log_in_queue(asker ask, const queue_limits& limits)
+    : ask_(std::move(ask)), waiting_max_(limits.waiting_max) {
+  for (unsigned i = 0; i < std::max(1U, limits.threads); ++i)
+    threads_.emplace_back([this](const std::stop_token& stop) { work(stop); });
+}
+
+log_in_queue::log_in_queue(directory& whom, const queue_limits& limits)
+    : log_in_queue(
+        [&whom](const std::string& name, const std::string& password,
+                const std::stop_token& stop) {
+          return whom.log_in(name, password, stop);
+        },
+        limits) {}
+
+void log_in_queue::log_in(std::string name, std::string password, answer then) {
+  const auto entered = [&]() -> result<void> {
+    const std::lock_guard lock(mutex_);
+    if (is_stopped_)
+      return stopping();
+    if (waiting_.size() >= waiting_max_)
+      return fail(errc::resource_exhausted,
+                  "too many logins in progress; retry later");
+    waiting_.push_back({std::move(name), std::move(password), std::move(then)});
+    return {};
+  }();
+  if (entered) {
+    changed_.notify_one();
+    return;
+  }
+  wipe(password);
+  then(std::unexpected(entered.error()));
+}
+
+void log_in_queue::stop() {
+  std::deque<job> left;
+  std::vector<std::jthread> threads;
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopped_ = true;
+    left.swap(waiting_);
+    threads.swap(threads_);
+  }
+  for (auto& each : threads)
+    each.request_stop();
+  for (auto& each : left) {
+    wipe(each.password);
+    each.then(stopping());
+  }
+  // The threads are joined here.
+}
+
+void log_in_queue::work(const std::stop_token& stop) {
+  for (;;) {
+    job now;
+    {
+      std::unique_lock lock(mutex_);
+      if (!changed_.wait(lock, stop, [this] { return !waiting_.empty(); }))
+        return;
+      now = std::move(waiting_.front());
+      waiting_.pop_front();
+    }
+    auto who = ask_(now.name, now.password, stop);
+    wipe(now.password);
+    now.then(std::move(who));
+  }
+}
+
+} // namespace muster::ldap

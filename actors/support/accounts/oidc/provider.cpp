@@ -1,0 +1,137 @@
+#include "actors/support/accounts/oidc/provider.hpp"
+
+#include <utility>
+
+namespace muster::oidc {
+
+namespace {
+
+constexpr unsigned http_ok = 200;
+/// Limits the requests that tokens with made-up key IDs can cause.
+constexpr std::chrono::seconds between_unknown_keys{60};
+
+} // namespace
+
+provider::provider(configuration from, const clock& time)
+    : from_(std::move(from)), time_(time) {}
+
+std::optional<result<std::string>>
+login_step::begin(const pending_log_in& what) {
+  if (failure_)
+    return std::unexpected(*failure_);
+  if (!has_metadata())
+    return std::nullopt;
+  return authorization_url(at_.from_, *metadata_, what);
+}
+
+std::optional<result<identity>> login_step::finish(const pending_log_in& what,
+                                                   const callback& with) {
+  const auto& settings = at_.from_;
+  if (failure_)
+    return std::unexpected(*failure_);
+  if (!is_same(with.state, what.state))
+    return fail(errc::unauthenticated, "the callback does not belong to the "
+                                       "browser's most recent login (state)");
+  if (!with.error.empty() || with.code.empty())
+    return fail(errc::unauthenticated,
+                "the provider rejected the login " + shown_error(with.error));
+  if (!has_metadata())
+    return std::nullopt;
+  if (with.issuer != settings.values.issuer
+      && (!with.issuer.empty() || metadata_->names_issuer))
+    return fail(errc::unauthenticated,
+                "the callback is from another provider (iss)");
+  if (!token_) {
+    wanted_ = wanted::token;
+    request_ = token_request(settings, *metadata_, what, with.code);
+    return std::nullopt;
+  }
+  if (!has_keys())
+    return std::nullopt;
+  const auto claims =
+      check_id_token(*token_, *keys_, settings, what, at_.time_.wall());
+  if (claims)
+    return identity_of(*claims, settings);
+  if (claims.error().code != errc::not_found)
+    return std::unexpected(claims.error());
+  if (wanted_ == wanted::refreshed_keys || !may_refresh_keys())
+    return fail(errc::unauthenticated, "the ID token is signed by a key that "
+                                       "the provider does not publish");
+  get(wanted::refreshed_keys, metadata_->jwks);
+  return std::nullopt;
+}
+
+void login_step::receive(const result<http_answer>& response) {
+  if (!response)
+    failure_ = response.error();
+  else if (const auto accepted = accept(*response); !accepted)
+    failure_ = accepted.error();
+  // Only now, so that concurrent logins with a new key all get to fetch it.
+  if (wanted_ == wanted::refreshed_keys) {
+    const std::lock_guard lock(at_.mutex_);
+    at_.refresh_blocked_until_ = at_.time_.steady() + between_unknown_keys;
+  }
+}
+
+bool login_step::has_metadata() {
+  const std::lock_guard lock(at_.mutex_);
+  if (!metadata_ && at_.time_.steady() < at_.metadata_.until)
+    metadata_ = at_.metadata_.value;
+  if (!metadata_)
+    get(wanted::metadata, discovery_url(at_.from_));
+  return metadata_ != nullptr;
+}
+
+bool login_step::has_keys() {
+  const std::lock_guard lock(at_.mutex_);
+  if (!keys_ && at_.time_.steady() < at_.keys_.until)
+    keys_ = at_.keys_.value;
+  if (!keys_)
+    get(wanted::keys, metadata_->jwks);
+  return keys_ != nullptr;
+}
+
+bool login_step::may_refresh_keys() {
+  const std::lock_guard lock(at_.mutex_);
+  // Another login may have replaced the keys since this one took them.
+  return at_.time_.steady() >= at_.refresh_blocked_until_
+         || at_.keys_.value != keys_;
+}
+
+void login_step::get(wanted what, const http_url& from) {
+  wanted_ = what;
+  request_ = {.to = from, .headers = {{"Accept", "application/json"}}};
+}
+
+result<void> login_step::accept(const http_answer& response) {
+  if (wanted_ == wanted::token) {
+    auto token = read_token_answer(response);
+    if (!token)
+      return std::unexpected(std::move(token.error()));
+    token_ = std::move(*token);
+    return {};
+  }
+  if (response.status != http_ok)
+    return fail(errc::unavailable, "the provider returned HTTP "
+                                       + std::to_string(response.status)
+                                       + " for " + request_.to.path);
+  const auto until = at_.time_.steady() + at_.from_.values.keys_kept;
+  if (wanted_ == wanted::metadata) {
+    auto read = read_metadata(response.body, at_.from_);
+    if (!read)
+      return std::unexpected(std::move(read.error()));
+    metadata_ = std::make_shared<const provider_metadata>(std::move(*read));
+    const std::lock_guard lock(at_.mutex_);
+    at_.metadata_ = {metadata_, until};
+    return {};
+  }
+  auto read = key_set::read(response.body);
+  if (!read)
+    return std::unexpected(std::move(read.error()));
+  keys_ = std::make_shared<const key_set>(std::move(*read));
+  const std::lock_guard lock(at_.mutex_);
+  at_.keys_ = {keys_, until};
+  return {};
+}
+
+} // namespace muster::oidc

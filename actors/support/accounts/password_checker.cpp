@@ -1,0 +1,200 @@
+#include "actors/support/accounts/password_checker.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <openssl/crypto.h>
+
+#include "actors/support/accounts/passwords.hpp"
+
+namespace muster::accounts {
+
+namespace {
+
+void wipe(std::string& text) {
+  OPENSSL_cleanse(text.data(), text.size());
+}
+
+password_checker::verifier bcrypt_verifier(int cost) {
+  return [cost](const std::string& password, const std::string& hash) {
+    return verify_password(password, hash, cost);
+  };
+}
+
+} // namespace
+
+struct password_checker::job {
+  password_digest id{};
+  password_question what;
+  std::vector<answer> callers;
+  hash_answer then; ///< set if the job hashes a new password
+};
+
+password_checker::password_checker(const checker_limits& limits,
+                                   const clock& time, verifier verify)
+    : limits_(limits), time_(time),
+      verify_(verify ? std::move(verify) : bcrypt_verifier(limits.cost)),
+      right_(limits.remembered_max, limits.remembered_for),
+      wrong_(limits.remembered_max, limits.remembered_for) {
+  for (unsigned i = 0; i < std::max(1U, limits_.threads); ++i)
+    threads_.emplace_back([this] { work(); });
+}
+
+bool password_checker::remembers(const password_question& what) {
+  const auto id = digest_of(what);
+  const std::lock_guard lock(mutex_);
+  return known_answer(id).value_or(false);
+}
+
+bool password_checker::is_new(const password_question& what) {
+  const auto id = digest_of(what);
+  const std::lock_guard lock(mutex_);
+  return !open_.contains(id) && !known_answer(id);
+}
+
+void password_checker::check(password_question what, answer then) {
+  const auto id = digest_of(what);
+  result<bool> known = true;
+  {
+    const std::lock_guard lock(mutex_);
+    if (const auto before = known_answer(id)) {
+      known = *before;
+    } else {
+      auto entered = enter(id, what, then);
+      if (entered)
+        return;
+      known = std::unexpected(std::move(entered.error()));
+    }
+  }
+  wipe(what.password);
+  then(std::move(known));
+}
+
+result<void> password_checker::find_room(bool is_new) const {
+  if (is_stopped_)
+    return fail(errc::unavailable, "this node is stopping");
+  if (callers_ >= limits_.callers_max
+      || (is_new && waiting_.size() >= limits_.questions_max))
+    return fail(errc::resource_exhausted,
+                "too many password checks in progress; retry later");
+  return {};
+}
+
+result<void> password_checker::enter(const password_digest& id,
+                                     password_question& what, answer& then) {
+  const auto same = open_.find(id);
+  if (auto room = find_room(same == open_.end()); !room)
+    return room;
+  ++callers_;
+  if (same != open_.end()) {
+    same->second->callers.push_back(std::move(then));
+    wipe(what.password);
+    return {};
+  }
+  auto added = std::make_shared<job>();
+  added->id = id;
+  added->what = std::move(what);
+  added->callers.push_back(std::move(then));
+  open_.emplace(id, added);
+  waiting_.push_back(std::move(added));
+  changed_.notify_one();
+  return {};
+}
+
+void password_checker::hash(std::string password, hash_answer then) {
+  result<void> room;
+  {
+    const std::lock_guard lock(mutex_);
+    room = find_room(true);
+    if (room) {
+      auto added = std::make_shared<job>();
+      added->what.password = std::move(password);
+      added->then = std::move(then);
+      ++callers_;
+      waiting_.push_back(std::move(added));
+      changed_.notify_one();
+      return;
+    }
+  }
+  wipe(password);
+  then(std::unexpected(std::move(room.error())));
+}
+
+void password_checker::make_hash(job& what) {
+  auto made = hash_password(what.what.password, limits_.cost);
+  wipe(what.what.password);
+  {
+    const std::lock_guard lock(mutex_);
+    --callers_;
+  }
+  what.then(std::move(made));
+}
+
+void password_checker::stop() {
+  std::deque<job_ptr> left;
+  std::vector<std::thread> threads;
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopped_ = true;
+    left.swap(waiting_);
+    threads.swap(threads_);
+  }
+  changed_.notify_all();
+  for (const auto& each : left) {
+    wipe(each->what.password);
+    for (auto& then : each->callers)
+      then(fail(errc::unavailable, "this node is stopping"));
+    if (each->then)
+      each->then(fail(errc::unavailable, "this node is stopping"));
+  }
+  for (auto& each : threads)
+    each.join();
+}
+
+password_digest
+password_checker::digest_of(const password_question& what) const {
+  return digester_(what.user, what.credentials, what.password);
+}
+
+std::optional<bool> password_checker::known_answer(const password_digest& id) {
+  const auto now = time_.steady();
+  if (right_.find(id, now) != nullptr)
+    return true;
+  if (wrong_.find(id, now) != nullptr)
+    return false;
+  return std::nullopt;
+}
+
+void password_checker::work() {
+  while (const auto now = next()) {
+    if (now->then) {
+      make_hash(*now);
+      continue;
+    }
+    const bool is_right = verify_(now->what.password, now->what.hash);
+    finish(*now, is_right);
+    for (auto& then : now->callers)
+      then(is_right);
+  }
+}
+
+password_checker::job_ptr password_checker::next() {
+  std::unique_lock lock(mutex_);
+  changed_.wait(lock, [this] { return is_stopped_ || !waiting_.empty(); });
+  if (waiting_.empty())
+    return nullptr;
+  auto out = std::move(waiting_.front());
+  waiting_.pop_front();
+  return out;
+}
+
+void password_checker::finish(job& done, bool is_right) {
+  wipe(done.what.password);
+  const std::lock_guard lock(mutex_);
+  // From here on, no other caller can join this job.
+  open_.erase(done.id);
+  callers_ -= done.callers.size();
+  (is_right ? right_ : wrong_).put(done.id, {}, time_.steady());
+}
+
+} // namespace muster::accounts
