@@ -1,14 +1,14 @@
 # The modules of musterd (protocols/frontend/module).
 set(MUSTER_MODULES
-  protocols/nacos
-  protocols/consul
-  protocols/dns
-  protocols/apollo
-  protocols/conflux
-  protocols/memquorum
-  protocols/xds
-  protocols/k8s
-  protocols/federation)
+  protocols/apis/nacos
+  protocols/apis/consul
+  protocols/apis/dns
+  protocols/apis/apollo
+  protocols/apis/conflux
+  protocols/apis/memquorum
+  protocols/apis/xds
+  protocols/apis/k8s
+  protocols/apis/federation)
 set(MUSTER_MODULES ${MUSTER_MODULES} PARENT_SCOPE)
 muster_module_list(specs entries ${MUSTER_MODULES})
 muster_library(muster_module_specs SOURCES ${specs} COLD . DEPS muster_setting_rows)
@@ -47,7 +47,7 @@ target_link_libraries(muster_application
     muster_protocols_nacos_grpc muster_node_database muster_node_security
     muster_protocols_console
     muster_frontend_module muster_module_entries
-    muster_protocols_muster)
+    muster_protocols_admin)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.
 muster_library(muster_huge_pages SOURCES huge_pages.cpp)

@@ -52,8 +52,8 @@
 #include "protocols/common/access/oidc_log_in.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/metrics.hpp"
-#include "protocols/muster/database.hpp"
-#include "protocols/muster/suspension.hpp"
+#include "protocols/apis/admin/database.hpp"
+#include "protocols/apis/admin/suspension.hpp"
 #include "storage/journal/generations.hpp"
 
 namespace muster {

@@ -11,10 +11,10 @@
 #include "actors/node/front_ends/side_port.hpp"
 #include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/settings/modules.hpp"
-#include "protocols/console/routes.hpp"
+#include "protocols/apis/console/routes.hpp"
 #include "protocols/frontend/module/api_module.hpp"
-#include "protocols/nacos/grpc/message_table.hpp"
-#include "protocols/nacos/grpc/unary.hpp"
+#include "protocols/apis/nacos/grpc/message_table.hpp"
+#include "protocols/apis/nacos/grpc/unary.hpp"
 
 namespace muster {
 

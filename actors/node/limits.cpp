@@ -11,9 +11,9 @@
 
 #include "actors/node/settings/text_file.hpp"
 #include "protocols/common/metrics.hpp"
-#include "protocols/nacos/codec/limit_rules.hpp"
-#include "protocols/nacos/grpc/message_table.hpp"
-#include "protocols/nacos/http/routes.hpp"
+#include "protocols/apis/nacos/codec/limit_rules.hpp"
+#include "protocols/apis/nacos/grpc/message_table.hpp"
+#include "protocols/apis/nacos/http/routes.hpp"
 
 namespace muster {
 

@@ -32,7 +32,7 @@ def system_files(build: Path, programs: list[str]) -> set[Path]:
 
 if __name__ == "__main__":
     used = system_files(Path(sys.argv[1]).resolve(), sys.argv[2:])
-    bundled = Path(sys.argv[1], "protocols/console/licenses.txt").read_text(encoding="utf-8")
+    bundled = Path(sys.argv[1], "protocols/apis/console/licenses.txt").read_text(encoding="utf-8")
     parts = [notices(TITLE, INTRODUCTION, packages_of(used).values()),
              section("npm packages in the web console's editor", bundled)]
     sys.stdout.buffer.write("\n".join(parts).encode())

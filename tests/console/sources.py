@@ -18,9 +18,9 @@ sys.path.insert(0, str(HERE.parent))
 from clients.harness import packages
 from support.checks import run_checks
 
-CONSOLE = HERE.parents[1] / "protocols/console"
+CONSOLE = HERE.parents[1] / "protocols/apis/console"
 WEB = CONSOLE / "web"
-BUILT = HERE.parents[1] / "build/release/protocols/console/web"
+BUILT = HERE.parents[1] / "build/release/protocols/apis/console/web"
 BUNDLE = "editor/libraries.js"
 SHARED = (WEB / "lib", WEB / "shell")
 TEXT = re.compile(r'(?<![\w.])t\(\s*(?:"((?:[^"\\]|\\.)*)"|\'((?:[^\'\\]|\\.)*)\'|(?!english\b))')

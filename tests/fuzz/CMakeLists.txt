@@ -28,18 +28,18 @@ set_property(TARGET fuzz_consul_api PROPERTY LINK_LIBRARIES
   muster_protocols_consul_v1 muster_options)
 # All of Nacos' handlers would be built for one file.
 target_sources(fuzz_archive PRIVATE
-  "${PROJECT_SOURCE_DIR}/protocols/nacos/http/transfer/archive.cpp")
-target_sources(fuzz_console_call PRIVATE "${PROJECT_SOURCE_DIR}/protocols/console/call.cpp")
+  "${PROJECT_SOURCE_DIR}/protocols/apis/nacos/http/transfer/archive.cpp")
+target_sources(fuzz_console_call PRIVATE "${PROJECT_SOURCE_DIR}/protocols/apis/console/call.cpp")
 # All of Conflux' door would be built for four files.
 foreach(file content documents schema schema_pieces)
-  target_sources(fuzz_schema PRIVATE "${PROJECT_SOURCE_DIR}/protocols/conflux/guards/${file}.cpp")
+  target_sources(fuzz_schema PRIVATE "${PROJECT_SOURCE_DIR}/protocols/apis/conflux/guards/${file}.cpp")
 endforeach()
 set_property(TARGET fuzz_schema PROPERTY LINK_LIBRARIES
   muster_protocols_common muster_frontend_fields re2::re2 ${MUSTER_YAML} ${MUSTER_TOML} muster_options)
 # All of Conflux' door would be built for three files.
 foreach(part syntax schema plan)
   target_sources(fuzz_graphql PRIVATE
-    "${PROJECT_SOURCE_DIR}/protocols/conflux/graphql/${part}.cpp")
+    "${PROJECT_SOURCE_DIR}/protocols/apis/conflux/graphql/${part}.cpp")
 endforeach()
 
 # fuzz_parsers(TARGET FOLDER FILES… DEPS …): these files of protocols/FOLDER are compiled
@@ -60,13 +60,13 @@ fuzz_parsers(fuzz_http2_session transport/http2 FILES byte_queue callbacks sessi
 fuzz_parsers(fuzz_http_response outbound
   FILES gzip_decoder proxy request_writer response_parser urls DEPS muster_protocols_common)
 fuzz_parsers(fuzz_grpc_framing transport/grpc FILES framing DEPS muster_protocols_http2)
-fuzz_parsers(fuzz_k8s_watch k8s/client FILES object watch_state DEPS muster_protocols_common)
-fuzz_parsers(fuzz_federation_frames federation/link FILES frames DEPS muster_protocols_common)
-fuzz_parsers(fuzz_xds_request xds/server FILES codec
+fuzz_parsers(fuzz_k8s_watch apis/k8s/client FILES object watch_state DEPS muster_protocols_common)
+fuzz_parsers(fuzz_federation_frames apis/federation/link FILES frames DEPS muster_protocols_common)
+fuzz_parsers(fuzz_xds_request apis/xds/server FILES codec
   DEPS muster_xds_core muster_protocols_grpc absl::hash)
 # The library has these files in one object, so the target needs all of them or none.
-file(GLOB xds_rules CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/protocols/xds/rules"
-  "${PROJECT_SOURCE_DIR}/protocols/xds/rules/*.cpp")
+file(GLOB xds_rules CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/protocols/apis/xds/rules"
+  "${PROJECT_SOURCE_DIR}/protocols/apis/xds/rules/*.cpp")
 list(TRANSFORM xds_rules REPLACE "\\.cpp$" "")
-fuzz_parsers(fuzz_xds_rules xds/rules FILES ${xds_rules} DEPS muster_xds_core)
+fuzz_parsers(fuzz_xds_rules apis/xds/rules FILES ${xds_rules} DEPS muster_xds_core)
 set_target_properties(fuzz_xds_rules PROPERTIES UNITY_BUILD_BATCH_SIZE 0)

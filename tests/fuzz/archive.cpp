@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/nacos/http/transfer/archive.hpp"
+#include "protocols/apis/nacos/http/transfer/archive.hpp"
 
 using namespace muster::common;
 using namespace muster::nacos::transfer;

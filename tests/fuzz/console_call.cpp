@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "protocols/common/requests/cookies.hpp"
-#include "protocols/console/call.hpp"
+#include "protocols/apis/console/call.hpp"
 
 using namespace muster;
 

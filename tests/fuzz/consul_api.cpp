@@ -6,7 +6,7 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/text/json.hpp"
-#include "protocols/consul/v1/base/json.hpp"
+#include "protocols/apis/consul/v1/base/json.hpp"
 #include "tests/support/consul_api.hpp"
 
 using namespace muster;

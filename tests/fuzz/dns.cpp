@@ -7,9 +7,9 @@
 #include <string_view>
 
 #include "actors/api/service_directory.hpp"
-#include "protocols/consul/dns/registered.hpp"
-#include "protocols/consul/dns/zone.hpp"
-#include "protocols/nacos/dns/zone.hpp"
+#include "protocols/apis/consul/dns/registered.hpp"
+#include "protocols/apis/consul/dns/zone.hpp"
+#include "protocols/apis/nacos/dns/zone.hpp"
 #include "protocols/transport/dns/questions.hpp"
 #include "protocols/transport/dns/responder.hpp"
 

@@ -11,7 +11,7 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/federation/stream.hpp"
-#include "protocols/federation/link/frames.hpp"
+#include "protocols/apis/federation/link/frames.hpp"
 #include "tests/fuzz/pieces.hpp"
 
 using namespace muster;

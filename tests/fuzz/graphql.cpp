@@ -7,7 +7,7 @@
 #include <boost/json/parse.hpp>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/conflux/graphql/plan.hpp"
+#include "protocols/apis/conflux/graphql/plan.hpp"
 
 namespace graphql = muster::conflux::graphql;
 namespace json = boost::json;

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "actors/core/base/split.hpp"
-#include "protocols/k8s/client/watch_state.hpp"
+#include "protocols/apis/k8s/client/watch_state.hpp"
 #include "tests/fuzz/pieces.hpp"
 
 using namespace muster;

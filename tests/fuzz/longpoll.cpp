@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "protocols/common/requests/params.hpp"
-#include "protocols/nacos/codec/listening.hpp"
-#include "protocols/nacos/codec/names.hpp"
+#include "protocols/apis/nacos/codec/listening.hpp"
+#include "protocols/apis/nacos/codec/names.hpp"
 
 using namespace muster;
 

@@ -4,13 +4,13 @@
 #include <string_view>
 
 #include "protocols/common/text/json.hpp"
-#include "protocols/nacos/codec/instance_json.hpp"
-#include "protocols/nacos/codec/json_fields.hpp"
-#include "protocols/nacos/codec/names.hpp"
-#include "protocols/nacos/grpc/message_table.hpp"
-#include "protocols/nacos/grpc/pattern.hpp"
-#include "protocols/nacos/grpc/payload.hpp"
-#include "protocols/nacos/grpc/unary.hpp"
+#include "protocols/apis/nacos/codec/instance_json.hpp"
+#include "protocols/apis/nacos/codec/json_fields.hpp"
+#include "protocols/apis/nacos/codec/names.hpp"
+#include "protocols/apis/nacos/grpc/message_table.hpp"
+#include "protocols/apis/nacos/grpc/pattern.hpp"
+#include "protocols/apis/nacos/grpc/payload.hpp"
+#include "protocols/apis/nacos/grpc/unary.hpp"
 
 using namespace muster;
 using namespace muster::nacos;

@@ -4,7 +4,7 @@
 #include <cstdlib>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/conflux/guards/content.hpp"
+#include "protocols/apis/conflux/guards/content.hpp"
 
 /// A refusal has a cause that can be shown.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/nacos/udp/agent.hpp"
-#include "protocols/nacos/udp/datagram.hpp"
+#include "protocols/apis/nacos/udp/agent.hpp"
+#include "protocols/apis/nacos/udp/datagram.hpp"
 
 using namespace muster::nacos;
 

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/xds/protocol/stream_state.hpp"
-#include "protocols/xds/rules/names.hpp"
-#include "protocols/xds/server/codec.hpp"
+#include "protocols/apis/xds/protocol/stream_state.hpp"
+#include "protocols/apis/xds/rules/names.hpp"
+#include "protocols/apis/xds/server/codec.hpp"
 #include "tests/unit/xds/services.hpp"
 #include "xds/discovery.pb.h"
 

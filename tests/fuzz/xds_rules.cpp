@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/xds/mapping/registry.hpp"
-#include "protocols/xds/mapping/routes.hpp"
-#include "protocols/xds/rules/consul_rules.hpp"
-#include "protocols/xds/rules/istio_rules.hpp"
-#include "protocols/xds/rules/names.hpp"
+#include "protocols/apis/xds/mapping/registry.hpp"
+#include "protocols/apis/xds/mapping/routes.hpp"
+#include "protocols/apis/xds/rules/consul_rules.hpp"
+#include "protocols/apis/xds/rules/istio_rules.hpp"
+#include "protocols/apis/xds/rules/names.hpp"
 
 using namespace muster;
 using namespace muster::xds;

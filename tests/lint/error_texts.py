@@ -16,8 +16,8 @@ PHRASE = re.compile(rf'{SEARCH}\s*"[^"\n\\]*[a-z] [a-z][^"\n\\]*"', re.IGNORECAS
 FOREIGN_TEXTS = {
     "actors/support/accounts/ldap/configuration.cpp": "PEM",
     "actors/core/base/released_errors.cpp": "released versions of Muster",
-    "protocols/conflux/guards/schema.cpp": "the JSON Schema validator",
-    "protocols/k8s/sync/task.cpp": "a user's filter for the status",
+    "protocols/apis/conflux/guards/schema.cpp": "the JSON Schema validator",
+    "protocols/apis/k8s/sync/task.cpp": "a user's filter for the status",
     "storage/mysql/link.cpp": "MySQL",
     "storage/postgres/connection.cpp": "PostgreSQL",
     "tools/client/nacos_source.cpp": "Nacos",

@@ -88,23 +88,23 @@ DIRECTIONS = {
     "protocols/transport/grpc/": (("actors/core/base/", "protocols/common/", "protocols/transport/net/",
                          "protocols/transport/http2/", "protocols/transport/grpc/"),
                         GRPC + DISK + UI + ("boost/beast",)),
-    "protocols/consul/checks/": (("actors/core/", "actors/api/node.hpp", "muster/",
+    "protocols/apis/consul/checks/": (("actors/core/", "actors/api/node.hpp", "muster/",
                                   "protocols/common/text/words.hpp",
                                   "protocols/frontend/checks/", "protocols/outbound/",
-                                  "protocols/probing/", "protocols/consul/checks/"),
+                                  "protocols/probing/", "protocols/apis/consul/checks/"),
                                  CAF + GRPC + DISK + UI),
-    "protocols/consul/v1/": (("actors/core/", "actors/support/accounts/", "protocols/common/text/",
-                              "protocols/common/requests/params.hpp", "protocols/consul/dns/",
-                              "protocols/frontend/filter/", "protocols/consul/v1/"),
+    "protocols/apis/consul/v1/": (("actors/core/", "actors/support/accounts/", "protocols/common/text/",
+                              "protocols/common/requests/params.hpp", "protocols/apis/consul/dns/",
+                              "protocols/frontend/filter/", "protocols/apis/consul/v1/"),
                              CAF + GRPC + NET + DISK + UI + ("thread",)),
-    "protocols/consul/http/": (("actors/core/", "actors/api/", "protocols/common/",
-                                "protocols/outbound/", "protocols/probing/", "protocols/consul/"),
+    "protocols/apis/consul/http/": (("actors/core/", "actors/api/", "protocols/common/",
+                                "protocols/outbound/", "protocols/probing/", "protocols/apis/consul/"),
                                GRPC + DISK + ("boost/beast",)),
     "protocols/probing/": (("actors/core/base/", "actors/support/resolver/", "protocols/probing/",
                             "protocols/common/text/words.hpp"), CAF + GRPC + NET + DISK + UI),
-    "protocols/nacos/checks/": (("actors/core/", "protocols/common/text/words.hpp",
+    "protocols/apis/nacos/checks/": (("actors/core/", "protocols/common/text/words.hpp",
                                  "protocols/outbound/", "protocols/probing/",
-                                 "protocols/nacos/checks/"),
+                                 "protocols/apis/nacos/checks/"),
                                 CAF + GRPC + NET + DISK + UI),
     "protocols/frontend/checks/": (("actors/core/", "actors/api/", "protocols/common/",
                                     "protocols/frontend/checks/", "protocols/outbound/"),
@@ -117,27 +117,27 @@ DIRECTIONS = {
     "protocols/transport/dns/server/": (("actors/core/", "actors/api/", "protocols/common/",
                                "protocols/transport/net/", "protocols/transport/dns/"),
                               GRPC + DISK + ("boost/beast",)),
-    "protocols/nacos/ai/model/": (("actors/core/", "protocols/common/text/",
-                                   "protocols/common/formats/", "protocols/nacos/codec/",
-                                   "protocols/nacos/ai/model/"), CAF + GRPC + NET + DISK + UI),
-    "protocols/nacos/dns/": (("actors/core/", "protocols/common/", "protocols/transport/dns/",
-                              "protocols/nacos/codec/", "protocols/nacos/dns/"),
+    "protocols/apis/nacos/ai/model/": (("actors/core/", "protocols/common/text/",
+                                   "protocols/common/formats/", "protocols/apis/nacos/codec/",
+                                   "protocols/apis/nacos/ai/model/"), CAF + GRPC + NET + DISK + UI),
+    "protocols/apis/nacos/dns/": (("actors/core/", "protocols/common/", "protocols/transport/dns/",
+                              "protocols/apis/nacos/codec/", "protocols/apis/nacos/dns/"),
                              CAF + GRPC + NET + DISK + UI),
-    "protocols/consul/dns/": (("actors/core/", "protocols/common/", "protocols/transport/dns/",
-                               "protocols/consul/dns/"),
+    "protocols/apis/consul/dns/": (("actors/core/", "protocols/common/", "protocols/transport/dns/",
+                               "protocols/apis/consul/dns/"),
                               CAF + GRPC + NET + DISK + UI),
     "protocols/frontend/watch/": (("actors/core/base/", "actors/api/", "protocols/common/",
                                    "protocols/transport/grpc/call.hpp", "protocols/frontend/watch/"),
                                   CAF + GRPC + DISK + UI + ("boost/beast",)),
-    "protocols/apollo/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/common/",
-                           "protocols/apollo/", "protocols/probing/networks.hpp", "muster/"),
+    "protocols/apis/apollo/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/common/",
+                           "protocols/apis/apollo/", "protocols/probing/networks.hpp", "muster/"),
                           GRPC + DISK + ("boost/beast",)),
-    "protocols/conflux/": (("actors/support/accounts/", "actors/core/", "actors/api/", "actors/support/resolver/",
-                            "protocols/common/", "protocols/conflux/", "protocols/transport/grpc/",
+    "protocols/apis/conflux/": (("actors/support/accounts/", "actors/core/", "actors/api/", "actors/support/resolver/",
+                            "protocols/common/", "protocols/apis/conflux/", "protocols/transport/grpc/",
                             "protocols/outbound/", "protocols/probing/", "muster/",
                             "actors/support/sealing/", "doors/conflux"), GRPC + DISK + ("boost/beast",)),
-    "protocols/memquorum/": (("actors/core/", "actors/api/", "protocols/common/",
-                              "protocols/transport/grpc/", "protocols/memquorum/", "muster/",
+    "protocols/apis/memquorum/": (("actors/core/", "actors/api/", "protocols/common/",
+                              "protocols/transport/grpc/", "protocols/apis/memquorum/", "muster/",
                               "doors/memquorum"), GRPC + DISK + ("boost/beast",)),
     "protocols/": (("actors/core/", "actors/api/", "protocols/common/", "protocols/transport/http/",
                     "protocols/transport/grpc/", "muster/"), DISK + ("boost/beast",)),
@@ -153,25 +153,25 @@ for part, more in (("protocol", ()),
                    ("rules", ("protocols/common/formats/", "protocols/common/text/",
                               "protocols/frontend/fields/", "protocols/frontend/filter/")),
                    ("mapping", ("protocols/common/text/", "protocols/frontend/filter/", "xds/",
-                                "protocols/xds/protocol/resources.hpp", "protocols/xds/rules/"))):
-    DIRECTIONS[f"protocols/xds/{part}/"] = (("actors/core/", f"protocols/xds/{part}/", *more),
+                                "protocols/apis/xds/protocol/resources.hpp", "protocols/apis/xds/rules/"))):
+    DIRECTIONS[f"protocols/apis/xds/{part}/"] = (("actors/core/", f"protocols/apis/xds/{part}/", *more),
                                             CAF + GRPC + NET + DISK + UI + ("thread",))
-DIRECTIONS["protocols/xds/"] = (
+DIRECTIONS["protocols/apis/xds/"] = (
     ("actors/core/", "actors/api/", "protocols/common/", "protocols/transport/grpc/",
-     "protocols/xds/", "xds/"), CAF + GRPC + DISK + ("boost/beast",))
-DIRECTIONS["protocols/k8s/client/"] = (
-    ("actors/core/base/", "protocols/outbound/", "protocols/k8s/client/"),
+     "protocols/apis/xds/", "xds/"), CAF + GRPC + DISK + ("boost/beast",))
+DIRECTIONS["protocols/apis/k8s/client/"] = (
+    ("actors/core/base/", "protocols/outbound/", "protocols/apis/k8s/client/"),
     CAF + GRPC + DISK + ("boost/beast", "spdlog/"))
-DIRECTIONS["protocols/k8s/rules/"] = (
-    ("actors/core/", "muster/", "protocols/common/text/", "protocols/k8s/rules/",
-     "protocols/k8s/client/object.hpp", "protocols/k8s/client/api_request.hpp"),
+DIRECTIONS["protocols/apis/k8s/rules/"] = (
+    ("actors/core/", "muster/", "protocols/common/text/", "protocols/apis/k8s/rules/",
+     "protocols/apis/k8s/client/object.hpp", "protocols/apis/k8s/client/api_request.hpp"),
     CAF + GRPC + NET + DISK + UI + ("thread",))
-DIRECTIONS["protocols/k8s/"] = (
-    ("actors/core/", "actors/api/", "protocols/common/", "protocols/k8s/", "muster/"),
+DIRECTIONS["protocols/apis/k8s/"] = (
+    ("actors/core/", "actors/api/", "protocols/common/", "protocols/apis/k8s/", "muster/"),
     CAF + GRPC + DISK + ("boost/beast",))
-DIRECTIONS["protocols/federation/"] = (
+DIRECTIONS["protocols/apis/federation/"] = (
     ("actors/core/", "actors/api/", "actors/support/accounts/random.hpp", "actors/support/accounts/sha256.hpp",
-     "actors/support/tls/", "protocols/common/", "protocols/federation/", "protocols/outbound/",
+     "actors/support/tls/", "protocols/common/", "protocols/apis/federation/", "protocols/outbound/",
      "protocols/transport/net/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/frontend/module/"] = (
     ("actors/core/", "actors/api/", "protocols/common/"), CAF + GRPC + DISK + ("boost/beast",))
@@ -193,13 +193,13 @@ EXAMPLES, RECOVERY = "actors/node/settings/command_line.cpp", "actors/node/recov
 # The core has the rules of stored data, and the console has pages for some products. Nacos is
 # missing because the node's own ports, settings and accounts follow it.
 CONFINED = {
-    "memquorum": ("(?i)memquorum", SERVER_FILES, (*MODULE_LISTS, "protocols/console/web/")),
+    "memquorum": ("(?i)memquorum", SERVER_FILES, (*MODULE_LISTS, "protocols/apis/console/web/")),
     "conflux": ("(?i)conflux", SERVER_FILES, (*MODULE_LISTS, "actors/core/",
-                "actors/support/sealing/README.md", "protocols/apollo/module.cpp",
-                "protocols/console/web/")),
+                "actors/support/sealing/README.md", "protocols/apis/apollo/module.cpp",
+                "protocols/apis/console/web/")),
     "apollo": ("(?i)apollo", SERVER_FILES, (*MODULE_LISTS, RECOVERY, "actors/core/",
-                                           "protocols/console/")),
-    "xds": (r"\bxds(?:\.\w|::|/)", SERVER_FILES, (*MODULE_LISTS, "protocols/console/web/")),
+                                           "protocols/apis/console/")),
+    "xds": (r"\bxds(?:\.\w|::|/)", SERVER_FILES, (*MODULE_LISTS, "protocols/apis/console/web/")),
     "k8s": (r"\bk8s(?:\.\w|::|/)", WIRING, MODULE_LISTS),
     "consul": ("(?i)consul", WIRING, (*MODULE_LISTS, EXAMPLES, RECOVERY)),
     "dns": (r"\bdns(?:\.\w|::|/)", ("actors/node/", "actors/support/settings/"), (EXAMPLES,)),
@@ -232,10 +232,10 @@ DIRECT_STORE_ACCESS_ALLOWED = (
     "protocols/frontend/jobs/job.cpp",  # fences the writes of the store client
     "protocols/common/calls/node_calls.cpp",  # below the store client
     # These send to many partitions concurrently.
-    "protocols/muster/backup.cpp",
-    "protocols/muster/import.cpp",
-    "protocols/nacos/configs/capacity.cpp",
-    "protocols/nacos/configs/store.cpp",
+    "protocols/apis/admin/backup.cpp",
+    "protocols/apis/admin/import.cpp",
+    "protocols/apis/nacos/configs/capacity.cpp",
+    "protocols/apis/nacos/configs/store.cpp",
 )
 # The only files in protocols that reach a CAF header. Others use protocols/common/calls/ask.hpp.
 CAF_ADAPTERS = ("protocols/common/calls/actor_bridge.cpp",)
@@ -254,7 +254,7 @@ LOCK_FILES = (
     "protocols/common/calls/io_pool.cpp",
     "protocols/common/limits/keyed_table.hpp",
     "protocols/common/limits/send_budget.hpp",
-    "protocols/nacos/grpc/client.hpp",
+    "protocols/apis/nacos/grpc/client.hpp",
     "protocols/transport/grpc/stream_exchange.hpp",
 )
 CORE_BANNED = (r"\b(?:steady_clock|system_clock)::now\b|\bgetenv\b|\bstd::(?:o|i)?fstream\b")

@@ -8,7 +8,7 @@ from runner.project import expect, project
 from tools.lib.runner import catalog, changed
 
 SUITES = {"step-release": "", "step-jars": "covers: tests/java/pom.xml", "step-sdk": "needs: jars",
-          "apollo": "needs: release; covers: protocols/apollo/ tests/apollo/ storage/rocksdb/",
+          "apollo": "needs: release; covers: protocols/apis/apollo/ tests/apollo/ storage/rocksdb/",
           "java": "needs: release sdk; covers: tests/java/src/ tests/support/java.py",
           "unit": "needs: release; covers: protocols/ tests/unit/",
           "manual": "covers: deploy/docs/"}
@@ -22,7 +22,7 @@ def chosen(path: str, **more: str) -> str:
 
 def selects_by_path() -> None:
     for path, expected in (
-            ("tests/apollo/run.py", "apollo"), ("protocols/apollo/a.cpp", "apollo unit"),
+            ("tests/apollo/run.py", "apollo"), ("protocols/apis/apollo/a.cpp", "apollo unit"),
             ("java.sh", "java"), ("step-jars.sh", "java"), ("tests/java/pom.xml", "java"),
             ("storage/rocksdb/a.cpp", "apollo java unit"), ("CMakeLists.txt", "apollo java unit"),
             ("tests/support/java.py", EVERYTHING), ("protocols/new/a.cpp", EVERYTHING),

@@ -5,6 +5,6 @@
 # cpu: 0.05
 # seconds: 50
 # minutes: 10
-# covers: protocols/nacos/ tests/golden/
+# covers: protocols/apis/nacos/ tests/golden/
 # asan: yes
 exec python3 "$ROOT/tests/golden/replay_http.py" --verbose "$@"

@@ -5,6 +5,6 @@
 # cpu: 0.1
 # seconds: 65
 # minutes: 10
-# covers: protocols/nacos/ tests/golden/
+# covers: protocols/apis/nacos/ tests/golden/
 # asan: yes
 exec "$ROOT/build/golden-venv/bin/python" "$ROOT/tests/golden/replay_grpc.py" "$@"

@@ -5,7 +5,7 @@
 # cpu: 0.6
 # seconds: 25
 # minutes: 15
-# covers: tests/grpc_interop/ tests/golden/requirements.txt tests/clients/harness/ tests/clients/go/ protocols/transport/grpc/ protocols/transport/http/ protocols/nacos/ tools/musterctl/
+# covers: tests/grpc_interop/ tests/golden/requirements.txt tests/clients/harness/ tests/clients/go/ protocols/transport/grpc/ protocols/transport/http/ protocols/apis/nacos/ tools/musterctl/
 . "$ROOT/tools/lib/venv.sh"
 exec "$(python_with golden-venv "$ROOT/tests/golden/requirements.txt")" \
   "$ROOT/tests/grpc_interop/run.py"

@@ -5,6 +5,6 @@
 # cpu: 0.3
 # seconds: 5
 # minutes: 10
-# covers: protocols/dns/ protocols/transport/dns/ protocols/consul/ protocols/nacos/ tests/dns/
+# covers: protocols/apis/dns/ protocols/transport/dns/ protocols/apis/consul/ protocols/apis/nacos/ tests/dns/
 # asan: yes
 exec python3 "$ROOT/tests/dns/run.py" "$@"

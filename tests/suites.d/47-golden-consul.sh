@@ -5,6 +5,6 @@
 # cpu: 0.2
 # seconds: 25
 # minutes: 10
-# covers: protocols/consul/ protocols/dns/ protocols/transport/dns/ tests/golden/
+# covers: protocols/apis/consul/ protocols/apis/dns/ protocols/transport/dns/ tests/golden/
 # asan: yes
 exec "$ROOT/build/golden-consul-venv/bin/python" "$ROOT/tests/golden/consul_replay.py" "$@"

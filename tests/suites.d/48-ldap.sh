@@ -5,5 +5,5 @@
 # cpu: 0.3
 # seconds: 10
 # minutes: 10
-# covers: protocols/nacos/ tests/ldap/ tests/cluster/
+# covers: protocols/apis/nacos/ tests/ldap/ tests/cluster/
 exec python3 "$ROOT/tests/ldap/run.py" "$@"

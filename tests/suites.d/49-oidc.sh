@@ -6,5 +6,5 @@
 # seconds: 5
 # minutes: 10
 # covers: tests/oidc/ tests/ldap/certificates.py tests/clients/harness/ tests/consul/acls.py
-# covers: protocols/nacos/ protocols/consul/
+# covers: protocols/apis/nacos/ protocols/apis/consul/
 exec python3 "$ROOT/tests/oidc/run.py"

@@ -6,5 +6,5 @@
 # seconds: 25
 # minutes: 15
 # asan: long
-# covers: tests/robustness/ protocols/nacos/
+# covers: tests/robustness/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/robustness/crash.py"

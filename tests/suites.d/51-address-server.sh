@@ -5,5 +5,5 @@
 # cpu: 0.15
 # seconds: 10
 # minutes: 10
-# covers: tests/cluster/lookup.py protocols/nacos/
+# covers: tests/cluster/lookup.py protocols/apis/nacos/
 exec python3 "$ROOT/tests/cluster/lookup.py"

@@ -5,5 +5,5 @@
 # cpu: 0.65
 # seconds: 10
 # minutes: 15
-# covers: tests/robustness/ protocols/nacos/
+# covers: tests/robustness/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/robustness/exhausted.py"

@@ -6,5 +6,5 @@
 # seconds: 140
 # minutes: 15
 # long-minutes: 240
-# covers: tests/cluster/ tools/history/ tools/musterctl/ protocols/nacos/
+# covers: tests/cluster/ tools/history/ tools/musterctl/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/cluster/run.py" --suite cluster-members

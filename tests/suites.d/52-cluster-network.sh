@@ -6,5 +6,5 @@
 # seconds: 150
 # minutes: 15
 # long-minutes: 240
-# covers: tests/cluster/ tools/history/ protocols/nacos/
+# covers: tests/cluster/ tools/history/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/cluster/run.py" --suite cluster-network

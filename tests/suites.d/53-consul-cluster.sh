@@ -5,5 +5,5 @@
 # cpu: 1.15
 # seconds: 55
 # minutes: 20
-# covers: tests/consul/ tests/cluster/network.py tests/clients/ tests/interfaces/ protocols/consul/ protocols/nacos/ protocols/transport/dns/
+# covers: tests/consul/ tests/cluster/network.py tests/clients/ tests/interfaces/ protocols/apis/consul/ protocols/apis/nacos/ protocols/transport/dns/
 exec python3 "$ROOT/tests/consul/run.py"

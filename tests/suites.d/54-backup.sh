@@ -5,5 +5,5 @@
 # cpu: 0.4
 # seconds: 90
 # minutes: 15
-# covers: tests/backup/ tests/upgrade/contents.py tools/musterctl/ actors/node/recovery/ protocols/consul/ protocols/nacos/
+# covers: tests/backup/ tests/upgrade/contents.py tools/musterctl/ actors/node/recovery/ protocols/apis/consul/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/backup/run.py"

@@ -5,5 +5,5 @@
 # cpu: 0.25
 # seconds: 15
 # minutes: 15
-# covers: tests/cluster/growing.py tools/musterctl/ protocols/nacos/
+# covers: tests/cluster/growing.py tools/musterctl/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/cluster/growing.py"

@@ -7,5 +7,5 @@
 # minutes: 15
 # asan: long
 # tsan: yes
-# covers: tests/cluster/joining.py tests/cluster/growing.py tools/musterctl/ protocols/nacos/
+# covers: tests/cluster/joining.py tests/cluster/growing.py tools/musterctl/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/cluster/joining.py"

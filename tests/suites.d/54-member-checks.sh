@@ -7,5 +7,5 @@
 # minutes: 15
 # asan: long
 # tsan: yes
-# covers: tests/cluster/ tools/musterctl/ protocols/muster/ protocols/nacos/
+# covers: tests/cluster/ tools/musterctl/ protocols/apis/admin/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/cluster/member_checks.py"

@@ -5,7 +5,7 @@
 # cpu: 0.5
 # seconds: 120
 # minutes: 20
-# covers: tests/upgrade/ tests/cluster/ protocols/nacos/
+# covers: tests/upgrade/ tests/cluster/ protocols/apis/nacos/
 set -euo pipefail
 scenarios=$(python3 "$ROOT/tests/cluster/run.py" --list | grep -o '^rolling-upgrade-[0-9a-f]*')
 exec python3 "$ROOT/tests/cluster/run.py" --only "${scenarios//$'\n'/,}"

@@ -5,7 +5,7 @@
 # cpu: 0.6
 # seconds: 10
 # minutes: 10
-# covers: tests/robustness/ protocols/nacos/
+# covers: tests/robustness/ protocols/apis/nacos/
 # This server keeps unsynced data in memory, so SIGKILL acts as a power loss.
 MUSTERD="$(dirname "$MUSTERD")/musterd-fault"
 export MUSTERD

@@ -5,5 +5,5 @@
 # cpu: 0.55
 # seconds: 15
 # minutes: 10
-# covers: tests/operations/command_line.py tests/operations/usability.py tools/musterctl/ protocols/nacos/
+# covers: tests/operations/command_line.py tests/operations/usability.py tools/musterctl/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/operations/command_line.py"

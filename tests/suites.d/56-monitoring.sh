@@ -5,5 +5,5 @@
 # cpu: 0.25
 # seconds: 30
 # minutes: 10
-# covers: protocols/nacos/ protocols/consul/ deploy/monitoring/ tests/monitoring/
+# covers: protocols/apis/nacos/ protocols/apis/consul/ deploy/monitoring/ tests/monitoring/
 exec python3 "$ROOT/tests/monitoring/run.py" "$@"

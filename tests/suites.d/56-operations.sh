@@ -5,5 +5,5 @@
 # cpu: 0.2
 # seconds: 40
 # minutes: 10
-# covers: tests/operations/check.py tools/musterctl/ protocols/nacos/
+# covers: tests/operations/check.py tools/musterctl/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/operations/check.py"

@@ -5,7 +5,7 @@
 # cpu: 0.35
 # seconds: 170
 # minutes: 25
-# covers: protocols/federation/ protocols/consul/ actors/core/federation/ actors/core/model/federation/
+# covers: protocols/apis/federation/ protocols/apis/consul/ actors/core/federation/ actors/core/model/federation/
 # covers: actors/core/cluster/ tools/musterctl/cluster/ tests/datacenters/
 # asan: long
 # tsan: yes

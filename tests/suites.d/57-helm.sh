@@ -4,6 +4,6 @@
 # cpu: 0.5
 # seconds: 100
 # minutes: 20
-# covers: deploy/container/entrypoint protocols/muster/health.cpp
+# covers: deploy/container/entrypoint protocols/apis/admin/health.cpp
 # covers: deploy/helm/ tests/helm/ tests/kubernetes/ tests/cluster/network.py tools/musterctl/ actors/node/
 exec python3 "$ROOT/tests/helm/run.py" "$@"

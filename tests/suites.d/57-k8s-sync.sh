@@ -5,7 +5,7 @@
 # cpu: 0.6
 # seconds: 70
 # minutes: 20
-# covers: protocols/k8s/ actors/core/model/sync/ tools/musterctl/k8s/ deploy/helm/ tests/k8s_sync/ tests/kubernetes/
+# covers: protocols/apis/k8s/ actors/core/model/sync/ tools/musterctl/k8s/ deploy/helm/ tests/k8s_sync/ tests/kubernetes/
 # asan: long
 # tsan: yes
 exec "$ROOT/build/xds-venv/bin/python" "$ROOT/tests/k8s_sync/run.py" "$@"

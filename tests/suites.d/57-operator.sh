@@ -4,5 +4,5 @@
 # cpu: 0.5
 # seconds: 60
 # minutes: 20
-# covers: deploy/helm/ tests/k8s_operator/ tests/helm/ tests/kubernetes/ tools/musterctl/ protocols/k8s/client/
+# covers: deploy/helm/ tests/k8s_operator/ tests/helm/ tests/kubernetes/ tools/musterctl/ protocols/apis/k8s/client/
 exec python3 "$ROOT/tests/k8s_operator/run.py" "$@"

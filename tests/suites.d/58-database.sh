@@ -5,6 +5,6 @@
 # cpu: 0.45
 # seconds: 140
 # minutes: 15
-# covers: protocols/nacos/ protocols/apollo/ tools/musterctl/ tests/database/ tests/apollo/
+# covers: protocols/apis/nacos/ protocols/apis/apollo/ tools/musterctl/ tests/database/ tests/apollo/
 # covers: tests/cluster/ tests/clients/harness/ tests/monitoring/asking.py
 exec python3 "$ROOT/tests/database/run.py" "$@"

@@ -5,8 +5,8 @@
 # cpu: 0.45
 # seconds: 35
 # minutes: 15
-# covers: protocols/apollo/ protocols/nacos/ tools/musterctl/ tests/apollo/
-# covers: protocols/conflux/access/ tests/monitoring/asking.py
+# covers: protocols/apis/apollo/ protocols/apis/nacos/ tools/musterctl/ tests/apollo/
+# covers: protocols/apis/conflux/access/ tests/monitoring/asking.py
 # asan: long
 # tsan: yes
 exec python3 "$ROOT/tests/apollo/run.py" "$@"

@@ -5,6 +5,6 @@
 # cpu: 0.7
 # seconds: 20
 # minutes: 15
-# covers: tools/client/ tools/musterctl/ tests/config_clients/ protocols/conflux/ protocols/nacos/
-# covers: protocols/consul/ deploy/docs/apis/config-as-code.md
+# covers: tools/client/ tools/musterctl/ tests/config_clients/ protocols/apis/conflux/ protocols/apis/nacos/
+# covers: protocols/apis/consul/ deploy/docs/apis/config-as-code.md
 exec python3 "$ROOT/tests/config_clients/run.py" "$@"

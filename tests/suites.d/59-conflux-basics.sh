@@ -5,6 +5,6 @@
 # cpu: 1
 # seconds: 5
 # minutes: 10
-# covers: protocols/conflux/ tests/conflux/
+# covers: protocols/apis/conflux/ tests/conflux/
 # asan: yes
 exec "$ROOT/build/conflux-venv/bin/python" "$ROOT/tests/conflux/run.py" --basics "$@"

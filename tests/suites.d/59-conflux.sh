@@ -5,7 +5,7 @@
 # cpu: 0.6
 # seconds: 40
 # minutes: 15
-# covers: protocols/conflux/ tests/conflux/ protocols/nacos/ protocols/memquorum/ tools/musterctl/
+# covers: protocols/apis/conflux/ tests/conflux/ protocols/apis/nacos/ protocols/apis/memquorum/ tools/musterctl/
 # covers: tests/operations/command_line.py
 # asan: long
 # tsan: yes

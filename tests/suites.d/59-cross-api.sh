@@ -5,8 +5,8 @@
 # cpu: 0.3
 # seconds: 10
 # minutes: 10
-# covers: protocols/apollo/ protocols/conflux/ protocols/console/ protocols/consul/ protocols/transport/dns/
-# covers: protocols/memquorum/ protocols/nacos/ tests/cross_api/ tests/apollo/ tests/conflux/
+# covers: protocols/apis/apollo/ protocols/apis/conflux/ protocols/apis/console/ protocols/apis/consul/ protocols/transport/dns/
+# covers: protocols/apis/memquorum/ protocols/apis/nacos/ tests/cross_api/ tests/apollo/ tests/conflux/
 # covers: protocols/transport/http/
 # asan: yes
 # tsan: yes

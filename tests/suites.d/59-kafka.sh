@@ -5,6 +5,6 @@
 # cpu: 0.35
 # seconds: 100
 # minutes: 15
-# covers: protocols/memquorum/ tests/memquorum/ tests/clients/harness/ tests/monitoring/asking.py
+# covers: protocols/apis/memquorum/ tests/memquorum/ tests/clients/harness/ tests/monitoring/asking.py
 # asan: long
 exec python3 "$ROOT/tests/memquorum/kafka/run.py" "$@"

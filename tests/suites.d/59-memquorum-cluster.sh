@@ -5,6 +5,6 @@
 # cpu: 0.2
 # seconds: 20
 # minutes: 10
-# covers: protocols/memquorum/ tests/memquorum/ protocols/nacos/
+# covers: protocols/apis/memquorum/ tests/memquorum/ protocols/apis/nacos/
 # asan: long
 exec "$ROOT/build/memquorum-venv/bin/python" "$ROOT/tests/memquorum/run.py" --cluster "$@"

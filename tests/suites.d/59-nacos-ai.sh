@@ -5,5 +5,5 @@
 # cpu: 0.5
 # seconds: 5
 # minutes: 10
-# covers: protocols/nacos/ tests/nacos/ai.py tests/clients/harness/
+# covers: protocols/apis/nacos/ tests/nacos/ai.py tests/clients/harness/
 exec python3 "$ROOT/tests/nacos/ai.py" "$@"

@@ -5,5 +5,5 @@
 # cpu: 0.6
 # seconds: 10
 # minutes: 15
-# covers: tests/nacos/cipher.py tests/backup/shell.py tests/clients/harness/accounts.py tests/cluster/network.py tests/upgrade/contents.py protocols/nacos/ protocols/consul/ protocols/muster/ tools/musterctl/
+# covers: tests/nacos/cipher.py tests/backup/shell.py tests/clients/harness/accounts.py tests/cluster/network.py tests/upgrade/contents.py protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/ tools/musterctl/
 exec python3 "$ROOT/tests/nacos/cipher.py"

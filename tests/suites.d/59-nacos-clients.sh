@@ -5,5 +5,5 @@
 # cpu: 0.2
 # seconds: 15
 # minutes: 10
-# covers: protocols/nacos/ tests/nacos/watchers.py tests/clients/harness/
+# covers: protocols/apis/nacos/ tests/nacos/watchers.py tests/clients/harness/
 exec python3 "$ROOT/tests/nacos/watchers.py" "$@"

@@ -5,6 +5,6 @@
 # cpu: 0.35
 # seconds: 10
 # minutes: 10
-# covers: protocols/nacos/ tests/nacos/config.py tests/clients/harness/
+# covers: protocols/apis/nacos/ tests/nacos/config.py tests/clients/harness/
 # asan: long
 exec python3 "$ROOT/tests/nacos/config.py" "$@"

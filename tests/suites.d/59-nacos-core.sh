@@ -5,7 +5,7 @@
 # cpu: 0.2
 # seconds: 10
 # minutes: 10
-# covers: protocols/nacos/ tests/nacos/core.py protocols/muster/ tests/clients/harness/
+# covers: protocols/apis/nacos/ tests/nacos/core.py protocols/apis/admin/ tests/clients/harness/
 # covers: tests/cluster/
 # asan: long
 # tsan: yes

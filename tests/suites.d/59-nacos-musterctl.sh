@@ -5,6 +5,6 @@
 # cpu: 0.7
 # seconds: 5
 # minutes: 10
-# covers: protocols/nacos/ tests/nacos/musterctl.py tools/musterctl/ protocols/consul/
+# covers: protocols/apis/nacos/ tests/nacos/musterctl.py tools/musterctl/ protocols/apis/consul/
 # covers: deploy/completion/ tests/operations/command_line.py tests/clients/harness/
 exec python3 "$ROOT/tests/nacos/musterctl.py" "$@"

@@ -5,7 +5,7 @@
 # cpu: 0.2
 # seconds: 20
 # minutes: 10
-# covers: protocols/nacos/ tests/nacos/naming.py protocols/consul/ tests/cluster/
+# covers: protocols/apis/nacos/ tests/nacos/naming.py protocols/apis/consul/ tests/cluster/
 # covers: tests/monitoring/asking.py
 # asan: long
 exec python3 "$ROOT/tests/nacos/naming.py" "$@"

@@ -5,5 +5,5 @@
 # cpu: 0.45
 # seconds: 2
 # minutes: 10
-# covers: protocols/nacos/ tests/nacos/properties.py
+# covers: protocols/apis/nacos/ tests/nacos/properties.py
 exec python3 "$ROOT/tests/nacos/properties.py" "$@"

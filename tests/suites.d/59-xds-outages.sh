@@ -5,5 +5,5 @@
 # cpu: 0.2
 # seconds: 85
 # minutes: 15
-# covers: protocols/xds/ tools/musterctl/xds/ actors/runtime/naming/ tests/service_mesh/
+# covers: protocols/apis/xds/ tools/musterctl/xds/ actors/runtime/naming/ tests/service_mesh/
 exec "$ROOT/build/xds-venv/bin/python" "$ROOT/tests/service_mesh/outages.py" "$@"

@@ -5,7 +5,7 @@
 # cpu: 0.7
 # seconds: 65
 # minutes: 15
-# covers: protocols/xds/ protocols/frontend/ proto/xds/ tools/musterctl/xds/ tests/service_mesh/ tests/grpc_interop/go/ tests/clients/go/ tests/clients/harness/
+# covers: protocols/apis/xds/ protocols/frontend/ proto/xds/ tools/musterctl/xds/ tests/service_mesh/ tests/grpc_interop/go/ tests/clients/go/ tests/clients/harness/
 # asan: long
 # tsan: yes
 exec "$ROOT/build/xds-venv/bin/python" "$ROOT/tests/service_mesh/run.py" "$@"

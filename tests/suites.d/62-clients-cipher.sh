@@ -5,5 +5,5 @@
 # cpu: 0.7
 # seconds: 10
 # minutes: 10
-# covers: tests/clients/run_cipher.py tests/clients/harness/ tests/clients/java/ tests/cluster/ tests/upgrade/contents.py protocols/nacos/
+# covers: tests/clients/run_cipher.py tests/clients/harness/ tests/clients/java/ tests/cluster/ tests/upgrade/contents.py protocols/apis/nacos/
 exec python3 "$ROOT/tests/clients/run_cipher.py"

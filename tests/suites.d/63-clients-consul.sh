@@ -5,5 +5,5 @@
 # cpu: 0.55
 # seconds: 15
 # minutes: 15
-# covers: tests/clients/consul/ tests/clients/harness/ tests/clients/java/ tests/consul/ tests/cluster/ protocols/consul/ protocols/nacos/
+# covers: tests/clients/consul/ tests/clients/harness/ tests/clients/java/ tests/consul/ tests/cluster/ protocols/apis/consul/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/clients/consul/run.py"

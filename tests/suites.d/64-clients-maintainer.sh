@@ -5,5 +5,5 @@
 # cpu: 0.5
 # seconds: 15
 # minutes: 15
-# covers: tests/clients/maintainer/ tests/clients/harness/ tests/cluster/ protocols/nacos/
+# covers: tests/clients/maintainer/ tests/clients/harness/ tests/cluster/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/clients/maintainer/run.py"

@@ -5,5 +5,5 @@
 # cpu: 0.75
 # seconds: 25
 # minutes: 15
-# covers: tests/clients/apps/ tests/clients/java/pom.xml tests/clients/harness/ tests/cluster/network.py protocols/nacos/ protocols/transport/grpc/
+# covers: tests/clients/apps/ tests/clients/java/pom.xml tests/clients/harness/ tests/cluster/network.py protocols/apis/nacos/ protocols/transport/grpc/
 exec python3 "$ROOT/tests/clients/apps/run.py"

@@ -4,5 +4,5 @@
 # cpu: 0.7
 # seconds: 80
 # minutes: 20
-# covers: tests/consul/ tests/golden/consul_compare.py tests/bench/driver/ protocols/consul/
+# covers: tests/consul/ tests/golden/consul_compare.py tests/bench/driver/ protocols/apis/consul/
 exec python3 "$ROOT/tests/consul/run_real.py"

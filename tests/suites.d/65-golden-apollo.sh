@@ -5,7 +5,7 @@
 # cpu: 0.05
 # seconds: 60
 # minutes: 10
-# covers: protocols/apollo/ tests/golden/ tests/apollo/shared.py
+# covers: protocols/apis/apollo/ tests/golden/ tests/apollo/shared.py
 # asan: yes
 # Most of the time goes to one long poll that must be held for 60 seconds.
 exec python3 "$ROOT/tests/golden/apollo_replay.py" "$@"

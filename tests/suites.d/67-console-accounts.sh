@@ -5,6 +5,6 @@
 # cpu: 0.7
 # seconds: 135
 # minutes: 20
-# covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
+# covers: protocols/apis/console/ tests/console/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/
 # covers: tools/musterctl/ tests/clients/harness/
 exec "$ROOT/build/console-venv/bin/python" "$ROOT/tests/console/run.py" --guarded "$@"

@@ -5,7 +5,7 @@
 # cpu: 0.3
 # seconds: 20
 # minutes: 10
-# covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
+# covers: protocols/apis/console/ tests/console/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/
 # covers: tests/clients/harness/
 # asan: yes
 exec python3 "$ROOT/tests/console/routes.py" "$@"

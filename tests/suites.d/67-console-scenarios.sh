@@ -5,7 +5,7 @@
 # cpu: 0.5
 # seconds: 105
 # minutes: 20
-# covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
-# covers: protocols/apollo/ tests/apollo/shared.py tests/oidc/ tests/ldap/certificates.py
-# covers: tests/clients/harness/ protocols/xds/server/status.cpp protocols/k8s/sync/
+# covers: protocols/apis/console/ tests/console/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/
+# covers: protocols/apis/apollo/ tests/apollo/shared.py tests/oidc/ tests/ldap/certificates.py
+# covers: tests/clients/harness/ protocols/apis/xds/server/status.cpp protocols/apis/k8s/sync/
 exec "$ROOT/build/console-venv/bin/python" "$ROOT/tests/console/run.py" --alone "$@"

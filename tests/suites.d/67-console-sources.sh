@@ -6,5 +6,5 @@
 # cpu: 1.35
 # seconds: 10
 # minutes: 10
-# covers: protocols/console/ tests/console/ tests/clients/harness/
+# covers: protocols/apis/console/ tests/console/ tests/clients/harness/
 exec python3 "$ROOT/tests/console/sources.py" "$@"

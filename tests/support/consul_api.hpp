@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/core/model/consul/domain.hpp"
-#include "protocols/consul/v1/endpoints.hpp"
+#include "protocols/apis/consul/v1/endpoints.hpp"
 #include "tests/support/logged_catalog.hpp"
 
 namespace muster::test {

@@ -1,5 +1,5 @@
 # cmake -DFOLDER=… -DOUTPUT=… -P Embed.cmake: the source of
-# protocols/console/embedded.hpp, with the bytes of the folder's files.
+# protocols/apis/console/embedded.hpp, with the bytes of the folder's files.
 set(rows "")
 file(GLOB_RECURSE files RELATIVE "${FOLDER}" "${FOLDER}/*")
 foreach(name IN LISTS files)
@@ -7,7 +7,7 @@ foreach(name IN LISTS files)
   string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${hex}")
   string(APPEND rows "    {\"${name}\", \"${bytes}\"sv},\n")
 endforeach()
-file(WRITE "${OUTPUT}" "#include \"protocols/console/embedded.hpp\"
+file(WRITE "${OUTPUT}" "#include \"protocols/apis/console/embedded.hpp\"
 std::span<const muster::console::embedded_file> muster::console::embedded() {
   using namespace std::string_view_literals;
   static constexpr embedded_file all[] = {

@@ -17,7 +17,7 @@
 #include "protocols/common/metrics.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/frontend/jobs/job.hpp"
-#include "protocols/muster/database.hpp"
+#include "protocols/apis/admin/database.hpp"
 #include "storage/mysql/connection.hpp"
 #include "storage/postgres/connection.hpp"
 

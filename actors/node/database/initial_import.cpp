@@ -11,7 +11,7 @@
 #include "actors/runtime/node/node.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/node_calls.hpp"
-#include "protocols/muster/import.hpp"
+#include "protocols/apis/admin/import.hpp"
 
 namespace muster {
 

@@ -13,10 +13,10 @@
 #include "actors/core/model/keys.hpp"
 #include "actors/node/config_folder/nacos_files.hpp"
 #include "protocols/common/formats/syntax.hpp"
-#include "protocols/nacos/codec/config_form.hpp"
-#include "protocols/nacos/codec/config_type.hpp"
-#include "protocols/nacos/codec/names.hpp"
-#include "protocols/nacos/module.hpp"
+#include "protocols/apis/nacos/codec/config_form.hpp"
+#include "protocols/apis/nacos/codec/config_type.hpp"
+#include "protocols/apis/nacos/codec/names.hpp"
+#include "protocols/apis/nacos/module.hpp"
 
 namespace muster {
 

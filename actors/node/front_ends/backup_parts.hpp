@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "actors/node/front_ends/front_end.hpp"
-#include "protocols/muster/backup.hpp"
+#include "protocols/apis/admin/backup.hpp"
 
 namespace muster {
 

@@ -10,10 +10,10 @@
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/module_ports.hpp"
 #include "protocols/common/access/oidc_log_in.hpp"
-#include "protocols/console/parts.hpp"
-#include "protocols/console/routes.hpp"
+#include "protocols/apis/console/parts.hpp"
+#include "protocols/apis/console/routes.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
-#include "protocols/nacos/http/oauth.hpp"
+#include "protocols/apis/nacos/http/oauth.hpp"
 
 namespace muster {
 

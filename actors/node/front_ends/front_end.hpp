@@ -15,7 +15,7 @@
 #include "protocols/common/limits/traffic_control.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/frontend/jobs/job.hpp"
-#include "protocols/muster/database.hpp"
+#include "protocols/apis/admin/database.hpp"
 #include "protocols/transport/net/greeting.hpp"
 
 namespace muster::common {

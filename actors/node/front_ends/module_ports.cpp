@@ -26,8 +26,8 @@
 #include "muster/peer.pb.h"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/datacenters.hpp"
-#include "protocols/console/session.hpp"
-#include "protocols/nacos/http/metric_names.hpp"
+#include "protocols/apis/console/session.hpp"
+#include "protocols/apis/nacos/http/metric_names.hpp"
 
 namespace muster {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/node/settings/settings.hpp"
-#include "protocols/muster/health.hpp"
+#include "protocols/apis/admin/health.hpp"
 
 namespace muster {
 

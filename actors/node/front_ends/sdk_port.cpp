@@ -10,8 +10,8 @@
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/limits.hpp"
 #include "actors/node/settings/host_resources.hpp"
-#include "protocols/nacos/grpc/sdk_server.hpp"
-#include "protocols/nacos/module.hpp"
+#include "protocols/apis/nacos/grpc/sdk_server.hpp"
+#include "protocols/apis/nacos/module.hpp"
 
 namespace muster {
 

@@ -3,7 +3,7 @@
 #include <regex>
 
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/conflux/access/authorization.hpp"
+#include "protocols/apis/conflux/access/authorization.hpp"
 
 using namespace muster;
 using namespace muster::conflux;

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/conflux/guards/content.hpp"
+#include "protocols/apis/conflux/guards/content.hpp"
 
 using namespace muster;
 using namespace muster::conflux;

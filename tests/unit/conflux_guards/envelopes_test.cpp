@@ -8,8 +8,8 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/base/base64.hpp"
-#include "protocols/conflux/guards/sealer.hpp"
-#include "protocols/conflux/webhooks/messages.hpp"
+#include "protocols/apis/conflux/guards/sealer.hpp"
+#include "protocols/apis/conflux/webhooks/messages.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 using namespace muster::conflux;

@@ -6,8 +6,8 @@
 #include <boost/json/serialize.hpp>
 #include <doctest/doctest.h>
 
-#include "protocols/conflux/graphql/plan.hpp"
-#include "protocols/conflux/watch/notices.hpp"
+#include "protocols/apis/conflux/graphql/plan.hpp"
+#include "protocols/apis/conflux/watch/notices.hpp"
 
 using namespace muster;
 using namespace muster::conflux;

@@ -5,7 +5,7 @@
 #include <latch>
 #include <vector>
 
-#include "protocols/consul/checks/probe.hpp"
+#include "protocols/apis/consul/checks/probe.hpp"
 #include "protocols/probing/name_cache.hpp"
 #include "tests/support/poll.hpp"
 #include "tests/support/run_probe.hpp"

@@ -9,9 +9,9 @@
 #include <caf/send.hpp>
 
 #include "protocols/common/calls/io_pool.hpp"
-#include "protocols/consul/checks/finding.hpp"
-#include "protocols/consul/checks/heartbeat_channel.hpp"
-#include "protocols/consul/checks/runner.hpp"
+#include "protocols/apis/consul/checks/finding.hpp"
+#include "protocols/apis/consul/checks/heartbeat_channel.hpp"
+#include "protocols/apis/consul/checks/runner.hpp"
 #include "tests/unit/consul_checks/snapshots.hpp"
 #include "tests/unit/consul_checks/target.hpp"
 #include "tests/unit/runtime/whole_node.hpp"

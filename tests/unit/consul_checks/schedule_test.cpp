@@ -3,7 +3,7 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/checks/active_clock.hpp"
-#include "protocols/consul/checks/schedule.hpp"
+#include "protocols/apis/consul/checks/schedule.hpp"
 #include "tests/unit/consul_checks/snapshots.hpp"
 
 using namespace muster;

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/consul/v1/base/json.hpp"
-#include "protocols/consul/v1/services/agent_state.hpp"
+#include "protocols/apis/consul/v1/base/json.hpp"
+#include "protocols/apis/consul/v1/services/agent_state.hpp"
 #include "tests/support/consul_api.hpp"
 
 using namespace muster::consul::v1;

@@ -3,9 +3,9 @@
 
 #include "actors/core/catalog/stamps.hpp"
 #include "protocols/common/text/gzip.hpp"
-#include "protocols/consul/v1/base/blocking.hpp"
-#include "protocols/consul/v1/base/json.hpp"
-#include "protocols/consul/v1/cluster/archive.hpp"
+#include "protocols/apis/consul/v1/base/blocking.hpp"
+#include "protocols/apis/consul/v1/base/json.hpp"
+#include "protocols/apis/consul/v1/cluster/archive.hpp"
 
 using namespace muster::consul::v1;
 using namespace std::chrono_literals;

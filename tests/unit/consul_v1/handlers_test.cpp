@@ -1,8 +1,8 @@
 // What recorded exchanges cannot show: other hosts, other times, other doors.
 #include <doctest/doctest.h>
 
-#include "protocols/consul/v1/base/documents.hpp"
-#include "protocols/consul/v1/base/json.hpp"
+#include "protocols/apis/consul/v1/base/documents.hpp"
+#include "protocols/apis/consul/v1/base/json.hpp"
 #include "tests/support/consul_api.hpp"
 
 using namespace muster::consul::v1;

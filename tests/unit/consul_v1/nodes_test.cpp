@@ -5,8 +5,8 @@
 #include <string>
 
 #include "actors/core/catalog/mapping.hpp"
-#include "protocols/consul/v1/base/json.hpp"
-#include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/apis/consul/v1/base/json.hpp"
+#include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "tests/support/consul_api.hpp"
 
 namespace {

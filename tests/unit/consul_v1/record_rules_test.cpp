@@ -10,8 +10,8 @@
 #include "actors/core/catalog/rule_check.hpp"
 #include "actors/core/model/catalog/lookups.hpp"
 #include "actors/core/model/index_build.hpp"
-#include "protocols/consul/v1/acl/tokens.hpp"
-#include "protocols/consul/v1/base/json.hpp"
+#include "protocols/apis/consul/v1/acl/tokens.hpp"
+#include "protocols/apis/consul/v1/base/json.hpp"
 #include "tests/support/consul_api.hpp"
 
 using namespace muster::consul::v1;

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "protocols/consul/dns/registered.hpp"
-#include "protocols/consul/dns/zone.hpp"
+#include "protocols/apis/consul/dns/registered.hpp"
+#include "protocols/apis/consul/dns/zone.hpp"
 #include "tests/unit/dns/asking.hpp"
 
 using namespace dns_test;

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "protocols/nacos/dns/zone.hpp"
+#include "protocols/apis/nacos/dns/zone.hpp"
 #include "tests/unit/dns/asking.hpp"
 
 using namespace dns_test;

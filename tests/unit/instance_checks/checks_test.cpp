@@ -5,7 +5,7 @@
 
 #include "actors/core/model/checks/domain.hpp"
 #include "actors/core/model/naming/tables.hpp"
-#include "protocols/nacos/checks/probe.hpp"
+#include "protocols/apis/nacos/checks/probe.hpp"
 #include "tests/support/map_state.hpp"
 #include "tests/support/run_probe.hpp"
 #include "tests/unit/consul_checks/target.hpp"

@@ -3,8 +3,8 @@
 
 #include <random>
 
-#include "protocols/k8s/client/watch_state.hpp"
-#include "protocols/k8s/rules/ledger.hpp"
+#include "protocols/apis/k8s/client/watch_state.hpp"
+#include "protocols/apis/k8s/rules/ledger.hpp"
 
 using namespace muster;
 using namespace muster::k8s;

@@ -9,9 +9,9 @@
 #include "actors/core/model/naming/domain.hpp"
 #include "actors/core/model/sync/domain.hpp"
 #include "actors/core/model/sync/tables.hpp"
-#include "protocols/k8s/rules/configs.hpp"
-#include "protocols/k8s/rules/exports.hpp"
-#include "protocols/k8s/rules/instances.hpp"
+#include "protocols/apis/k8s/rules/configs.hpp"
+#include "protocols/apis/k8s/rules/exports.hpp"
+#include "protocols/apis/k8s/rules/instances.hpp"
 #include "tests/unit/core/model_fixture.hpp"
 
 using namespace muster;

@@ -1,2 +1,2 @@
-muster_test(muster_http_test DEPS muster_protocols_muster muster_storage_memory
+muster_test(muster_http_test DEPS muster_protocols_admin muster_storage_memory
   PCH net)

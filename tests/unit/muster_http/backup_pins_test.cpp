@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "protocols/muster/backup_pins.hpp"
+#include "protocols/apis/admin/backup_pins.hpp"
 #include "storage/memory/memory_store.hpp"
 #include "tests/support/stepped_clock.hpp"
 

@@ -7,11 +7,11 @@
 #include <thread>
 
 #include "actors/runtime/node/node.hpp"
-#include "protocols/nacos/codec/json_fields.hpp"
-#include "protocols/nacos/grpc/message_table.hpp"
-#include "protocols/nacos/grpc/payload.hpp"
-#include "protocols/nacos/grpc/resources.hpp"
-#include "protocols/nacos/grpc/sdk_server.hpp"
+#include "protocols/apis/nacos/codec/json_fields.hpp"
+#include "protocols/apis/nacos/grpc/message_table.hpp"
+#include "protocols/apis/nacos/grpc/payload.hpp"
+#include "protocols/apis/nacos/grpc/resources.hpp"
+#include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "storage/memory/memory_store.hpp"
 #include "tests/support/grpc_client.hpp"
 

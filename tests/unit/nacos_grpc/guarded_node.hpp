@@ -19,8 +19,8 @@
 
 #include "actors/support/accounts/passwords.hpp"
 #include "actors/runtime/node/node.hpp"
-#include "protocols/nacos/grpc/payload.hpp"
-#include "protocols/nacos/grpc/sdk_server.hpp"
+#include "protocols/apis/nacos/grpc/payload.hpp"
+#include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "storage/memory/memory_store.hpp"
 #include "tests/support/account_commands.hpp"
 #include "tests/support/grpc_client.hpp"

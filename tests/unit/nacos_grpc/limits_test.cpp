@@ -15,8 +15,8 @@
 
 #include "actors/runtime/node/node.hpp"
 #include "protocols/common/limits/traffic_control.hpp"
-#include "protocols/nacos/grpc/payload.hpp"
-#include "protocols/nacos/grpc/sdk_server.hpp"
+#include "protocols/apis/nacos/grpc/payload.hpp"
+#include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "storage/memory/memory_store.hpp"
 #include "tests/support/grpc_client.hpp"
 #include "tests/support/stepped_clock.hpp"

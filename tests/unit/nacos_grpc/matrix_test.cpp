@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/nacos/grpc/message_table.hpp"
+#include "protocols/apis/nacos/grpc/message_table.hpp"
 #include "tests/unit/nacos_grpc/guarded_node.hpp"
 
 using namespace muster;

@@ -14,8 +14,8 @@
 #include <boost/json.hpp>
 
 #include "actors/runtime/node/node.hpp"
-#include "protocols/nacos/grpc/payload.hpp"
-#include "protocols/nacos/grpc/sdk_server.hpp"
+#include "protocols/apis/nacos/grpc/payload.hpp"
+#include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "tests/support/grpc_client.hpp"
 #include "tests/support/memory_records.hpp"
 #include "tests/unit/nacos_grpc/served_node.hpp"

@@ -13,8 +13,8 @@
 #include <boost/json/parse.hpp>
 
 #include "actors/runtime/node/node.hpp"
-#include "protocols/nacos/grpc/payload.hpp"
-#include "protocols/nacos/grpc/sdk_server.hpp"
+#include "protocols/apis/nacos/grpc/payload.hpp"
+#include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "storage/memory/memory_store.hpp"
 
 /// An SDK listener on a node in memory, without accounts.

@@ -6,15 +6,15 @@
 
 #include <boost/json.hpp>
 
-#include "protocols/nacos/grpc/fuzzy_limits.hpp"
-#include "protocols/nacos/grpc/fuzzy_sync.hpp"
-#include "protocols/nacos/grpc/handlers.hpp"
-#include "protocols/nacos/grpc/message_table.hpp"
-#include "protocols/nacos/grpc/pattern.hpp"
-#include "protocols/nacos/grpc/payload.hpp"
-#include "protocols/nacos/grpc/push.hpp"
-#include "protocols/nacos/grpc/registry.hpp"
-#include "protocols/nacos/grpc/unary.hpp"
+#include "protocols/apis/nacos/grpc/fuzzy_limits.hpp"
+#include "protocols/apis/nacos/grpc/fuzzy_sync.hpp"
+#include "protocols/apis/nacos/grpc/handlers.hpp"
+#include "protocols/apis/nacos/grpc/message_table.hpp"
+#include "protocols/apis/nacos/grpc/pattern.hpp"
+#include "protocols/apis/nacos/grpc/payload.hpp"
+#include "protocols/apis/nacos/grpc/push.hpp"
+#include "protocols/apis/nacos/grpc/registry.hpp"
+#include "protocols/apis/nacos/grpc/unary.hpp"
 
 using namespace muster;
 using namespace muster::nacos::remote;

@@ -3,8 +3,8 @@
 
 #include <set>
 
-#include "protocols/nacos/http/resources.hpp"
-#include "protocols/nacos/http/routes.hpp"
+#include "protocols/apis/nacos/http/resources.hpp"
+#include "protocols/apis/nacos/http/routes.hpp"
 #include "tests/unit/nacos_http/memory_node.hpp"
 
 using namespace muster;

@@ -3,8 +3,8 @@
 
 #include <boost/json.hpp>
 
-#include "protocols/nacos/http/answers.hpp"
-#include "protocols/nacos/http/routes.hpp"
+#include "protocols/apis/nacos/http/answers.hpp"
+#include "protocols/apis/nacos/http/routes.hpp"
 
 using namespace muster;
 using namespace muster::nacos;

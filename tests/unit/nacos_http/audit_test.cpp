@@ -3,7 +3,7 @@
 
 #include <boost/json/parse.hpp>
 
-#include "protocols/nacos/http/audit.hpp"
+#include "protocols/apis/nacos/http/audit.hpp"
 #include "tests/support/memory_audit.hpp"
 #include "tests/unit/nacos_http/memory_node.hpp"
 

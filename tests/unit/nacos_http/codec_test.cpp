@@ -3,12 +3,12 @@
 
 #include <boost/json.hpp>
 
-#include "protocols/nacos/codec/config_choice.hpp"
-#include "protocols/nacos/codec/config_form.hpp"
-#include "protocols/nacos/codec/heartbeat.hpp"
-#include "protocols/nacos/codec/instance_json.hpp"
-#include "protocols/nacos/codec/listening.hpp"
-#include "protocols/nacos/codec/names.hpp"
+#include "protocols/apis/nacos/codec/config_choice.hpp"
+#include "protocols/apis/nacos/codec/config_form.hpp"
+#include "protocols/apis/nacos/codec/heartbeat.hpp"
+#include "protocols/apis/nacos/codec/instance_json.hpp"
+#include "protocols/apis/nacos/codec/listening.hpp"
+#include "protocols/apis/nacos/codec/names.hpp"
 
 using namespace muster;
 using namespace muster::nacos;

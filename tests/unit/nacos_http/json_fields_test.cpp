@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "protocols/nacos/codec/json_fields.hpp"
+#include "protocols/apis/nacos/codec/json_fields.hpp"
 
 using namespace muster;
 using namespace muster::nacos;

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/nacos/codec/limit_rules.hpp"
+#include "protocols/apis/nacos/codec/limit_rules.hpp"
 
 using namespace muster;
 using namespace muster::nacos;

@@ -4,7 +4,7 @@
 #include <set>
 #include <string_view>
 
-#include "protocols/nacos/http/routes.hpp"
+#include "protocols/apis/nacos/http/routes.hpp"
 
 using namespace muster;
 using namespace muster::nacos;

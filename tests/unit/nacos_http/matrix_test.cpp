@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/muster/routes.hpp"
-#include "protocols/nacos/http/audit.hpp"
-#include "protocols/nacos/http/oauth.hpp"
-#include "protocols/nacos/http/routes.hpp"
+#include "protocols/apis/admin/routes.hpp"
+#include "protocols/apis/nacos/http/audit.hpp"
+#include "protocols/apis/nacos/http/oauth.hpp"
+#include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/transport/http/server.hpp"
 #include "tests/support/memory_audit.hpp"
 #include "tests/unit/http/raw_client.hpp"

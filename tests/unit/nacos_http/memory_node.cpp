@@ -12,9 +12,9 @@
 #include "actors/core/model/answer.hpp"
 #include "actors/core/model/check.hpp"
 #include "protocols/common/requests/router.hpp"
-#include "protocols/nacos/http/audit.hpp"
-#include "protocols/nacos/http/oauth.hpp"
-#include "protocols/nacos/http/routes.hpp"
+#include "protocols/apis/nacos/http/audit.hpp"
+#include "protocols/apis/nacos/http/oauth.hpp"
+#include "protocols/apis/nacos/http/routes.hpp"
 
 namespace muster::test {
 

@@ -14,8 +14,8 @@
 #include "actors/core/base/atomic_ptr.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/requests/route.hpp"
-#include "protocols/nacos/http/parts.hpp"
-#include "protocols/nacos/http/topology.hpp"
+#include "protocols/apis/nacos/http/parts.hpp"
+#include "protocols/apis/nacos/http/topology.hpp"
 #include "tests/support/account_tables.hpp"
 #include "tests/support/map_state.hpp"
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "protocols/nacos/http/oauth.hpp"
+#include "protocols/apis/nacos/http/oauth.hpp"
 #include "tests/support/oidc_provider.hpp"
 #include "tests/unit/nacos_http/memory_node.hpp"
 

@@ -5,10 +5,10 @@
 #include <set>
 
 #include "protocols/common/requests/router.hpp"
-#include "protocols/muster/routes.hpp"
-#include "protocols/nacos/http/oauth.hpp"
-#include "protocols/nacos/http/routes.hpp"
-#include "protocols/nacos/http/topology.hpp"
+#include "protocols/apis/admin/routes.hpp"
+#include "protocols/apis/nacos/http/oauth.hpp"
+#include "protocols/apis/nacos/http/routes.hpp"
+#include "protocols/apis/nacos/http/topology.hpp"
 
 using namespace muster;
 using namespace muster::nacos;

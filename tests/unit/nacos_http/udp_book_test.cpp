@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "protocols/nacos/udp/push_book.hpp"
+#include "protocols/apis/nacos/udp/push_book.hpp"
 
 using namespace muster;
 using namespace muster::nacos::udp;

@@ -7,7 +7,7 @@
 #include <caf/send.hpp>
 #include <prometheus/metric_family.h>
 
-#include "protocols/nacos/udp/pusher.hpp"
+#include "protocols/apis/nacos/udp/pusher.hpp"
 #include "tests/unit/nacos_http/memory_node.hpp"
 #include "tests/unit/nacos_http/udp_client.hpp"
 

@@ -4,9 +4,9 @@
 #include <random>
 #include <string>
 
-#include "protocols/nacos/udp/agent.hpp"
-#include "protocols/nacos/udp/datagram.hpp"
-#include "protocols/nacos/udp/target.hpp"
+#include "protocols/apis/nacos/udp/agent.hpp"
+#include "protocols/apis/nacos/udp/datagram.hpp"
+#include "protocols/apis/nacos/udp/target.hpp"
 #include "tests/unit/nacos_http/udp_client.hpp"
 
 using namespace muster;

@@ -8,8 +8,8 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/conflux/module.hpp"
-#include "protocols/memquorum/module.hpp"
+#include "protocols/apis/conflux/module.hpp"
+#include "protocols/apis/memquorum/module.hpp"
 #include "tests/unit/settings/load_helper.hpp"
 
 using namespace muster;

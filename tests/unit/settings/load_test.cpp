@@ -2,8 +2,8 @@
 
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/source.hpp"
-#include "protocols/consul/module.hpp"
-#include "protocols/nacos/module.hpp"
+#include "protocols/apis/consul/module.hpp"
+#include "protocols/apis/nacos/module.hpp"
 #include "tests/unit/settings/load_helper.hpp"
 #include "tests/unit/settings/temp_file.hpp"
 

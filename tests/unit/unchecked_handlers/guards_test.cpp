@@ -10,8 +10,8 @@
 #include <boost/asio/use_future.hpp>
 #include <doctest/doctest.h>
 
-#include "protocols/apollo/open_api/operation.hpp"
-#include "protocols/conflux/access/authorization.hpp"
+#include "protocols/apis/apollo/open_api/operation.hpp"
+#include "protocols/apis/conflux/access/authorization.hpp"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 #include "tests/unit/http/fake_node.hpp"

@@ -5,9 +5,9 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/xds/mapping/hosts.hpp"
-#include "protocols/xds/mapping/localities.hpp"
-#include "protocols/xds/mapping/service_entry.hpp"
+#include "protocols/apis/xds/mapping/hosts.hpp"
+#include "protocols/apis/xds/mapping/localities.hpp"
+#include "protocols/apis/xds/mapping/service_entry.hpp"
 #include "tests/unit/xds/services.hpp"
 #include "xds/cluster.pb.h"
 

@@ -8,9 +8,9 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/xds/mapping/registry_view.hpp"
-#include "protocols/xds/protocol/stream_state.hpp"
-#include "protocols/xds/rules/names.hpp"
+#include "protocols/apis/xds/mapping/registry_view.hpp"
+#include "protocols/apis/xds/protocol/stream_state.hpp"
+#include "protocols/apis/xds/rules/names.hpp"
 #include "tests/unit/xds/services.hpp"
 #include "xds/route.pb.h"
 

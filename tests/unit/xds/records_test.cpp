@@ -5,9 +5,9 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/xds/mapping/records.hpp"
-#include "protocols/xds/rules/consul_rules.hpp"
-#include "protocols/xds/rules/names.hpp"
+#include "protocols/apis/xds/mapping/records.hpp"
+#include "protocols/apis/xds/rules/consul_rules.hpp"
+#include "protocols/apis/xds/rules/names.hpp"
 #include "tests/unit/xds/services.hpp"
 
 using namespace muster;

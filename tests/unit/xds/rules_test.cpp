@@ -5,12 +5,12 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/xds/mapping/endpoints.hpp"
-#include "protocols/xds/rules/consul_rules.hpp"
-#include "protocols/xds/rules/header_values.hpp"
-#include "protocols/xds/rules/istio_rules.hpp"
-#include "protocols/xds/rules/names.hpp"
-#include "protocols/xds/rules/rule_set.hpp"
+#include "protocols/apis/xds/mapping/endpoints.hpp"
+#include "protocols/apis/xds/rules/consul_rules.hpp"
+#include "protocols/apis/xds/rules/header_values.hpp"
+#include "protocols/apis/xds/rules/istio_rules.hpp"
+#include "protocols/apis/xds/rules/names.hpp"
+#include "protocols/apis/xds/rules/rule_set.hpp"
 #include "tests/unit/xds/services.hpp"
 
 using namespace muster;

@@ -8,7 +8,7 @@
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/md5.hpp"
 #include "actors/node/config_folder/nacos_files.hpp"
-#include "protocols/nacos/codec/config_type.hpp"
+#include "protocols/apis/nacos/codec/config_type.hpp"
 #include "tools/musterctl/apply/file_tree.hpp"
 #include "tools/musterctl/apply/report.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"

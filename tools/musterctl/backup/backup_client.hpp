@@ -25,7 +25,7 @@ struct backup_survey {
   std::vector<partition> partitions;
 };
 
-/// Sends the requests of one backup to one member (protocols/muster). All calls
+/// Sends the requests of one backup to one member (protocols/apis/admin). All calls
 /// block the calling thread.
 class backup_client {
 public:

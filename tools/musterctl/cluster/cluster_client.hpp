@@ -9,7 +9,7 @@
 #include "actors/core/base/result.hpp"
 #include "tools/musterctl/client/node_client.hpp"
 
-/// Client for a node's cluster API (protocols/muster).
+/// Client for a node's cluster API (protocols/apis/admin).
 namespace muster::ctl {
 
 /// One member as a node reports it. Numbers and flags are kept as text, because

@@ -1,4 +1,4 @@
-// musterctl member …, which uses a node's cluster API (protocols/muster).
+// musterctl member …, which uses a node's cluster API (protocols/apis/admin).
 #include <chrono>
 #include <cstdio>
 #include <memory>

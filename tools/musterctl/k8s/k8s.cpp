@@ -6,7 +6,7 @@
 #include <boost/json/value.hpp>
 
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/k8s/client/object.hpp"
+#include "protocols/apis/k8s/client/object.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"

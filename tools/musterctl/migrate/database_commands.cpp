@@ -12,7 +12,7 @@
 
 #include "actors/support/accounts/random.hpp"
 #include "actors/core/base/hex.hpp"
-#include "protocols/k8s/client/object.hpp"
+#include "protocols/apis/k8s/client/object.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"

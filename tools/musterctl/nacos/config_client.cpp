@@ -9,7 +9,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/nacos/codec/config_type.hpp"
+#include "protocols/apis/nacos/codec/config_type.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/k8s/client/api_request.hpp"
+#include "protocols/apis/k8s/client/api_request.hpp"
 #include "tools/musterctl/operator/plan/observation.hpp"
 #include "tools/musterctl/operator/plan/status.hpp"
 

@@ -7,7 +7,7 @@
 #include <boost/json/value.hpp>
 
 #include "actors/core/base/clock.hpp"
-#include "protocols/k8s/client/object.hpp"
+#include "protocols/apis/k8s/client/object.hpp"
 #include "tools/musterctl/operator/plan/settings.hpp"
 
 /// Reads a MusterCluster, and names the objects that belong to it. Pure.

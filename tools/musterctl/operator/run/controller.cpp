@@ -20,7 +20,7 @@
 #include <boost/asio/signal_set.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "protocols/k8s/client/follower.hpp"
+#include "protocols/apis/k8s/client/follower.hpp"
 #include "tools/musterctl/io/environment.hpp"
 #include "tools/musterctl/operator/plan/election.hpp"
 #include "tools/musterctl/operator/run/reconciler.hpp"

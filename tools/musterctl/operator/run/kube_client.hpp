@@ -4,7 +4,7 @@
 
 #include <boost/json/value.hpp>
 
-#include "protocols/k8s/client/api_client.hpp"
+#include "protocols/apis/k8s/client/api_client.hpp"
 
 namespace muster::k8s_operator {
 

@@ -1,0 +1,125 @@
+#include "protocols/apis/admin/database.hpp"
+
+#include <memory>
+#include <utility>
+
+#include "actors/api/node.hpp"
+#include "actors/core/base/split.hpp"
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/questions.hpp"
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/apis/admin/members.hpp"
+#include "protocols/apis/admin/routes.hpp"
+
+namespace muster::admin {
+
+namespace {
+namespace database_api {
+
+namespace operation = database_operation;
+
+constexpr std::size_t id_bytes_max = 64;
+
+struct database_parts final : common::product_parts {
+  database_control own;
+  std::function<api::balancer_actor()> balancer;
+};
+
+/// Each member compares the partitions that it leads, but only one claims.
+awaitable<response> perform(context& c, std::string_view what) {
+  const auto& parts = static_cast<const database_parts&>(*c.parts);
+  const std::string id(c.request.params().get("id"));
+  if (id.empty() || id.size() > id_bytes_max)
+    co_return answer_of({errc::invalid_argument,
+                         "the parameter id must have 1 to 64 characters"});
+  if (!parts.own)
+    co_return answer_of({errc::failed_precondition,
+                         "this node has no SQL mirror; set db.url, and for "
+                         "MySQL db.mysql.enabled"});
+  if (c.node.state() != api::node_state::serving)
+    co_return answer_of(
+        {errc::unavailable, "this node is not serving; use another one"});
+  std::string json;
+  common::json_out out(json);
+  out.object().member("partitions", c.node.facts().partitions + 1);
+  out.key("members").array().raw(parts.own(what, id));
+  if (!c.node.facts().standalone && what != operation::claim) {
+    const auto balancer = parts.balancer();
+    const auto body = std::string(what) + ' ' + id;
+    api::ask_front_ends message{c.request.meta,
+                                common::question_about(database_topic, body)};
+    const auto others = co_await common::ask(balancer, std::move(message));
+    if (others)
+      for (const auto& each : others->answers)
+        out.raw(each);
+  }
+  out.end().end();
+  co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
+}
+
+awaitable<response> start_verification(context& c) {
+  const auto repair = c.request.params().get("repair", operation::repair_none);
+  if (repair != operation::repair_none && repair != operation::repair_safe
+      && repair != operation::repair_all)
+    co_return answer_of({errc::invalid_argument,
+                         "the parameter repair must be none, safe or all"});
+  co_return co_await perform(c, repair);
+}
+
+awaitable<response> start_claim(context& c) {
+  return perform(c, operation::claim);
+}
+
+awaitable<response> show_progress(context& c) {
+  return perform(c, operation::progress);
+}
+
+/// For administrators only, because the results name configs and accounts.
+constexpr common::permission of_administrators(common::action what) {
+  return {common::scope::accounts, what, common::resource::fixed,
+          "console/database"};
+}
+
+constexpr common::route rows[] = {
+    {http::method::post, "/v1/database/verify",
+     of_administrators(common::action::write), common::compat_switch::none,
+     &start_verification},
+    {http::method::post, "/v1/database/claim",
+     of_administrators(common::action::write), common::compat_switch::none,
+     &start_claim},
+    {http::method::get, "/v1/database/progress",
+     of_administrators(common::action::read), common::compat_switch::none,
+     &show_progress}};
+
+constexpr std::string_view audited_params[] = {"repair"};
+
+} // namespace database_api
+} // namespace
+
+common::product
+database_product(database_control own,
+                 std::function<api::balancer_actor()> balancer) {
+  auto parts = std::make_shared<database_api::database_parts>();
+  parts->own = std::move(own);
+  parts->balancer = std::move(balancer);
+  auto out = http_product();
+  out.routes = database_api::rows;
+  out.parts = std::move(parts);
+  out.audit = {.params = database_api::audited_params};
+  return out;
+}
+
+api::question_handler database_question_handler(database_control own) {
+  return [control = std::move(own)](
+             const std::string& question,
+             const std::function<void(result<std::string>)>& respond) {
+    std::string_view id = question;
+    const auto what = take_until(id, ' ');
+    if (control)
+      respond(control(what, id));
+    else
+      respond(fail(errc::failed_precondition, "this node has no SQL mirror"));
+  };
+}
+
+} // namespace muster::admin

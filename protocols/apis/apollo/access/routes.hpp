@@ -1,0 +1,39 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "actors/core/model/apollo/access.hpp"
+#include "actors/core/permissions/apollo.hpp"
+#include "protocols/apis/apollo/open_api/operation.hpp"
+
+/// The Open API's routes for managing its callers.
+namespace muster::apollo {
+
+/// Must precede the namespace routes, because some of those match these paths.
+std::span<const common::route> permission_routes();
+/// The routes for consumers and users.
+std::span<const common::route> caller_routes();
+std::span<const common::route> user_token_routes();
+std::span<const common::route> audit_routes();
+
+using access_domain = model::apollo_access_domain;
+
+json::object view_of(const acc::Person& row);
+
+/// Returns a required query parameter, trimmed.
+std::string name_in_query(call& in, std::string_view name);
+
+/// Parses `20260131100000`, ISO 8601, `2026-01-31 10:00:00.0` or milliseconds,
+/// as UTC unless a zone is given. Returns nothing if `text` is empty.
+std::optional<std::uint64_t> moment_in(call& in, std::string_view name,
+                                       std::string_view text);
+
+inline std::uint64_t now_of(const call& in) {
+  return static_cast<std::uint64_t>(to_unix_ms(in.node.time().wall()));
+}
+
+} // namespace muster::apollo

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <functional>
+#include <utility>
+
+#include "actors/core/model/apollo/items.hpp"
+#include "protocols/apis/apollo/open_api/operation.hpp"
+#include "protocols/common/calls/offload.hpp"
+
+/// Steps that the operations on items share.
+namespace muster::apollo::itemwork {
+
+using domain = model::apollo_items_domain;
+using ap::items::Change;
+using ap::items::Found;
+using ap::items::Read;
+
+/// Like `ask`, but a rejected query becomes the error response.
+template <class Then>
+step look(const Read& what, Then then) {
+  return ask<domain>(
+      what, [go_on = std::move(then)](call& in, const Found& found) -> step {
+        if (found.refusal().empty())
+          return go_on(in, found);
+        return fail(found.is_not_found() ? errc::not_found
+                                         : errc::invalid_argument,
+                    found.refusal());
+      });
+}
+
+template <class Value>
+awaitable<step> await_worker(call& in, std::function<result<Value>()> job,
+                             std::function<step(call&, Value&)> then) {
+  auto made = co_await common::run_on_worker(std::move(job));
+  if (!made)
+    co_return std::unexpected(std::move(made.error()));
+  co_return then(in, *made);
+}
+
+/// Runs `job` on the worker pool. It may read the request, which outlives it.
+template <class Value>
+step worker_step(std::function<result<Value>()> job,
+                 std::function<step(call&, Value&)> then) {
+  return step::later(
+      [first = std::move(job), go_on = std::move(then)](call& in) mutable {
+        return await_worker<Value>(in, std::move(first), std::move(go_on));
+      });
+}
+
+} // namespace muster::apollo::itemwork

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include "protocols/apis/apollo/answers.hpp"
+
+/// Records in the Open API's format. Apollo's null fields are omitted.
+namespace muster::apollo {
+
+/// Adds `dataChangeCreatedBy` and the three related fields.
+void add_stamps(json::object& to, const ap::Stamps& stamps);
+
+json::object view_of(const ap::Item& row);
+json::object view_of(const ap::Release& row);
+json::object view_of(const ap::GrayRule& rule);
+/// Omits `items`. `kind` is the application's own definition or the public one.
+json::object view_of(const ap::Namespace& row, const ap::Definition& kind);
+
+template <class Rows>
+json::array views_of(const Rows& rows) {
+  json::array out;
+  for (const auto& row : rows)
+    out.push_back(view_of(row));
+  return out;
+}
+
+} // namespace muster::apollo

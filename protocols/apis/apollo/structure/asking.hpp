@@ -1,0 +1,78 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "actors/core/model/apollo/structure.hpp"
+#include "protocols/apis/apollo/open_api/operation.hpp"
+#include "protocols/common/text/words.hpp"
+
+/// Query and change helpers for the operations in this folder.
+namespace muster::apollo::structure {
+
+namespace st = ap::structure;
+using domain = model::apollo_structure_domain;
+
+/// Builds a query about the place that the request path names.
+inline st::Read question(const call& in, st::Read::Kind kind) {
+  st::Read out;
+  out.set_kind(kind);
+  *out.mutable_place() = in.place;
+  out.mutable_envs()->Add(in.shared.envs.begin(), in.shared.envs.end());
+  return out;
+}
+
+inline void set_window(st::Read& what, call::window shown) {
+  what.set_page(shown.page);
+  what.set_size(shown.size);
+}
+
+/// Like `ask`, but a rejected query becomes the error response.
+template <class Then>
+step look(const st::Read& what, Then then) {
+  return ask<domain>(
+      what,
+      [go_on = std::move(then)](call& in, const st::Found& found) -> step {
+        if (!found.refusal().empty())
+          return fail(found.is_not_found() ? errc::not_found
+                                           : errc::invalid_argument,
+                      found.refusal());
+        return go_on(in, found);
+      });
+}
+
+/// `named` is the operator given in the body.
+inline st::Change change_by(call& in, std::string_view named = {}) {
+  st::Change out;
+  *out.mutable_by() = in.author(named);
+  return out;
+}
+
+/// For the cases in which Apollo's error text differs from that of
+/// `call::author`.
+inline bool can_name_author(const call& in, std::string_view named) {
+  return in.who.is != api_caller::kind::consumer || !named.empty()
+         || !common::blank(in.query("operator"));
+}
+
+/// Returns an object's field with surrounding whitespace removed.
+inline std::string word(call& in, const json_value& of, std::string_view name) {
+  return std::string(common::trim(in.text(of, name)));
+}
+
+inline void require_same_app(call& in) {
+  const auto named = in.text(in.body(), "appId");
+  in.require(common::same_letters(named, in.place.app()),
+             "AppId not equal. AppId in path = " + in.place.app()
+                 + ", AppId in payload = " + named);
+}
+
+/// A namespace with its items and their `extendInfo`.
+json::object extended_view(const st::Shown& shown);
+
+/// Responds with that namespace or branch. The caller must check the
+/// permission.
+step show_namespace(call& in, const ap::Place& place);
+
+} // namespace muster::apollo::structure

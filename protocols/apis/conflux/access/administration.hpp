@@ -1,0 +1,53 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "protocols/apis/conflux/access/authorization.hpp"
+#include "protocols/apis/conflux/operations/operations.hpp"
+
+/// Helpers shared by the login, tenant and role routes.
+namespace muster::conflux {
+
+/// Returns an empty string if the member is missing or not a string.
+std::string text_in(const json::object& given, std::string_view name);
+/// Reads a non-negative integer, also from a string; otherwise returns nothing.
+std::optional<std::uint64_t> count_in(const json::value& given);
+
+pb::Name whole(std::string_view tenant);
+
+/// Returns the tenant if the caller may perform the action on all of it. Its
+/// rate limit and suspension do not apply to Conflux-wide administrators.
+awaitable<result<pb::Tenant>> enter(const call& by, act wants,
+                                    std::string tenant);
+
+/// A user who is about to get a role.
+struct newcomer {
+  std::string name;
+  std::string hash = {};  ///< empty if the user already exists
+  std::string drawn = {}; ///< the password, if none was given
+};
+/// Validates `{username, password?}`. It changes nothing, and its result never
+/// causes an existing user to be modified.
+awaitable<result<newcomer>> check_newcomer(const call& by, json::object given);
+/// Creates the user if needed, grants the role and returns the response body.
+awaitable<result<json::object>> welcome(const call& by, newcomer who,
+                                        std::string tenant, std::string role);
+
+/// Returns the user's roles that start with `front`, without that prefix.
+json::array roles_of(const api::node& node, std::string_view user,
+                     std::string_view front);
+
+awaitable<http::response> log_in(common::context& request);
+awaitable<http::response> refresh(common::context& request);
+
+operation create_tenant, list_tenants, get_tenant, put_quotas, suspend_tenant,
+    resume_tenant, tenant_status, add_application, list_applications,
+    read_audit;
+operation add_user, list_users, list_roles, user_roles, give_role, take_role;
+operation list_permissions, add_permission, remove_permission, check_permission,
+    reload_permissions;
+
+} // namespace muster::conflux

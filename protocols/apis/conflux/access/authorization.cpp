@@ -1,0 +1,151 @@
+#include "protocols/apis/conflux/access/authorization.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/base/error_reason.hpp"
+#include "actors/core/permissions/conflux.hpp"
+#include "protocols/common/access/audit_record.hpp"
+
+namespace muster::conflux {
+
+namespace {
+
+using record = muster::pb::AuditRecord;
+
+record::Operation operation_of(act does) {
+  switch (does) {
+  case act::read:
+  case act::list:
+    return record::READ;
+  case act::remove:
+    return record::DELETE;
+  default:
+    return record::UPDATE;
+  }
+}
+
+/// Returns the kind of change, such as "add_version", and its details.
+std::string detail_of(const pb::Change& what) {
+  const auto* field =
+      pb::Change::descriptor()->FindFieldByNumber(what.what_case());
+  if (what.has_decide())
+    return "proposal " + std::to_string(what.decide().proposal()) + " "
+           + pb::Proposal::Status_Name(what.decide().to());
+  if (what.has_act())
+    field = pb::Plan::descriptor()->FindFieldByNumber(
+        what.act().plan().what_case());
+  if (what.put_tenant().has_is_suspended())
+    return what.put_tenant().is_suspended() ? "suspend" : "resume";
+  return field != nullptr ? field->name() : std::string();
+}
+
+result<void> authorize(const call& by, act wants, const pb::Name& what,
+                       const pb::Tenant* tenant) {
+  auto& rates = *by.shared.rates;
+  const bool is_allowed = may(by.caller, wants, what);
+  (is_allowed ? rates.allowed : rates.denied)
+      .fetch_add(1, std::memory_order_relaxed);
+  // Omit the resource's name, which a caller that used an ID may not know.
+  if (!is_allowed)
+    return fail(errc::permission_denied, std::string("no permission to ")
+                                             .append(name_of(wants))
+                                             .append(" this resource"));
+  if (tenant == nullptr)
+    return {};
+  if (tenant->is_suspended())
+    return fail(errc::permission_denied,
+                "tenant " + tenant->name() + " is suspended");
+  const auto quota = tenant->quotas().requests_per_minute();
+  const auto here = quota == 0 ? 0 : share_of(quota, *by.node.members());
+  if (rates.take(tenant->name(), minute_of(by.node), here))
+    return {};
+  std::string why("too many requests");
+  why.append(": tenant ").append(tenant->name()).append(" is limited to ");
+  why.append(std::to_string(quota)).append(" requests per minute, ");
+  why.append(std::to_string(here)).append(" of them on this node");
+  return fail(errc::resource_exhausted, std::move(why),
+              error_reason::tenant_rate_limit);
+}
+
+} // namespace
+
+result<void> admit(const call& by, act wants, const pb::Name& what,
+                   const pb::Tenant* tenant) {
+  auto verdict = authorize(by, wants, what, tenant);
+  if (verdict)
+    by.mark_checked();
+  else
+    tell_audit(by, wants, what, &verdict.error());
+  return verdict;
+}
+
+awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
+                                      pb::Change what) {
+  if (const auto checked = by.require_checked(name_of(does)); !checked)
+    co_return std::unexpected(checked.error());
+  auto detail = by.shared.audit ? detail_of(what) : std::string();
+  auto done = co_await change(by.node, by.meta, std::move(what));
+  if (done && done->version() != 0)
+    detail += " version=" + std::to_string(done->version());
+  if (done && done->has_proposal())
+    detail += " proposal=" + std::to_string(done->proposal().id());
+  if (done && done->is_repeated())
+    detail += " repeated";
+  tell_audit(by, does, of, done ? nullptr : &done.error(), detail);
+  co_return done;
+}
+
+void tell_audit(const call& by, act does, const pb::Name& of,
+                const error* failure, std::string_view detail) {
+  if (!by.shared.audit)
+    return;
+  const common::permission needs{common::scope::accounts, common::action::none};
+  common::audited_request what{.needs = needs,
+                               .who = by.caller,
+                               .subject = does == act::admin ? record::OTHER
+                                                             : record::CONFIG};
+  std::string text(detail);
+  if (failure != nullptr) {
+    const bool is_refused =
+        failure->code == errc::permission_denied
+        || failure->reason == error_reason::tenant_rate_limit;
+    what.outcome = is_refused ? record::DENIED : record::FAILED;
+    text.append(text.empty() ? "" : ": ").append(failure->message);
+  }
+  const auto resource = "conflux" + object_of(of);
+  auto out = common::audit_record(
+      what, {&resource, 1},
+      {.transport =
+           by.caller.through == access::transport_kind::grpc ? "grpc" : "http",
+       // The log merges rejections with equal text; tenants must stay apart.
+       .request = "conflux " + std::string(name_of(does))
+                  + (is_plain_name(of.tenant()) ? " in " + of.tenant() : ""),
+       .address = by.caller.from,
+       .code = static_cast<std::uint32_t>(failure != nullptr ? failure->code
+                                                             : errc::ok),
+       .trace = by.meta.trace,
+       .detail = text});
+  out.set_operation(detail.starts_with("create") ? record::CREATE
+                                                 : operation_of(does));
+  by.shared.audit->add(std::move(out));
+}
+
+std::uint64_t minute_of(const api::node& node) {
+  return static_cast<std::uint64_t>(to_unix_ms(node.time().wall())) / 60'000;
+}
+
+std::uint64_t share_of(std::uint64_t quota, const api::member_list& members) {
+  std::uint64_t sharers = 1;
+  std::uint64_t rank = 0;
+  for (const auto& one : members.all)
+    if (one.id != members.self && one.state != api::member_state::down
+        && one.state != api::member_state::starting) {
+      ++sharers;
+      rank += one.id < members.self ? 1 : 0;
+    }
+  const auto share = quota / sharers + (rank < quota % sharers ? 1 : 0);
+  return quota == 0 ? 0 : std::max<std::uint64_t>(share, 1);
+}
+
+} // namespace muster::conflux

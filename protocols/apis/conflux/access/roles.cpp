@@ -1,0 +1,536 @@
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "actors/core/audit/text.hpp"
+#include "actors/core/base/error_reason.hpp"
+#include "actors/core/model/conflux/numbers.hpp"
+#include "actors/core/permissions/conflux.hpp"
+#include "muster/command.pb.h"
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/apis/conflux/access/administration.hpp"
+
+/// The users, roles and permissions of tenants, stored as Muster accounts.
+namespace muster::conflux {
+
+namespace {
+
+using muster::pb::Command;
+
+/// Accounts accept permissions only for a role that some user has, but Conflux
+/// users grant permissions first. This placeholder user therefore holds all
+/// such roles. It has its own source, so it can never have a password.
+constexpr std::string_view role_holder = "conflux/roles";
+
+/// These limits are per tenant, because every node keeps the data in memory.
+constexpr std::size_t permissions_max = 1'000;
+constexpr std::size_t assignments_max = 10'000;
+constexpr std::size_t user_bytes_max = 64;
+
+result<accounts::table_snapshot_ptr> snapshot_for(const call& by) {
+  auto table_snapshot = by.node.account_snapshot();
+  if (!table_snapshot)
+    return fail(errc::unavailable, "accounts are not loaded yet; retry later");
+  return table_snapshot;
+}
+
+/// Returns whether the command's target already existed.
+awaitable<result<bool>> propose(const call& by, Command command) {
+  if (const auto checked = by.require_checked("account change"); !checked)
+    co_return std::unexpected(checked.error());
+  command.set_time_ms(to_unix_ms(by.node.time().wall()));
+  api::change_accounts message{
+      by.meta, std::make_shared<const Command>(std::move(command))};
+  const auto done =
+      co_await common::ask(by.node.account_cache(), std::move(message));
+  if (!done)
+    co_return std::unexpected(done.error());
+  if (done->code != errc::ok)
+    co_return std::unexpected(done->to_error());
+  co_return done->existed;
+}
+
+awaitable<result<bool>> propose(const call& by, Command command,
+                                std::string tenant, std::string detail) {
+  auto done = co_await propose(by, std::move(command));
+  tell_audit(by, act::admin, whole(tenant), done ? nullptr : &done.error(),
+             detail);
+  co_return done;
+}
+
+answer verdict(bool is_changed, std::string_view yes, std::string_view no) {
+  return {200, json::object{{"success", is_changed},
+                            {"message", is_changed ? yes : no}}};
+}
+
+answer one_list(std::string_view name, json::array all) {
+  json::object body;
+  body[name] = std::move(all);
+  return {200, std::move(body)};
+}
+
+/// Returns Muster's name for a role if the caller can grant it in that tenant.
+result<std::string> role_to_give(const call& by, std::string_view tenant,
+                                 std::string_view role) {
+  if (is_global_role(role))
+    if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
+      return std::unexpected(authorized.error());
+  return role_name(tenant, role);
+}
+
+result<void> check_assignments(const call& by, const std::string& tenant) {
+  const auto table_snapshot = snapshot_for(by);
+  if (!table_snapshot)
+    return std::unexpected(table_snapshot.error());
+  const auto front = roles_front(tenant);
+  std::size_t count = 0;
+  (*table_snapshot)
+      ->roles_of_users()
+      .visit({}, [&](const accounts::user_roles& one) {
+        for (const auto& role : one.roles)
+          count += role.starts_with(front) ? 1 : 0;
+        return true;
+      });
+  if (count >= assignments_max)
+    return fail(errc::resource_exhausted,
+                "the quota of " + std::to_string(assignments_max)
+                    + " role assignments per tenant is used up",
+                error_reason::tenant_quota);
+  return {};
+}
+
+awaitable<result<bool>> bind(const call& by, std::string tenant,
+                             std::string user, std::string role) {
+  auto detail = "give " + role + " to " + user;
+  Command command;
+  command.mutable_role_bind()->set_role(std::move(role));
+  command.mutable_role_bind()->set_user(std::move(user));
+  const auto done = co_await propose(by, std::move(command), std::move(tenant),
+                                     std::move(detail));
+  if (!done && done.error().code != errc::already_exists)
+    co_return std::unexpected(done.error());
+  co_return done.has_value();
+}
+
+result<void> check_new_name(std::string name) {
+  // A local user with such a name would lock out the real one.
+  if (name.starts_with("LDAP_") || name.starts_with("oauth_"))
+    return fail(errc::invalid_argument,
+                "names that begin with LDAP_ or oauth_ are reserved for LDAP "
+                "and OpenID Connect users");
+  std::ranges::replace(name, '@', '-');
+  if (!is_plain_name(name, user_bytes_max))
+    return fail(errc::invalid_argument, "username must have 1 to 64 letters, "
+                                        "digits, '_', '-', '.' and '@'");
+  return {};
+}
+
+template <class Visit>
+void visit_roles(const accounts::table_snapshot& table_snapshot,
+                 const std::string& front, const Visit& visit) {
+  table_snapshot.roles().visit(front, [&](const accounts::role& one) {
+    if (!one.name.starts_with(front))
+      return false;
+    visit(one);
+    return true;
+  });
+}
+
+json::array names_below(const accounts::user_roles& of,
+                        std::string_view front) {
+  json::array out;
+  for (const std::string_view one : of.roles)
+    if (one.starts_with(front))
+      out.emplace_back(one.substr(front.size()));
+  return out;
+}
+
+/// In the short form, the tenant may be taken from the resource.
+std::string tenant_named(const json::object& given) {
+  for (const auto* name : {"tenant", "tenant_id"})
+    if (auto found = text_in(given, name); !found.empty())
+      return found;
+  constexpr std::string_view front = "/tenants/";
+  const auto resource = text_in(given, "resource");
+  if (!resource.starts_with(front))
+    return {};
+  return resource.substr(front.size(),
+                         resource.find('/', front.size()) - front.size());
+}
+
+struct grant {
+  std::string tenant;
+  std::string role;
+  accounts::permission what;
+
+  std::string told(std::string_view verb) const {
+    return std::string(verb) + " " + role + ": " + what.resource;
+  }
+  template <class Message>
+  void write(Message& to) const {
+    to.set_role(role);
+    to.set_resource(what.resource);
+    to.set_action(what.action);
+  }
+};
+
+result<act> act_in(const json::object& given) {
+  if (const auto found = act_named(text_in(given, "action")))
+    return *found;
+  return fail(errc::invalid_argument,
+              "invalid action '" + audit::clip(text_in(given, "action"))
+                  + "': expected read, write, delete, list, publish or admin");
+}
+
+awaitable<result<grant>> grant_of(const call& by, json::object given) {
+  auto name = tenant_named(given);
+  if (name.empty())
+    co_return fail(errc::invalid_argument, "tenant is missing");
+  const auto tenant = co_await enter(by, act::admin, std::move(name));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  const auto word = text_in(given, "role");
+  if (is_global_role(word))
+    co_return fail(errc::invalid_argument,
+                   "the permissions of the built-in role " + word
+                       + " cannot be changed");
+  auto role = role_name(tenant->name(), word);
+  const auto does = act_in(given);
+  if (!role || !does)
+    co_return std::unexpected(role ? does.error() : role.error());
+  auto what = permission_of(tenant->name(), text_in(given, "resource"), *does);
+  if (!what)
+    co_return std::unexpected(what.error());
+  co_return grant{tenant->name(), std::move(*role), std::move(*what)};
+}
+
+result<void> check_room(const call& by, const std::string& tenant) {
+  const auto table_snapshot = snapshot_for(by);
+  if (!table_snapshot)
+    return std::unexpected(table_snapshot.error());
+  std::size_t count = 0;
+  visit_roles(
+      **table_snapshot, roles_front(tenant),
+      [&](const accounts::role& one) { count += one.permissions.size(); });
+  if (count >= permissions_max)
+    return fail(errc::resource_exhausted,
+                "the quota of " + std::to_string(permissions_max)
+                    + " permissions per tenant is used up",
+                error_reason::tenant_quota);
+  return check_assignments(by, tenant);
+}
+
+Command hold(const std::string& role) {
+  Command out;
+  auto& adopt = *out.mutable_user_adopt();
+  adopt.set_name(std::string(role_holder));
+  adopt.set_source("conflux");
+  adopt.add_managed_roles(role);
+  adopt.add_roles(role);
+  return out;
+}
+
+/// All users can query their own permissions.
+awaitable<result<void>> may_ask_about(const call& by, std::string user,
+                                      std::string tenant) {
+  if (!user.empty() && user == by.caller.who->name) {
+    by.mark_checked();
+    co_return result<void>{};
+  }
+  const auto found = co_await enter(by, act::admin, std::move(tenant));
+  if (!found)
+    co_return std::unexpected(found.error());
+  co_return result<void>{};
+}
+
+result<bool> is_allowed(const access::caller& who, const std::string& tenant,
+                        const json::object& given) {
+  const auto resource = text_in(given, "resource");
+  if ((resource + "/").starts_with("/tenants/" + tenant + "/cluster/")) {
+    const auto wants = cluster_act_named(text_in(given, "action"));
+    if (!wants)
+      return fail(errc::invalid_argument,
+                  "invalid action '" + audit::clip(text_in(given, "action"))
+                      + "': expected add_node, remove_node, view_metrics, "
+                        "change_config or admin");
+    return may(who, *wants);
+  }
+  const auto wants = act_in(given);
+  const auto what = name_of_object(resource);
+  if (!wants || !what)
+    return std::unexpected(wants ? what.error() : wants.error());
+  // A tenant's administrator must not learn permissions in other tenants.
+  return what->tenant() == tenant && may(who, *wants, *what);
+}
+
+} // namespace
+
+json::array roles_of(const api::node& node, std::string_view user,
+                     std::string_view front) {
+  const auto table_snapshot = node.account_snapshot();
+  const auto found =
+      table_snapshot ? table_snapshot->roles_of_users().find(user) : nullptr;
+  return found ? names_below(*found, front) : json::array{};
+}
+
+awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
+  const auto table_snapshot = snapshot_for(by);
+  if (!table_snapshot)
+    co_return std::unexpected(table_snapshot.error());
+  newcomer out{text_in(given, "username")};
+  if (out.name.empty())
+    out.name = text_in(given, "name");
+  const bool has_password = !given["password"].is_null();
+  if ((*table_snapshot)->users().find(out.name)) {
+    if (has_password)
+      co_return fail(errc::already_exists,
+                     "user " + out.name
+                         + " already exists; omit the password to assign the "
+                           "role to the existing user");
+    co_return out;
+  }
+  if (const auto fine = check_new_name(out.name); !fine)
+    co_return std::unexpected(fine.error());
+  if (!by.shared.authn)
+    co_return fail(errc::failed_precondition,
+                   "accounts are not enabled on this node");
+  if (!has_password)
+    out.drawn = common::authenticator::draw_password();
+  auto password = has_password ? text_in(given, "password") : out.drawn;
+  auto hash = co_await by.shared.authn->hash(std::move(password));
+  if (!hash)
+    co_return std::unexpected(hash.error());
+  out.hash = std::move(*hash);
+  co_return out;
+}
+
+awaitable<result<json::object>> welcome(const call& by, newcomer who,
+                                        std::string tenant, std::string role) {
+  auto full_name = role_to_give(by, tenant, role);
+  if (!full_name)
+    co_return std::unexpected(full_name.error());
+  if (const auto room = check_assignments(by, tenant); !room)
+    co_return std::unexpected(room.error());
+  if (!who.hash.empty()) {
+    Command command;
+    auto& put = *command.mutable_user_put();
+    put.set_name(who.name);
+    put.set_mode(muster::pb::UserPut::CREATE);
+    put.set_password_hash(who.hash);
+    const auto made =
+        co_await propose(by, std::move(command), tenant, "make " + who.name);
+    if (!made)
+      co_return std::unexpected(made.error());
+  }
+  const auto bound = co_await bind(by, tenant, who.name, std::move(*full_name));
+  if (!bound)
+    co_return std::unexpected(bound.error());
+  json::object view;
+  view["username"] = who.name;
+  view["created"] = !who.hash.empty();
+  view["roles"] = roles_of(by.node, who.name, roles_front(tenant));
+  if (!who.drawn.empty())
+    view["password"] = who.drawn;
+  co_return view;
+}
+
+awaitable<result<answer>> add_user(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  if (given.contains("roles"))
+    co_return fail(
+        errc::invalid_argument,
+        "`roles` is not supported for a new user; set a single `role`");
+  auto role =
+      given["role"].is_null() ? std::string("viewer") : text_in(given, "role");
+  auto who = co_await check_newcomer(by, std::move(given));
+  if (!who)
+    co_return std::unexpected(who.error());
+  const unsigned status = who->hash.empty() ? 200 : 201;
+  auto view =
+      co_await welcome(by, std::move(*who), tenant->name(), std::move(role));
+  if (!view)
+    co_return std::unexpected(view.error());
+  co_return answer{status, std::move(*view)};
+}
+
+awaitable<result<answer>> list_users(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  const auto table_snapshot = snapshot_for(by);
+  if (!tenant || !table_snapshot)
+    co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
+  const auto front = roles_front(tenant->name());
+  json::array all;
+  (*table_snapshot)
+      ->roles_of_users()
+      .visit({}, [&](const accounts::user_roles& one) {
+        if (auto roles = names_below(one, front);
+            !roles.empty() && one.name != role_holder)
+          all.push_back(json::object{{"username", one.name},
+                                     {"roles", std::move(roles)}});
+        return true;
+      });
+  co_return one_list("users", std::move(all));
+}
+
+awaitable<result<answer>> list_roles(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::list, text_in(given, "tenant"));
+  const auto table_snapshot = snapshot_for(by);
+  if (!tenant || !table_snapshot)
+    co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
+  const auto front = roles_front(tenant->name());
+  std::set<std::string_view> names(built_in_roles.begin(),
+                                   built_in_roles.end());
+  visit_roles(**table_snapshot, front, [&](const accounts::role& one) {
+    names.insert(std::string_view(one.name).substr(front.size()));
+  });
+  co_return one_list("roles", json::array(names.begin(), names.end()));
+}
+
+awaitable<result<answer>> user_roles(const call& by, json::object given) {
+  const auto user = text_in(given, "user");
+  const auto tenant = text_in(given, "tenant");
+  const auto authorized = co_await may_ask_about(by, user, tenant);
+  if (!authorized)
+    co_return std::unexpected(authorized.error());
+  auto all = roles_of(by.node, user, roles_front(tenant));
+  if (user == by.caller.who->name || may(by.caller, act::admin, {}))
+    for (const auto& one : roles_of(by.node, user, roles_front({})))
+      if (is_global_role(one.get_string()))
+        all.push_back(one);
+  co_return one_list("roles", std::move(all));
+}
+
+awaitable<result<answer>> give_role(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
+  if (!role)
+    co_return std::unexpected(role.error());
+  if (const auto room = check_assignments(by, tenant->name()); !room)
+    co_return std::unexpected(room.error());
+  const auto is_new = co_await bind(by, tenant->name(), text_in(given, "user"),
+                                    std::move(*role));
+  if (!is_new)
+    co_return std::unexpected(is_new.error());
+  co_return verdict(*is_new, "the role was assigned",
+                    "that assignment already exists");
+}
+
+awaitable<result<answer>> take_role(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  const auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
+  if (!role)
+    co_return std::unexpected(role.error());
+  // A path segment is never empty, which would select all users.
+  const auto user = text_in(given, "user");
+  Command command;
+  command.mutable_role_unbind()->set_role(*role);
+  command.mutable_role_unbind()->set_user(user);
+  auto detail = "take " + *role + " from " + user;
+  const auto existed = co_await propose(by, std::move(command), tenant->name(),
+                                        std::move(detail));
+  if (!existed)
+    co_return std::unexpected(existed.error());
+  co_return verdict(*existed, "the role was revoked",
+                    "the user does not have that role");
+}
+
+awaitable<result<answer>> list_permissions(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  const auto table_snapshot = snapshot_for(by);
+  if (!tenant || !table_snapshot)
+    co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
+  const auto name = role_name(tenant->name(), text_in(given, "role"));
+  if (!name)
+    co_return std::unexpected(name.error());
+  json::array all;
+  const auto role = (*table_snapshot)->roles().find(*name);
+  if (role && name->starts_with(roles_front(tenant->name())))
+    for (const auto& one : role->permissions)
+      if (const auto line = line_of(one.resource)) {
+        auto& view = all.emplace_back(json::object()).get_object();
+        view["resource"] = line->resource;
+        view["action"] = line->action;
+      }
+  co_return one_list("permissions", std::move(all));
+}
+
+awaitable<result<answer>> add_permission(const call& by, json::object given) {
+  const auto wanted = co_await grant_of(by, std::move(given));
+  if (!wanted)
+    co_return std::unexpected(wanted.error());
+  if (const auto room = check_room(by, wanted->tenant); !room)
+    co_return std::unexpected(room.error());
+  const auto held = co_await propose(by, hold(wanted->role));
+  if (!held)
+    co_return std::unexpected(held.error());
+  Command command;
+  wanted->write(*command.mutable_permission_put());
+  const auto existed = co_await propose(by, std::move(command), wanted->tenant,
+                                        wanted->told("permit"));
+  if (!existed)
+    co_return std::unexpected(existed.error());
+  co_return verdict(!*existed, "the permission was added",
+                    "that permission already exists");
+}
+
+awaitable<result<answer>> remove_permission(const call& by,
+                                            json::object given) {
+  const auto wanted = co_await grant_of(by, std::move(given));
+  if (!wanted)
+    co_return std::unexpected(wanted.error());
+  Command command;
+  wanted->write(*command.mutable_permission_remove());
+  const auto existed = co_await propose(by, std::move(command), wanted->tenant,
+                                        wanted->told("revoke"));
+  if (!existed)
+    co_return std::unexpected(existed.error());
+  co_return verdict(*existed, "the permission was removed",
+                    "the role does not have that permission");
+}
+
+awaitable<result<answer>> check_permission(const call& by, json::object given) {
+  const auto user = text_in(given, "user_id");
+  const auto tenant = tenant_named(given);
+  if (user.empty() || tenant.empty())
+    co_return fail(errc::invalid_argument,
+                   "the body must contain the strings user_id and tenant");
+  const auto authorized = co_await may_ask_about(by, user, tenant);
+  const auto table_snapshot = snapshot_for(by);
+  if (!authorized || !table_snapshot)
+    co_return std::unexpected(authorized ? table_snapshot.error()
+                                         : authorized.error());
+  access::caller asked;
+  asked.who = (*table_snapshot)->directory()->find(user);
+  const auto allowed = is_allowed(asked, tenant, given);
+  if (!allowed)
+    co_return std::unexpected(allowed.error());
+  json::object body;
+  body["allowed"] = *allowed;
+  body["user_id"] = user;
+  body["tenant"] = tenant;
+  body["resource"] = given["resource"];
+  body["action"] = given["action"];
+  co_return answer{200, std::move(body)};
+}
+
+awaitable<result<answer>> reload_permissions(const call& by,
+                                             json::object /*given*/) {
+  if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
+    co_return std::unexpected(authorized.error());
+  const frontend::store client(by.node, by.meta, model::releases::home);
+  const auto caught_up = co_await client.barrier();
+  if (!caught_up)
+    co_return std::unexpected(caught_up.error());
+  co_return verdict(true,
+                    "this node is up to date; all nodes apply permission "
+                    "changes automatically",
+                    {});
+}
+
+} // namespace muster::conflux

@@ -1,0 +1,410 @@
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "actors/core/audit/text.hpp"
+#include "actors/core/base/base64.hpp"
+#include "actors/core/permissions/conflux.hpp"
+#include "protocols/common/calls/wait_for.hpp"
+#include "protocols/apis/conflux/access/administration.hpp"
+#include "protocols/apis/conflux/operations/given.hpp"
+#include "protocols/apis/conflux/operations/views.hpp"
+
+/// Tenants: their quotas, applications and part of the audit log.
+namespace muster::conflux {
+
+namespace {
+
+using record = muster::pb::AuditRecord;
+
+struct quota {
+  std::string_view name;
+  std::uint64_t usual;
+  std::uint64_t (pb::Quotas::*get)() const;
+  void (pb::Quotas::*set)(std::uint64_t);
+};
+constexpr std::array quotas{
+    quota{"max_configs", 1'000, &pb::Quotas::configs, &pb::Quotas::set_configs},
+    quota{"max_config_size_bytes", 102'400, &pb::Quotas::config_bytes,
+          &pb::Quotas::set_config_bytes},
+    quota{"max_versions_per_config", 50, &pb::Quotas::versions_per_config,
+          &pb::Quotas::set_versions_per_config},
+    quota{"max_api_requests_per_minute", 120, &pb::Quotas::requests_per_minute,
+          &pb::Quotas::set_requests_per_minute},
+};
+
+constexpr std::uint64_t page_size_max = 1'000;
+constexpr std::size_t records_seen_max = 100'000;
+
+/// Quotas that are not given get their defaults.
+result<pb::Quotas> quotas_of(const json::value& given) {
+  pb::Quotas out;
+  for (const auto& one : quotas)
+    (out.*one.set)(one.usual);
+  if (given.is_null())
+    return out;
+  if (!given.is_object())
+    return fail(errc::invalid_argument, "quotas must be an object");
+  for (const auto& member : given.get_object()) {
+    const std::string name(member.key());
+    const auto* one = std::ranges::find(quotas, name, &quota::name);
+    if (one == quotas.end())
+      return fail(errc::invalid_argument,
+                  "'" + name
+                      + "' is not a quota; expected max_configs, "
+                        "max_config_size_bytes, max_versions_per_config or "
+                        "max_api_requests_per_minute");
+    const auto count = count_in(member.value());
+    if (!count)
+      return fail(errc::invalid_argument,
+                  name + " must be a whole number (0 means no limit)");
+    (out.*one->set)(*count);
+  }
+  return out;
+}
+
+json::object tenant_view(const call& by, const pb::Tenant& tenant) {
+  json::object limits;
+  for (const auto& one : quotas)
+    limits[one.name] = (tenant.quotas().*one.get)();
+  const json::object usage{
+      {"current_config_count", tenant.configs()},
+      {"total_storage_bytes", tenant.stored_bytes()},
+      {"api_requests_this_minute",
+       by.shared.rates->taken(tenant.name(), minute_of(by.node))}};
+  return {{"id", tenant.name()},
+          {"name", tenant.name()},
+          {"status", tenant.is_suspended() ? "SUSPENDED" : "ACTIVE"},
+          {"quotas", limits},
+          {"usage", usage},
+          {"created_at", time_text(tenant.created_ms())}};
+}
+
+json::object applications_view(const pb::Tenant& tenant) {
+  json::array names;
+  for (const auto& one : tenant.applications())
+    names.emplace_back(one);
+  return {{"applications", std::move(names)}};
+}
+
+result<std::uint64_t> count_or(const json::object& given, std::string_view name,
+                               std::uint64_t usual, std::uint64_t most) {
+  const auto* value = given.if_contains(name);
+  const auto count = value != nullptr ? count_in(*value) : usual;
+  if (!count || *count == 0 || *count > most)
+    return fail(errc::invalid_argument, std::string(name)
+                                            + " must be a number from 1 to "
+                                            + std::to_string(most));
+  return *count;
+}
+
+result<void> check_name(std::string_view name) {
+  if (!is_plain_name(name))
+    return fail(errc::invalid_argument,
+                "invalid name '" + audit::clip(name)
+                    + "': expected 1 to 128 letters, digits, '_', '-' and '.'");
+  return {};
+}
+
+/// Admits only administrators of all of Conflux.
+result<void> admit_to_api(const call& by) {
+  return admit(by, act::admin, {}, nullptr);
+}
+
+awaitable<result<pb::Tenant>> find_tenant(const call& by, std::string name) {
+  pb::Read what;
+  what.set_tenant(name);
+  auto found = co_await read(by.node, by.meta, std::move(what),
+                             consistency::linearizable);
+  if (!found)
+    co_return std::unexpected(found.error());
+  if (found->tenants().empty())
+    co_return fail(errc::not_found, "there is no tenant " + name);
+  co_return std::move(*found->mutable_tenants(0));
+}
+
+awaitable<result<pb::Tenant>> put_tenant(const call& by,
+                                         pb::Change::PutTenant put) {
+  auto of = whole(put.name());
+  pb::Change what;
+  what.set_actor(by.caller.who->name);
+  *what.mutable_put_tenant() = std::move(put);
+  auto done = co_await change(by, act::admin, std::move(of), std::move(what));
+  if (!done)
+    co_return std::unexpected(done.error());
+  co_return std::move(*done->mutable_tenant());
+}
+
+awaitable<result<answer>> alter_tenant(const call& by, std::string name,
+                                       result<pb::Change::PutTenant> put) {
+  if (const auto authorized = admit_to_api(by); !authorized)
+    co_return std::unexpected(authorized.error());
+  if (!put)
+    co_return std::unexpected(put.error());
+  put->set_name(std::move(name));
+  const auto done = co_await put_tenant(by, std::move(*put));
+  if (!done)
+    co_return std::unexpected(done.error());
+  co_return answer{200, tenant_view(by, *done)};
+}
+
+pb::Change::PutTenant suspension(bool is_suspended) {
+  pb::Change::PutTenant out;
+  out.set_is_suspended(is_suspended);
+  return out;
+}
+
+result<pb::Change::PutTenant> new_tenant(json::object& given) {
+  pb::Change::PutTenant out;
+  out.set_name(text_in(given, "name"));
+  out.set_is_new(true);
+  if (const auto fine = check_name(out.name()); !fine)
+    return std::unexpected(fine.error());
+  auto limits = quotas_of(given["quotas"]);
+  if (!limits)
+    return std::unexpected(limits.error());
+  *out.mutable_quotas() = std::move(*limits);
+  return out;
+}
+
+/// Accepts a name or `{username, password}`.
+json::object as_user(const json::value& given) {
+  return given.is_object() ? given.get_object()
+                           : json::object{{"username", given}};
+}
+
+struct audit_question {
+  std::string front; ///< the resource prefix
+  std::uint64_t before = 0;
+  std::uint64_t size = 0;
+};
+
+json::object record_view(const record& one) {
+  constexpr std::string_view audit_prefix = "conflux";
+  const auto action = one.request().substr(audit_prefix.size() + 1);
+  return {{"id", one.id()},
+          {"timestamp", time_text(one.time_ms())},
+          {"user_id", one.user()},
+          {"action", action.substr(0, action.find(' '))},
+          {"resource", one.resource().substr(audit_prefix.size())},
+          {"outcome", one.outcome() == record::DONE ? "SUCCESS" : "FAILURE"},
+          {"denied", one.outcome() == record::DENIED},
+          {"details", one.detail()},
+          {"ip", one.address()},
+          {"protocol", one.door()},
+          {"trace_id", one.trace_id()},
+          {"count", std::max(1U, one.count())}};
+}
+
+result<json::object> search(audit::table& in, const audit_question& asked) {
+  json::array records;
+  json::value next;
+  std::size_t seen = 0;
+  // Record IDs are timestamps in microseconds.
+  const wall_time last{milliseconds{asked.before / 1'000 + 1}};
+  const auto done = in.visit({}, last, [&](const record& one) {
+    if (one.id() >= asked.before)
+      return true;
+    if (one.request().starts_with("conflux ")
+        && one.resource().starts_with(asked.front))
+      records.push_back(record_view(one));
+    if (records.size() < asked.size && ++seen < records_seen_max)
+      return true;
+    next = std::to_string(one.id());
+    return false;
+  });
+  if (!done)
+    return std::unexpected(done.error());
+  return json::object{{"records", std::move(records)},
+                      {"pagination", json::object{{"next_cursor", next}}}};
+}
+
+awaitable<result<json::object>> look_up(std::shared_ptr<audit::recorder> log,
+                                        audit_question asked) {
+  auto start = [log = std::move(log), asked = std::move(asked)](auto then) {
+    log->read([asked, then = std::move(then)](result<audit::table*> table) {
+      then(table ? search(**table, asked)
+                 : std::unexpected(std::move(table.error())));
+    });
+  };
+  return common::wait_for<json::object>(std::move(start));
+}
+
+} // namespace
+
+std::string text_in(const json::object& given, std::string_view name) {
+  const auto* value = given.if_contains(name);
+  return value != nullptr && value->is_string()
+             ? std::string(value->get_string())
+             : std::string();
+}
+
+std::optional<std::uint64_t> count_in(const json::value& given) {
+  return given::whole_number<std::uint64_t>(given);
+}
+
+pb::Name whole(std::string_view tenant) {
+  pb::Name out;
+  out.set_tenant(std::string(tenant));
+  return out;
+}
+
+awaitable<result<pb::Tenant>> enter(const call& by, act wants,
+                                    std::string tenant) {
+  const auto what = whole(tenant);
+  auto found = co_await find_tenant(by, std::move(tenant));
+  const bool counts = found && !may(by.caller, act::admin, {});
+  if (auto authorized = admit(by, wants, what, counts ? &*found : nullptr);
+      !authorized)
+    co_return std::unexpected(authorized.error());
+  co_return found;
+}
+
+awaitable<result<answer>> create_tenant(const call& by, json::object given) {
+  if (const auto authorized = admit_to_api(by); !authorized)
+    co_return std::unexpected(authorized.error());
+  auto put = new_tenant(given);
+  if (!put)
+    co_return std::unexpected(put.error());
+  result<newcomer> admin;
+  if (!given["admin_user"].is_null())
+    admin = co_await check_newcomer(by, as_user(given["admin_user"]));
+  if (!admin)
+    co_return std::unexpected(admin.error());
+  const auto made = co_await put_tenant(by, std::move(*put));
+  if (!made)
+    co_return std::unexpected(made.error());
+  auto view = tenant_view(by, *made);
+  if (!admin->name.empty()) {
+    std::string role = "admin";
+    auto user =
+        co_await welcome(by, std::move(*admin), made->name(), std::move(role));
+    if (!user)
+      co_return fail(
+          user.error().code,
+          "the tenant was created, but creating its admin_user failed: "
+              + user.error().message);
+    view["admin_user"] = std::move(*user);
+  }
+  co_return answer{201, std::move(view)};
+}
+
+awaitable<result<answer>> list_tenants(const call& by, json::object given) {
+  if (const auto authorized = admit_to_api(by); !authorized)
+    co_return std::unexpected(authorized.error());
+  const auto size = count_or(given, "limit", page_size_max, page_size_max);
+  if (!size)
+    co_return std::unexpected(size.error());
+  auto from = decode(base64::url, text_in(given, "cursor"));
+  if (!from)
+    co_return fail(errc::invalid_argument,
+                   "invalid cursor; use the next_cursor of the previous page");
+  pb::Read what;
+  what.set_tenants(true);
+  what.set_limit(static_cast<std::uint32_t>(*size));
+  what.set_from(std::move(*from));
+  const auto found = co_await read(by.node, by.meta, std::move(what),
+                                   consistency::linearizable);
+  if (!found)
+    co_return std::unexpected(found.error());
+  json::array all;
+  for (const auto& one : found->tenants())
+    all.push_back(tenant_view(by, one));
+  json::object pagination{{"next_cursor", nullptr}};
+  if (!found->next().empty())
+    pagination["next_cursor"] = encode(base64::url, found->next());
+  json::object body;
+  body["tenants"] = std::move(all);
+  body["pagination"] = std::move(pagination);
+  co_return answer{200, std::move(body)};
+}
+
+awaitable<result<answer>> get_tenant(const call& by, json::object given) {
+  if (const auto authorized = admit_to_api(by); !authorized)
+    co_return std::unexpected(authorized.error());
+  const auto found = co_await find_tenant(by, text_in(given, "tenant"));
+  if (!found)
+    co_return std::unexpected(found.error());
+  co_return answer{200, tenant_view(by, *found)};
+}
+
+awaitable<result<answer>> put_quotas(const call& by, json::object given) {
+  auto name = text_in(given, "tenant");
+  given.erase("tenant");
+  const auto* inner = given.if_contains("quotas");
+  auto limits = quotas_of(inner != nullptr ? *inner : json::value(given));
+  result<pb::Change::PutTenant> put;
+  if (limits)
+    *put->mutable_quotas() = std::move(*limits);
+  else
+    put = std::unexpected(limits.error());
+  return alter_tenant(by, std::move(name), std::move(put));
+}
+
+awaitable<result<answer>> suspend_tenant(const call& by, json::object given) {
+  return alter_tenant(by, text_in(given, "tenant"), suspension(true));
+}
+
+awaitable<result<answer>> resume_tenant(const call& by, json::object given) {
+  return alter_tenant(by, text_in(given, "tenant"), suspension(false));
+}
+
+/// This works while the tenant's other requests are rejected, and explains why.
+awaitable<result<answer>> tenant_status(const call& by, json::object given) {
+  const auto what = whole(text_in(given, "tenant"));
+  if (const auto authorized = admit(by, act::list, what, nullptr); !authorized)
+    co_return std::unexpected(authorized.error());
+  const auto found = co_await find_tenant(by, what.tenant());
+  if (!found)
+    co_return std::unexpected(found.error());
+  co_return answer{200, tenant_view(by, *found)};
+}
+
+awaitable<result<answer>> add_application(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  pb::Change::PutTenant put;
+  put.set_name(tenant->name());
+  put.set_application(text_in(given, "name"));
+  if (const auto fine = check_name(put.application()); !fine)
+    co_return std::unexpected(fine.error());
+  const auto done = co_await put_tenant(by, std::move(put));
+  if (!done)
+    co_return std::unexpected(done.error());
+  auto view = applications_view(*done);
+  view["name"] = given["name"];
+  co_return answer{201, std::move(view)};
+}
+
+awaitable<result<answer>> list_applications(const call& by,
+                                            json::object given) {
+  const auto tenant = co_await enter(by, act::list, text_in(given, "tenant"));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  co_return answer{200, applications_view(*tenant)};
+}
+
+awaitable<result<answer>> read_audit(const call& by, json::object given) {
+  constexpr std::uint64_t id_max = std::uint64_t{1} << 53;
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  if (!by.shared.audit)
+    co_return fail(
+        errc::failed_precondition,
+        "the audit log is disabled on this node; set audit.enabled=true");
+  const auto size = count_or(given, "limit", 100, page_size_max);
+  const auto before = count_or(given, "cursor", id_max, id_max);
+  if (!size || !before)
+    co_return std::unexpected(size ? before.error() : size.error());
+  audit_question asked{"conflux/tenants/" + tenant->name() + "/", *before,
+                       *size};
+  auto found = co_await look_up(by.shared.audit, std::move(asked));
+  if (!found)
+    co_return std::unexpected(found.error());
+  (*found)["tenant_id"] = tenant->name();
+  co_return answer{200, std::move(*found)};
+}
+
+} // namespace muster::conflux

@@ -1,0 +1,17 @@
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "protocols/apis/conflux/context.hpp"
+
+namespace muster::conflux {
+
+/// The routes for members, leader, health and metrics. `shared` is null when
+/// the routes are only listed.
+std::vector<common::product>
+cluster_products(const std::shared_ptr<const api_context>& shared);
+
+awaitable<http::response> show_metrics(common::context& request);
+
+} // namespace muster::conflux

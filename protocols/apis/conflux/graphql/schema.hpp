@@ -1,0 +1,32 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <boost/json/object.hpp>
+
+#include "protocols/apis/conflux/graphql/syntax.hpp"
+
+/// Conflux' GraphQL schema. It is immutable and can be used on any thread.
+namespace muster::conflux::graphql {
+
+namespace json = boost::json;
+
+std::string_view schema_text();
+
+/// Also finds the built-in types. Returns null if there is no such type.
+const definition* find_type(std::string_view name);
+/// Also finds `__typename`, `__schema` and `__type` where they are allowed.
+const declaration* find_field(const definition& of, std::string_view name);
+const declaration* find_directive(std::string_view name);
+
+/// The value of `__schema`. Types appear only by name.
+const json::value& described_schema();
+/// The complete `__Type` value, or null if there is no such type.
+const json::value& described_type(std::string_view name);
+
+/// Converts a field or argument name to its JSON name: `versionId` becomes
+/// `version_id`.
+std::string member_name(std::string_view field);
+
+} // namespace muster::conflux::graphql

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "protocols/apis/conflux/context.hpp"
+
+/// Envelope encryption of versions.
+namespace muster::conflux {
+
+struct key_sources {
+  std::string key_file; ///< optional
+  std::string kms_url;  ///< Vault's transit engine; optional
+  std::string kms_token;
+  std::string kms_ca;
+  std::string default_kek;
+};
+
+/// The result is never null. Without key sources, it rejects every attempt to
+/// seal.
+result<std::shared_ptr<sealer>> make_sealer(const key_sources& from);
+
+/// Encrypts a version with its own data key. An empty `kek` selects the
+/// default.
+awaitable<result<pb::Version>> seal(sealer& with, pb::Name of,
+                                    pb::Version clear, std::string kek);
+/// Restores the content and hash. A version without an envelope is returned as
+/// is.
+awaitable<result<pb::Version>> unseal(sealer& with, pb::Name of,
+                                      pb::Version stored);
+
+/// Wraps the same data key with `kek`. If that is empty, it uses the newest
+/// successor of the current key: the file's first key, or the latest version of
+/// the KMS key. Returns nullopt if that key is already in use.
+awaitable<result<std::optional<pb::Envelope>>>
+rewrap(sealer& with, pb::Envelope stored, std::string kek);
+
+/// Fails what waits for a key, and ends its thread. Before the io threads end.
+void stop_sealer(sealer& which);
+
+} // namespace muster::conflux

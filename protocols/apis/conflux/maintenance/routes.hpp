@@ -1,0 +1,14 @@
+#pragma once
+
+#include <memory>
+
+#include "protocols/apis/conflux/context.hpp"
+
+namespace muster::conflux {
+
+/// The routes for garbage collection of old versions and for a config's Nacos
+/// view. `shared` is null when the routes are only listed.
+common::product
+maintenance_product(const std::shared_ptr<const api_context>& shared);
+
+} // namespace muster::conflux

@@ -1,0 +1,502 @@
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/model/conflux/domain.hpp"
+#include "actors/core/model/conflux/rules.hpp"
+#include "actors/core/model/table.hpp"
+#include "protocols/common/calls/offload.hpp"
+#include "protocols/apis/conflux/guards/content.hpp"
+#include "protocols/apis/conflux/guards/sealer.hpp"
+#include "protocols/apis/conflux/operations/steps.hpp"
+
+/// Operations on configs and their versions.
+namespace muster::conflux {
+
+using namespace steps;
+
+namespace {
+
+using settings = pb::Change::Configure;
+
+/// Everything needed to create a config.
+struct whole_config {
+  pb::Name name;
+  given::content first;
+  settings wanted;
+};
+
+result<whole_config> whole_config_of(const json::object& asked) {
+  const auto known = given::check_words(
+      asked, std::string(given::content_words).append(given::settings_words));
+  if (!known)
+    return why(known);
+  auto name = given::name_parts(asked);
+  if (!name)
+    return why(name);
+  if (const auto whole = given::check_name(*name); !whole)
+    return why(whole);
+  auto first = given::content_of(asked);
+  if (!first)
+    return why(first);
+  auto wanted = given::settings(asked);
+  if (!wanted)
+    return why(wanted);
+  return whole_config{std::move(*name), std::move(*first), std::move(*wanted)};
+}
+
+void apply(const settings& wanted, pb::Config& to) {
+  if (wanted.has_schema())
+    to.set_schema(wanted.schema());
+  if (wanted.has_retention())
+    *to.mutable_retention() = wanted.retention();
+  if (wanted.has_approval())
+    *to.mutable_approval() = wanted.approval();
+}
+
+/// Keeps only the settings that would change `config`. Returns false if none is
+/// left.
+bool keep_news(settings& wanted, const pb::Config& config) {
+  const auto same = [](const auto& a, const auto& b) {
+    return a.SerializeAsString() == b.SerializeAsString();
+  };
+  if (wanted.schema() == config.schema())
+    wanted.clear_schema();
+  if (same(wanted.retention(), config.retention()))
+    wanted.clear_retention();
+  if (same(wanted.approval(), config.approval()))
+    wanted.clear_approval();
+  return wanted.has_schema() || wanted.has_retention() || wanted.has_approval();
+}
+
+/// Approval would be useless if the users that it restricts could turn it off.
+result<void> check_rights(const call& by, const settings& news,
+                          const pb::Config& config) {
+  if (!news.has_approval() || !config.approval().is_required())
+    return {};
+  return admit(by, act::admin, config.name(), nullptr);
+}
+
+awaitable<result<bool>> examine_schema(const std::string& schema) {
+  if (schema.empty())
+    co_return true;
+  std::function<result<bool>()> job = [&schema]() -> result<bool> {
+    if (const auto good = check_schema(schema); !good)
+      return why(good);
+    return true;
+  };
+  co_return co_await common::run_on_worker(std::move(job));
+}
+
+/// For `validate_only`. A real change is checked when it is applied.
+awaitable<result<void>> examine_webhook(const call& by,
+                                        const whole_config& it) {
+  const auto id = it.wanted.approval().webhook();
+  if (id == 0 || !it.first.is_only_checked)
+    co_return result<void>{};
+  pb::Read query;
+  query.set_webhook(id);
+  const auto found = co_await read(by.node, by.meta, std::move(query));
+  if (!found)
+    co_return why(found);
+  for (const auto& webhook : found->webhooks())
+    if (webhook.tenant().empty() || webhook.tenant() == it.name.tenant())
+      co_return result<void>{};
+  co_return fail(errc::invalid_argument, "tenant " + it.name.tenant()
+                                             + " has no webhook "
+                                             + std::to_string(id));
+}
+
+/// Checks write permission, and finds the config of that name if it exists.
+awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
+  pb::Read what;
+  *what.mutable_name() = it.name;
+  auto found = co_await read(by.node, by.meta, std::move(what),
+                             consistency::linearizable);
+  if (!found)
+    co_return found;
+  if (const auto authorized = admit(by, act::write, it.name, tenant_in(*found));
+      !authorized)
+    co_return why(authorized);
+  if (const auto good = co_await examine_schema(it.wanted.schema()); !good)
+    co_return why(good);
+  if (const auto good = co_await examine_webhook(by, it); !good)
+    co_return why(good);
+  co_return found;
+}
+
+std::string format_by_ending(std::string_view name) {
+  return name.contains('.') ? format_named(name).value_or("text") : "text";
+}
+
+awaitable<result<answer>> make(const call& by, whole_config it,
+                               const pb::Tenant* tenant, pb::Change what) {
+  auto& config = *what.mutable_create()->mutable_config();
+  *config.mutable_name() = it.name;
+  config.set_format(format_by_ending(it.name.name()));
+  apply(it.wanted, config);
+  const bool is_only_checked = it.first.is_only_checked;
+  auto first = co_await prepare(by, config, tenant, std::move(it.first));
+  if (!first)
+    co_return why(first);
+  if (is_only_checked)
+    co_return valid();
+  *what.mutable_create()->mutable_first() = std::move(*first);
+  const auto done = co_await change(by, act::write, it.name, std::move(what));
+  if (!done)
+    co_return why(done);
+  auto out = view_of(done->config());
+  out["version_id"] = done->version();
+  co_return answer{201, std::move(out)};
+}
+
+/// Whether the default release already equals `wanted`.
+awaitable<result<bool>> is_released(const call& by, const pb::Config& config,
+                                    const given::content& wanted) {
+  const auto* rule = model::releases::default_rule(config.rules());
+  // Without read permission, the result would leak information about the
+  // content.
+  if (rule == nullptr || !may(by.caller, act::read, config.name()))
+    co_return false;
+  pb::Read what;
+  what.set_id(config.id());
+  what.set_version(rule->version());
+  auto found = co_await read(by.node, by.meta, std::move(what));
+  if (!found)
+    co_return why(found);
+  if (found->versions().empty())
+    co_return false;
+  auto& stored = *found->mutable_versions(0);
+  const auto& format = wanted.version.format();
+  if (wanted.is_sealed.value_or(stored.has_envelope()) != stored.has_envelope()
+      || (!wanted.kek.empty() && wanted.kek != stored.envelope().kek())
+      || (!format.empty() && format != stored.format()))
+    co_return false;
+  const auto clear =
+      co_await unseal(*by.shared.seals, config.name(), std::move(stored));
+  if (!clear)
+    co_return why(clear);
+  co_return clear->content() == wanted.version.content();
+}
+
+answer put_answer(const pb::Config& config, bool has_changed) {
+  const auto* rule = model::releases::default_rule(config.rules());
+  auto out = view_of(config);
+  out["version_id"] = rule != nullptr ? rule->version() : 0;
+  out["changed"] = has_changed;
+  return {200, std::move(out)};
+}
+
+/// Validates both changes before making the first. The settings go first, so
+/// that newly enabled approval applies to the content.
+awaitable<result<answer>> replace(const call& by, whole_config it,
+                                  const pb::Found& found, pb::Change what) {
+  auto config = found.configs(0);
+  const bool has_news = keep_news(it.wanted, config);
+  if (const auto authorized = check_rights(by, it.wanted, config); !authorized)
+    co_return why(authorized);
+  if (const auto authorized = admit(by, act::publish, it.name, nullptr);
+      !authorized)
+    co_return why(authorized);
+  apply(it.wanted, config);
+  const bool is_only_checked = it.first.is_only_checked;
+  const auto is_same = co_await is_released(by, config, it.first);
+  if (!is_same)
+    co_return why(is_same);
+  it.first.is_only_checked = is_only_checked || *is_same;
+  auto fresh =
+      co_await prepare(by, config, tenant_in(found), std::move(it.first));
+  if (!fresh)
+    co_return why(fresh);
+  if (is_only_checked)
+    co_return valid();
+  if (has_news) {
+    auto first = what;
+    if (!first.idempotency_key().empty())
+      first.mutable_idempotency_key()->append(" settings");
+    it.wanted.set_config(config.id());
+    *first.mutable_configure() = std::move(it.wanted);
+    const auto set = co_await change(by, act::write, it.name, std::move(first));
+    if (!set)
+      co_return why(set);
+    config = set->config();
+  }
+  if (*is_same)
+    co_return put_answer(config, has_news);
+  what.mutable_act()->set_config(config.id());
+  *what.mutable_act()->mutable_plan()->mutable_publish()->mutable_fresh() =
+      std::move(*fresh);
+  const auto done = co_await change(by, act::publish, it.name, std::move(what));
+  if (!done)
+    co_return why(done);
+  co_return done->has_proposal() ? released(*done)
+                                 : put_answer(done->config(), true);
+}
+
+/// Keeps the configs that the caller may list. The cursor must not reveal any
+/// other.
+bool sift_configs(const access::caller& who, pb::Found& page) {
+  auto& all = *page.mutable_configs();
+  all.erase(std::remove_if(all.begin(), all.end(),
+                           [&who](const pb::Config& one) {
+                             return !may(who, act::list, one.name());
+                           }),
+            all.end());
+  if (!all.empty() && !page.next().empty()) {
+    const auto& last = all.rbegin()->name();
+    page.set_next(
+        key_codec::encode(last.tenant(), last.app(), last.env(), last.name())
+        + '\0');
+  }
+  return !all.empty();
+}
+
+result<answer> validate_deletion(const result<pb::Found>& found) {
+  if (!found)
+    return why(found);
+  if (found->configs(0).approval().is_required())
+    return fail(errc::failed_precondition,
+                "the config requires approval; disable approval before "
+                "deleting it");
+  return valid();
+}
+
+answer done_with(unsigned status, std::string_view message) {
+  return {status, json::object{{"success", true}, {"message", message}}};
+}
+
+} // namespace
+
+awaitable<result<fetched>> fetch(const call& by, pb::Name name,
+                                 std::vector<pb::Label> labels,
+                                 consistency how) {
+  if (const auto good = given::check_name(name); !good)
+    co_return why(good);
+  pb::Read what;
+  *what.mutable_name() = name;
+  auto& shown = *what.mutable_resolve();
+  for (auto& label : labels)
+    *shown.add_labels() = std::move(label);
+  auto found = co_await read(by.node, by.meta, std::move(what), how);
+  if (!found)
+    co_return why(found);
+  const auto authorized = admit(by, act::read, name, tenant_in(*found));
+  if (!authorized && may(by.caller, act::read, name))
+    co_return why(authorized);
+  if (!authorized || found->configs().empty())
+    co_return fail(errc::not_found, "there is no config " + path_text(name));
+  if (found->versions().empty())
+    co_return fail(errc::not_found, "no release rule of " + path_text(name)
+                                        + " matches these labels");
+  fetched out{std::move(*found->mutable_configs(0)),
+              std::move(*found->mutable_rule()),
+              std::move(*found->mutable_versions(0))};
+  if (out.version.has_envelope()) {
+    auto clear = co_await unseal(*by.shared.seals, std::move(name),
+                                 std::move(out.version));
+    if (!clear)
+      co_return why(clear);
+    out.version = std::move(*clear);
+  }
+  co_return out;
+}
+
+awaitable<result<answer>> create_config(const call& by, json::object asked) {
+  auto it = whole_config_of(asked);
+  if (!it)
+    co_return why(it);
+  const auto found = co_await look_for(by, *it);
+  if (!found)
+    co_return why(found);
+  auto what = change_by(by, "create", asked);
+  co_return co_await make(by, std::move(*it), tenant_in(*found),
+                          std::move(what));
+}
+
+awaitable<result<answer>> put_config(const call& by, json::object asked) {
+  auto it = whole_config_of(asked);
+  if (!it)
+    co_return why(it);
+  const auto found = co_await look_for(by, *it);
+  if (!found)
+    co_return why(found);
+  auto what = change_by(by, "put", asked);
+  if (!found->configs().empty())
+    co_return co_await replace(by, std::move(*it), *found, std::move(what));
+  auto made =
+      co_await make(by, std::move(*it), tenant_in(*found), std::move(what));
+  if (made && made->status == 201)
+    made->body.get_object()["changed"] = true;
+  co_return made;
+}
+
+awaitable<result<answer>> list_configs(const call& by, json::object asked) {
+  const auto below = given::name_parts(asked);
+  if (!below)
+    co_return why(below);
+  pb::Read what;
+  *what.mutable_configs_below() = *below;
+  if (const auto good = given::page(asked, what); !good)
+    co_return why(good);
+  std::function<bool(pb::Found&)> sift = [&by](pb::Found& page) {
+    return sift_configs(by.caller, page);
+  };
+  const auto found = co_await sifted_page(by, std::move(what), std::move(sift));
+  if (!found)
+    co_return why(found);
+  std::vector<const pb::Name*> names;
+  for (const auto& one : found->configs())
+    names.push_back(&one.name());
+  const auto closed = co_await closed_tenants(by, *found, std::move(names));
+  if (!closed)
+    co_return why(closed);
+  json::array items;
+  for (const auto& one : found->configs())
+    if (!closed->contains(one.name().tenant()))
+      items.emplace_back(view_of(one));
+  co_return page_of("configs", std::move(items), found->next());
+}
+
+awaitable<result<answer>> get_config(const call& by, json::object asked) {
+  const auto found = co_await locate(by, asked, act::read);
+  if (!found)
+    co_return why(found);
+  co_return answer{200, view_of(found->configs(0))};
+}
+
+awaitable<result<answer>> update_config(const call& by, json::object asked) {
+  if (const auto known =
+          given::check_change_words(asked, given::settings_words);
+      !known)
+    co_return why(known);
+  auto wanted = given::settings(asked);
+  if (!wanted)
+    co_return why(wanted);
+  const auto found = co_await locate(by, asked, act::write);
+  if (!found)
+    co_return why(found);
+  const auto& config = found->configs(0);
+  if (!keep_news(*wanted, config) && by.idempotency_key.empty())
+    co_return answer{200, view_of(config)};
+  if (const auto authorized = check_rights(by, *wanted, config); !authorized)
+    co_return why(authorized);
+  if (const auto good = co_await examine_schema(wanted->schema()); !good)
+    co_return why(good);
+  auto what = change_by(by, "update", asked);
+  wanted->set_config(config.id());
+  *what.mutable_configure() = std::move(*wanted);
+  const auto done =
+      co_await change(by, act::write, config.name(), std::move(what));
+  if (!done)
+    co_return why(done);
+  co_return answer{200, view_of(done->config())};
+}
+
+awaitable<result<answer>> delete_config(const call& by, json::object asked) {
+  if (const auto known = given::check_change_words(asked, "validate_only");
+      !known)
+    co_return why(known);
+  const auto is_only_checked = given::flag(asked, "validate_only");
+  if (!is_only_checked)
+    co_return why(is_only_checked);
+  const auto found = co_await locate(by, asked, act::remove);
+  if (*is_only_checked)
+    co_return validate_deletion(found);
+  auto what = change_by(by, "delete", asked);
+  if (found) {
+    const auto& config = found->configs(0);
+    what.set_remove(config.id());
+    const auto done =
+        co_await change(by, act::remove, config.name(), std::move(what));
+    if (!done)
+      co_return why(done);
+  } else {
+    if (found.error().code != errc::not_found || by.idempotency_key.empty())
+      co_return why(found);
+    // No config has ID 0, so this only checks whether a request with this
+    // idempotency key has already deleted it.
+    what.set_remove(0);
+    const auto again = co_await change(by.node, by.meta, std::move(what));
+    if (!again)
+      co_return again.error().code == errc::not_found ? why(found) : why(again);
+    // The same user was authorized for the original request.
+    by.mark_checked();
+  }
+  co_return done_with(200, "deleted");
+}
+
+awaitable<result<answer>> create_version(const call& by, json::object asked) {
+  if (const auto known = given::check_change_words(asked, given::content_words);
+      !known)
+    co_return why(known);
+  auto content = given::content_of(asked);
+  if (!content)
+    co_return why(content);
+  const auto found = co_await locate(by, asked, act::write);
+  if (!found)
+    co_return why(found);
+  const auto& config = found->configs(0);
+  const bool is_only_checked = content->is_only_checked;
+  auto version =
+      co_await prepare(by, config, tenant_in(*found), std::move(*content));
+  if (!version)
+    co_return why(version);
+  if (is_only_checked)
+    co_return valid();
+  auto what = change_by(by, "version", asked);
+  what.mutable_add_version()->set_config(config.id());
+  *what.mutable_add_version()->mutable_version() = std::move(*version);
+  const auto done =
+      co_await change(by, act::write, config.name(), std::move(what));
+  if (!done)
+    co_return why(done);
+  auto out = done_with(201, "stored; nobody gets it until it is released");
+  json::object data;
+  for (auto* to : {&data, &out.body.get_object()}) {
+    (*to)["config_id"] = done->config().id();
+    (*to)["version_id"] = done->version();
+  }
+  out.body.get_object()["etag"] =
+      model::releases_domain::etag_of(done->config());
+  out.body.get_object()["data"] = std::move(data);
+  co_return out;
+}
+
+awaitable<result<answer>> list_versions(const call& by, json::object asked) {
+  pb::Read what;
+  what.set_versions(true);
+  if (const auto good = given::page(asked, what); !good)
+    co_return why(good);
+  const auto found = co_await locate(by, asked, act::read, std::move(what));
+  if (!found)
+    co_return why(found);
+  json::array items;
+  for (const auto& one : found->versions())
+    items.emplace_back(view_of(one, found->configs(0).id()));
+  co_return page_of("versions", std::move(items), found->next());
+}
+
+awaitable<result<answer>> get_version(const call& by, json::object asked) {
+  const auto id = given::number(asked, "version_id");
+  if (!id)
+    co_return why(id);
+  pb::Read what;
+  what.set_version(*id);
+  auto found = co_await locate(by, asked, act::read, std::move(what));
+  if (!found)
+    co_return why(found);
+  const auto& config = found->configs(0);
+  if (found->versions().empty())
+    co_return fail(errc::not_found, path_text(config.name())
+                                        + " has no version "
+                                        + std::to_string(*id));
+  auto out = view_of(found->versions(0), config.id());
+  const auto clear = co_await unseal(*by.shared.seals, config.name(),
+                                     std::move(*found->mutable_versions(0)));
+  if (!clear)
+    co_return why(clear);
+  out["content_hash"] = clear->hash();
+  add_content(out, clear->content());
+  co_return answer{200, std::move(out)};
+}
+
+} // namespace muster::conflux

@@ -1,0 +1,260 @@
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/model/conflux/rules.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/apis/conflux/operations/steps.hpp"
+
+/// Operations on release rules and proposals.
+namespace muster::conflux {
+
+using namespace steps;
+
+namespace {
+
+using status = pb::Proposal::Status;
+
+/// The differences between the three ways to change rules.
+struct way {
+  std::string_view kind;
+  std::string_view words;
+  result<pb::Change::Act> (*read_plan)(const json::object&);
+};
+
+constexpr way by_rules{"rules", "releases rules description if_revision",
+                       &given::rules};
+constexpr way by_rollback{
+    "rollback", "version_id target_version_id mode description if_revision",
+    &given::rollback};
+constexpr way by_publish{
+    "publish",
+    "content content_encoding encoding format description encryption "
+    "validate_only version_id strategy label. make_default_after_mins "
+    "if_revision",
+    &given::publish};
+
+awaitable<result<answer>> change_rules(const call& by, const way& how,
+                                       json::object asked) {
+  if (const auto known = given::check_change_words(asked, how.words); !known)
+    co_return why(known);
+  auto plan = how.read_plan(asked);
+  if (!plan)
+    co_return why(plan);
+  const auto found = co_await locate(by, asked, act::publish);
+  if (!found)
+    co_return why(found);
+  const auto& config = found->configs(0);
+  if (given::has_content(asked)) {
+    if (!may(by.caller, act::write, config.name()))
+      co_return why(admit(by, act::write, config.name(), nullptr));
+    auto content = given::content_of(asked);
+    if (!content)
+      co_return why(content);
+    const bool is_only_checked = content->is_only_checked;
+    auto fresh =
+        co_await prepare(by, config, tenant_in(*found), std::move(*content));
+    if (!fresh)
+      co_return why(fresh);
+    if (is_only_checked)
+      co_return valid();
+    *plan->mutable_plan()->mutable_publish()->mutable_fresh() =
+        std::move(*fresh);
+  }
+  auto what = change_by(by, how.kind, asked);
+  plan->set_config(config.id());
+  *what.mutable_act() = std::move(*plan);
+  const auto done =
+      co_await change(by, act::publish, config.name(), std::move(what));
+  if (!done)
+    co_return why(done);
+  co_return released(*done);
+}
+
+/// Which proposals a list shows.
+struct wanted_proposals {
+  std::string tenant;
+  std::string status; ///< empty matches any
+  std::uint64_t config = 0;
+};
+
+result<wanted_proposals> wanted_of(const json::object& asked) {
+  const auto below = given::name_parts(asked);
+  if (!below)
+    return why(below);
+  const auto word = given::text(asked, "status");
+  if (!word)
+    return why(word);
+  const auto config = given::number(asked, "config_id");
+  if (!config)
+    return why(config);
+  wanted_proposals out{below->tenant(), {}, *config};
+  for (int one = 0; one < pb::Proposal::Status_ARRAYSIZE; ++one)
+    if (common::same_letters(*word, pb::Proposal::Status_Name(one)))
+      out.status = pb::Proposal::Status_Name(one);
+  if (out.status.empty() && !word->empty())
+    return fail(errc::invalid_argument,
+                "\"status\" must be PENDING, APPROVED, REJECTED, CANCELED, "
+                "EXECUTED or FAILED");
+  return out;
+}
+
+bool sift_proposals(const access::caller& who, const wanted_proposals& wanted,
+                    pb::Found& page) {
+  const auto is_left_out = [&](const pb::Proposal& one) {
+    return !may(who, act::list, one.name())
+           || (wanted.config != 0 && one.config() != wanted.config)
+           || (!wanted.status.empty()
+               && wanted.status != pb::Proposal::Status_Name(one.status()));
+  };
+  auto& all = *page.mutable_proposals();
+  all.erase(std::remove_if(all.begin(), all.end(), is_left_out), all.end());
+  return !all.empty();
+}
+
+awaitable<result<pb::Proposal>>
+find_proposal(const call& by, const json::object& asked, act wants) {
+  const auto id = given::proposal_id(asked);
+  if (!id)
+    co_return why(id);
+  pb::Read what;
+  what.set_proposal(*id);
+  auto found = co_await read(by.node, by.meta, std::move(what),
+                             consistency::linearizable);
+  if (!found)
+    co_return why(found);
+  if (found->proposals().empty())
+    co_return fail(errc::not_found,
+                   "there is no proposal " + proposal_text(*id));
+  auto& it = *found->mutable_proposals(0);
+  if (const auto authorized = admit(by, wants, it.name(), tenant_in(*found));
+      !authorized)
+    co_return why(authorized);
+  co_return std::move(it);
+}
+
+awaitable<result<answer>> decide(const call& by, json::object asked,
+                                 status to) {
+  const auto comment = given::text(asked, "comment");
+  if (!comment)
+    co_return why(comment);
+  const auto approver = given::text(asked, "approver");
+  if (!approver)
+    co_return why(approver);
+  const auto it = co_await find_proposal(by, asked, act::publish);
+  if (!it)
+    co_return why(it);
+  auto what = change_by(by, pb::Proposal::Status_Name(to), asked);
+  // Callers can name themselves only while authentication is disabled.
+  if (what.actor().empty() && to != pb::Proposal::CANCELED)
+    what.set_actor(*approver);
+  what.mutable_decide()->set_proposal(it->id());
+  what.mutable_decide()->set_to(to);
+  what.mutable_decide()->set_comment(*comment);
+  const auto done =
+      co_await change(by, act::publish, it->name(), std::move(what));
+  if (!done)
+    co_return why(done);
+  co_return answer{200, view_of(done->proposal())};
+}
+
+} // namespace
+
+awaitable<result<answer>> get_releases(const call& by, json::object asked) {
+  const auto found = co_await locate(by, asked, act::read);
+  if (!found)
+    co_return why(found);
+  const auto& config = found->configs(0);
+  json::object out;
+  out["config_id"] = config.id();
+  out["revision"] = config.release_revision();
+  out["releases"] = rules_view(config.rules());
+  co_return answer{200, std::move(out)};
+}
+
+awaitable<result<answer>> put_releases(const call& by, json::object asked) {
+  return change_rules(by, by_rules, std::move(asked));
+}
+
+awaitable<result<answer>> publish(const call& by, json::object asked) {
+  return change_rules(by, by_publish, std::move(asked));
+}
+
+awaitable<result<answer>> rollback(const call& by, json::object asked) {
+  return change_rules(by, by_rollback, std::move(asked));
+}
+
+awaitable<result<answer>> resolve(const call& by, json::object asked) {
+  if (const auto known = given::check_words(asked, "labels label."); !known)
+    co_return fail(errc::invalid_argument,
+                   known.error().message
+                       + "; pass labels as label.<name>=<value>");
+  const auto labels = given::labels(asked);
+  if (!labels)
+    co_return why(labels);
+  const auto found = co_await locate(by, asked, act::read);
+  if (!found)
+    co_return why(found);
+  const auto& config = found->configs(0);
+  const model::releases::label_list shown(labels->begin(), labels->end());
+  const auto* rule = model::releases::match(config.rules(), shown);
+  if (rule == nullptr)
+    co_return fail(errc::not_found, "no release rule of "
+                                        + path_text(config.name())
+                                        + " matches these labels");
+  json::object out;
+  out["config_id"] = config.id();
+  out["version_id"] = rule->version();
+  out["rule"] = view_of(*rule);
+  auto& echo = out["labels"].emplace_object();
+  for (const auto& label : shown)
+    echo[label.name()] = label.value();
+  co_return answer{200, std::move(out)};
+}
+
+awaitable<result<answer>> list_proposals(const call& by, json::object asked) {
+  const auto wanted = wanted_of(asked);
+  if (!wanted)
+    co_return why(wanted);
+  pb::Read what;
+  what.set_proposals_of(wanted->tenant);
+  if (const auto good = given::page(asked, what); !good)
+    co_return why(good);
+  std::function<bool(pb::Found&)> sift = [&by, &wanted](pb::Found& page) {
+    return sift_proposals(by.caller, *wanted, page);
+  };
+  const auto found = co_await sifted_page(by, std::move(what), std::move(sift));
+  if (!found)
+    co_return why(found);
+  std::vector<const pb::Name*> names;
+  for (const auto& one : found->proposals())
+    names.push_back(&one.name());
+  const auto closed = co_await closed_tenants(by, *found, std::move(names));
+  if (!closed)
+    co_return why(closed);
+  json::array items;
+  for (const auto& one : found->proposals())
+    if (!closed->contains(one.name().tenant()))
+      items.emplace_back(view_of(one));
+  co_return page_of("proposals", std::move(items), found->next());
+}
+
+awaitable<result<answer>> get_proposal(const call& by, json::object asked) {
+  const auto it = co_await find_proposal(by, asked, act::read);
+  if (!it)
+    co_return why(it);
+  co_return answer{200, view_of(*it)};
+}
+
+awaitable<result<answer>> approve(const call& by, json::object asked) {
+  return decide(by, std::move(asked), pb::Proposal::APPROVED);
+}
+
+awaitable<result<answer>> reject(const call& by, json::object asked) {
+  return decide(by, std::move(asked), pb::Proposal::REJECTED);
+}
+
+awaitable<result<answer>> cancel(const call& by, json::object asked) {
+  return decide(by, std::move(asked), pb::Proposal::CANCELED);
+}
+
+} // namespace muster::conflux

@@ -1,0 +1,268 @@
+#include "protocols/apis/conflux/operations/steps.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/base/base64.hpp"
+#include "actors/core/model/conflux/domain.hpp"
+#include "protocols/common/calls/offload.hpp"
+#include "protocols/apis/conflux/guards/content.hpp"
+#include "protocols/apis/conflux/guards/sealer.hpp"
+#include "protocols/frontend/store/store.hpp"
+
+namespace muster::conflux::steps {
+
+namespace {
+
+/// Checking longer content inline would delay the thread's other connections.
+constexpr std::size_t checked_here_bytes_max = std::size_t{16} << 10;
+constexpr std::size_t empty_pages_max = 200;
+
+/// A user's token acts as that user, who could otherwise approve their own
+/// proposal.
+std::string actor_of(const access::caller& caller) {
+  const auto* who = caller.who.get();
+  while (who != nullptr && who->within && !who->within->name.empty())
+    who = who->within.get();
+  return who != nullptr ? who->name : std::string();
+}
+
+/// A config cannot be renamed, so a request must not appear to rename it.
+result<void> check_same_name(const json::object& asked, const pb::Name& is) {
+  const auto named = given::name_parts(asked);
+  if (!named)
+    return why(named);
+  const auto fits = [](const std::string& part, const std::string& real) {
+    return part.empty() || part == real;
+  };
+  if (fits(named->tenant(), is.tenant()) && fits(named->app(), is.app())
+      && fits(named->env(), is.env()) && fits(named->name(), is.name()))
+    return {};
+  return fail(errc::invalid_argument, "the config with that ID is "
+                                          + path_text(is)
+                                          + ", and cannot be renamed");
+}
+
+result<void> admit_to(const call& by, const json::object& asked, act wants,
+                      const pb::Read& named, const pb::Found& found) {
+  const bool is_there = !found.configs().empty();
+  if (!is_there && named.has_id())
+    return fail(errc::not_found,
+                "there is no config " + std::to_string(named.id()));
+  const auto& name = is_there ? found.configs(0).name() : named.name();
+  if (auto admitted = admit(by, wants, name, tenant_in(found)); !admitted)
+    return admitted;
+  if (!is_there)
+    return fail(errc::not_found, "there is no config " + path_text(name));
+  if (const auto* given_etag = asked.if_contains("if_etag");
+      given_etag != nullptr && !given_etag->is_null()) {
+    const auto etag = given::text(asked, "if_etag");
+    if (!etag)
+      return why(etag);
+    if (auto holds =
+            model::releases_domain::check_etag(found.configs(0), *etag);
+        !holds)
+      return holds;
+  }
+  return check_same_name(asked, name);
+}
+
+result<void> check_size(std::size_t size, const api_context& shared,
+                        const pb::Tenant* tenant) {
+  const auto quota = tenant != nullptr ? tenant->quotas().config_bytes() : 0;
+  const bool by_quota = quota != 0 && quota < shared.content_bytes_max;
+  const auto most = by_quota ? quota : shared.content_bytes_max;
+  if (size <= most)
+    return {};
+  return fail(errc::out_of_range,
+              "the content has " + std::to_string(size) + " bytes; "
+                  + (by_quota ? "the tenant's quota" : "the server's limit")
+                  + " is " + std::to_string(most));
+}
+
+/// Validates the content and returns its hash.
+result<std::string> examine(const pb::Version& version,
+                            std::string_view schema) {
+  const auto good = check_content(version.format(), version.content(), schema);
+  if (!good)
+    return why(good);
+  return given::sha256_hex(version.content());
+}
+
+/// Returns the key of the latest version, or "" if that is not encrypted.
+awaitable<result<std::string>> latest_kek(const call& by,
+                                          const pb::Config& config) {
+  pb::Read what;
+  what.set_id(config.id());
+  what.set_versions(true);
+  what.set_limit(1);
+  const auto found = co_await read(by.node, by.meta, std::move(what));
+  if (!found)
+    co_return why(found);
+  if (found->versions().empty())
+    co_return std::string();
+  co_return found->versions(0).envelope().kek();
+}
+
+} // namespace
+
+const pb::Tenant* tenant_in(const pb::Found& found) {
+  return found.tenants().empty() ? nullptr : &found.tenants(0);
+}
+
+awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
+                                    act wants, pb::Read what) {
+  const auto named = given::config_named(asked);
+  if (!named)
+    co_return why(named);
+  what.MergeFrom(*named);
+  auto found = co_await read(by.node, by.meta, std::move(what),
+                             consistency::linearizable);
+  if (found)
+    if (const auto authorized = admit_to(by, asked, wants, *named, *found);
+        !authorized)
+      co_return why(authorized);
+  co_return found;
+}
+
+awaitable<result<pb::Found>> sifted_page(const call& by, pb::Read what,
+                                         std::function<bool(pb::Found&)> sift) {
+  by.mark_checked();
+  for (std::size_t pages = 0;; ++pages) {
+    const auto how =
+        pages == 0 ? consistency::linearizable : consistency::local;
+    auto found = co_await read(by.node, by.meta, what, how);
+    if (!found || sift(*found) || found->next().empty()
+        || pages == empty_pages_max)
+      co_return found;
+    what.set_from(found->next());
+  }
+}
+
+awaitable<result<std::set<std::string>>>
+closed_tenants(const call& by, const pb::Found& page,
+               std::vector<const pb::Name*> shown) {
+  std::set<std::string> closed;
+  if (const auto* only = tenant_in(page); only != nullptr && !shown.empty()) {
+    if (const auto authorized = admit(by, act::list, *shown.front(), only);
+        !authorized)
+      co_return why(authorized);
+    co_return closed;
+  }
+  std::set<std::string> seen;
+  for (const auto* name : shown) {
+    if (!seen.insert(name->tenant()).second)
+      continue;
+    pb::Read what;
+    what.set_tenant(name->tenant());
+    const auto found = co_await read(by.node, by.meta, std::move(what));
+    if (!found)
+      co_return why(found);
+    if (const auto* it = tenant_in(*found); it != nullptr && it->is_suspended())
+      closed.insert(it->name());
+  }
+  co_return closed;
+}
+
+answer page_of(std::string_view name, json::array items,
+               std::string_view next) {
+  json::object out;
+  out["count"] = items.size();
+  out[name] = std::move(items);
+  auto& cursor = out["pagination"].emplace_object()["next_cursor"];
+  if (!next.empty())
+    cursor = encode(base64::url, next);
+  return {200, std::move(out)};
+}
+
+pb::Change change_by(const call& by, std::string_view kind,
+                     const json::object& asked) {
+  pb::Change out;
+  out.set_actor(actor_of(by.caller));
+  if (frontend::is_upgrade_complete(by.node,
+                                    model::releases_domain::etag_command_set))
+    out.set_if_etag(given::text(asked, "if_etag").value_or(""));
+  if (const auto& key = by.idempotency_key; !key.empty()) {
+    // The hash includes the key, which is not stored, so it reveals nothing
+    // about encrypted content.
+    out.set_idempotency_key(given::sha256_hex(key));
+    out.set_request_hash(given::sha256_hex(key + " " + std::string(kind) + " "
+                                           + given::fingerprint(asked)));
+  }
+  return out;
+}
+
+awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
+                                       const pb::Tenant* tenant,
+                                       given::content what) {
+  auto& version = what.version;
+  if (!what.if_format.empty() && what.if_format != config.format())
+    co_return fail(errc::invalid_argument, "\"content\" is missing");
+  if (version.format().empty())
+    version.set_format(config.format());
+  // With authentication enabled, callers cannot name the creator.
+  if (!actor_of(by.caller).empty())
+    version.clear_creator();
+  version.set_size(version.content().size());
+  if (const auto fits = check_size(version.size(), by.shared, tenant); !fits)
+    co_return why(fits);
+
+  std::function<result<std::string>()> job = [&version, &config] {
+    return examine(version, config.schema());
+  };
+  result<std::string> hash;
+  if (version.size() <= checked_here_bytes_max && config.schema().empty())
+    hash = job();
+  else
+    hash = co_await common::run_on_worker(std::move(job));
+  if (!hash)
+    co_return why(hash);
+  version.set_hash(std::move(*hash));
+
+  // Default to the config's setting, so that an omitted flag never stores a
+  // secret in plain text. Validation also encrypts, to test the key.
+  if (!what.is_sealed.value_or(config.is_encrypted()))
+    co_return std::move(version);
+  if (what.kek.empty() && !what.is_sealed) {
+    auto kek = co_await latest_kek(by, config);
+    if (!kek)
+      co_return why(kek);
+    what.kek = std::move(*kek);
+  }
+  co_return co_await seal(*by.shared.seals, config.name(), std::move(version),
+                          std::move(what.kek));
+}
+
+answer valid() {
+  return {200,
+          json::object{{"success", true},
+                       {"valid", true},
+                       {"message", "validation passed; nothing was stored"}}};
+}
+
+answer released(const pb::Changed& done) {
+  json::object out;
+  out["config_id"] = done.config().id();
+  out["version_id"] = nullptr;
+  if (done.has_proposal()) {
+    const auto& plan = done.proposal().plan();
+    const auto id = proposal_text(done.proposal().id());
+    if (!plan.has_rules())
+      out["version_id"] =
+          std::max(plan.publish().version(), plan.rollback().version());
+    out["message"] = "the release is waiting for approval";
+    out["proposal_id"] = id;
+    out["approval_status"] = "PENDING";
+    out["approval_dashboard_url"] = "/api/v1/proposals/" + id;
+    return {202, std::move(out)};
+  }
+  if (done.version() != 0)
+    out["version_id"] = done.version();
+  out["success"] = true;
+  out["message"] = "released";
+  out["revision"] = done.config().release_revision();
+  out["releases"] = rules_view(done.config().rules());
+  return {200, std::move(out)};
+}
+
+} // namespace muster::conflux::steps

@@ -1,0 +1,58 @@
+#pragma once
+
+#include <functional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocols/apis/conflux/access/authorization.hpp"
+#include "protocols/apis/conflux/operations/given.hpp"
+#include "protocols/apis/conflux/operations/operations.hpp"
+
+/// The building blocks of operations. Referenced arguments must live until the
+/// coroutine ends.
+namespace muster::conflux::steps {
+
+template <class T>
+std::unexpected<error> why(const result<T>& failed) {
+  return std::unexpected(failed.error());
+}
+
+/// Returns null if the result has no tenant.
+const pb::Tenant* tenant_in(const pb::Found& found);
+
+/// Runs `what` on the named config, seeing all acknowledged writes, and
+/// authorizes the caller. The result contains that config.
+awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
+                                    act wants, pb::Read what = {});
+
+/// Returns the first page, starting at `what.from`, that is not empty after
+/// `sift`, which must remove what the caller cannot list. It returns whether it
+/// kept anything.
+awaitable<result<pb::Found>> sifted_page(const call& by, pb::Read what,
+                                         std::function<bool(pb::Found&)> sift);
+/// Returns the suspended tenants among those of a list's entries. Listing one
+/// tenant counts as a request of that tenant, and is rejected like its others.
+awaitable<result<std::set<std::string>>>
+closed_tenants(const call& by, const pb::Found& page,
+               std::vector<const pb::Name*> shown);
+answer page_of(std::string_view name, json::array items, std::string_view next);
+
+/// Starts a change with this caller and its idempotency key. `kind`
+/// distinguishes requests that have the same fields.
+pb::Change change_by(const call& by, std::string_view kind,
+                     const json::object& asked);
+
+/// Prepares a version for storage: validates it against `config`, hashes it and
+/// encrypts it if required.
+awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
+                                       const pb::Tenant* tenant,
+                                       given::content what);
+/// The response to `validate_only`.
+answer valid();
+
+/// The response to a rule change, which may have become a proposal.
+answer released(const pb::Changed& done);
+
+} // namespace muster::conflux::steps

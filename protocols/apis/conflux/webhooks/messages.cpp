@@ -1,0 +1,65 @@
+#include "protocols/apis/conflux/webhooks/messages.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <boost/json/serialize.hpp>
+#include <openssl/crypto.h>
+#include <openssl/hmac.h>
+#include <openssl/sha.h>
+
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/invariant.hpp"
+#include "protocols/common/text/digest.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::conflux::webhooks {
+
+namespace {
+
+constexpr std::string_view signature_front = "sha256=";
+constexpr std::uint64_t pause_ms_max = 3'600'000;
+
+} // namespace
+
+std::string signature_of(std::string_view secret, std::string_view body) {
+  std::array<std::uint8_t, SHA256_DIGEST_LENGTH> sum{};
+  const auto* done =
+      HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()),
+           reinterpret_cast<const unsigned char*>(body.data()), body.size(),
+           sum.data(), nullptr);
+  MUSTER_INVARIANT(done != nullptr, "OpenSSL has HMAC");
+  std::string out(signature_front);
+  common::append_hex(out, sum.data(), sum.size());
+  return out;
+}
+
+bool is_signed(std::string_view secret, std::string_view body,
+               std::string_view shown) {
+  auto said = ascii::lower(common::trim(shown));
+  if (!said.starts_with(signature_front))
+    said.insert(0, signature_front);
+  const auto right = signature_of(secret, body);
+  return !secret.empty() && said.size() == right.size()
+         && CRYPTO_memcmp(said.data(), right.data(), right.size()) == 0;
+}
+
+std::string body_of(const pb::Delivery& owed) {
+  json::object out;
+  out["event_type"] = owed.event_type();
+  out["delivery_id"] = owed.id();
+  out["webhook_id"] = owed.webhook();
+  out["proposal_id"] = proposal_text(owed.proposal().id());
+  out["proposal"] = view_of(owed.proposal());
+  return json::serialize(out);
+}
+
+std::optional<std::uint64_t> pause_ms(const pb::Webhook& hook,
+                                      std::uint32_t tries_before) {
+  if (tries_before + 1 >= hook.tries_max())
+    return std::nullopt;
+  const std::uint64_t first = std::max(hook.first_delay_ms(), 1U);
+  return std::min(first << std::min(tries_before, 31U), pause_ms_max);
+}
+
+} // namespace muster::conflux::webhooks

@@ -1,0 +1,115 @@
+#include "protocols/apis/console/files.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <zlib.h>
+
+#include "actors/core/base/atomic_ptr.hpp"
+#include "actors/core/base/invariant.hpp"
+#include "protocols/common/text/digest.hpp"
+#include "protocols/apis/console/embedded.hpp"
+
+namespace muster::console {
+
+namespace {
+
+/// With Trusted Types and no policy for them, no string can become markup.
+/// Chromium itself sets style attributes when a user types over colored text.
+constexpr std::string_view policy =
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+    "style-src-attr 'unsafe-inline'; "
+    "connect-src 'self'; base-uri 'none'; form-action 'none'; "
+    "frame-ancestors 'none'; require-trusted-types-for 'script'; "
+    "trusted-types 'none'";
+
+/// `common::gzip` favors speed, but a file is compressed only once.
+std::string gzip_smallest(std::string_view content) {
+  std::string bytes(content); // zlib takes no pointer to const
+  constexpr int gzip_window = 16 + MAX_WBITS;
+  z_stream stream{};
+  const auto made =
+      deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, gzip_window,
+                   MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY);
+  MUSTER_INVARIANT(made == Z_OK, "zlib can allocate its memory");
+  std::string out(deflateBound(&stream, bytes.size()), '\0');
+  stream.next_in = reinterpret_cast<Bytef*>(bytes.data());
+  stream.avail_in = static_cast<uInt>(bytes.size());
+  stream.next_out = reinterpret_cast<Bytef*>(out.data());
+  stream.avail_out = static_cast<uInt>(out.size());
+  const auto state = deflate(&stream, Z_FINISH);
+  MUSTER_INVARIANT(state == Z_STREAM_END, "the output fits zlib's bound");
+  out.resize(stream.total_out);
+  deflateEnd(&stream);
+  return out;
+}
+
+struct file {
+  std::string_view bytes;
+  std::shared_ptr<const std::string> packed;
+  std::string tag;
+};
+
+/// Prepares each file on its first use, so that the first page does not wait
+/// for all the others. Returns null for an unknown name.
+std::shared_ptr<const file> find_file(std::string_view name) {
+  const auto all = embedded();
+  const auto found = std::ranges::find(all, name, &embedded_file::name);
+  if (found == all.end())
+    return nullptr;
+  static std::vector<atomic_ptr<std::shared_ptr<const file>>> cache(all.size());
+  auto& entry = cache[static_cast<std::size_t>(found - all.begin())];
+  // Two threads may both prepare it, with the same result.
+  if (!entry.load()) {
+    const auto bytes = found->bytes;
+    entry = std::make_shared<const file>(
+        file{bytes, std::make_shared<const std::string>(gzip_smallest(bytes)),
+             "W/\"" + common::md5_hex(bytes) + '"'});
+  }
+  return entry.load();
+}
+
+std::string_view type_of(std::string_view name) {
+  if (name.ends_with(".js"))
+    return "text/javascript;charset=UTF-8";
+  if (name.ends_with(".css"))
+    return "text/css;charset=UTF-8";
+  return name.ends_with(".svg") ? "image/svg+xml" : "text/html;charset=UTF-8";
+}
+
+} // namespace
+
+http::response serve_file(std::string_view name, const http::request& asked) {
+  const auto found = find_file(name);
+  if (found == nullptr)
+    return confined(
+        http::reply(404, "text/plain;charset=UTF-8", "no such file\n"));
+  const auto& [bytes, packed, tag] = *found;
+  auto answer = http::reply(200, type_of(name), {});
+  // Browsers always revalidate, so an upgrade cannot mix old and new files.
+  answer.headers = {{"ETag", tag},
+                    {"Cache-Control", "no-cache"},
+                    {"Vary", "Accept-Encoding"}};
+  if (asked.header("If-None-Match").contains(tag)) {
+    answer.status = 304;
+  } else if (asked.header("Accept-Encoding").contains("gzip")) {
+    answer.headers.emplace_back("Content-Encoding", "gzip");
+    answer.body = packed;
+  } else {
+    answer.body = std::string(bytes);
+  }
+  return confined(std::move(answer));
+}
+
+http::response confined(http::response answer) {
+  answer.headers.emplace_back("Content-Security-Policy", policy);
+  answer.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  answer.headers.emplace_back("Referrer-Policy", "no-referrer");
+  answer.headers.emplace_back("Cross-Origin-Resource-Policy", "same-origin");
+  return answer;
+}
+
+} // namespace muster::console

@@ -1,0 +1,53 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "protocols/common/limits/limits.hpp"
+#include "protocols/apis/console/relay.hpp"
+
+namespace muster::frontend {
+class watch_group;
+} // namespace muster::frontend
+
+namespace muster::console {
+
+/// The dependencies of console requests. They are immutable after startup.
+struct parts final : common::product_parts {
+  std::unique_ptr<const relay> to_apis;
+
+  // The page uses these to build command lines and to detect features.
+  std::string context_path; ///< of Nacos' APIs
+  bool is_tls = false;
+  bool has_audit = false;
+  std::string provider_url; ///< the start of an OpenID Connect login
+  struct module_api {
+    std::uint16_t port = 0;
+    bool has_acl = false;
+    std::string config_prefix; ///< of keys that are configs; empty: none is
+  };
+  /// The modules that the page can call, by their static names.
+  std::map<std::string_view, module_api> modules;
+
+  const module_api* find_module(std::string_view name) const {
+    const auto found = modules.find(name);
+    return found == modules.end() ? nullptr : &found->second;
+  }
+
+  /// Each visible page holds one permit.
+  mutable common::permits streams{128};
+  std::shared_ptr<frontend::watch_group> watchers;
+};
+
+inline const parts& parts_of(const common::context& c) noexcept {
+  return static_cast<const parts&>(*c.parts);
+}
+
+/// Returns an error response with the body `{"message":…}`.
+http::response refuse(unsigned status, std::string_view why);
+http::response json_reply(std::string json);
+
+} // namespace muster::console

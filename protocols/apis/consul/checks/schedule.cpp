@@ -1,0 +1,447 @@
+#include "protocols/apis/consul/checks/schedule.hpp"
+
+#include <algorithm>
+#include <string_view>
+
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/hash.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "actors/core/catalog/check_notes.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::consul::checks {
+
+namespace {
+
+using muster::catalog::check_ptr;
+using muster::catalog::table_snapshot_ptr;
+using muster::checks::outcome;
+using muster::checks::verdict;
+
+constexpr milliseconds repeat_after{1'000};
+constexpr milliseconds output_every{300'000};
+/// A deposed leader can confirm heartbeats until it notices its successor.
+constexpr milliseconds takeover_grace{1'000};
+/// Space in an output for the text that precedes the target's response.
+constexpr std::size_t preface_max = 512;
+
+bool is_ttl(const pb::CheckRecord& check) {
+  return check.type() == "ttl";
+}
+
+bool is_alias(const pb::CheckRecord& check) {
+  return check.type() == "alias";
+}
+
+milliseconds interval_of(const pb::CheckRecord& check) {
+  return std::max(span_of(check.probe().interval_ms()), milliseconds{1});
+}
+
+muster::checks::policy policy_of(const pb::CheckRecord& check) {
+  const auto& probe = check.probe();
+  return {.interval = interval_of(check),
+          .successes_to_pass = probe.success_before_passing(),
+          .failures_to_warn = probe.failures_before_warning(),
+          .failures_to_fail = probe.failures_before_critical()};
+}
+
+bool runs_alike(const pb::CheckRecord& a, const pb::CheckRecord& b) {
+  return a.create_index() == b.create_index() && a.type() == b.type()
+         && a.service_id() == b.service_id()
+         && a.probe().SerializeAsString() == b.probe().SerializeAsString();
+}
+
+bool shows_alike(const pb::CheckRecord& a, const pb::CheckRecord& b) {
+  return a.status() == b.status() && a.output() == b.output()
+         && a.service_id() == b.service_id();
+}
+
+std::string mirrored_host(const pb::CheckRecord& alias) {
+  const auto& named = alias.probe().alias_host();
+  return ascii::lower(named.empty() ? alias.host() : named);
+}
+
+finding mirror(const muster::catalog::table_snapshot& table_snapshot,
+               const pb::CheckRecord& alias) {
+  const auto name = mirrored_host(alias);
+  const auto& service = alias.probe().alias_service();
+  const auto on = table_snapshot.find_host(name);
+  if (!service.empty() && !(on && on->services.contains(service)))
+    return {critical, "Service " + service + " could not be found on node "
+                          + alias.probe().alias_host()};
+  if (!on)
+    return {critical, "Node " + name + " could not be found"};
+  const pb::CheckRecord* worst = nullptr;
+  for (const auto& [id, one] : on->checks) {
+    // Aliases of one service start as critical and would keep each other so.
+    if (is_alias(*one) && one->service_id() == alias.service_id()
+        && common::same_letters(name, alias.host()))
+      continue;
+    if ((one->service_id().empty() || one->service_id() == service)
+        && (!worst || one->status() < worst->status()))
+      worst = one.get();
+  }
+  if (!worst || worst->status() == passing)
+    return {passing, worst ? "All checks passing." : "No checks found."};
+  return {worst->status(), "Aliased check \"" + worst->name()
+                               + "\" failing: " + worst->output()};
+}
+
+finding expiry(const std::string& output) {
+  const std::string expired = "TTL expired";
+  if (output.empty())
+    return {critical, expired};
+  // Already reported by another node, or by this one before a restart.
+  if (output.starts_with(expired))
+    return {critical, output};
+  return {critical,
+          expired + " (last output before timeout follows): " + output};
+}
+
+/// A leader that has not introduced itself yet may be running them.
+bool leader_runs_ttls(const cluster::member_list& members, node_id leader) {
+  const auto* known = members.find(leader);
+  return known != nullptr
+         && (leader == members.self || known->boot == 0
+             || known->checks == cluster::check_support::ttls_on_leader);
+}
+
+/// An older member would let checks expire, because it sees only the log. One
+/// that the leader has never met cannot propose anything.
+bool has_older_member(const cluster::member_list& members) {
+  return std::ranges::any_of(members.all, [&](const cluster::member& one) {
+    return one.id != members.self && one.boot != 0
+           && one.checks == cluster::check_support::shared;
+  });
+}
+
+} // namespace
+
+bool changes_nothing(const muster::catalog::table_snapshot& in,
+                     const pb::CheckUpdate& heartbeat) {
+  const auto on = in.find_host(heartbeat.host());
+  if (!on)
+    return false;
+  const auto found = on->checks.find(heartbeat.id());
+  return found != on->checks.end() && is_ttl(*found->second)
+         && found->second->status() == heartbeat.status()
+         && muster::catalog::latest_output(in, *found->second)
+                == heartbeat.output();
+}
+
+schedule::effects schedule::step(table_snapshot_ptr table_snapshot,
+                                 const cluster::member_list_ptr& members,
+                                 steady_time now, wall_time wall,
+                                 const leadership& led) {
+  now_ = now;
+  wall_ = wall;
+  if (members)
+    follow(*members, led);
+  follow(members ? std::move(table_snapshot) : nullptr);
+
+  effects out;
+  while (out.changes.size() < changes_max) {
+    const auto ticket = shared_.take_expired(now);
+    if (!ticket)
+      break;
+    attend(entries_.at(*ticket), out);
+  }
+  for (const auto ticket : shared_.take_due(now)) {
+    const auto& record = entries_.at(ticket).record;
+    const auto on = table_snapshot_->find_host(record->host());
+    out.probes.push_back({ticket, record, on ? on->record->address() : ""});
+  }
+  return out;
+}
+
+void schedule::found(std::uint64_t ticket, std::optional<finding> what,
+                     steady_time now) {
+  const auto at = entries_.find(ticket);
+  if (at == entries_.end() || !what) {
+    shared_.finish(ticket, outcome::skipped, now);
+    return;
+  }
+  auto& one = at->second;
+  // As in Consul, the first run after a registration has no threshold to reach.
+  if (!one.wanted && one.record->output().empty())
+    shared_.skip_thresholds_once(ticket);
+  const auto reached = shared_.finish(
+      ticket, what->status == critical ? outcome::failure : outcome::success,
+      now);
+  if (reached == verdict::none)
+    return;
+  if (reached == verdict::warning) {
+    if ((one.wanted ? one.wanted->status : one.record->status()) == critical)
+      return;
+    what->status = warning;
+  }
+  want(one, std::move(*what));
+  wake(one, now);
+}
+
+bool schedule::renew(const pb::CheckUpdate& heartbeat, steady_time now) {
+  const auto on = table_snapshot_ && owns_heartbeats()
+                      ? table_snapshot_->find_host(heartbeat.host())
+                      : nullptr;
+  const auto known =
+      on ? tickets_.find({on->name, heartbeat.id()}) : tickets_.end();
+  if (known == tickets_.end())
+    return false;
+  auto& one = entries_.at(known->second);
+  if (!is_ttl(*one.record) || one.wanted || one.needs_logged_renewal)
+    return false;
+  // The timer stays. When it fires, it is set again for what is due then.
+  one.runs_at =
+      std::max(one.runs_at, now + span_of(one.record->probe().ttl_ms()));
+  return true;
+}
+
+void schedule::follow(const cluster::member_list& members,
+                      const leadership& led) {
+  std::vector<node_id> live;
+  for (const auto& each : members.all)
+    if (each.state == cluster::member_state::up
+        && each.checks != cluster::check_support::none)
+      live.push_back(each.id);
+  if (live.empty())
+    live.push_back(members.self);
+  const auto ttl_owner =
+      leader_runs_ttls(members, led.leader) ? led.leader : node_id{};
+  heartbeat_owner_ = has_older_member(members) ? node_id{} : ttl_owner;
+  const bool is_new_term = std::exchange(led_, led) != led;
+  if (live == live_ && members.self == self_ && ttl_owner == ttl_owner_
+      && !is_new_term)
+    return;
+  live_ = std::move(live);
+  self_ = members.self;
+  ttl_owner_ = ttl_owner;
+  if (is_new_term && led.term != 0)
+    ttls_start_at_ = now_ + takeover_grace;
+  for (auto& [ticket, one] : entries_) {
+    if (is_new_term && is_ttl(*one.record)) {
+      one.needs_logged_renewal |= one.wanted.has_value();
+      restart_ttl(one);
+      wake(one, now_);
+    }
+    assign(one);
+  }
+}
+
+void schedule::restart_ttl(entry& one) const {
+  one.runs_at =
+      std::max(now_, ttls_start_at_) + span_of(one.record->probe().ttl_ms());
+  one.wanted.reset();
+}
+
+/// Visits only the hosts and checks that have changed.
+void schedule::follow(table_snapshot_ptr table_snapshot) {
+  if (table_snapshot == table_snapshot_)
+    return;
+  if (!table_snapshot)
+    for (const auto& [where, ticket] : tickets_)
+      if (const auto& one = entries_.at(ticket);
+          is_ttl(*one.record) && (one.wanted || one.needs_logged_renewal))
+        expiring_.push_back(where);
+  const named_set<host> none;
+  (table_snapshot ? table_snapshot->hosts() : none)
+      .compare_with(
+          table_snapshot_ ? table_snapshot_->hosts() : none,
+          [this](const host* was, const host* is) { compare(was, is); });
+  table_snapshot_ = std::move(table_snapshot);
+  if (table_snapshot_)
+    for (const auto& where : std::exchange(expiring_, {}))
+      if (const auto known = tickets_.find(where); known != tickets_.end())
+        entries_.at(known->second).needs_logged_renewal = true;
+}
+
+void schedule::compare(const host* was, const host* is) {
+  const host none;
+  const auto& name = (is ? is : was)->name;
+  const auto& before = was ? *was : none;
+  const auto& after = is ? *is : none;
+  // Renewals, the most frequent change, do not affect aliases.
+  bool shows = before.record != after.record;
+  after.services.compare_with(
+      before.services, [&shows](const auto* old, const auto* now) {
+        shows = shows || !old || !now || old->second != now->second;
+      });
+  after.checks.compare_with(
+      before.checks, [&](const auto* old, const auto* now) {
+        if (!now) {
+          shows = true;
+          remove({name, old->first});
+        } else if (!old || old->second != now->second) {
+          shows = shows || !old || !shows_alike(*old->second, *now->second);
+          note({name, now->first}, now->second);
+        }
+      });
+  if (!shows)
+    return;
+  for (auto at = aliases_.lower_bound({name, 0});
+       at != aliases_.end() && at->first == name; ++at) {
+    auto& alias = entries_.at(at->second);
+    alias.runs_at = now_;
+    wake(alias, now_);
+  }
+}
+
+void schedule::note(const place& where, const check_ptr& record) {
+  const auto known = tickets_.find(where);
+  if (known == tickets_.end() || !record->has_probe()
+      || !runs_alike(*entries_.at(known->second).record, *record)) {
+    const bool was_known = known != tickets_.end();
+    remove(where);
+    if (record->has_probe()) {
+      const auto& added = add(where, record);
+      if (was_known && added.is_mine)
+        shared_.skip_thresholds_once(added.ticket);
+    }
+    return;
+  }
+  auto& one = entries_.at(known->second);
+  const auto was = std::exchange(one.record, record);
+  if (!shows_alike(*was, *record))
+    one.output_at = now_ + output_every;
+  if (is_ttl(*record) && was->renewals() != record->renewals()) {
+    restart_ttl(one);
+    one.needs_logged_renewal = false;
+  }
+  // Checks without a TTL are renewed only by a registration.
+  if (!is_ttl(*record) && was->renewals() != record->renewals() && one.is_mine)
+    shared_.skip_thresholds_once(one.ticket);
+  if (was->status() != record->status()
+      || was->critical_since_ms() != record->critical_since_ms())
+    plan_removal(one);
+  wake(one, now_);
+}
+
+schedule::entry& schedule::add(const place& where, const check_ptr& record) {
+  const auto ticket = shared_.add(policy_of(*record));
+  auto& one = entries_[ticket];
+  one.ticket = tickets_[where] = ticket;
+  one.hash = stable_hash(where.second, stable_hash(where.first));
+  one.record = record;
+  one.output_at = now_ + output_every;
+  if (is_ttl(*record))
+    restart_ttl(one);
+  if (is_alias(*record))
+    aliases_.emplace(mirrored_host(*record), one.ticket);
+  plan_removal(one);
+  assign(one);
+  return one;
+}
+
+void schedule::remove(const place& where) {
+  const auto known = tickets_.find(where);
+  if (known == tickets_.end())
+    return;
+  const auto& one = entries_.at(known->second);
+  shared_.remove(one.ticket);
+  if (is_alias(*one.record))
+    aliases_.erase({mirrored_host(*one.record), one.ticket});
+  entries_.erase(known->second);
+  tickets_.erase(known);
+}
+
+/// Uses rendezvous hashing, so only a joining or leaving node's checks move.
+void schedule::assign(entry& one) {
+  const auto weight = [&](node_id id) { return mix(one.hash ^ mix(id.value)); };
+  const auto owner = is_ttl(*one.record) && ttl_owner_.value != 0
+                         ? ttl_owner_
+                         : *std::ranges::max_element(live_, {}, weight);
+  const bool is_mine = owner == self_;
+  if (std::exchange(one.is_mine, is_mine) == is_mine)
+    return;
+  wake(one, now_);
+  if (is_ttl(*one.record))
+    return;
+  one.wanted.reset();
+  if (is_alias(*one.record))
+    one.runs_at = now_;
+  else if (is_mine)
+    shared_.start(one.ticket, now_, interval_of(*one.record));
+  else
+    shared_.stop(one.ticket);
+}
+
+void schedule::plan_removal(entry& one) const {
+  const auto& check = *one.record;
+  const auto& probe = check.probe();
+  one.removes_at = never;
+  if (check.status() != critical || check.service_id().empty()
+      || probe.deregister_after_ms() == 0)
+    return;
+  const auto after = span_of(probe.deregister_after_ms());
+  const auto wall = to_unix_ms(wall_);
+  const auto since = check.critical_since_ms();
+  const auto past = span_of(since != 0 && since < wall ? wall - since : 0);
+  // It may have recovered while the cluster was down, so it gets time to pass.
+  const auto chance =
+      span_of(probe.ttl_ms()) + span_of(probe.timeout_ms()) + repeat_after
+      + interval_of(check)
+            * std::clamp(probe.success_before_passing(), 1U, 100U);
+  one.removes_at = now_ + std::max(after - past, std::min(after, chance));
+}
+
+void schedule::wake(const entry& one, steady_time at) {
+  shared_.set_timer(one.ticket, one.is_mine ? at : never);
+}
+
+void schedule::run(entry& one) {
+  one.runs_at = never;
+  if (is_ttl(*one.record))
+    want(one,
+         expiry(muster::catalog::latest_output(*table_snapshot_, *one.record)));
+  else
+    want(one, mirror(*table_snapshot_, *one.record));
+}
+
+void schedule::attend(entry& one, effects& out) {
+  const auto& check = *one.record;
+  if (one.runs_at <= now_)
+    run(one);
+  if (proposes_at(one) <= now_) {
+    auto& update = *out.changes.emplace_back().mutable_check_update();
+    update.set_host(check.host());
+    update.set_id(check.id());
+    update.set_status(one.wanted->status);
+    update.set_output(one.wanted->output);
+    if (is_ttl(check))
+      update.set_renewals(check.renewals());
+    one.repeats_at = now_ + repeat_after;
+  }
+  if (one.removes_at <= now_) {
+    one.removes_at = now_ + repeat_after;
+    if (!one.wanted || one.wanted->status == critical) {
+      auto& removal = *out.changes.emplace_back().mutable_deregistration();
+      removal.set_host(check.host());
+      removal.set_service_id(check.service_id());
+      removal.set_if_critical(check.id());
+    }
+  }
+  wake(one, std::min({one.runs_at, proposes_at(one), one.removes_at}));
+}
+
+void schedule::want(entry& one, finding what) {
+  auto& text = what.output;
+  text = to_utf8(text).substr(0, words_max(one.record->probe()) + preface_max);
+  text.resize(utf8_prefix(text));
+  if (!one.wanted || one.wanted->status != what.status)
+    one.repeats_at = {};
+  one.wanted = std::move(what);
+}
+
+steady_time schedule::proposes_at(const entry& one) {
+  const auto& check = *one.record;
+  if (!one.wanted)
+    return never;
+  if (one.wanted->status != check.status())
+    return one.repeats_at;
+  if (one.wanted->output == check.output())
+    return never;
+  return check.output().empty() || is_ttl(check)
+             ? one.repeats_at
+             : std::max(one.repeats_at, one.output_at);
+}
+
+} // namespace muster::consul::checks

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "protocols/common/requests/audit_list.hpp"
+#include "protocols/apis/consul/v1/base/call.hpp"
+
+namespace muster::consul {
+
+/// Names the keys, services, nodes and other records that `change` writes, for
+/// requests whose path does not.
+void describe_change(const pb::CatalogChange& change, common::audit_list& to);
+
+} // namespace muster::consul

@@ -1,0 +1,304 @@
+#include "protocols/apis/consul/v1/services/records.hpp"
+
+#include <algorithm>
+
+#include "actors/core/base/ip_address.hpp"
+#include "protocols/apis/consul/v1/base/lengths.hpp"
+#include "protocols/apis/consul/v1/base/record_writes.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+constexpr std::int64_t port_max = 65'535;
+/// The limit for all tags of a service, because each check stores a copy.
+constexpr std::size_t tags_length_max = std::size_t{256} << 10U;
+/// The default ID and name of a check contain those of its service.
+constexpr std::size_t check_name_length_max = 2 * name_length_max;
+
+std::string text_if_any(const json::object& given) {
+  const auto set = without_empty(given);
+  return set.empty() ? std::string{} : json::serialize(set);
+}
+
+void fill(google::protobuf::Map<std::string, std::string>& into,
+          const json::object& given, std::string_view name) {
+  for (auto& [key, value] : pairs_of(given, name))
+    into[key] = std::move(value);
+}
+
+std::uint32_t port_of(const json::object& given, unsigned status) {
+  const auto port = integer_of(given, "Port");
+  if (port < 0 || port > port_max)
+    refuse(status, "Invalid port " + std::to_string(port)
+                       + ": must be between 0 and 65535");
+  return static_cast<std::uint32_t>(port);
+}
+
+/// The Go client sends zeros if no weights are set.
+void read_weights(const json::object& given, unsigned status,
+                  pb::HostedServiceRecord& into) {
+  auto passing = integer_of(given, "Passing");
+  auto warning = integer_of(given, "Warning");
+  if (passing == 0 && warning == 0)
+    passing = warning = 1;
+  if (passing < 1)
+    refuse(status, "Invalid Weights: Passing must be greater than 0");
+  if (warning < 0)
+    refuse(status, "Invalid Weights: Warning must be greater or equal than 0");
+  if (passing > port_max || warning > port_max)
+    refuse(status, "Invalid Weights: DNS Weight must be between 0 and 65535");
+  into.set_weight_passing(static_cast<std::uint32_t>(passing));
+  into.set_weight_warning(static_cast<std::uint32_t>(warning));
+}
+
+void check_proxy(const pb::HostedServiceRecord& one, unsigned status) {
+  std::vector<std::string> faults;
+  if (one.port() == 0 && one.socket_path().empty())
+    faults.emplace_back("Port or SocketPath must be set for a connect-proxy");
+  if (mesh_name(one).empty())
+    faults.emplace_back("Proxy.DestinationServiceName must be non-empty for "
+                        "Connect proxy services");
+  if (faults.empty())
+    return;
+  std::string text =
+      faults.size() == 1 ? "1 error occurred:\n" : "2 errors occurred:\n";
+  for (const auto& each : faults)
+    text += "\t* " + each + '\n';
+  refuse(status, "Validation failed: " + text + '\n');
+}
+
+void require_about(const call& c, const catalog::host& on,
+                   const std::string& service_id) {
+  if (service_id.empty())
+    c.require(action::write, kind::node, on.record->name());
+  else if (const auto one = on.services.find(service_id);
+           one != on.services.end())
+    c.require(action::write, kind::service, one->second->name());
+}
+
+reply propose(const call& c, pb::Registration what, reply said,
+              registration_hook complete,
+              const std::optional<sidecar_port>& port) {
+  pb::CatalogBatch afterwards;
+  if (complete)
+    complete(c, what, afterwards);
+  const bool is_in_mesh =
+      port || std::ranges::any_of(what.services(), [](const auto& one) {
+        return !mesh_name(one).empty();
+      });
+  pb::CatalogChange change;
+  auto* registers = &change;
+  if (is_in_mesh || !afterwards.changes().empty()) {
+    registers = change.mutable_batch()->add_changes();
+    change.mutable_batch()->MergeFrom(afterwards);
+  }
+  *registers->mutable_registration() = std::move(what);
+  if (!is_in_mesh)
+    return after(std::move(change), std::move(said));
+  pb::ConsulWrite write;
+  auto& mesh = *write.mutable_registration();
+  for (const auto& each : registers->registration().services()) {
+    const auto name = groups::lower(mesh_name(each));
+    if (!c.stored->find_document(virtual_ips, name))
+      limit_length("The entry's name", name);
+    mesh.add_mesh_names(name);
+  }
+  mesh.set_first_virtual_ip(
+      c.stored->documents().count_below(groups::document_key(virtual_ips)) + 1);
+  if (port)
+    *mesh.mutable_port() = *port;
+  mesh.mutable_batch()->Swap(change.mutable_batch());
+  return after(checked(c, std::move(write)), std::move(said));
+}
+
+} // namespace
+
+std::optional<pb::CheckRecord::Status> read_status(std::string_view word) {
+  if (word == "passing")
+    return pb::CheckRecord::PASSING;
+  if (word == "warning")
+    return pb::CheckRecord::WARNING;
+  if (word == "critical")
+    return pb::CheckRecord::CRITICAL;
+  return std::nullopt;
+}
+
+pb::HostRecord read_host(const json::object& given) {
+  pb::HostRecord out;
+  out.set_name(text_of(given, "Node"));
+  out.set_id(groups::lower(text_of(given, "ID")));
+  out.set_address(text_of(given, "Address"));
+  fill(*out.mutable_tagged_addresses(), given, "TaggedAddresses");
+  fill(*out.mutable_meta(), given, "Meta");
+  fill(*out.mutable_meta(), given, "NodeMeta");
+  out.set_is_meta_empty(
+      out.meta().empty()
+      && (given.contains("Meta") || given.contains("NodeMeta")));
+  out.set_locality(text_if_any(object_of(given, "Locality")));
+  limit_record("The node", out);
+  return out;
+}
+
+pb::HostedServiceRecord read_service(const json::object& given,
+                                     unsigned status) {
+  pb::HostedServiceRecord out;
+  out.set_name(text_of(given, given.contains("Name") ? "Name" : "Service"));
+  out.set_id(text_of(given, "ID"));
+  if (out.id().empty())
+    out.set_id(out.name());
+  limit_length("Service name", out.name());
+  limit_length("Service ID", out.id());
+  std::size_t tags_length = 0;
+  for (auto& tag : texts_of(given, "Tags")) {
+    tags_length += tag.size() + 1;
+    out.add_tags(std::move(tag));
+  }
+  limit_count("The list of tags", tags_length, tags_length_max, "bytes");
+  out.set_address(text_of(given, "Address"));
+  limit_length("Service address", out.address());
+  if (out.address() == "0.0.0.0" || out.address() == "::"
+      || out.address() == "[::]")
+    refuse(status, "Invalid service address");
+  out.set_port(port_of(given, status));
+  out.set_socket_path(text_of(given, "SocketPath"));
+  for (const auto& each : object_of(given, "TaggedAddresses")) {
+    auto& one = (*out.mutable_tagged_addresses())[std::string(each.key())];
+    one.set_address(text_of(each.value().get_object(), "Address"));
+    one.set_port(port_of(each.value().get_object(), status));
+  }
+  fill(*out.mutable_meta(), given, "Meta");
+  out.set_is_meta_empty(out.meta().empty() && given.contains("Meta"));
+  read_weights(object_of(given, "Weights"), status, out);
+  out.set_enable_tag_override(flag_of(given, "EnableTagOverride"));
+  out.set_kind(text_of(given, "Kind"));
+  out.set_proxy(text_if_any(object_of(given, "Proxy")));
+  if (flag_of(object_of(given, "Connect"), "Native"))
+    out.set_connect(R"({"Native":true})");
+  out.set_locality(text_if_any(object_of(given, "Locality")));
+  limit_record("The service", out);
+  if (out.kind() == proxy_kind)
+    check_proxy(out, status);
+  return out;
+}
+
+pb::CheckRecord read_check(const json::object& given) {
+  pb::CheckRecord out;
+  out.set_host(text_of(given, "Node"));
+  out.set_name(text_of(given, "Name"));
+  out.set_id(text_of(given, "CheckID"));
+  if (out.id().empty())
+    out.set_id(out.name());
+  const auto word = text_of(given, "Status");
+  if (const auto status = read_status(word))
+    out.set_status(*status);
+  else if (!word.empty())
+    refuse(400, "Invalid check status: '" + word + "'");
+  out.set_notes(text_of(given, "Notes"));
+  out.set_output(text_of(given, "Output"));
+  limit_length("Check Notes", out.notes(), notes_length_max);
+  limit_length("Check Output", out.output(), notes_length_max);
+  out.set_service_id(text_of(given, "ServiceID"));
+  out.set_type(text_of(given, "Type"));
+  out.set_interval(text_of(given, "Interval"));
+  out.set_timeout(text_of(given, "Timeout"));
+  auto definition = without_empty(object_of(given, "Definition"));
+  for (const auto& each : definition_fields)
+    if (each.is == as::duration && definition.contains(each.names))
+      definition[each.names] =
+          duration_text(nanoseconds{integer_of(definition, each.names)});
+  for (const auto* type : {"GRPC", "HTTP", "TTL", "TCP", "UDP", "H2PING"})
+    if (out.type().empty() && definition.contains(type))
+      out.set_type(groups::lower(type));
+  out.set_definition(text_if_any(definition));
+  limit_record("The check", out);
+  return out;
+}
+
+void vet_host(const call& c, const pb::HostRecord& record) {
+  if (record.name().empty())
+    refuse(500, "Must provide node");
+  limit_length("Node name", record.name());
+  limit_length("Node address", record.address());
+  if (const auto why = uuid_fault(record.id());
+      !record.id().empty() && !why.empty())
+    refuse(500, "Bad node ID: " + std::string(why));
+  c.require(action::write, kind::node, record.name());
+  // The other node would be renamed and lose its services and checks.
+  if (const auto* other =
+          c.who ? host_with_id(*c.stored, record.id()) : nullptr)
+    c.require(action::write, kind::node, other->record->name());
+}
+
+void vet_service(const call& c, const pb::HostedServiceRecord& record) {
+  if (record.name().empty())
+    refuse(500,
+           record.id().empty()
+               ? "Must provide service name (Service.Service)"
+               : "Must provide service name (Service.Service) when service "
+                 "ID is provided");
+  c.require(action::write, kind::service, record.name());
+  if (record.kind() == proxy_kind)
+    c.require(action::write, kind::service, mesh_name(record));
+  if (const auto on = c.stored->find_host(record.host()))
+    require_about(c, *on, record.id());
+}
+
+/// A service that is not stored must be in the same request, or that fails.
+void vet_check(const call& c, const pb::CheckRecord& record) {
+  if (record.id().empty())
+    refuse(500, "Must provide check ID or name");
+  limit_length("Check ID", record.id(), check_name_length_max);
+  limit_length("Check name", record.name(), check_name_length_max);
+  if (record.service_id().empty())
+    c.require(action::write, kind::node, record.host());
+  c.count_as_checked(); // here, or with its service
+  const auto on = c.stored->find_host(record.host());
+  if (!on)
+    return;
+  require_about(c, *on, record.service_id());
+  if (const auto was = on->checks.find(record.id()); was != on->checks.end())
+    require_about(c, *on, was->second->service_id());
+}
+
+const catalog::host* host_with_id(const catalog::table_snapshot& in,
+                                  std::string_view front) {
+  std::vector<const catalog::host*> found;
+  if (!front.empty())
+    in.hosts_by_id(front, [&](const catalog::host& one) {
+      found.push_back(&one);
+      return found.size() < 2;
+    });
+  return found.size() == 1 ? found.front() : nullptr;
+}
+
+std::string mesh_name(const pb::HostedServiceRecord& one) {
+  if (one.kind() == proxy_kind)
+    return text_of(parse_object(one.proxy()), "DestinationServiceName");
+  return one.connect().empty() ? std::string{} : one.name();
+}
+
+reply register_all(call& c, pb::Registration what, reply said,
+                   registration_hook complete,
+                   const std::optional<sidecar_port>& port) {
+  const auto name =
+      what.services().empty() ? std::string{} : what.services(0).address();
+  if (name.empty() || !c.at.resolve || ip_address::parse(name))
+    return propose(c, std::move(what), std::move(said), complete, port);
+  if (const auto on = c.stored->find_host(what.host().name()))
+    if (const auto was = on->services.find(what.services(0).id());
+        was != on->services.end() && was->second->address() == name)
+      what.mutable_services(0)->set_resolved_address(
+          was->second->resolved_address());
+  return {.effect = slow_work(
+              [resolve = c.at.resolve, name] { return resolve(name); }),
+          .then = [what, said, complete, port](call& next,
+                                               const outcome& found) mutable {
+            // Without an answer it is what it was, or else its host's address.
+            if (found.code == errc::ok)
+              what.mutable_services(0)->set_resolved_address(found.data);
+            return propose(next, what, said, complete, port);
+          }};
+}
+
+} // namespace muster::consul::v1

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "protocols/common/metrics.hpp"
+#include "protocols/apis/federation/site.hpp"
+
+namespace muster::federation {
+
+/// `conflicts` is nullopt if they cannot be counted.
+std::string status_json(const site& here, const wire::State& state,
+                        std::optional<std::size_t> conflicts);
+
+std::shared_ptr<prometheus::Collectable> make_metrics(site_ptr here);
+/// It reports nothing once the module has stopped.
+common::warning_source make_warnings(const site_ptr& here);
+
+} // namespace muster::federation

@@ -1,0 +1,74 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "actors/core/catalog/merged_snapshot.hpp"
+#include "actors/core/federation/stream.hpp"
+#include "protocols/apis/federation/site.hpp"
+
+namespace muster::federation {
+
+/// Keeps this node's journal of what the cluster exports. It exists from the
+/// node's first stream on, and is used on the module's event loop.
+class exporter final : private frontend::watcher {
+public:
+  /// A stream's wake-up signal. A newer stream to the same peer replaces it.
+  class subscription final : public frontend::watcher {
+  public:
+    subscription(exporter& of, std::string peer);
+    subscription(const subscription&) = delete;
+    subscription& operator=(const subscription&) = delete;
+    ~subscription() override;
+    bool is_replaced() const;
+
+  private:
+    exporter& of_;
+    const std::string peer_;
+  };
+
+  explicit exporter(site& here);
+
+  /// Takes over the exports, unless it knows newer ones.
+  void configure(const wire::State& state);
+  void wake_streams();
+  /// Brings the entries of services, and so the journal, up to date.
+  boost::asio::awaitable<void> refresh();
+
+  const journal& changes() const noexcept { return changes_; }
+  /// The entries of services. That of an unknown key says that it is gone.
+  listing services() const;
+  wire::Entry service(const std::string& key) const;
+
+private:
+  void on_change(const frontend::row_change& change, std::size_t tag) override;
+  void find_all_services();
+  void find_catalog_changes();
+  void refresh_one();
+  std::shared_ptr<const catalog::service>
+  find_exported(std::string_view name) const;
+  void keep(wire::Entry entry);
+
+  site& here_;
+  journal changes_;
+  std::map<std::string, subscription*> streams_; ///< by peer
+
+  std::uint64_t revision_ = 0;
+  std::vector<std::string> patterns_;
+  std::set<std::string, std::less<>> spaces_;
+
+  /// What is sent comes from here, so that it always matches the journal.
+  std::map<std::string, wire::Entry> entries_;
+  std::set<service_key> changed_services_;
+  /// What `refresh` works through. Later changes wait for the next one.
+  std::set<service_key> due_services_;
+  std::set<std::string> due_names_; ///< in `catalog_`
+  bool must_find_all_ = false;
+  bool has_new_catalog_ = false;
+  catalog::merged_snapshot_ptr catalog_;
+};
+
+} // namespace muster::federation

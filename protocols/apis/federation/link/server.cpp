@@ -1,0 +1,287 @@
+#include "protocols/apis/federation/link/server.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/asio/this_coro.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/support/accounts/sha256.hpp"
+#include "actors/api/node.hpp"
+#include "actors/core/federation/peers.hpp"
+#include "actors/core/federation/stream.hpp"
+#include "protocols/apis/federation/export/stream_out.hpp"
+#include "protocols/apis/federation/link/client.hpp"
+#include "protocols/apis/federation/records.hpp"
+#include "protocols/transport/net/listener.hpp"
+
+namespace muster::federation {
+
+namespace {
+namespace serving {
+
+constexpr std::size_t connections_max = 4'096;
+constexpr std::size_t connections_per_address_max = 2'048;
+/// Forwarded requests leave room for the streams.
+constexpr std::size_t requests_max = 1'024;
+/// A cluster at unknown addresses must greet again after this time, so that it
+/// stays on record until the link follows it there.
+constexpr milliseconds elsewhere_stream_time{10'000};
+
+struct port_parts {
+  site_ptr here;
+  std::shared_ptr<directory> parts;
+  common::permits requests{requests_max};
+};
+
+/// One accepted connection.
+class visit {
+public:
+  visit(port_parts& port, channel& with)
+      : port_(port), here_(*port.here), with_(with), stored_(here_.node()) {}
+
+  boost::asio::awaitable<void> run(int socket) {
+    const auto known = here_.state.load();
+    if (!co_await with_.accept(socket, known->site()))
+      co_return;
+    if (std::ranges::count(known->links(), with_.peer_certificate(),
+                           &wire::Link::certificate)
+        != 0)
+      with_.trust();
+    if (!co_await with_.receive(hello_))
+      co_return;
+    const auto done = co_await prepare();
+    if (!done) {
+      welcome_.clear_claims();
+      welcome_.clear_copies();
+      welcome_.set_refusal(done.error().message);
+      welcome_.set_may_retry(done.error().retriable());
+    }
+    welcome_.set_version(std::min(hello_.version(), protocol_version));
+    const auto sent = co_await with_.send(welcome_);
+    if (done && sent && hello_.has_follow())
+      co_await stream();
+    // The client closes first, because a proxy may drop what precedes a close.
+    co_await with_.receive(hello_);
+  }
+
+private:
+  boost::asio::awaitable<void> stream() {
+    const auto source = port_.parts->exports();
+    if (!source)
+      co_return;
+    // A clone must not replace the stream of its original.
+    const bool is_known = match_ == peer_match::known;
+    const auto peer = hello_.name() + (is_known ? "" : " (elsewhere)");
+    const auto until =
+        is_known ? steady_time::max() : here_.now() + elsewhere_stream_time;
+    co_await stream_to(with_, peer, here_, *source, state_, until);
+  }
+
+  async<void> prepare() {
+    if (hello_.version() < oldest_protocol_version)
+      co_return fail(errc::failed_precondition, "your version is too old");
+    if (here_.node().state() != api::node_state::serving)
+      co_return fail(errc::unavailable, "the node is not ready");
+    if (here_.is_suspended())
+      co_return fail(errc::unavailable,
+                     "its links are suspended after a restore or a recovery; "
+                     "see `musterctl resume` there");
+    auto current = co_await stored_.identified_state();
+    if (!current)
+      co_return fail(errc::unavailable, current.error().message);
+    state_ = std::move(*current);
+    welcome_.set_identity(state_.identity());
+    if (auto named = here_.check_name(state_); !named)
+      co_return named;
+    const auto* link = find_link(state_, hello_.name());
+    const bool is_linked =
+        link != nullptr && link->certificate() == with_.peer_certificate();
+    if (!is_linked && hello_.has_invitation())
+      co_return co_await add_link(false);
+    if (!is_linked)
+      co_return fail(errc::permission_denied, "it has no link to this cluster");
+    with_.trust();
+    for (const auto& one : here_.addresses())
+      welcome_.add_addresses(one);
+    if (hello_.has_probe()) {
+      describe_homes();
+      co_return result<void>{};
+    }
+    if (auto admitted = co_await check_identities(*link); !admitted)
+      co_return admitted;
+    co_return co_await serve_link(*link);
+  }
+
+  async<void> check_identities(const wire::Link& link) {
+    wire::Peer caller;
+    caller.set_identity(hello_.identity());
+    *caller.mutable_addresses() = hello_.addresses();
+    match_ = match_caller(state_, link, caller);
+    result<void> noted;
+    if (match_ == peer_match::known && link.identity() != caller.identity())
+      noted = co_await stored_.change_peer(state_, wire::PeerChange::LEARN,
+                                           link.name(), caller);
+    else if (match_ != peer_match::known && hello_.has_follow()
+             && must_note_newcomer(link, caller, here_.now_ms()))
+      noted = co_await stored_.change_peer(
+          state_, wire::PeerChange::NOTE_NEWCOMER, link.name(), caller);
+    if (match_ == peer_match::newcomer)
+      co_return fail(errc::permission_denied,
+                     "it knows " + link.name()
+                         + " under another identity. If this cluster replaces "
+                           "that one, run `musterctl federation confirm "
+                         + link.name() + "` in " + here_.name);
+    if (hello_.expected_identity() != 0
+        && hello_.expected_identity() != state_.identity())
+      co_return fail(errc::permission_denied, "its identity has changed");
+    co_return noted;
+  }
+
+  async<void> serve_link(const wire::Link& link) {
+    if (hello_.has_invitation())
+      co_return co_await add_link(true);
+    if (hello_.has_follow())
+      co_return co_await offer_stream(link);
+    if (hello_.has_request())
+      co_return co_await serve_request();
+    if (hello_.has_apply())
+      co_return co_await apply_conflict();
+    if (!hello_.has_hand_over())
+      co_return fail(errc::unimplemented, "it does not know this request");
+    const auto change = home_change(wire::HomeChange::HAND_OVER,
+                                    hello_.hand_over(), hello_.name());
+    co_return co_await stored_.change_home(change);
+  }
+
+  /// The invitation is read first, so that a stranger cannot fill the log.
+  async<void> add_link(bool is_linked) {
+    wire::Read what;
+    what.set_invitation(accounts::sha256(hello_.invitation()));
+    const auto found = co_await stored_.read(what);
+    if (!found)
+      co_return std::unexpected(found.error());
+    if (!is_linked && found->invitation_expires_ms() <= here_.now_ms())
+      co_return fail(errc::permission_denied,
+                     "the token has expired or has been used");
+    wire::Change change;
+    change.mutable_add_link()->set_invitation(what.invitation());
+    auto& link = *change.mutable_add_link()->mutable_link();
+    link.set_name(hello_.name());
+    link.set_certificate(with_.peer_certificate());
+    *link.mutable_addresses() = hello_.addresses();
+    if (state_.identity() != 0)
+      link.set_identity(hello_.identity());
+    const auto done = co_await stored_.write(change);
+    if (!done)
+      co_return std::unexpected(done.error());
+    spdlog::info("the datacenter {} has linked itself with a token",
+                 link.name());
+    co_return result<void>{};
+  }
+
+  void describe_homes() {
+    for (auto& claim : claims_of(state_))
+      *welcome_.add_claims() = std::move(claim);
+    for (auto& copy : copies_of(state_))
+      *welcome_.add_copies() = std::move(copy);
+  }
+
+  async<void> apply_conflict() {
+    const auto& space = hello_.apply().key().namespace_id();
+    const auto* home = find_home(state_, space);
+    if (home == nullptr || home->is_released())
+      co_return fail(errc::failed_precondition,
+                     "it does not export the configs of " + space);
+    co_return co_await stored_.apply_conflict(state_, hello_.apply(),
+                                              hello_.name());
+  }
+
+  async<void> offer_stream(const wire::Link& link) {
+    describe_homes();
+    welcome_.set_forwards_requests(state_.site().forwards_requests()
+                                   && here_.datacenters->serve);
+    if (match_ != peer_match::known
+        || std::ranges::equal(link.addresses(), hello_.addresses()))
+      co_return result<void>{};
+    wire::Change change;
+    change.mutable_update_link()->set_name(link.name());
+    *change.mutable_update_link()->mutable_addresses() = hello_.addresses();
+    const auto done = co_await stored_.write(change);
+    if (!done)
+      co_return std::unexpected(done.error());
+    co_return result<void>{};
+  }
+
+  async<void> serve_request() {
+    const auto& serve = here_.datacenters->serve;
+    if (!state_.site().forwards_requests() || !serve)
+      co_return fail(errc::permission_denied, "it takes no forwarded requests");
+    const common::held_permit permit(port_.requests);
+    if (!permit)
+      co_return fail(errc::resource_exhausted,
+                     "too many forwarded requests are in progress");
+    auto pending = serve(hello_.name(), from_wire(hello_.request()),
+                         here_.stopping.get_token());
+    auto response = co_await std::move(pending);
+    if (!response) // it may have been executed, so it must not be repeated
+      co_return fail(errc::unknown, response.error().message);
+    *welcome_.mutable_response() = to_wire(std::move(*response));
+    co_return result<void>{};
+  }
+
+  port_parts& port_;
+  site& here_;
+  channel& with_;
+  const records stored_;
+  wire::Hello hello_;
+  wire::Welcome welcome_;
+  wire::State state_;
+  peer_match match_ = peer_match::known;
+};
+
+struct guest {
+  net::tcp_socket socket;
+  net::admission::place place;
+};
+
+boost::asio::awaitable<void> welcome(std::shared_ptr<port_parts> port,
+                                     std::shared_ptr<guest> one) {
+  boost::system::error_code closed;
+  const int socket = one->socket.release(closed);
+  if (closed)
+    co_return;
+  const auto executor = co_await boost::asio::this_coro::executor;
+  channel with(executor, port->here->stopping.get_token());
+  visit conversation(*port, with);
+  co_await conversation.run(socket);
+}
+
+} // namespace serving
+} // namespace
+
+result<std::shared_ptr<const void>>
+open_port(site_ptr here, std::shared_ptr<directory> parts) {
+  using namespace serving;
+  const auto& at = here->settings.listener;
+  auto opened =
+      net::listener::open(here->jobs.pool, at.address, at.port,
+                          std::make_shared<net::admission>(
+                              connections_max, connections_per_address_max));
+  if (!opened)
+    return std::unexpected(opened.error());
+  const auto port = std::make_shared<port_parts>();
+  port->here = std::move(here);
+  port->parts = std::move(parts);
+  const auto accept = [port](std::size_t /*thread*/, net::tcp_socket socket,
+                             net::admission::place place) {
+    const auto one =
+        std::make_shared<guest>(guest{std::move(socket), std::move(place)});
+    port->here->jobs.pool.spawn(port->here->thread,
+                                [port, one] { return welcome(port, one); });
+  };
+  (*opened)->start({.welcome = accept, .refuse = [](net::tcp_socket&) {}});
+  return std::shared_ptr<const void>(std::move(*opened));
+}
+
+} // namespace muster::federation

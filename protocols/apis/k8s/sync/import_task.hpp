@@ -1,0 +1,56 @@
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "muster/sync.pb.h"
+#include "protocols/apis/k8s/rules/ledger.hpp"
+#include "protocols/apis/k8s/sync/task.hpp"
+
+namespace muster::k8s {
+
+/// What the imports of services and of configs share.
+class import_task : public task {
+public:
+  import_task(task_parts parts, bool of_configs)
+      : task(std::move(parts)), of_configs_(of_configs) {}
+
+  result<void> release() override;
+
+protected:
+  /// Reads what is stored, at the start, for a resync, and after a write whose
+  /// outcome is unknown. Returns true if it has done so.
+  boost::asio::awaitable<result<bool>> load(frontend::job_round& round);
+  boost::asio::awaitable<result<void>>
+  write(frontend::job_round& round, partition_id to, pb::SyncChange& change);
+  /// So that the console lists the namespace.
+  boost::asio::awaitable<result<void>>
+  create_namespace(frontend::job_round& round, const std::string& space);
+
+  ledger& stored() noexcept { return stored_; }
+
+private:
+  void on_resync() override { must_load_ = true; }
+  void visit_items(const item_visitor& visit) const override;
+  std::size_t synced_count() const override { return stored_.weight(); }
+  std::size_t held_count() const override { return stored_.held_weight(); }
+
+  const bool of_configs_;
+  bool must_load_ = true;
+  ledger stored_;
+  std::set<std::string> namespaces_;
+};
+
+/// All instance entries or all config entries of a source.
+boost::asio::awaitable<result<std::vector<pb::SyncedEntry>>>
+read_entries(api::node& node, std::string source, bool of_configs);
+/// The sources that have anything stored.
+boost::asio::awaitable<result<std::set<std::string>>>
+read_sources(api::node& node);
+/// Removes all instances or all configs of a source.
+boost::asio::awaitable<result<void>>
+remove_entries(api::node& node, std::string source, bool of_configs);
+partition_id partition_of(const api::node& node, const pb::ConfigKey& key);
+
+} // namespace muster::k8s

@@ -1,0 +1,193 @@
+#include "protocols/apis/k8s/sync/status.hpp"
+
+#include <utility>
+
+#include "actors/api/node.hpp"
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/wait_for.hpp"
+#include "protocols/common/metric_list.hpp"
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/apis/k8s/sync/clusters.hpp"
+#include "protocols/apis/k8s/sync/import_task.hpp"
+
+namespace muster::k8s {
+
+namespace {
+namespace status_api {
+
+using boost::asio::awaitable;
+
+constexpr std::string_view source_prefix = "k8s/";
+
+struct question {
+  std::string_view topic;
+  void (clusters::*answer)(std::string, clusters::responder);
+};
+constexpr question status_question{"k8s-status", &clusters::describe};
+constexpr question release_question{"k8s-release", &clusters::release};
+
+const api_context& shared_of(const common::context& c) {
+  return static_cast<const api_context&>(*c.parts);
+}
+
+/// Empty if no member runs the sync.
+awaitable<result<std::string>> ask_leader(common::context& c, question what,
+                                          std::string body) {
+  const auto& shared = shared_of(c);
+  const auto start = [&](auto done) {
+    (*shared.sync.*what.answer)(body, std::move(done));
+  };
+  auto own = co_await common::wait_for<std::string>(start);
+  if (!own || !own->empty() || c.node.facts().standalone)
+    co_return own;
+  api::ask_front_ends message{c.request.meta,
+                              common::question_about(what.topic, body)};
+  auto others = co_await common::ask(shared.balancer(), std::move(message));
+  if (!others)
+    co_return std::unexpected(std::move(others.error()));
+  for (auto& one : others->answers)
+    if (!one.empty())
+      co_return std::move(one);
+  co_return std::string();
+}
+
+http::response with_message(unsigned status, std::string_view message) {
+  std::string json;
+  common::json_out(json).object().member("message", message).end();
+  return http::reply(status, "application/json;charset=UTF-8", std::move(json));
+}
+
+awaitable<http::response> show(common::context& c) {
+  std::string text(c.request.params().get("filter").substr(0, 256));
+  const auto found = co_await ask_leader(c, status_question, std::move(text));
+  if (!found)
+    co_return with_message(503, found.error().message);
+  std::string json;
+  common::json_out to(json);
+  to.object()
+      .member("running", !found->empty())
+      .member_raw("clusters", found->empty() ? "[]" : *found);
+  // The rest of the status must also work while a partition is unavailable.
+  if (const auto sources = co_await read_sources(c.node); sources) {
+    to.key("formerClusters").array();
+    for (const std::string_view one : *sources)
+      if (one.starts_with(source_prefix)
+          && !shared_of(c).sync->has(one.substr(source_prefix.size())))
+        to.value(one.substr(source_prefix.size()));
+    to.end();
+  }
+  to.end();
+  co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
+}
+
+awaitable<http::response> prune(common::context& c) {
+  const std::string cluster(c.request.params().get("cluster").substr(0, 256));
+  const auto& sync = *shared_of(c).sync;
+  const auto source = std::string(source_prefix) + cluster;
+  std::string outcome(release_complete);
+  if (sync.has(cluster)) {
+    const auto done = co_await ask_leader(c, release_question, cluster);
+    if (!done || done->empty())
+      co_return with_message(503, done ? "no member runs the sync at the moment"
+                                       : done.error().message);
+    outcome = *done;
+  } else {
+    const auto sources = co_await read_sources(c.node);
+    if (!sources)
+      co_return with_message(503, sources.error().message);
+    if (!sources->contains(source))
+      co_return with_message(
+          404, "nothing was imported from a cluster of that name");
+  }
+  for (const bool of_configs : {false, true}) {
+    if (sync.has(cluster,
+                 of_configs ? config_import_name : service_import_name))
+      continue;
+    if (const auto done = co_await remove_entries(c.node, source, of_configs);
+        !done)
+      co_return with_message(503, done.error().message);
+  }
+  if (outcome != release_complete)
+    co_return with_message(503, "pruning is incomplete, because " + outcome
+                                    + "; see `musterctl k8s status`");
+  co_return with_message(200, "what is no longer listed or synced is removed");
+}
+
+/// For administrators only, because it concerns all namespaces.
+constexpr common::permission may(common::action what) {
+  return {common::scope::accounts, what, common::resource::fixed,
+          "console/k8s"};
+}
+
+constexpr common::route rows[] = {
+    {http::method::get, "/v1/k8s/status", may(common::action::read),
+     common::compat_switch::none, &show},
+    {http::method::post, "/v1/k8s/prune", may(common::action::write),
+     common::compat_switch::none, &prune}};
+
+class collector final : public prometheus::Collectable {
+public:
+  explicit collector(std::shared_ptr<const clusters> of) : of_(std::move(of)) {}
+
+  std::vector<prometheus::MetricFamily> Collect() const override {
+    common::metric_list out;
+    of_->visit_counters([&out](const task_parts& task) {
+      const common::metric_labels labels{{"cluster", task.rules->cluster},
+                                         {"task", std::string(task.name)}};
+      const auto number = [](std::uint64_t value) {
+        return static_cast<double>(value);
+      };
+      const auto& has = *task.counters;
+      out.gauge("muster_k8s_synced", "Instances or configs that are synced",
+                number(has.synced), labels);
+      out.gauge("muster_k8s_held_removals",
+                "Instances or configs that are kept although a list lacks them",
+                number(has.held), labels);
+      out.gauge("muster_k8s_problems", "Objects that cannot be fully synced",
+                number(has.problems), labels);
+      out.gauge("muster_k8s_lag_seconds",
+                "How long the sync has been behind; 0 if it is up to date",
+                number(has.lag_ms) / 1000, labels);
+      out.counter("muster_k8s_writes_total", "Writes that the sync has made",
+                  number(has.writes), labels);
+      out.counter("muster_k8s_lists_total", "Complete lists of objects",
+                  number(has.lists), labels);
+      out.counter("muster_k8s_errors_total", "Failed attempts to read or write",
+                  number(has.errors), labels);
+    });
+    return out.take();
+  }
+
+private:
+  const std::shared_ptr<const clusters> of_;
+};
+
+} // namespace status_api
+} // namespace
+
+common::product status_product(std::shared_ptr<const api_context> shared) {
+  static constexpr std::string_view audited_params[] = {"cluster"};
+  return {.name = "k8s",
+          .context_path = "/muster",
+          .routes = status_api::rows,
+          .parts = std::move(shared),
+          .audit = {.params = audited_params}};
+}
+
+common::topic_handlers leader_questions(const std::shared_ptr<clusters>& sync) {
+  common::topic_handlers out;
+  for (const auto what :
+       {status_api::status_question, status_api::release_question})
+    out.emplace(what.topic,
+                [sync, what](std::string body, clusters::responder done) {
+                  (*sync.*what.answer)(std::move(body), std::move(done));
+                });
+  return out;
+}
+
+std::shared_ptr<prometheus::Collectable>
+make_metrics(std::shared_ptr<const clusters> sync) {
+  return std::make_shared<status_api::collector>(std::move(sync));
+}
+
+} // namespace muster::k8s

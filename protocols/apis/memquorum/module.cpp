@@ -1,0 +1,183 @@
+#include "protocols/apis/memquorum/module.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <spdlog/spdlog.h>
+
+#include "protocols/common/metric_list.hpp"
+#include "protocols/frontend/module/api_module.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
+#include "protocols/apis/memquorum/engines.hpp"
+#include "protocols/apis/memquorum/kafka/input.hpp"
+#include "protocols/apis/memquorum/presence.hpp"
+#include "protocols/apis/memquorum/routes.hpp"
+#include "protocols/apis/memquorum/services.hpp"
+
+namespace muster::memquorum {
+
+namespace {
+
+class raft_collector final : public prometheus::Collectable {
+public:
+  explicit raft_collector(const api::node& node) : node_(node) {}
+
+  std::vector<prometheus::MetricFamily> Collect() const override {
+    common::metric_list out;
+    add_raft_metrics(node_, out);
+    return out.take();
+  }
+
+private:
+  const api::node& node_;
+};
+
+process_calls process_calls_of(const frontend::module_context& context) {
+  const auto process = context.process;
+  const auto shut_down = [process] {
+    spdlog::info("shutdown requested through the MemQuorum API");
+    process.shut_down();
+  };
+  // With the names that MemQuorum's alerts and dashboard use.
+  auto metrics_text = [process, metrics = context.metrics] {
+    common::metric_list all(metrics->collect());
+    process.add_metric_aliases(all);
+    for (auto& one : all.find("http_server_requests_seconds"))
+      all.counter("http_requests_total", "HTTP requests handled",
+                  static_cast<double>(one.summary.sample_count),
+                  std::move(one.label));
+    return all.text();
+  };
+  return {shut_down, process.log_level, std::move(metrics_text)};
+}
+
+/// Shutdown, leadership transfer and the log level are not among these.
+constexpr std::string_view console_paths[] = {
+    "/api/v1/memory/shards", "/api/v1/memory/users/{userId}/keys",
+    "/api/v1/memory/get", "/api/v1/memory/set", "/api/v1/memory/delete"};
+
+std::optional<common::permission> console_permission(const common::route& row) {
+  if (std::ranges::count(console_paths, row.pattern) == 0)
+    return std::nullopt;
+  return row.needs;
+}
+
+/// Without accounts, only its address keeps callers away from the shared port,
+/// and the console must not bypass that.
+bool may_offer_in_console(const frontend::settings_context& node) {
+  const auto port = frontend::shared_http_port.read(node.settings);
+  const auto address = node.address_of(port);
+  return node.has_accounts || address == node.server_address
+         || address == "0.0.0.0" || address == "::";
+}
+
+bool is_offered_in_console(const frontend::module_context& context) {
+  if (may_offer_in_console(frontend::settings_context_of(context)))
+    return true;
+  spdlog::info("the console's MemQuorum pages are disabled, because they would "
+               "bypass shared.address. Set core.auth.console.enabled to use "
+               "them with a login");
+  return false;
+}
+
+class memquorum_module final : public frontend::api_module {
+public:
+  result<void> start(const frontend::module_context& context) override {
+    shared_ = std::make_shared<api_context>();
+    shared_->watchers =
+        std::make_shared<frontend::watch_group>(context.watches);
+    shared_->tables = context.tables;
+    shared_->first_log_level = context.configured_log_level;
+    shared_->process = process_calls_of(context);
+    metrics_ = std::make_shared<raft_collector>(context.jobs.node);
+    context.metrics->add(metrics_);
+
+    const auto& own = context.settings.of<api_settings>();
+    if (!own.kafka_enabled)
+      return {};
+    auto input =
+        kafka::start_input({own.kafka_servers, own.kafka_topic, own.kafka_group,
+                            own.kafka_properties_file},
+                           context.jobs, *context.metrics);
+    if (!input)
+      return std::unexpected(std::move(input.error()));
+    kafka_ = std::move(*input);
+    return {};
+  }
+
+  frontend::api_tables tables() const override {
+    return {{http_product(shared_)}, {grpc_services(shared_)}};
+  }
+
+  frontend::console_filter
+  console_permissions(const frontend::settings_context& node) const override {
+    return may_offer_in_console(node) ? &console_permission : nullptr;
+  }
+
+  void describe_access(const frontend::settings_context& /*node*/,
+                       const frontend::reachable_endpoint& endpoint,
+                       frontend::anonymous_access& access) const override {
+    const auto& needs = endpoint.needs;
+    const auto pattern = endpoint.pattern;
+    if (needs.of == common::resource::config)
+      access.subjects = {pattern == "PartitionService" ? "topics" : "keys"};
+    else if (needs.of == common::resource::identity)
+      access.subjects = {"cluster status"};
+    else if (needs.where != common::scope::metrics)
+      access.subjects = {pattern.contains("/loggers/")
+                             ? "the log level"
+                             : "shutdown and leadership"};
+  }
+
+  std::optional<frontend::console_api>
+  console_routes(const frontend::module_context& context) const override {
+    if (!is_offered_in_console(context))
+      return std::nullopt;
+    return frontend::console_api{{http_product(shared_)}, context.http_port};
+  }
+
+  result<void> on_listening(const frontend::module_context& context) override {
+    auto& node = context.jobs.node;
+    auto name = context.settings.of<api_settings>().node_id;
+    if (name.empty())
+      name =
+          node.facts().advertised_ip + "-" + std::to_string(context.grpc_port);
+    const auto hand_over = [&node,
+                            transfer = context.process.transfer_leadership](
+                               partition_id partition, node_id successor) {
+      transfer(node, partition, successor);
+    };
+    presence_.emplace(
+        context.jobs,
+        presence_settings{std::move(name), context.grpc_port, hand_over});
+    return {};
+  }
+
+  void stop() override {
+    shared_->watchers->stop();
+    kafka_.reset();
+    if (presence_)
+      presence_->leave();
+    presence_.reset();
+    metrics_.reset();
+  }
+
+private:
+  std::shared_ptr<api_context> shared_;
+  std::shared_ptr<raft_collector> metrics_;
+  std::shared_ptr<const void> kafka_;
+  std::optional<presence> presence_;
+};
+
+} // namespace
+
+std::unique_ptr<frontend::api_module> make_module() {
+  return std::make_unique<memquorum_module>();
+}
+
+} // namespace muster::memquorum

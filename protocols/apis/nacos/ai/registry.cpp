@@ -1,0 +1,352 @@
+#include "protocols/apis/nacos/ai/registry.hpp"
+
+#include <boost/json/serialize.hpp>
+
+#include "protocols/common/calls/instance_calls.hpp"
+#include "protocols/common/text/digest.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/apis/nacos/codec/names.hpp"
+#include "protocols/apis/nacos/codec/resource_name.hpp"
+
+namespace muster::nacos::ai {
+
+namespace {
+
+using access::action;
+using model::ai::decide;
+using model::ai::agent::reject_agent;
+
+void require_server(const session& s, action what, const entry& server,
+                    std::string_view id) {
+  if (server.index.empty())
+    model::ai::mcp::reject_server(s.space, id);
+  s.require(what, server.name());
+}
+
+/// Returns the entry that a release goes to.
+awaitable<entry> target_of(const session& s, const object& spec,
+                           put_mode mode) {
+  const auto name = text_in(spec, "name");
+  const auto id = text_in(spec, "id");
+  const auto known_id = mode == pb::AiPut::UPDATE ? id : std::string();
+  auto server = co_await find_server(s, known_id, name);
+  if (mode == pb::AiPut::UPDATE) {
+    require_server(s, action::write, server, id);
+  } else if (server.index.empty()) {
+    const auto new_id = id.empty() ? mcp::id_of(s.space, name) : id;
+    server = co_await open_entry(s, mcp::stored_as, new_id);
+  }
+  co_return server;
+}
+
+/// A service cannot have both persistent and ephemeral instances.
+void check_direct(const session& s, const change& next) {
+  for (const auto& service : next.services) {
+    const auto view = common::view_of(
+        s.by.node, {s.space, mcp::stored_as.service_group, service.key()});
+    if (view && view->kind_fixed && view->definition.ephemeral)
+      reject(fault::conflict, "clients have registered instances of service "
+                                  + ticked(service.key())
+                                  + ", so it cannot have a DIRECT address");
+  }
+}
+
+/// Checks the permission whether or not the entry exists.
+awaitable<entry> open_named(const session& s, action what, const layout& kind,
+                            std::string stem, std::string_view name) {
+  s.require(what, name);
+  auto found = co_await open_entry(s, kind, std::move(stem));
+  if (found.name() != name)
+    found.index.clear();
+  co_return found;
+}
+
+awaitable<entry> find_agent(const session& s, action what,
+                            std::string_view name) {
+  return open_named(s, what, agent::stored_as, agent::stem_of(name), name);
+}
+
+/// Removes a version of an MCP server or an agent. Returns false if the entry
+/// has to be read again.
+awaitable<bool> remove_version(const session& s, const entry& of,
+                               std::string_view version) {
+  auto request = request_for(s, of, of.name());
+  auto& remove = *request.mutable_remove();
+  remove.set_version(std::string(version));
+  remove.set_read_after(of.change_id);
+  if (has_version(of.index, version)) {
+    const auto latest = model::ai::latest_without(of.index, version);
+    const auto part = of.kind == &mcp::stored_as
+                          ? mcp::spec_part(of.stem, latest)
+                          : agent::card_part(of.name(), latest);
+    const auto document = co_await read_part(s, of, part);
+    remove.set_latest(serialize(document));
+  }
+  auto planned = decide(of, request, s.now_ms());
+  const auto done = co_await commit(s, of, request, std::move(planned));
+  co_return done.has_value();
+}
+
+/// Version `b-1` of `a` and version `1` of `a-b` map to the same config. Unlike
+/// the check in `apply`, this one also works during an upgrade.
+awaitable<void> check_card_is_free(const session& s, const entry& of,
+                                   const std::string& name,
+                                   const std::string& version) {
+  const auto part = agent::card_part(name, version);
+  const auto there = co_await read_part(s, of, part);
+  if (!there.empty() && text_in(there, "name") != name)
+    reject(fault::conflict,
+           "config " + ticked(part) + " belongs to another agent");
+}
+
+awaitable<entry> find_asset(const session& s, action what, const layout& kind,
+                            std::string_view name, if_absent mode) {
+  auto found = co_await open_named(s, what, kind, std::string(name), name);
+  model::ai::asset::check_access(kind, found.index, name, s.user(),
+                                 access::may_everything(s.who),
+                                 mode == if_absent::reject);
+  co_await complete_asset(s, found);
+  co_return found;
+}
+
+} // namespace
+
+awaitable<entry> find_server(const session& s, std::string_view id,
+                             std::string_view name) {
+  const auto stem = id.empty() ? mcp::id_of(s.space, name) : std::string(id);
+  auto found = co_await open_entry(s, mcp::stored_as, stem);
+  if (!id.empty() || found.name() == name)
+    co_return found;
+  // The id may have been generated by Nacos or chosen by a client.
+  const auto named = co_await entries_named(s, mcp::stored_as, name);
+  if (!named.empty())
+    found = co_await open_entry(s, mcp::stored_as, named.front().stem);
+  if (found.name() != name)
+    found.index.clear();
+  co_return found;
+}
+
+awaitable<object> server_spec(const session& s, const entry& server,
+                              std::string_view version) {
+  const auto chosen = mcp::choose_version(server.index, version);
+  return read_part(s, server, mcp::spec_part(server.stem, chosen));
+}
+
+host_source hosts_at(const api::node& node, bool healthy_only) {
+  return [&node, healthy_only](const service_key& key) {
+    std::vector<naming::instance_ptr> out;
+    const auto view = common::view_of(node, key.view());
+    if (!view)
+      return out;
+    const auto enabled = naming::select(*view, {});
+    for (const auto& host : enabled.hosts)
+      if (host->shown->healthy || !healthy_only)
+        out.push_back(host->shown);
+    return out;
+  };
+}
+
+awaitable<object> server_detail(const session& s, std::string_view id,
+                                std::string_view name, std::string_view version,
+                                bool healthy_only) {
+  for (attempts tries;; tries.next()) {
+    const auto server = co_await find_server(s, id, name);
+    require_server(s, action::read, server, id);
+    auto spec = co_await server_spec(s, server, version);
+    const auto tools_id = text_in(spec, "toolsDescriptionRef");
+    object tools;
+    if (tools_id.starts_with(server.stem))
+      tools = co_await read_part(s, server, tools_id);
+    const bool is_whole = co_await is_current(s, server);
+    if (!is_whole)
+      continue;
+    if (spec.empty())
+      mcp::reject_version(server.index, version);
+    if (!tools.empty())
+      spec["toolSpec"] = std::move(tools);
+    co_return mcp::detail(server.index, std::move(spec), s.space,
+                          hosts_at(s.by.node, healthy_only));
+  }
+}
+
+void require_service(const session& s, action what, const service_key& key,
+                     std::string_view server) {
+  if (!mcp::is_own_service(key, s.space, server)
+      && !s.who.may(what, resource_name(naming_type, key.view())))
+    reject(fault::denied,
+           "authorization failed for service " + grouped_name(key));
+}
+
+awaitable<std::string> put_server(const session& s, mcp::release given,
+                                  put_mode mode) {
+  mcp::prepare(given, s.space);
+  const auto name = text_in(given.spec, "name");
+  s.require(action::write, name);
+  for (const auto& key : mcp::services_of(given.spec, s.space))
+    require_service(s, action::read, key, name);
+  for (attempts tries;; tries.next()) {
+    const auto server = co_await target_of(s, given.spec, mode);
+    auto request = request_for(s, server, name);
+    auto& put = *request.mutable_put();
+    put.set_mode(mode);
+    put.set_document(serialize(given.spec));
+    put.set_tools(serialize(given.tools));
+    put.set_endpoint(serialize(given.endpoint));
+    put.set_as_latest(given.as_latest);
+    put.set_replaces_endpoints(given.replaces_endpoints);
+    auto planned = decide(server, request, s.now_ms());
+    check_direct(s, *planned.next);
+    const auto done = co_await commit(s, server, request, std::move(planned));
+    if (done)
+      co_return server.stem;
+  }
+}
+
+awaitable<void> remove_server(const session& s, std::string_view id,
+                              std::string_view name, std::string_view version) {
+  for (attempts tries;; tries.next()) {
+    const auto server = co_await find_server(s, id, name);
+    require_server(s, action::write, server, id);
+    const bool done = co_await remove_version(s, server, version);
+    if (done)
+      co_return;
+  }
+}
+
+awaitable<entry> open_agent(const session& s, std::string_view name) {
+  auto found = co_await find_agent(s, action::read, name);
+  if (found.index.empty())
+    reject_agent(name);
+  co_return found;
+}
+
+awaitable<object> agent_detail(const session& s, std::string_view name,
+                               std::string_view version,
+                               std::string_view registration) {
+  // As in Nacos, any other value than SERVICE means URL. The Python SDK sends
+  // the version here.
+  std::string type(common::trim(registration));
+  for (attempts tries;; tries.next()) {
+    const auto found = co_await open_agent(s, name);
+    const auto chosen = version.empty()
+                            ? text_in(found.index, "latestPublishedVersion")
+                            : std::string(version);
+    auto card = co_await read_part(s, found, agent::card_part(name, chosen));
+    if (!has_version(found.index, chosen) || text_in(card, "name") != name) {
+      const bool is_so = co_await is_current(s, found);
+      if (!is_so)
+        continue;
+      reject(fault::no_agent_version,
+             "Agent " + found.name() + " version " + chosen + " not found.");
+    }
+    if (type.empty())
+      type = text_in(card, "registrationType");
+    std::vector<naming::instance_ptr> hosts;
+    if (same_letters(type, "SERVICE"))
+      hosts =
+          hosts_at(s.by.node, true)(agent::service_of(s.space, name, chosen));
+    // Hashing the caller's address spreads the load and keeps each caller's
+    // response stable.
+    const auto choice = std::hash<std::string_view>{}(s.who.from);
+    co_return agent::detail(found.index, std::move(card), hosts, choice);
+  }
+}
+
+awaitable<void> put_agent(const session& s, agent::release given,
+                          put_mode mode) {
+  agent::prepare(given.card);
+  const auto name = text_in(given.card, "name");
+  const auto version = text_in(given.card, "version");
+  for (attempts tries;; tries.next()) {
+    const auto found = co_await find_agent(s, action::write, name);
+    auto request = request_for(s, found, name);
+    auto& put = *request.mutable_put();
+    put.set_mode(mode);
+    put.set_document(serialize(given.card));
+    put.set_registration(given.registration);
+    put.set_as_latest(given.as_latest);
+    auto planned = decide(found, request, s.now_ms());
+    if (planned.next)
+      co_await check_card_is_free(s, found, name, version);
+    const auto done = co_await commit(s, found, request, std::move(planned));
+    if (done)
+      co_return;
+  }
+}
+
+awaitable<void> remove_agent(const session& s, std::string_view name,
+                             std::string_view version) {
+  for (attempts tries;; tries.next()) {
+    const auto found = co_await find_agent(s, action::write, name);
+    const bool done = co_await remove_version(s, found, version);
+    if (done)
+      co_return;
+  }
+}
+
+bool is_visible(const session& s, const entry& one) {
+  return model::ai::asset::is_visible(one.index, s.user(),
+                                      access::may_everything(s.who));
+}
+
+awaitable<void> complete_asset(const session& s, entry& one) {
+  if (!asset::is_foreign(one.index))
+    co_return;
+  const auto descriptor =
+      co_await read_part(s, one, asset::descriptor_part(one.stem));
+  asset::adopt(one.index, descriptor);
+}
+
+awaitable<entry> open_asset(const session& s, const layout& kind,
+                            std::string_view name) {
+  return find_asset(s, action::read, kind, name, if_absent::reject);
+}
+
+awaitable<object> asset_detail(const session& s, const layout& kind,
+                               const asset_choice& wanted) {
+  for (attempts tries;; tries.next()) {
+    const auto found = co_await open_asset(s, kind, wanted.name);
+    auto out = asset::choose(kind, found.index, wanted.version, wanted.label);
+    const auto version = text_in(out, "version");
+    const auto what =
+        "version " + ticked(version) + " of " + ticked(wanted.name);
+    if (wanted.only_served && !asset::is_served(found.index, out))
+      reject(fault::not_found, what + " is not online");
+    if (has(out, "md5") && text_in(out, "md5") == wanted.known_md5)
+      co_return out;
+    auto content = co_await read_part(
+        s, found, asset::content_part(kind, wanted.name, version));
+    const bool is_whole = co_await is_current(s, found);
+    if (!is_whole)
+      continue;
+    if (content.empty())
+      reject(fault::not_found,
+             what + " has no content, because its config was deleted");
+    if (!has(out, "md5"))
+      out["md5"] = common::md5_hex(serialize(content));
+    for (auto& member : content)
+      out.emplace(member.key(), std::move(member.value()));
+    out[kind.name_member] = wanted.name;
+    out["namespaceId"] = s.space;
+    if (asset::is_spec(kind))
+      out["bizTags"] = serialize(array_in(found.index, "bizTags"));
+    co_return out;
+  }
+}
+
+awaitable<std::string> edit_asset(const session& s, const layout& kind,
+                                  std::string_view name, const asset_edit& edit,
+                                  if_absent mode) {
+  for (attempts tries;; tries.next()) {
+    const auto found = co_await find_asset(s, action::write, kind, name, mode);
+    auto request = request_for(s, found, name);
+    request.mutable_edit()->set_requires_entry(mode == if_absent::reject);
+    edit(*request.mutable_edit());
+    auto planned = decide(found, request, s.now_ms());
+    auto version = co_await commit(s, found, request, std::move(planned));
+    if (version)
+      co_return std::move(*version);
+  }
+}
+
+} // namespace muster::nacos::ai

@@ -1,0 +1,421 @@
+// Lists the publishers and subscribers of services.
+#include <algorithm>
+#include <set>
+#include <vector>
+
+#include "actors/core/distro/ring_of.hpp"
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/apis/nacos/clients/routes.hpp"
+#include "protocols/apis/nacos/clients/subscriptions.hpp"
+#include "protocols/apis/nacos/clients/survey.hpp"
+#include "protocols/apis/nacos/codec/names.hpp"
+#include "protocols/apis/nacos/http/paged.hpp"
+#include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/apis/nacos/http/resources.hpp"
+#include "protocols/apis/nacos/http/routes.hpp"
+
+namespace muster::nacos::clients {
+
+namespace {
+namespace naming_api {
+
+using common::json_out;
+/// The JSON of a response, without its envelope.
+using data = awaitable<or_error<std::string>>;
+
+naming_names version_of(const context& c) {
+  if (c.row->pattern.starts_with("/v1/"))
+    return naming_names::v1;
+  return c.row->pattern.starts_with("/v2/") ? naming_names::v2_argument
+                                            : naming_names::v3;
+}
+
+bool is_v3(const context& c) {
+  return version_of(c) == naming_names::v3;
+}
+
+/// Every node has all instances, so no other node is queried.
+template <class Visit>
+void visit_hosts(const context& c, const Visit& visit) {
+  for (const auto& space : c.node.services().spaces())
+    for (const auto& slot : c.node.services().in_space(space))
+      if (const auto view = slot->view())
+        for (const auto& host : view->hosts)
+          if (host->is_own())
+            visit(*view, *host);
+}
+
+/// Returns the port for pushes. Nacos reports no port for a stream.
+std::uint32_t push_port(const pb::Watcher& one) {
+  return one.has_stream() ? 0 : one.port();
+}
+
+std::string address_of(const pb::Watcher& one) {
+  return one.has_stream() ? one.ip()
+                          : one.ip() + ':' + std::to_string(one.port());
+}
+
+std::string_view or_unknown(const std::string& text) {
+  return text.empty() ? std::string_view("unknown") : text;
+}
+
+// -- one service --------------------------------------------------------------
+
+awaitable<or_error<pb::Watchers>> subscribers_of(context& c) {
+  const auto key = read_service_view(c, version_of(c));
+  if (!key)
+    co_return refuse(key.error());
+  pb::WatchersAsked asked;
+  *asked.mutable_service() = name_of(*key);
+  co_return co_await survey(c, std::move(asked));
+}
+
+void write_subscriber(json_out& out, const pb::Watcher& one, bool v3) {
+  const auto& watch = one.watches(0);
+  const auto key = key_of(watch.name());
+  out.object()
+      .member("namespaceId", key.space)
+      .member("ip", one.ip())
+      .member("port", push_port(one))
+      .member("agent", or_unknown(one.agent()));
+  if (v3)
+    out.member("groupName", key.group)
+        .member("serviceName", key.name)
+        .member("appName", or_unknown(one.app()));
+  else
+    out.member("serviceName", grouped_name(key.group, key.name))
+        .member("addrStr", address_of(one))
+        .member("app", or_unknown(one.app()))
+        .member("cluster", watch.detail());
+  out.end();
+}
+
+data subscribers(context& c) {
+  const auto wanted = read_page(c.request.params(), is_v3(c) ? 100 : 1000);
+  if (!wanted)
+    co_return refuse(wanted.error());
+  const auto found = co_await subscribers_of(c);
+  if (!found)
+    co_return refuse(found.error());
+  const auto total = static_cast<std::size_t>(found->all_size());
+  const auto range = common::range_of(*wanted, total);
+  std::string rows;
+  json_out out(rows);
+  out.array();
+  for (auto i = range.begin; i < range.end; ++i)
+    write_subscriber(out, found->all(static_cast<int>(i)), is_v3(c));
+  out.end();
+  if (is_v3(c))
+    co_return page_json(*wanted, total, rows);
+  std::string body;
+  json_out(body)
+      .object()
+      .member_raw("subscribers", rows)
+      .member("count", total)
+      .end();
+  co_return body;
+}
+
+bool is_asked_for(const context& c, std::string_view ip, std::uint32_t port) {
+  const auto fits = [&c](std::string_view name, std::string_view value) {
+    const auto wanted = trim(c.request.params().get(name));
+    return wanted.empty() || wanted == value;
+  };
+  return fits("ip", ip) && fits("port", std::to_string(port));
+}
+
+data subscribing_clients(context& c) {
+  const auto found = co_await subscribers_of(c);
+  if (!found)
+    co_return refuse(found.error());
+  std::string body;
+  json_out out(body);
+  out.array();
+  for (const auto& one : found->all()) {
+    if (!is_asked_for(c, one.ip(), push_port(one)))
+      continue;
+    out.object().member("clientId", one.client_id());
+    if (is_v3(c))
+      out.member("appName", or_unknown(one.app()))
+          .member("agent", or_unknown(one.agent()))
+          .member("address", address_of(one));
+    else
+      out.member("ip", one.ip()).member("port", push_port(one));
+    out.end();
+  }
+  out.end();
+  co_return body;
+}
+
+data publishing_clients(context& c) {
+  const auto key = read_service_view(c, version_of(c));
+  if (!key)
+    co_return refuse(key.error());
+  const auto view = view_of(c, *key);
+  if (!view)
+    co_return "[]";
+  std::string body;
+  json_out out(body);
+  out.array();
+  for (const auto& host : view->hosts) {
+    const auto& at = *host->registered;
+    if (!host->is_own() || !is_asked_for(c, at.ip, at.port))
+      continue;
+    out.object()
+        .member("clientId", host->client_id)
+        .member("ip", at.ip)
+        .member("port", at.port);
+    if (is_v3(c))
+      out.member("clusterName", at.cluster);
+    out.end();
+  }
+  out.end();
+  co_return body;
+}
+
+// -- one client ---------------------------------------------------------------
+
+struct known_client {
+  pb::Watcher about;
+  std::vector<std::pair<service_key, naming::instance_ptr>> published;
+};
+
+awaitable<or_error<known_client>> find_client(context& c) {
+  const std::string id(trim(c.request.params().get("clientId")));
+  if (id.empty())
+    co_return refuse(missing_argument("clientId"));
+  pb::WatchersAsked asked;
+  asked.set_clients(true);
+  asked.set_client_id(id);
+  const auto found = co_await survey(c, std::move(asked));
+  if (!found)
+    co_return refuse(found.error());
+  known_client out;
+  if (!found->all().empty())
+    out.about = found->all(0);
+  out.about.set_client_id(id);
+  visit_hosts(c, [&](const auto& view, const auto& host) {
+    if (host.client_id != id)
+      return;
+    out.published.emplace_back(view.key, host.registered);
+    // Heartbeat times are not recorded, so use the service's last change.
+    if (!out.about.has_stream())
+      out.about.set_active_ms(
+          std::max(out.about.active_ms(), view.last_ref_ms));
+  });
+  if (found->all().empty() && out.published.empty())
+    co_return refuse({404, wire_code::resource_not_found,
+                      "clientId [ " + id + " ] not exist"});
+  std::ranges::sort(out.published);
+  co_return out;
+}
+
+data client_ids(context& c) {
+  pb::WatchersAsked asked;
+  asked.set_clients(true);
+  const auto found = co_await survey(c, std::move(asked));
+  if (!found)
+    co_return refuse(found.error());
+  std::set<std::string> ids;
+  for (const auto& one : found->all())
+    ids.insert(one.client_id());
+  visit_hosts(
+      c, [&ids](const auto&, const auto& host) { ids.insert(host.client_id); });
+  std::string body;
+  json_out out(body);
+  out.array();
+  for (const auto& id : ids)
+    out.value(id);
+  out.end();
+  co_return body;
+}
+
+void write_stream(json_out& out, const pb::Watcher& one) {
+  if (one.has_stream())
+    out.member("connectType", "GRPC")
+        .member("appName", or_unknown(one.app()))
+        .member("version", one.agent())
+        .member("clientIp", one.ip());
+  else
+    for (const auto* name : {"connectType", "appName", "version", "clientIp"})
+      out.member(name, nullptr);
+  out.member("clientPort", one.has_stream() ? one.port() : 0U);
+}
+
+data client_detail(context& c) {
+  const auto found = co_await find_client(c);
+  if (!found)
+    co_return refuse(found.error());
+  const auto& id = found->about.client_id();
+  std::string body;
+  json_out out(body);
+  out.object()
+      .member("clientId", id)
+      .member("ephemeral", !id.ends_with("#false"))
+      .member("lastUpdatedTime", found->about.active_ms())
+      .member("clientType", id.contains('#') ? "ipPort" : "connection");
+  if (is_v3(c) || found->about.has_stream())
+    write_stream(out, found->about);
+  out.end();
+  co_return body;
+}
+
+void begin_service(json_out& out, const key_view& key, bool v3) {
+  out.object()
+      .member(v3 ? "namespaceId" : "namespace", key.space)
+      .member(v3 ? "groupName" : "group", key.group)
+      .member("serviceName", key.name);
+}
+
+data published_services(context& c) {
+  const auto found = co_await find_client(c);
+  if (!found)
+    co_return refuse(found.error());
+  std::string body;
+  json_out out(body);
+  out.array();
+  for (const auto& [key, at] : found->published) {
+    begin_service(out, key.view(), is_v3(c));
+    if (is_v3(c))
+      out.member("subscriberInfo", nullptr)
+          .key("publisherInfo")
+          .object()
+          .member("clientId", nullptr)
+          .member("clusterName", at->cluster);
+    else
+      out.key("registeredInstance").object().member("cluster", at->cluster);
+    out.member("ip", at->ip).member("port", at->port).end().end();
+  }
+  out.end();
+  co_return body;
+}
+
+data subscribed_services(context& c) {
+  const auto known = co_await find_client(c);
+  if (!known)
+    co_return refuse(known.error());
+  pb::WatchersAsked asked;
+  asked.mutable_service();
+  asked.set_client_id(known->about.client_id());
+  const auto found = co_await survey(c, std::move(asked));
+  if (!found)
+    co_return refuse(found.error());
+  const bool v3 = is_v3(c);
+  std::string body;
+  json_out out(body);
+  out.array();
+  for (const auto& one : found->all())
+    for (const auto& watch : one.watches()) {
+      begin_service(out, key_of(watch.name()), v3);
+      if (v3)
+        out.member("publisherInfo", nullptr);
+      out.key("subscriberInfo")
+          .object()
+          .member(v3 ? "appName" : "app", or_unknown(one.app()))
+          .member("agent", or_unknown(one.agent()))
+          .member(v3 ? "address" : "addr", address_of(one))
+          .end()
+          .end();
+    }
+  out.end();
+  co_return body;
+}
+
+data responsible_server(context& c) {
+  const auto place = read_place(c.request, version_of(c));
+  if (!place)
+    co_return refuse(place.error());
+  const auto ring = distro::ring_of(*c.node.members());
+  const auto* who = ring->find(
+      ring->responsible(http_client_id(place->ip, place->port, true)));
+  if (!who)
+    co_return refuse(
+        to_api_error({errc::unavailable,
+                      "no member is accepting clients; try again later"}));
+  std::string body;
+  json_out(body).object().member("responsibleServer", who->address).end();
+  co_return body;
+}
+
+template <data (*Make)(context&)>
+awaitable<http::response> served(context& c) {
+  const bool v1 = version_of(c) == naming_names::v1;
+  auto made = co_await Make(c);
+  if (!made)
+    co_return error_reply(v1 ? family::naming_v1 : family::envelope, c.request,
+                          made.error());
+  co_return v1 ? json_reply(std::move(*made)) : envelope(*made);
+}
+
+using common::action;
+using common::compat_switch;
+using common::permission;
+using common::resource;
+using common::scope;
+using http::method;
+
+constexpr permission service_in(scope where) {
+  return {where, action::read, resource::naming};
+}
+/// Each caller sees only the services that it can read.
+constexpr permission lists(scope where) {
+  return {where, action::read, resource::identity, "naming/services"};
+}
+constexpr permission administrator{scope::admin, action::read, resource::fixed,
+                                   "nacos/admin"};
+
+constexpr common::route table[] = {
+    {method::get, "/v1/ns/service/subscribers", service_in(scope::open),
+     compat_switch::admin, &served<&subscribers>},
+    {method::get, "/v3/admin/ns/service/subscribers", service_in(scope::admin),
+     compat_switch::none, &served<&subscribers>},
+    {method::get, "/v3/console/ns/service/subscribers",
+     service_in(scope::console), compat_switch::none, &served<&subscribers>},
+    {method::get, "/v3/admin/ns/service/subscriptions", lists(scope::admin),
+     compat_switch::none, &served<&subscriptions>},
+    {method::get, "/v3/console/ns/service/subscriptions", lists(scope::console),
+     compat_switch::none, &served<&subscriptions>},
+    {method::get, "/v2/ns/client", administrator, compat_switch::admin,
+     &served<&client_detail>},
+    {method::get, "/v2/ns/client/list", administrator, compat_switch::admin,
+     &served<&client_ids>},
+    {method::get, "/v2/ns/client/publish/list", administrator,
+     compat_switch::admin, &served<&published_services>},
+    {method::get, "/v2/ns/client/subscribe/list", administrator,
+     compat_switch::admin, &served<&subscribed_services>},
+    {method::get, "/v2/ns/client/service/publisher/list", administrator,
+     compat_switch::admin, &served<&publishing_clients>},
+    {method::get, "/v2/ns/client/service/subscriber/list", administrator,
+     compat_switch::admin, &served<&subscribing_clients>},
+    {method::get, "/v3/admin/ns/client", administrator, compat_switch::none,
+     &served<&client_detail>},
+    {method::get, "/v3/admin/ns/client/list", administrator,
+     compat_switch::none, &served<&client_ids>},
+    {method::get, "/v3/admin/ns/client/publish/list", administrator,
+     compat_switch::none, &served<&published_services>},
+    {method::get, "/v3/admin/ns/client/subscribe/list", administrator,
+     compat_switch::none, &served<&subscribed_services>},
+    {method::get, "/v3/admin/ns/client/service/publisher/list", administrator,
+     compat_switch::none, &served<&publishing_clients>},
+    {method::get, "/v3/admin/ns/client/service/subscriber/list", administrator,
+     compat_switch::none, &served<&subscribing_clients>},
+    {method::get, "/v1/ns/operator/distro/client", administrator,
+     compat_switch::admin, &served<&responsible_server>},
+    {method::get, "/v1/ns/ops/distro/client", administrator,
+     compat_switch::admin, &served<&responsible_server>},
+    {method::get, "/v3/admin/ns/client/distro", administrator,
+     compat_switch::none, &served<&responsible_server>},
+};
+
+} // namespace naming_api
+} // namespace
+
+common::product naming_product(std::shared_ptr<const http_parts> parts,
+                               std::string context_path) {
+  auto out = product_beside(naming_api::table, std::move(parts),
+                            std::move(context_path));
+  out.name_resources = &resources_of;
+  return out;
+}
+
+} // namespace muster::nacos::clients

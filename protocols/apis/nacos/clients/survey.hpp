@@ -1,0 +1,36 @@
+#pragma once
+
+#include <memory>
+
+#include "actors/api/clients.hpp"
+#include "muster/watchers.pb.h"
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/apis/nacos/http/calls.hpp"
+
+/// Finds the clients that watch by stream, long poll or UDP on any member.
+/// There is no index for this, so a survey costs one message per candidate
+/// stream.
+namespace muster::nacos::clients {
+
+/// Returns the watchers sorted by id, from this node only if the request has
+/// `aggregation=false`. Fails rather than return an incomplete list.
+awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked asked);
+
+/// Returns the handler for other members' surveys. `node` and `pool` must
+/// outlive it.
+api::question_handler surveyed(api::node& node, common::io_pool& pool,
+                               std::shared_ptr<const http_parts> parts);
+
+inline key_view key_of(const pb::WatchedName& name) {
+  return {name.space(), name.group(), name.name()};
+}
+
+inline pb::WatchedName name_of(const key_view& key) {
+  pb::WatchedName out;
+  out.set_space(std::string(key.space));
+  out.set_group(std::string(key.group));
+  out.set_name(std::string(key.name));
+  return out;
+}
+
+} // namespace muster::nacos::clients

@@ -1,0 +1,113 @@
+#include "protocols/apis/nacos/codec/config_choice.hpp"
+
+#include "actors/api/connection.hpp"
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/config/choose.hpp"
+#include "actors/core/config/lists.hpp"
+#include "protocols/common/requests/http_types.hpp"
+
+namespace muster::nacos {
+
+namespace {
+
+constexpr std::string_view tag_label = "Vipserver-Tag";
+/// SDKs put it before the labels that their application gives them.
+constexpr std::string_view own_prefix = "app_";
+
+bool same_exactly(std::string_view a, std::string_view b) {
+  return a == b;
+}
+
+using comparison = bool (*)(std::string_view, std::string_view);
+
+std::string_view label_of(const http::request& request, std::string_view name,
+                          comparison same) {
+  if (same(name, "ClientIp"))
+    return request.source_ip();
+  if (same(name, "AppName"))
+    return request.header("Client-AppName");
+  if (same(name, "ClientVersion"))
+    return request.header("Client-Version");
+  if (same(name, tag_label))
+    return request.header(tag_label);
+  std::string_view value;
+  config::any_element(
+      request.header("Client-Labels"), ",", [&](std::string_view one) {
+        const auto sign = one.find('=');
+        if (sign != one.npos
+            && same(config::without_spaces(one.substr(0, sign)), name))
+          value = config::without_spaces(one.substr(sign + 1));
+        return !value.empty();
+      });
+  return value;
+}
+
+std::string_view label_of(const api::client_info& client, std::string_view name,
+                          comparison same) {
+  if (same(name, "ClientIp"))
+    return client.client_ip;
+  if (same(name, "AppName"))
+    return client.app;
+  if (same(name, "ClientVersion"))
+    return client.version;
+  const auto prefix = same(name, tag_label) ? std::string_view{} : own_prefix;
+  for (const auto& [given, value] : client.labels)
+    if (given.starts_with(prefix)
+        && same(std::string_view(given).substr(prefix.size()), name))
+      return value;
+  return {};
+}
+
+} // namespace
+
+client_labels labels_of(const http::request& request,
+                        std::string_view asked_tag) {
+  return {request.source_ip(), asked_tag, request.header(tag_label),
+          [&request](std::string_view name) {
+            return label_of(request, name, same_exactly);
+          },
+          [&request](std::string_view name) {
+            return label_of(request, name, ascii::equal_ignoring_case);
+          }};
+}
+
+client_labels labels_of(const api::client_info& client,
+                        std::string_view asked_tag, std::string_view own_tag) {
+  return {client.client_ip, asked_tag, own_tag,
+          [&client](std::string_view name) {
+            return label_of(client, name, same_exactly);
+          },
+          [&client](std::string_view name) {
+            return label_of(client, name, ascii::equal_ignoring_case);
+          }};
+}
+
+bool chosen_version::beta() const noexcept {
+  return gray && gray->rule_type == config::address_rule;
+}
+
+bool chosen_version::tagged() const noexcept {
+  return gray && gray->rule_type == config::tag_rule;
+}
+
+chosen_version choose_version(const config_snapshot* snapshot,
+                              const client_labels& labels) noexcept {
+  const auto [body, gray] = config::choose(
+      snapshot, {labels.source_ip, labels.asked_tag, labels.own_tag,
+                 labels.value_of, labels.value_in_any_case});
+  return {body, gray};
+}
+
+std::string_view md5_for(const config_snapshot* snapshot,
+                         const client_labels& labels) noexcept {
+  const auto chosen = choose_version(snapshot, labels);
+  return chosen.body ? std::string_view{chosen.body->md5} : std::string_view{};
+}
+
+std::string_view type_of(const config_snapshot& snapshot,
+                         const chosen_version& chosen) noexcept {
+  const auto& version = snapshot.formal ? *snapshot.formal : *chosen.body;
+  return version.type.empty() ? std::string_view{"text"} : version.type;
+}
+
+} // namespace muster::nacos

@@ -1,0 +1,398 @@
+#include "protocols/apis/nacos/configs/capacity.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "actors/core/model/check.hpp"
+#include "actors/core/model/config/admin.hpp"
+#include "actors/core/model/quota/domain.hpp"
+#include "protocols/common/calls/ask_each.hpp"
+#include "protocols/common/calls/census.hpp"
+#include "protocols/frontend/store/store.hpp"
+
+namespace muster::nacos::configs {
+
+namespace {
+
+constexpr auto quota_number = model::quota_domain::number;
+
+bool is_cluster(const pb::CapacityName& of) {
+  return !of.is_namespace() && of.name().empty();
+}
+
+/// A capacity as stored. A limit of 0 is unset.
+struct bound {
+  pb::CapacityName of;
+  pb::CapacityRecord limits;
+};
+
+awaitable<result<bound>> read_bound(common::asker by, bool is_namespace,
+                                    std::string_view name) {
+  bound out;
+  out.of.set_is_namespace(is_namespace);
+  out.of.set_name(std::string(name));
+  question what;
+  what.set_kind(question::CAPACITY);
+  *what.mutable_capacity() = out.of;
+  const auto found = co_await inquire(by, what);
+  if (!found)
+    co_return std::unexpected(found.error());
+  if (!found->rows().empty())
+    out.limits = found->rows(0).group_capacity();
+  co_return out;
+}
+
+void add_defaults(bound& to, const capacity_rules& rules) {
+  pb::CapacityRecord all;
+  // By default, only the cluster's quota limits the public namespace.
+  if (is_cluster(to.of)
+      || (to.of.is_namespace() && to.of.name() == public_namespace))
+    all.set_quota(rules.cluster_quota);
+  else
+    all.set_quota(to.of.is_namespace() ? rules.namespace_quota
+                                       : rules.group_quota);
+  all.set_max_size(rules.bytes_max);
+  all.set_max_aggr_count(rules.parts_max);
+  all.set_max_aggr_size(rules.part_bytes_max);
+  all.MergeFrom(to.limits);
+  to.limits = std::move(all);
+}
+
+/// Returns the capacities that apply to a config, widest first. Each inherits
+/// its unset sizes from the previous one.
+awaitable<result<std::vector<bound>>> bounds_of(common::asker by, key_view key,
+                                                const capacity_rules& rules) {
+  std::vector<std::pair<bool, std::string_view>> names;
+  names.emplace_back(false, "");
+  names.emplace_back(true, key.space);
+  if (key.space == public_namespace)
+    names.emplace_back(false, key.group);
+  std::vector<bound> out;
+  auto wider = rules;
+  for (const auto& name : names) {
+    auto one = co_await read_bound(by, name.first, name.second);
+    if (!one)
+      co_return std::unexpected(one.error());
+    add_defaults(*one, wider);
+    const auto& limits = one->limits;
+    if (out.empty())
+      wider.cluster_quota = static_cast<std::uint32_t>(limits.quota());
+    wider.bytes_max = static_cast<std::uint32_t>(limits.max_size());
+    wider.parts_max = static_cast<std::uint32_t>(limits.max_aggr_count());
+    wider.part_bytes_max = static_cast<std::uint32_t>(limits.max_aggr_size());
+    out.push_back(std::move(*one));
+  }
+  co_return out;
+}
+
+/// Older members know neither reservations nor the query for the usage.
+bool has_quota_domain(const api::node& node) {
+  return frontend::is_upgrade_complete(node, model::quota_domain::command_set);
+}
+
+/// Adds up the usage in the partitions from `first` on.
+awaitable<result<pb::QuotaUsage>> query_usage(common::asker by, key_view key,
+                                              std::uint64_t first) {
+  pb::QuotaQuery wanted;
+  wanted.set_space(std::string(key.space));
+  wanted.set_group(std::string(key.group));
+  wanted.set_data_id(std::string(key.name));
+  std::vector<api::state_actor> tables;
+  for (auto p = first; p <= by.node.facts().partitions; ++p)
+    tables.push_back(by.node.tables(partition_id{p}));
+  const auto make = [&](std::size_t i) {
+    api::query out{by.meta, partition_id{first + i}, {}};
+    model::pack(quota_number, wanted, out.what);
+    return out;
+  };
+  for (;;) {
+    const auto answers = co_await common::ask_each(tables, make);
+    pb::QuotaUsage sum;
+    for (const auto& one : answers) {
+      if (!one)
+        co_return std::unexpected(one.error());
+      const auto part = model::unpack<pb::QuotaUsage>(quota_number, *one->what);
+      if (!part)
+        co_return fail(errc::internal, "cannot parse the usage of a quota");
+      model::quota::add_usage(sum, *part);
+    }
+    if (!sum.is_unfinished())
+      co_return sum;
+    if (const auto fine = check_time(by); !fine)
+      co_return std::unexpected(fine.error());
+  }
+}
+
+/// During an upgrade, the result has only the counts.
+awaitable<result<pb::QuotaUsage>> usage_of(common::asker by, key_view key) {
+  if (has_quota_domain(by.node))
+    co_return co_await query_usage(by, key, 1);
+  const auto counts = co_await common::count_configs(by);
+  if (!counts)
+    co_return std::unexpected(counts.error());
+  pb::QuotaUsage out;
+  for (const auto& [space, count] : *counts) {
+    out.set_in_cluster(out.in_cluster() + count);
+    if (space == key.space)
+      out.set_in_namespace(count);
+  }
+  if (key.space != public_namespace)
+    co_return out;
+  search_request all;
+  all.space = key.space;
+  all.group = key.group;
+  all.limit = 0;
+  const auto found = co_await search(by, all);
+  // The first release cannot count a group.
+  if (!found && found.error().code != errc::unimplemented)
+    co_return std::unexpected(found.error());
+  out.set_in_group(found ? found->total : 0);
+  co_return out;
+}
+
+/// Includes every write that was acknowledged before the call.
+awaitable<result<pb::QuotaUsage>> current_usage(common::asker by,
+                                                key_view key) {
+  std::vector<api::replica_actor> replicas;
+  for (std::uint64_t p = 1; p <= by.node.facts().partitions; ++p)
+    replicas.push_back(by.node.replica(partition_id{p}));
+  const auto make = [&](std::size_t) { return api::read_barrier{by.meta}; };
+  const auto reached = co_await common::ask_each(std::move(replicas), make);
+  for (const auto& one : reached)
+    if (!one)
+      co_return std::unexpected(one.error());
+  co_return co_await query_usage(by, key, 1);
+}
+
+std::unexpected<error> over(const capacity_fault& what, std::uint64_t limit) {
+  return fail(errc::failed_precondition,
+              std::string(what.text) + ": at most " + std::to_string(limit),
+              what.reason);
+}
+
+std::unexpected<error> over(model::quota::scope full,
+                            const model::quota::limits& quotas) {
+  constexpr std::array faults{over_cluster, over_namespace, over_group};
+  const auto i = static_cast<std::size_t>(full);
+  return over(faults.at(i), quotas.at(i));
+}
+
+awaitable<result<model::outcome>> propose_quota(common::asker by,
+                                                const pb::QuotaChange& what) {
+  const auto partition =
+      model::config_partition(what.key().namespace_id(), what.key().group(),
+                              by.node.facts().partitions);
+  return frontend::store(by.node, by.meta, partition)
+      .write<model::quota_domain>(what);
+}
+
+awaitable<result<model::outcome>> release_ticket(common::asker by,
+                                                 const pb::ConfigKey& key,
+                                                 std::uint64_t ticket) {
+  pb::QuotaChange what;
+  *what.mutable_key() = key;
+  what.set_ticket(ticket);
+  what.set_release(true);
+  return propose_quota(by, what);
+}
+
+/// Makes `write` fit the quotas. Its ticket is set as soon as a slot is
+/// reserved, so that the caller can release the slot after an error.
+awaitable<result<void>> acquire_slot(common::asker by, key_view key,
+                                     const model::quota::limits& quotas,
+                                     pb::QuotaChange& write) {
+  for (;;) {
+    if (const auto fine = check_time(by); !fine)
+      co_return fine;
+    const auto usage = co_await current_usage(by, key);
+    if (!usage)
+      co_return std::unexpected(usage.error());
+    if (usage->exists()) {
+      // The quotas were not checked, so the write must not be able to create.
+      if (write.ticket() != 0)
+        std::ignore = co_await release_ticket(by, write.key(), write.ticket());
+      write.set_ticket(0);
+      co_return result<void>{};
+    }
+    const auto next = model::quota::decide(quotas, *usage, write.key(),
+                                           to_unix_ms(by.node.time().wall()));
+    if (next.full)
+      co_return over(*next.full, quotas);
+    if (write.ticket() == 0) {
+      pb::QuotaChange reserve;
+      *reserve.mutable_key() = write.key();
+      reserve.set_reserve(true);
+      const auto reserved = co_await propose_quota(by, reserve);
+      if (!reserved)
+        co_return std::unexpected(reserved.error());
+      write.set_ticket(reserved->id);
+      continue;
+    }
+    if (next.to_release.empty())
+      co_return result<void>{};
+    for (const auto& one : next.to_release) {
+      const auto done = co_await release_ticket(by, one.key(), one.ticket());
+      if (!done)
+        co_return std::unexpected(done.error());
+    }
+  }
+}
+
+awaitable<result<model::outcome>>
+write_reserved(common::asker by, key_view key,
+               const model::quota::limits& quotas, pb::QuotaChange write,
+               bool exists) {
+  for (;; exists = false) {
+    write.set_ticket(0);
+    if (!exists) {
+      const auto fits = co_await acquire_slot(by, key, quotas, write);
+      if (!fits) {
+        // If this fails too, the reservation expires.
+        if (write.ticket() != 0)
+          std::ignore =
+              co_await release_ticket(by, write.key(), write.ticket());
+        co_return std::unexpected(fits.error());
+      }
+    }
+    auto done = co_await propose_quota(by, write);
+    // The config was just removed, or an earlier writer has taken the slot.
+    if (done || done.error().code != errc::not_found)
+      co_return done;
+  }
+}
+
+awaitable<result<bool>> has_formal(common::asker by, key_view key) {
+  const auto known = co_await common::load_config(by, key);
+  if (!known)
+    co_return std::unexpected(known.error());
+  co_return *known != nullptr && (*known)->formal;
+}
+
+/// `write` and `plain` are the same write, with and without a reservation.
+awaitable<result<model::outcome>>
+write_within_quotas(common::asker by, key_view key,
+                    const std::vector<bound>& bounds, pb::QuotaChange write,
+                    std::shared_ptr<const pb::Command> plain) {
+  if (const auto fine = model::check_command(*plain); !fine)
+    co_return std::unexpected(fine.error());
+  model::quota::limits quotas;
+  for (const auto& each : bounds)
+    quotas.push_back(each.limits.quota());
+  auto exists = co_await has_formal(by, key);
+  if (!exists)
+    co_return std::unexpected(exists.error());
+  set_key(*write.mutable_key(), key);
+  const auto name = write.key();
+  if (has_quota_domain(by.node)) {
+    auto done =
+        co_await write_reserved(by, key, quotas, std::move(write), *exists);
+    if (done || !frontend::is_refused_for_version(done.error()))
+      co_return done;
+  }
+  // Without a reservation, simultaneous writers do not see each other.
+  if (!*exists) {
+    const auto usage = co_await usage_of(by, key);
+    if (!usage)
+      co_return std::unexpected(usage.error());
+    const auto next = model::quota::decide(quotas, *usage, name,
+                                           to_unix_ms(by.node.time().wall()));
+    // Another writer of this config may have taken the last slot.
+    exists = co_await has_formal(by, key);
+    if (next.full && !exists.value_or(false))
+      co_return over(*next.full, quotas);
+  }
+  co_return co_await common::change_config(by, key, std::move(plain));
+}
+
+} // namespace
+
+awaitable<result<pb::CapacityRecord>> capacity_of(common::asker by,
+                                                  const pb::CapacityName& of,
+                                                  const capacity_rules& rules) {
+  key_view example{public_namespace, default_group, {}};
+  if (of.is_namespace())
+    example.space = of.name();
+  else if (!is_cluster(of))
+    example.group = of.name();
+  const auto bounds = co_await bounds_of(by, example, rules);
+  if (!bounds)
+    co_return std::unexpected(bounds.error());
+  const auto usage = co_await usage_of(by, example);
+  if (!usage)
+    co_return std::unexpected(usage.error());
+  auto out = std::ranges::find_if(*bounds, [&of](const bound& each) {
+               return each.of.is_namespace() == of.is_namespace()
+                      && each.of.name() == of.name();
+             })->limits;
+  if (of.is_namespace())
+    out.set_usage(usage->in_namespace());
+  else
+    out.set_usage(is_cluster(of) ? usage->in_cluster() : usage->in_group());
+  co_return out;
+}
+
+awaitable<result<model::outcome>>
+publish_within_capacity(common::asker by, key_view key,
+                        std::shared_ptr<const pb::Command> command,
+                        const capacity_rules& rules) {
+  if (!is_enforced(rules))
+    co_return co_await common::change_config(by, key, std::move(command));
+  const auto bounds = co_await bounds_of(by, key, rules);
+  if (!bounds)
+    co_return std::unexpected(bounds.error());
+  const bool is_gray = command->has_gray_publish();
+  const auto bytes = is_gray ? command->gray_publish().content().size()
+                             : command->config_publish().content().size();
+  if (const auto most = bounds->back().limits.max_size(); bytes > most)
+    co_return over(over_size, most);
+  if (is_gray)
+    co_return co_await common::change_config(by, key, std::move(command));
+  pb::QuotaChange write;
+  *write.mutable_publish() = command->config_publish();
+  co_return co_await write_within_quotas(by, key, *bounds, std::move(write),
+                                         std::move(command));
+}
+
+awaitable<result<model::outcome>>
+change_part_within_capacity(common::asker by, key_view key,
+                            pb::ConfigChange what,
+                            const capacity_rules& rules) {
+  auto& part = *what.mutable_part();
+  part.set_parts_max(rules.parts_max);
+  if (!is_enforced(rules) || !part.has_content())
+    co_return co_await change(by, what);
+  const auto bounds = co_await bounds_of(by, key, rules);
+  if (!bounds)
+    co_return std::unexpected(bounds.error());
+  const auto& nearest = bounds->back().limits;
+  if (part.content().size() > nearest.max_aggr_size())
+    co_return over(over_size, nearest.max_aggr_size());
+  part.set_parts_max(nearest.max_aggr_count());
+  auto plain = std::make_shared<pb::Command>();
+  plain->set_time_ms(to_unix_ms(by.node.time().wall()));
+  model::pack(model::config_admin_domain::number, what, *plain);
+  pb::QuotaChange write;
+  *write.mutable_part() = std::move(what);
+  co_return co_await write_within_quotas(by, key, *bounds, std::move(write),
+                                         std::move(plain));
+}
+
+awaitable<result<namespace_summary>> summary_of(common::asker by,
+                                                std::string_view space) {
+  if (!has_quota_domain(by.node))
+    co_return fail(errc::unimplemented, "a member runs an older version");
+  const key_view whole{space, {}, {}};
+  const auto usage = co_await query_usage(by, whole, 0);
+  if (!usage)
+    co_return std::unexpected(usage.error());
+  namespace_summary out{std::nullopt, usage->in_namespace()};
+  if (usage->has_space())
+    out.record = usage->space();
+  co_return out;
+}
+
+} // namespace muster::nacos::configs

@@ -1,0 +1,92 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include <prometheus/collectable.h>
+
+#include "actors/api/clients.hpp"
+#include "actors/api/node.hpp"
+#include "actors/core/audit/ports.hpp"
+#include "protocols/common/access/authorizer.hpp"
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/limits/traffic_control.hpp"
+#include "protocols/apis/nacos/codec/request_rules.hpp"
+#include "protocols/apis/nacos/grpc/fuzzy_limits.hpp"
+#include "protocols/transport/grpc/server.hpp"
+
+namespace muster::nacos::remote {
+
+struct sdk_server_settings {
+  std::string address = "0.0.0.0";
+  std::uint16_t port = 9848; ///< 0 = any free one
+  /// If set, clients may come by TLS, with `plain_too` also without.
+  std::shared_ptr<const net::tls_context> tls;
+  bool plain_too = true;
+  /// Bound of a request, JSON escapes counted as what they stand for: a content
+  /// of that size arrives however much of it had to be escaped.
+  std::size_t message_bytes_max = 10U << 20U;
+  /// Of requests that are being received, all clients together.
+  std::size_t memory_bytes_max = 1U << 30U;
+  std::size_t calls_max = 50'000;
+  rpc::overload_rules overload;
+  std::size_t threads = 2;
+  /// Bytes of requests being worked on, all clients together.
+  std::size_t bytes_max = 512U << 20U;
+  rpc::stream_limits streams;
+  rpc::keepalive keepalive;
+  std::shared_ptr<common::send_budget> send_budget; ///< null: no limit
+  fuzzy_bounds fuzzy_configs;
+  fuzzy_bounds fuzzy_services;
+  milliseconds request_timeout{5'000};
+  common::auth_switches auth;
+  /// Needed where a switch is on.
+  std::shared_ptr<common::authenticator> authn;
+  /// Null: nothing is recorded.
+  std::shared_ptr<audit::recorder> audit;
+  request_rules rules;
+  /// Null: nobody is limited.
+  std::shared_ptr<common::traffic_control> traffic;
+};
+
+/// Nacos' gRPC port for SDKs. A request is decoded on the thread of its
+/// connection; what is in memory is answered at once, everything else by a
+/// coroutine on the same thread.
+///
+/// Owned by the node's wiring; the node and its actor system must outlive it.
+/// All members are for any thread but the server's own.
+class sdk_server {
+public:
+  /// Binds and serves. `failed_precondition` if the port cannot be bound.
+  static result<std::unique_ptr<sdk_server>> open(api::node& node,
+                                                  caf::actor_system& system,
+                                                  sdk_server_settings settings);
+  /// Stops at once if `stop` was not called.
+  ~sdk_server();
+  sdk_server(const sdk_server&) = delete;
+
+  std::uint16_t port() const noexcept;
+  /// Registered clients.
+  std::size_t clients() const;
+  /// What this server counts, for the metrics registry. Dies with the server.
+  std::shared_ptr<prometheus::Collectable> metrics() const;
+
+  /// The clients, to be moved to other nodes. May outlive the server.
+  std::shared_ptr<api::client_streams> streams() const;
+  /// Blocks until all clients have gone by themselves, at most so long.
+  void wait_empty(milliseconds at_most) const;
+
+  /// Ends all streams, finishes what was accepted within `grace`, then cancels
+  /// the rest. Idempotent.
+  void stop(milliseconds grace);
+
+private:
+  struct impl;
+  explicit sdk_server(std::unique_ptr<impl> state);
+  std::unique_ptr<impl> impl_;
+};
+
+} // namespace muster::nacos::remote

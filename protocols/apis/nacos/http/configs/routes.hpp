@@ -1,0 +1,18 @@
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "actors/api/tallies.hpp"
+#include "protocols/apis/nacos/http/parts.hpp"
+
+namespace muster::nacos::configs {
+
+/// The routes for search, history, gray versions, parts and capacity.
+common::product admin_product(std::shared_ptr<const http_parts> parts,
+                              std::string context_path);
+
+/// Counts the fuzzy searches of the whole process.
+api::tally& blur_searches() noexcept;
+
+} // namespace muster::nacos::configs

@@ -1,0 +1,319 @@
+#include "protocols/apis/nacos/http/transfer/bulk.hpp"
+
+#include <algorithm>
+#include <set>
+#include <unordered_set>
+
+#include "actors/core/base/utf8.hpp"
+#include "protocols/common/calls/run_all.hpp"
+#include "protocols/frontend/store/store.hpp"
+#include "protocols/apis/nacos/codec/names.hpp"
+#include "protocols/apis/nacos/codec/resource_name.hpp"
+#include "protocols/apis/nacos/configs/content_check.hpp"
+#include "protocols/apis/nacos/configs/questions.hpp"
+#include "protocols/apis/nacos/http/calls.hpp"
+
+namespace muster::nacos::transfer {
+
+namespace {
+
+constexpr milliseconds step_deadline{15'000};
+
+void begin_step(context& c) {
+  c.request.meta.deadline = c.node.time().steady() + step_deadline;
+}
+
+bool may_read(const context& c, const config_key& key) {
+  return c.request.caller.may(access::action::read,
+                              resource_name(config_type, key.view()));
+}
+
+std::unexpected<error> too_many() {
+  return fail(errc::out_of_range,
+              "more than " + std::to_string(configs_max) + " configs at once");
+}
+
+config_form form_of(const parcel& one, const destination& to) {
+  config_form form;
+  form.key = {to.space, one.group, one.data_id};
+  form.content = one.content;
+  form.type = one.type;
+  form.app_name = one.app_name;
+  form.tags = one.tags;
+  form.description = one.description;
+  form.usage = one.usage;
+  form.effect = one.effect;
+  form.schema = one.schema;
+  form.encrypted_data_key = one.encrypted_data_key;
+  form.user = to.user;
+  form.source_ip = to.source_ip;
+  return form;
+}
+
+std::optional<std::string> fault_of(const config_form& form,
+                                    const destination& to) {
+  checked_names names;
+  names.group = form.key.group;
+  names.data_id = form.key.name;
+  if (auto fault = check_names(names, to.rules))
+    return fault;
+  if (!is_utf8(form.content))
+    return "the content is not UTF-8; save the file in that encoding";
+  if (const auto fine = check_form(form, to.rules); !fine)
+    return fine.error().text;
+  if (const auto of = configs::syntax_to_check(form, to.rules, to.validates))
+    if (const auto fault = check_syntax(*of, form.content))
+      return fault->text();
+  return std::nullopt;
+}
+
+/// Fails with `already_exists` if the config exists.
+awaitable<result<void>> probe_one(context& c, const parcel& one,
+                                  const destination& to) {
+  const key_view key{to.space, one.group, one.data_id};
+  const auto found = co_await configs::find(asker_of(c), key);
+  if (!found)
+    co_return std::unexpected(found.error());
+  if (*found)
+    co_return fail(errc::already_exists, "already exists");
+  co_return result<void>{};
+}
+
+awaitable<result<void>> publish_one(context& c, const parcel& one,
+                                    const destination& to) {
+  auto form = form_of(one, to);
+  if (one.replaced_md5)
+    form.cas_md5 = *one.replaced_md5;
+  const auto mode =
+      to.on_conflict == policy::overwrite && one.replaced_md5 != ""
+          ? configs::if_present::overwrite
+          : configs::if_present::refuse;
+  const auto done =
+      co_await configs::publish(asker_of(c), form, to.rules, mode);
+  if (!done)
+    co_return std::unexpected(done.error());
+  co_return result<void>{};
+}
+
+awaitable<result<void>> read_target(context& c, const parcel& config,
+                                    const destination& to, target& into) {
+  auto query = configs::question_about(
+      configs::question::CONFIG, {to.space, config.group, config.data_id});
+  query.set_with_content(false);
+  const auto found = co_await configs::inquire(asker_of(c), query);
+  if (!found)
+    co_return std::unexpected(found.error());
+  for (const auto& row : found->rows())
+    into = {row.config().md5(), row.config().revision()};
+  co_return result<void>{};
+}
+
+using outcomes = std::vector<result<void>>;
+
+/// Starts `step` for each config in order, and waits for all to finish.
+awaitable<outcomes> all_at_once(context& c, std::span<const parcel> wave,
+                                const destination& to,
+                                decltype(&publish_one) step) {
+  begin_step(c);
+  const common::numbered_step each = [&](std::size_t at) {
+    return step(c, wave[at], to);
+  };
+  co_return co_await common::run_all(wave.size(), each);
+}
+
+std::span<const parcel> next_wave(std::span<const parcel> rest) {
+  std::size_t count = 0;
+  std::size_t bytes = 0;
+  while (count < std::min(rest.size(), common::wave_writes_max)
+         && bytes < common::wave_bytes_max)
+    bytes += rest[count++].content.size();
+  return rest.first(count);
+}
+
+/// Writes the configs before the first existing one, whose outcome comes last.
+awaitable<outcomes> up_to_conflict(context& c, std::span<const parcel> wave,
+                                   const destination& to) {
+  const auto probed = co_await all_at_once(c, wave, to, &probe_one);
+  std::size_t absent = 0;
+  while (absent < probed.size() && probed[absent])
+    ++absent;
+  auto out = co_await all_at_once(c, wave.first(absent), to, &publish_one);
+  if (absent < probed.size())
+    out.push_back(probed[absent]);
+  co_return out;
+}
+
+void enter(receipt& into, const parcel& one, const result<void>& outcome,
+           policy on_conflict) {
+  if (outcome) {
+    ++into.written;
+    return;
+  }
+  const auto& why = outcome.error();
+  const auto is_conflict = why.code == errc::already_exists;
+  const auto is_skipped = is_conflict && on_conflict == policy::skip;
+  (is_skipped ? into.skipped : into.failed).push_back(&one);
+  if (!is_conflict && !into.trouble)
+    into.trouble = error{why.code, one.path() + ": " + why.message};
+}
+
+} // namespace
+
+result<void> check_all(std::span<const parcel> all, const destination& to) {
+  if (all.size() > configs_max)
+    return too_many();
+  std::set<std::string> paths;
+  for (const auto& one : all) {
+    const auto form = form_of(one, to);
+    if (!to.caller.may(access::action::write,
+                       resource_name(config_type, form.key)))
+      return fail(errc::permission_denied,
+                  "no permission to write " + one.path());
+    if (const auto fault = fault_of(form, to))
+      return fail(errc::invalid_argument, one.path() + ": " + *fault);
+    if (!paths.insert(one.path()).second)
+      return fail(errc::invalid_argument, one.path() + " is named twice");
+  }
+  return {};
+}
+
+awaitable<result<std::vector<target>>>
+read_targets(context& c, std::span<const parcel> all, const destination& to) {
+  std::vector<target> targets(all.size());
+  for (std::size_t first = 0; first < all.size();
+       first += common::wave_writes_max) {
+    begin_step(c);
+    const common::numbered_step read = [&](std::size_t at) {
+      return read_target(c, all[first + at], to, targets[first + at]);
+    };
+    const auto count = std::min(common::wave_writes_max, all.size() - first);
+    const auto reads = co_await common::run_all(count, read);
+    for (const auto& done : reads)
+      if (!done)
+        co_return std::unexpected(done.error());
+  }
+  co_return targets;
+}
+
+awaitable<receipt> deliver(context& c, std::span<const parcel> all,
+                           const destination& to) {
+  receipt out;
+  while (!all.empty() && out.failed.empty()) {
+    const auto wave = next_wave(all);
+    outcomes got;
+    if (to.on_conflict == policy::abort)
+      got = co_await up_to_conflict(c, wave, to);
+    else
+      got = co_await all_at_once(c, wave, to, &publish_one);
+    for (std::size_t i = 0; i < got.size(); ++i) {
+      enter(out, wave[i], got[i], to.on_conflict);
+      const key_view key{to.space, wave[i].group, wave[i].data_id};
+      if (got[i])
+        c.request.changed_resources.add(resource_name(config_type, key));
+    }
+    all = all.subspan(got.size());
+  }
+  for (const auto& one : all)
+    out.skipped.push_back(&one);
+  co_return out;
+}
+
+awaitable<result<bool>> space_exists(context& c, std::string_view id) {
+  if (id == public_namespace)
+    co_return true;
+  const frontend::store spaces(c.node, c.request.meta, partition_id{0});
+  pb::Query query;
+  query.mutable_namespaces();
+  const auto all = co_await spaces.read_local(std::move(query));
+  if (!all)
+    co_return std::unexpected(all.error());
+  for (const auto& row : all->what->namespaces().rows())
+    if (row.id() == id)
+      co_return true;
+  co_return false;
+}
+
+awaitable<result<std::vector<std::uint64_t>>>
+find_ids(context& c, configs::search_request wanted) {
+  // Deletions move rows to earlier pages. If a page starts with a row of the
+  // previous page, no row was skipped.
+  constexpr std::size_t overlap = 200;
+  wanted.limit = configs::rows_max;
+  std::vector<std::uint64_t> ids;
+  std::unordered_set<std::uint64_t> seen;
+  for (;; wanted.offset += wanted.limit - overlap) {
+    begin_step(c);
+    const auto found = co_await configs::search(asker_of(c), wanted);
+    if (!found)
+      co_return std::unexpected(found.error());
+    if (found->total > configs_max)
+      co_return too_many();
+    const auto& rows = found->rows;
+    if (wanted.offset > 0
+        && (rows.empty() || !seen.contains(rows.front().record.id())))
+      co_return fail(errc::unavailable, "too many configs were deleted while "
+                                        "they were being listed; try again");
+    for (const auto& row : rows)
+      if (seen.insert(row.record.id()).second && may_read(c, row.key))
+        ids.push_back(row.record.id());
+    if (wanted.offset + wanted.limit >= found->total)
+      co_return ids;
+  }
+}
+
+awaitable<result<std::vector<configs::stored_config>>>
+collect(context& c, std::span<const std::uint64_t> ids) {
+  std::vector<configs::stored_config> out;
+  std::unordered_set<std::uint64_t> seen;
+  std::size_t bytes = 0;
+  auto at_once = common::wave_writes_max;
+  while (!ids.empty()) {
+    const auto front = ids.first(std::min(at_once, ids.size()));
+    const std::vector<std::uint64_t> some(front.begin(), front.end());
+    begin_step(c);
+    auto found = co_await configs::find_by_ids(asker_of(c), some, true);
+    if (!found && found.error().code == errc::out_of_range && some.size() > 1) {
+      at_once = some.size() / 2;
+      continue;
+    }
+    if (!found)
+      co_return std::unexpected(found.error());
+    for (auto& one : *found) {
+      if (!may_read(c, one.key))
+        co_return fail(errc::permission_denied,
+                       "no permission to read the config "
+                           + std::to_string(one.record.id()));
+      if (!seen.insert(one.record.id()).second)
+        continue;
+      bytes += one.record.ByteSizeLong();
+      out.push_back(std::move(one));
+    }
+    if (bytes > bytes_max)
+      co_return too_large();
+    ids = ids.subspan(some.size());
+  }
+  co_return out;
+}
+
+std::unexpected<error> too_large() {
+  return fail(errc::out_of_range, "the configs have more than "
+                                      + std::to_string(bytes_max)
+                                      + " bytes; choose fewer");
+}
+
+parcel parcel_of(configs::stored_config stored) {
+  auto& record = stored.record;
+  return {.group = std::move(stored.key.group),
+          .data_id = std::move(stored.key.data_id),
+          .content = std::move(*record.mutable_content()),
+          .type = record.type(),
+          .app_name = record.app_name(),
+          .tags = record.tags(),
+          .description = record.description(),
+          .encrypted_data_key = record.encrypted_data_key(),
+          .usage = record.usage(),
+          .effect = record.effect(),
+          .schema = record.schema()};
+}
+
+} // namespace muster::nacos::transfer

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility> // Asio's awaitable.hpp needs it
+
+#include <boost/asio/awaitable.hpp>
+#include <prometheus/collectable.h>
+
+#include "actors/api/row_watches.hpp"
+#include "actors/core/naming/check_schedule.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+#include "protocols/apis/nacos/http/naming_switches.hpp"
+
+namespace muster::nacos {
+
+/// The job that follows the stored switches and probes this node's share of the
+/// persistent instances. The module owns and stops it. Everything else may be
+/// called by any thread.
+class instance_checks : public prometheus::Collectable {
+public:
+  struct settings {
+    bool probes = true;
+    /// Comma-separated networks that may be probed. Empty: all but link-local.
+    std::string networks = {};
+  };
+  using last_probe = std::optional<naming::last_probe>;
+
+  /// Fails with `invalid_argument` if a network is invalid.
+  static result<std::shared_ptr<instance_checks>>
+  start(frontend::job_context jobs, api::row_watches& watches,
+        std::shared_ptr<naming_switches> switches, const settings& with);
+
+  /// Calls `done` on the job's thread, with nothing if this node does not probe
+  /// the instance or has not done so yet.
+  virtual void find_last_probe(naming::instance_address of,
+                               std::function<void(last_probe)> done) = 0;
+  /// This overload is for coroutines.
+  virtual boost::asio::awaitable<last_probe>
+  find_last_probe(naming::instance_address of) = 0;
+
+  /// Call it before the I/O pool stops.
+  virtual void shut_down() = 0;
+};
+
+} // namespace muster::nacos

@@ -1,0 +1,83 @@
+#pragma once
+
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/apis/nacos/http/naming_forms.hpp"
+#include "protocols/apis/nacos/http/read.hpp"
+
+/// A handler without a version in its name gets the version from its route.
+namespace muster::nacos::naming_admin {
+
+using http::response;
+
+awaitable<response> service_page(context& c);
+awaitable<response> service_names_v1(context& c);
+awaitable<response> catalog_service(context& c);
+awaitable<response> instance_page(context& c);
+awaitable<response> instance_list_admin(context& c);
+awaitable<response> instance_statuses(context& c);
+awaitable<response> selector_types(context& c);
+
+awaitable<response> cluster_update(context& c);
+awaitable<response> health_update(context& c);
+awaitable<response> checker_types(context& c);
+
+awaitable<response> switches_get(context& c);
+awaitable<response> switch_update(context& c);
+awaitable<response> push_state_v1(context& c);
+awaitable<response> log_update(context& c);
+
+/// Parses `key`, which has the form `[namespace##][group@@]service`.
+key_view statuses_key(const http::request& request);
+
+inline naming_names version_of(const context& c) {
+  if (c.row->pattern.starts_with("/v1/"))
+    return naming_names::v1;
+  return c.row->pattern.starts_with("/v2/") ? naming_names::v2
+                                            : naming_names::v3;
+}
+
+inline bool is_of_v1(const context& c) {
+  return version_of(c) == naming_names::v1;
+}
+
+inline response refusal(const context& c, const api_error& why) {
+  return error_reply(is_of_v1(c) ? family::naming_v1 : family::envelope,
+                     c.request, why);
+}
+
+/// Responds with the JSON, in an envelope except in v1.
+inline response shown(const context& c, or_error<std::string> data) {
+  if (!data)
+    return refusal(c, data.error());
+  return is_of_v1(c) ? json_reply(std::move(*data)) : envelope(*data);
+}
+
+template <class T>
+response ok_if(const context& c, const result<T>& done) {
+  if (!done)
+    return refusal(c, to_api_error(done.error()));
+  return is_of_v1(c) ? text_reply(200, "ok") : envelope(R"("ok")");
+}
+
+/// Checks that the parameters are present. v1 has two errors for a missing one.
+inline or_error<void> need_all(const context& c,
+                               std::initializer_list<std::string_view> names,
+                               api_error (*missing_in_v1)(std::string_view)) {
+  for (const auto name : names)
+    if (common::blank(c.request.params().get(name)))
+      return refuse(is_of_v1(c) ? missing_in_v1(name) : missing_form(name));
+  return {};
+}
+
+/// Accepts only clear boolean values, so that a typo cannot turn something off.
+inline or_error<bool> strict_flag(std::string_view name,
+                                  std::string_view text) {
+  if (truth(text))
+    return true;
+  if (common::same_letters(common::trim(text), "false") || text == "0")
+    return false;
+  return refuse(invalid(std::string{name} + " is neither true nor false"));
+}
+
+} // namespace muster::nacos::naming_admin

@@ -1,0 +1,171 @@
+#include "protocols/apis/nacos/naming/probe_routes.hpp"
+
+#include "protocols/common/calls/questions.hpp"
+#include "protocols/common/text/json.hpp"
+#include "protocols/apis/nacos/codec/health_checker.hpp"
+#include "protocols/apis/nacos/codec/limit_points.hpp"
+#include "protocols/apis/nacos/http/resources.hpp"
+#include "protocols/apis/nacos/http/routes.hpp"
+#include "protocols/apis/nacos/http/topology.hpp"
+#include "protocols/apis/nacos/http/watchers.hpp"
+#include "protocols/apis/nacos/naming/check_runner.hpp"
+#include "protocols/apis/nacos/naming/handlers.hpp"
+
+namespace muster::nacos {
+
+namespace {
+
+using common::json_out;
+
+/// Indexed by `check_kind`.
+constexpr std::array kind_names{"TCP", "HTTP", "MYSQL", "NONE"};
+
+struct probe_parts final : common::product_parts {
+  std::shared_ptr<const http_parts> nacos;
+  std::shared_ptr<instance_checks> known;
+};
+
+const char* name_of(naming::check_kind kind) {
+  return kind_names.at(static_cast<std::size_t>(kind));
+}
+
+/// Formats a probe result, both for clients and for other members.
+std::string note_json(const instance_checks::last_probe& last) {
+  if (!last)
+    return "null";
+  std::string body;
+  json_out(body)
+      .object()
+      .member("time", to_unix_ms(last->when))
+      .member("type", name_of(last->kind))
+      .member("port", last->port)
+      .member("passed", last->what == naming::probe_result::passed)
+      .member("cause", last->why.word)
+      .member("number", last->why.number)
+      .end();
+  return body;
+}
+
+/// Returns 0 if `note` is not a probe result.
+std::int64_t time_in(std::string_view note) {
+  const auto json = common::parse_json(note);
+  const auto* time = json ? (*json)->find("time") : nullptr;
+  return time ? parse_number<std::int64_t>(time->text()).value_or(0) : 0;
+}
+
+std::string question_of(const naming::instance_address& at) {
+  const auto& key = at.service;
+  std::string body;
+  json_out out(body);
+  out.array().value(key.space).value(key.group).value(key.service);
+  out.value(at.ip).value(at.port).end();
+  return common::question_about(probes_topic, body);
+}
+
+naming::check_kind checker_of(const context& c,
+                              const naming::service_view& view,
+                              const naming::hosted_instance& host) {
+  const auto checker =
+      parse_checker(shown_cluster(c, view, host.shown->cluster).health_checker);
+  return checker && host.is_own() && !host.shown->ephemeral
+             ? checker->kind
+             : naming::check_kind::none;
+}
+
+/// Two members have a result while a target changes owner; the newer one wins.
+std::string probe_json(naming::check_kind checker, std::string last,
+                       const api::front_end_answers& others) {
+  for (const auto& each : others.answers)
+    if (time_in(each) > time_in(last))
+      last = each;
+  std::string body;
+  json_out out(body);
+  out.object().member("checker", name_of(checker)).member_raw("last", last);
+  out.key("silentMembers").array();
+  for (const auto& each : others.silent)
+    out.value(each);
+  out.end().end();
+  return body;
+}
+
+awaitable<or_error<std::string>> find_probe(context& c,
+                                            instance_checks& known) {
+  const auto key = read_service_key(c, naming_names::v3);
+  if (!key)
+    co_return refuse(key.error());
+  const auto place = read_place(c.request, naming_names::v3);
+  if (!place)
+    co_return refuse(place.error());
+  const auto view = view_of(c, key->view());
+  const auto host =
+      find_host(view.get(), *key, place->ip, place->port, place->cluster);
+  if (!host)
+    co_return refuse(host.error());
+  const auto checker = checker_of(c, *view, **host);
+  if (checker == naming::check_kind::none)
+    co_return probe_json(checker, "null", {});
+  const naming::instance_address at{*key, std::string(place->ip), place->port};
+  api::ask_front_ends message{c.request.meta, question_of(at)};
+  const auto balancer = parts_of(c).watching->topology().balancer();
+  const auto others = co_await common::ask(balancer, std::move(message));
+  if (!others)
+    co_return refuse(to_api_error(others.error()));
+  const auto own = co_await known.find_last_probe(at);
+  co_return probe_json(checker, note_json(own), *others);
+}
+
+awaitable<http::response> instance_probe(context& c) {
+  const auto& parts = static_cast<const probe_parts&>(*c.parts);
+  // The code that parses Nacos names expects the Nacos dependencies.
+  auto as_nacos = c;
+  as_nacos.parts = parts.nacos.get();
+  auto found = co_await find_probe(as_nacos, *parts.known);
+  co_return naming_admin::shown(as_nacos, std::move(found));
+}
+
+constexpr common::route row(std::string_view pattern, common::scope where) {
+  return {.verb = http::method::get,
+          .pattern = pattern,
+          .needs = {where, common::action::read, common::resource::naming},
+          .call = &instance_probe,
+          .point = points::instance_query};
+}
+
+constexpr common::route rows[] = {
+    row("/v3/admin/ns/instance/probe", common::scope::admin),
+    row("/v3/console/ns/instance/probe", common::scope::console)};
+
+} // namespace
+
+api::question_handler tells_of_probes(std::shared_ptr<instance_checks> known) {
+  return [from = std::move(known)](
+             const std::string& question,
+             const std::function<void(result<std::string>)>& say) {
+    const auto json = common::parse_json(question);
+    if (!json || (*json)->items().size() < 5)
+      return say(fail(errc::unimplemented,
+                      "cannot parse the request of a member; check that all "
+                      "members run the same version"));
+    const auto word = [&json](std::size_t at) {
+      return std::string{(*json)->items()[at].text()};
+    };
+    const auto port = parse_number<std::uint16_t>(word(4)).value_or(0);
+    from->find_last_probe({{word(0), word(1), word(2)}, word(3), port},
+                          [say](const instance_checks::last_probe& last) {
+                            say(note_json(last));
+                          });
+  };
+}
+
+common::product probes_product(std::shared_ptr<const http_parts> parts,
+                               std::shared_ptr<instance_checks> known,
+                               std::string context_path) {
+  auto own = std::make_shared<probe_parts>();
+  own->nacos = std::move(parts);
+  own->known = std::move(known);
+  auto out = product_beside(rows, std::move(own), std::move(context_path));
+  out.name_resources = &resources_of;
+  return out;
+}
+
+} // namespace muster::nacos

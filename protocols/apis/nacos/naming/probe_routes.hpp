@@ -1,0 +1,25 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "actors/api/clients.hpp"
+#include "protocols/apis/nacos/http/parts.hpp"
+
+/// Serves the last probe result of a persistent instance, which only the member
+/// that ran the probe knows.
+namespace muster::nacos {
+
+class instance_checks;
+
+inline constexpr std::string_view probes_topic = "probes";
+
+/// Handles other members' queries on `probes_topic`.
+api::question_handler tells_of_probes(std::shared_ptr<instance_checks> known);
+
+common::product probes_product(std::shared_ptr<const http_parts> parts,
+                               std::shared_ptr<instance_checks> known,
+                               std::string context_path);
+
+} // namespace muster::nacos

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <memory>
+
+#include "actors/core/model/checks/domain.hpp"
+#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+#include "protocols/apis/nacos/http/naming_switches.hpp"
+
+/// Access to the stored domain of checks and switches.
+namespace muster::nacos::naming_admin {
+
+inline constexpr partition_id naming_partition{0};
+
+inline std::shared_ptr<const pb::Command>
+command_of(const api::node& node, const pb::ChecksChange& change) {
+  constexpr auto domain = model::checks_domain::number;
+  return frontend::packed(node, naming_partition, domain, change).command;
+}
+
+/// Queries this node's tables and updates `switches` from the result.
+common::awaitable<result<pb::ChecksFound>>
+read_stored(common::asker by, pb::ChecksRead what, naming_switches& switches);
+
+} // namespace muster::nacos::naming_admin

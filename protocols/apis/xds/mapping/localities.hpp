@@ -1,0 +1,17 @@
+#pragma once
+
+#include <vector>
+
+#include "protocols/apis/xds/mapping/endpoints.hpp"
+#include "protocols/apis/xds/rules/rules.hpp"
+
+namespace muster::xds {
+
+/// The endpoints with the priorities and weights that the policy gives them for
+/// a client. The instances' own priorities still come first. Pure, any thread.
+std::vector<endpoint> localized(std::vector<endpoint> all,
+                                const locality_policy& policy,
+                                const locality& client,
+                                const label_map& client_labels);
+
+} // namespace muster::xds

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/core/base/result.hpp"
+#include "actors/core/naming/view.hpp"
+#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/apis/xds/rules/rules.hpp"
+
+/// Consul's config entries as rules. Pure, any thread.
+namespace muster::xds {
+
+/// The kinds of entries that have an effect.
+inline constexpr std::string_view consul_rule_kinds[] = {
+    "service-defaults", "service-resolver", "service-router",
+    "service-splitter"};
+
+/// Reads an entry as the catalog stores it. The error names the field and the
+/// cause.
+result<rule_document> read_consul_entry(std::string_view kind,
+                                        std::string_view name,
+                                        std::string_view json);
+
+/// An instance as the filter of a subset sees it.
+struct filtered_instance {
+  const naming::instance& of;
+};
+using subset_filter = filter::expression<filtered_instance>;
+result<subset_filter> parse_subset_filter(std::string_view text);
+
+} // namespace muster::xds

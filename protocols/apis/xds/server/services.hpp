@@ -1,0 +1,13 @@
+#pragma once
+
+#include <memory>
+
+#include "protocols/frontend/pipeline/grpc_api.hpp"
+#include "protocols/apis/xds/server/hub.hpp"
+
+namespace muster::xds {
+
+/// The discovery services, and gRPC's health service.
+pipeline::grpc_api grpc_services(std::shared_ptr<const api_context> shared);
+
+} // namespace muster::xds

@@ -1,2 +1,0 @@
-muster_optimize_less()
-muster_library(muster_protocols_muster DEPS muster_breakers muster_protocols_common muster_frontend_store PCH net)
