@@ -127,7 +127,7 @@ template <class Handle, class Message>
 using response_to =
     typename response_in<typename Handle::signatures, Message>::type;
 
-// For protocols/common/calls/ask.hpp. Both are defined in message_code.hpp. If
+// For protocols/base/async/ask.hpp. Both are defined in message_code.hpp. If
 // the linker misses one for a new type, add that type to message_code.cpp.
 
 /// Moves `message` to the mailbox of `target`. The response goes to `sender`

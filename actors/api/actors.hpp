@@ -7,7 +7,7 @@
 /// message says what it does; the structs' comments have shapes and errors.
 ///
 /// Errors travel as `caf::error` made by `to_caf(error)`;
-/// `protocols/common/calls/ask` turns them back into `muster::error`.
+/// `protocols/base/async/ask` turns them back into `muster::error`.
 namespace muster::api {
 
 /// A Raft group member (one per partition held here).

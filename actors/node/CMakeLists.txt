@@ -41,9 +41,8 @@ muster_library(muster_application PCH node BATCH 16
   recovery/commands.cpp recovery/partitions.cpp recovery/sources.cpp)
 target_link_libraries(muster_application
   PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
-  PRIVATE muster_frontend_jobs muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound
-    muster_protocols_common
-    muster_protocols_http muster_protocols_grpc muster_protocols_nacos
+  PRIVATE muster_frontend muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound
+    muster_frontend_http muster_protocols_grpc muster_protocols_nacos
     muster_protocols_nacos_grpc muster_node_database muster_node_security
     muster_protocols_console
     muster_frontend_module muster_module_entries

@@ -5,7 +5,7 @@
 #include "actors/api/node.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
-#include "protocols/common/access/authorizer.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
 
 /// Derives the authentication configuration from the settings.
 namespace muster {

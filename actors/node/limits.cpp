@@ -10,7 +10,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/node/settings/text_file.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/nacos/codec/limit_rules.hpp"
 #include "protocols/apis/nacos/grpc/message_table.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"

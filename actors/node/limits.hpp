@@ -8,7 +8,7 @@
 
 #include "actors/node/certificates.hpp"
 #include "actors/node/settings/settings.hpp"
-#include "protocols/common/limits/traffic_control.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/transport/grpc/overload.hpp"
 
 /// Traffic limits per address, per user and for all clients together.

@@ -10,7 +10,7 @@
 
 #include "actors/core/cluster/zones.hpp"
 #include "actors/api/jobs.hpp"
-#include "protocols/common/metric_list.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 
 namespace muster {
 

@@ -6,7 +6,7 @@
 #include "actors/support/breakers/breaker.hpp"
 #include "actors/node/accounts.hpp"
 #include "protocols/outbound/client.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 namespace muster {
 

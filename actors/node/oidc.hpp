@@ -4,7 +4,7 @@
 
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
-#include "protocols/common/access/oidc_log_in.hpp"
+#include "protocols/frontend/auth/oidc_log_in.hpp"
 
 namespace muster {
 

@@ -10,8 +10,8 @@
 
 #include "actors/core/cluster/members.hpp"
 #include "actors/node/version/version.hpp"
-#include "protocols/common/metric_list.hpp"
-#include "protocols/otlp/exporter.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/outbound/otlp/exporter.hpp"
 
 namespace muster {
 

@@ -1,7 +1,8 @@
+add_subdirectory(otlp)
+add_subdirectory(probing)
+
 # Used by the server and by musterctl, so it has no actors.
 muster_optimize_less()
 muster_library(muster_outbound DEPS muster_breakers muster_resolver Boost::headers
   OpenSSL::SSL OpenSSL::Crypto Threads::Threads ZLIB::ZLIB)
-if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/probes/CMakeLists.txt")
-  add_subdirectory(probes)
-endif()
+add_subdirectory(probes)

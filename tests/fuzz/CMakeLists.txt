@@ -7,7 +7,7 @@ foreach(source ${sources})
   add_executable(fuzz_${name} ${source})
   target_link_libraries(fuzz_${name} PRIVATE muster_protocols_nacos_codec
     muster_protocols_nacos_udp muster_protocols_nacos_grpc
-    muster_protocols_common muster_protocols_http
+    muster_protocols_base muster_frontend_http
     muster_filter
     muster_protocols_nacos_dns muster_protocols_consul_dns
     muster_options)
@@ -35,7 +35,7 @@ foreach(file content documents schema schema_pieces)
   target_sources(fuzz_schema PRIVATE "${PROJECT_SOURCE_DIR}/protocols/apis/conflux/guards/${file}.cpp")
 endforeach()
 set_property(TARGET fuzz_schema PROPERTY LINK_LIBRARIES
-  muster_protocols_common muster_frontend_fields re2::re2 ${MUSTER_YAML} ${MUSTER_TOML} muster_options)
+  muster_protocols_base muster_fields re2::re2 ${MUSTER_YAML} ${MUSTER_TOML} muster_options)
 # All of Conflux' door would be built for three files.
 foreach(part syntax schema plan)
   target_sources(fuzz_graphql PRIVATE
@@ -54,14 +54,14 @@ function(fuzz_parsers target folder)
     LINK_LIBRARIES "${ARG_DEPS};muster_options")
 endfunction()
 fuzz_parsers(fuzz_http1_request transport/http FILES head_parser
-  DEPS muster_protocols_common)
+  DEPS muster_protocols_base)
 fuzz_parsers(fuzz_http2_session transport/http2 FILES byte_queue callbacks session stream
   DEPS muster_protocols_net PkgConfig::NGHTTP2)
 fuzz_parsers(fuzz_http_response outbound
-  FILES gzip_decoder proxy request_writer response_parser urls DEPS muster_protocols_common)
+  FILES gzip_decoder proxy request_writer response_parser urls DEPS muster_protocols_base)
 fuzz_parsers(fuzz_grpc_framing transport/grpc FILES framing DEPS muster_protocols_http2)
-fuzz_parsers(fuzz_k8s_watch apis/k8s/client FILES object watch_state DEPS muster_protocols_common)
-fuzz_parsers(fuzz_federation_frames apis/federation/link FILES frames DEPS muster_protocols_common)
+fuzz_parsers(fuzz_k8s_watch apis/k8s/client FILES object watch_state DEPS muster_protocols_base)
+fuzz_parsers(fuzz_federation_frames apis/federation/link FILES frames DEPS muster_protocols_base)
 fuzz_parsers(fuzz_xds_request apis/xds/server FILES codec
   DEPS muster_xds_core muster_protocols_grpc absl::hash)
 # The library has these files in one object, so the target needs all of them or none.

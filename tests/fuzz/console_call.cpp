@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "protocols/common/requests/cookies.hpp"
+#include "protocols/base/http/cookies.hpp"
 #include "protocols/apis/console/call.hpp"
 
 using namespace muster;

@@ -5,7 +5,7 @@
 #include <cstdlib>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/base/text/json.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
 #include "tests/support/consul_api.hpp"
 

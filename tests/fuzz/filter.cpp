@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 #include "tests/unit/consul_filter/shapes.hpp"
 
 using muster::filter::expression;

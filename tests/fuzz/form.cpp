@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/http/params.hpp"
 
 using namespace muster::common;
 

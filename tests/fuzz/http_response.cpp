@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/common/text/gzip.hpp"
+#include "protocols/base/text/gzip.hpp"
 #include "protocols/outbound/request_writer.hpp"
 #include "protocols/outbound/response_parser.hpp"
 #include "tests/fuzz/pieces.hpp"

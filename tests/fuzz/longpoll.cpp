@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/http/params.hpp"
 #include "protocols/apis/nacos/codec/listening.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/requests/multipart.hpp"
+#include "protocols/base/http/multipart.hpp"
 
 using namespace muster::common;
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "protocols/common/text/json.hpp"
+#include "protocols/base/text/json.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"

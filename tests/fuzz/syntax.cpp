@@ -3,7 +3,7 @@
 #include <cstdlib>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/formats/syntax.hpp"
+#include "protocols/base/formats/syntax.hpp"
 
 using muster::common::syntax;
 

@@ -11,7 +11,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/transport/net/tls_context.hpp"
 #include "tests/grpc_interop/services.hpp"
 

@@ -70,117 +70,117 @@ DIRECTIONS = {
     "storage/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET + DISK),
     "storage/rocksdb/": (("actors/core/", "actors/support/sealing/", "storage/", "muster/"), CAF + GRPC + NET),
     "storage/fault/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET),
-    "protocols/common/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/common/",
+    "protocols/base/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/base/",
                            "muster/"),
                           GRPC + DISK + ("yaml-cpp/", "CLI/")),
-    "protocols/transport/net/": (("actors/core/base/", "actors/support/tls/", "protocols/common/",
+    "protocols/transport/net/": (("actors/core/base/", "actors/support/tls/", "protocols/base/",
                         "protocols/transport/net/"), GRPC + DISK + UI),
-    "protocols/transport/http2/": (("actors/core/base/", "protocols/common/limits/", "protocols/transport/net/",
+    "protocols/transport/http2/": (("actors/core/base/", "protocols/base/limits/", "protocols/transport/net/",
                           "protocols/transport/http2/"),
                          CAF + GRPC + DISK + UI + ("boost/beast",)),
-    "protocols/transport/http/": (("actors/core/", "actors/api/", "protocols/common/", "protocols/transport/net/",
+    "protocols/transport/http/": (("actors/core/", "actors/api/", "protocols/base/", "protocols/transport/net/",
                          "protocols/transport/http2/", "protocols/transport/http/", "muster/"), GRPC + DISK),
     "protocols/outbound/": (("actors/core/base/", "actors/support/resolver/", "protocols/outbound/"),
                             CAF + GRPC + DISK + UI),
-    "protocols/otlp/": (("actors/core/base/", "actors/support/tls/", "protocols/common/text/",
-                         "protocols/common/calls/batch_queue.hpp",
-                         "protocols/outbound/", "protocols/otlp/", "muster/"), CAF + DISK),
-    "protocols/transport/grpc/": (("actors/core/base/", "protocols/common/", "protocols/transport/net/",
+    "protocols/outbound/otlp/": (("actors/core/base/", "actors/support/tls/", "protocols/base/text/",
+                         "protocols/base/async/batch_queue.hpp",
+                         "protocols/outbound/", "protocols/outbound/otlp/", "muster/"), CAF + DISK),
+    "protocols/transport/grpc/": (("actors/core/base/", "protocols/base/", "protocols/transport/net/",
                          "protocols/transport/http2/", "protocols/transport/grpc/"),
                         GRPC + DISK + UI + ("boost/beast",)),
     "protocols/apis/consul/checks/": (("actors/core/", "actors/api/node.hpp", "muster/",
-                                  "protocols/common/text/words.hpp",
+                                  "protocols/base/text/words.hpp",
                                   "protocols/frontend/checks/", "protocols/outbound/",
-                                  "protocols/probing/", "protocols/apis/consul/checks/"),
+                                  "protocols/outbound/probing/", "protocols/apis/consul/checks/"),
                                  CAF + GRPC + DISK + UI),
-    "protocols/apis/consul/v1/": (("actors/core/", "actors/support/accounts/", "protocols/common/text/",
-                              "protocols/common/requests/params.hpp", "protocols/apis/consul/dns/",
-                              "protocols/frontend/filter/", "protocols/apis/consul/v1/"),
+    "protocols/apis/consul/v1/": (("actors/core/", "actors/support/accounts/", "protocols/base/text/",
+                              "protocols/base/http/params.hpp", "protocols/apis/consul/dns/",
+                              "protocols/base/filter/", "protocols/apis/consul/v1/"),
                              CAF + GRPC + NET + DISK + UI + ("thread",)),
-    "protocols/apis/consul/http/": (("actors/core/", "actors/api/", "protocols/common/",
-                                "protocols/outbound/", "protocols/probing/", "protocols/apis/consul/"),
+    "protocols/apis/consul/http/": (("actors/core/", "actors/api/", "protocols/base/",
+                                "protocols/outbound/", "protocols/outbound/probing/", "protocols/apis/consul/"),
                                GRPC + DISK + ("boost/beast",)),
-    "protocols/probing/": (("actors/core/base/", "actors/support/resolver/", "protocols/probing/",
-                            "protocols/common/text/words.hpp"), CAF + GRPC + NET + DISK + UI),
-    "protocols/apis/nacos/checks/": (("actors/core/", "protocols/common/text/words.hpp",
-                                 "protocols/outbound/", "protocols/probing/",
+    "protocols/outbound/probing/": (("actors/core/base/", "actors/support/resolver/", "protocols/outbound/probing/",
+                            "protocols/base/text/words.hpp"), CAF + GRPC + NET + DISK + UI),
+    "protocols/apis/nacos/checks/": (("actors/core/", "protocols/base/text/words.hpp",
+                                 "protocols/outbound/", "protocols/outbound/probing/",
                                  "protocols/apis/nacos/checks/"),
                                 CAF + GRPC + NET + DISK + UI),
-    "protocols/frontend/checks/": (("actors/core/", "actors/api/", "protocols/common/",
+    "protocols/frontend/checks/": (("actors/core/", "actors/api/", "protocols/base/",
                                     "protocols/frontend/checks/", "protocols/outbound/"),
                                    CAF + GRPC + DISK + ("boost/beast",)),
-    "protocols/frontend/filter/": (("actors/core/base/", "protocols/frontend/filter/"),
+    "protocols/base/filter/": (("actors/core/base/", "protocols/base/filter/"),
                                  CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
-    "protocols/transport/dns/": (("actors/core/", "actors/api/", "protocols/common/text/",
-                        "protocols/common/calls/render_slots.hpp",
+    "protocols/transport/dns/": (("actors/core/", "actors/api/", "protocols/base/text/",
+                        "protocols/base/async/render_slots.hpp",
                         "protocols/transport/dns/"), GRPC + NET + DISK + UI),
-    "protocols/transport/dns/server/": (("actors/core/", "actors/api/", "protocols/common/",
+    "protocols/transport/dns/server/": (("actors/core/", "actors/api/", "protocols/base/",
                                "protocols/transport/net/", "protocols/transport/dns/"),
                               GRPC + DISK + ("boost/beast",)),
-    "protocols/apis/nacos/ai/model/": (("actors/core/", "protocols/common/text/",
-                                   "protocols/common/formats/", "protocols/apis/nacos/codec/",
+    "protocols/apis/nacos/ai/model/": (("actors/core/", "protocols/base/text/",
+                                   "protocols/base/formats/", "protocols/apis/nacos/codec/",
                                    "protocols/apis/nacos/ai/model/"), CAF + GRPC + NET + DISK + UI),
-    "protocols/apis/nacos/dns/": (("actors/core/", "protocols/common/", "protocols/transport/dns/",
+    "protocols/apis/nacos/dns/": (("actors/core/", "protocols/base/", "protocols/transport/dns/",
                               "protocols/apis/nacos/codec/", "protocols/apis/nacos/dns/"),
                              CAF + GRPC + NET + DISK + UI),
-    "protocols/apis/consul/dns/": (("actors/core/", "protocols/common/", "protocols/transport/dns/",
+    "protocols/apis/consul/dns/": (("actors/core/", "protocols/base/", "protocols/transport/dns/",
                                "protocols/apis/consul/dns/"),
                               CAF + GRPC + NET + DISK + UI),
-    "protocols/frontend/watch/": (("actors/core/base/", "actors/api/", "protocols/common/",
+    "protocols/frontend/watch/": (("actors/core/base/", "actors/api/", "protocols/base/",
                                    "protocols/transport/grpc/call.hpp", "protocols/frontend/watch/"),
                                   CAF + GRPC + DISK + UI + ("boost/beast",)),
-    "protocols/apis/apollo/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/common/",
-                           "protocols/apis/apollo/", "protocols/probing/networks.hpp", "muster/"),
+    "protocols/apis/apollo/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/base/",
+                           "protocols/apis/apollo/", "protocols/outbound/probing/networks.hpp", "muster/"),
                           GRPC + DISK + ("boost/beast",)),
     "protocols/apis/conflux/": (("actors/support/accounts/", "actors/core/", "actors/api/", "actors/support/resolver/",
-                            "protocols/common/", "protocols/apis/conflux/", "protocols/transport/grpc/",
-                            "protocols/outbound/", "protocols/probing/", "muster/",
+                            "protocols/base/", "protocols/apis/conflux/", "protocols/transport/grpc/",
+                            "protocols/outbound/", "protocols/outbound/probing/", "muster/",
                             "actors/support/sealing/", "doors/conflux"), GRPC + DISK + ("boost/beast",)),
-    "protocols/apis/memquorum/": (("actors/core/", "actors/api/", "protocols/common/",
+    "protocols/apis/memquorum/": (("actors/core/", "actors/api/", "protocols/base/",
                               "protocols/transport/grpc/", "protocols/apis/memquorum/", "muster/",
                               "doors/memquorum"), GRPC + DISK + ("boost/beast",)),
-    "protocols/": (("actors/core/", "actors/api/", "protocols/common/", "protocols/transport/http/",
+    "protocols/": (("actors/core/", "actors/api/", "protocols/base/", "protocols/transport/http/",
                     "protocols/transport/grpc/", "muster/"), DISK + ("boost/beast",)),
 }
 DIRECTIONS["protocols/frontend/pipeline/"] = (
-    ("actors/core/", "actors/api/", "protocols/common/", "protocols/transport/grpc/",
+    ("actors/core/", "actors/api/", "protocols/base/", "protocols/transport/grpc/",
      "protocols/frontend/pipeline/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/frontend/store/"] = (
-    ("actors/core/", "actors/api/", "protocols/common/", "protocols/frontend/jobs/",
+    ("actors/core/", "actors/api/", "protocols/base/", "protocols/frontend/jobs/",
      "protocols/frontend/store/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
 # The pure parts of xDS. Each sees only the ones before it.
 for part, more in (("protocol", ()),
-                   ("rules", ("protocols/common/formats/", "protocols/common/text/",
-                              "protocols/frontend/fields/", "protocols/frontend/filter/")),
-                   ("mapping", ("protocols/common/text/", "protocols/frontend/filter/", "xds/",
+                   ("rules", ("protocols/base/formats/", "protocols/base/text/",
+                              "protocols/base/fields/", "protocols/base/filter/")),
+                   ("mapping", ("protocols/base/text/", "protocols/base/filter/", "xds/",
                                 "protocols/apis/xds/protocol/resources.hpp", "protocols/apis/xds/rules/"))):
     DIRECTIONS[f"protocols/apis/xds/{part}/"] = (("actors/core/", f"protocols/apis/xds/{part}/", *more),
                                             CAF + GRPC + NET + DISK + UI + ("thread",))
 DIRECTIONS["protocols/apis/xds/"] = (
-    ("actors/core/", "actors/api/", "protocols/common/", "protocols/transport/grpc/",
+    ("actors/core/", "actors/api/", "protocols/base/", "protocols/transport/grpc/",
      "protocols/apis/xds/", "xds/"), CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/apis/k8s/client/"] = (
     ("actors/core/base/", "protocols/outbound/", "protocols/apis/k8s/client/"),
     CAF + GRPC + DISK + ("boost/beast", "spdlog/"))
 DIRECTIONS["protocols/apis/k8s/rules/"] = (
-    ("actors/core/", "muster/", "protocols/common/text/", "protocols/apis/k8s/rules/",
+    ("actors/core/", "muster/", "protocols/base/text/", "protocols/apis/k8s/rules/",
      "protocols/apis/k8s/client/object.hpp", "protocols/apis/k8s/client/api_request.hpp"),
     CAF + GRPC + NET + DISK + UI + ("thread",))
 DIRECTIONS["protocols/apis/k8s/"] = (
-    ("actors/core/", "actors/api/", "protocols/common/", "protocols/apis/k8s/", "muster/"),
+    ("actors/core/", "actors/api/", "protocols/base/", "protocols/apis/k8s/", "muster/"),
     CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/apis/federation/"] = (
     ("actors/core/", "actors/api/", "actors/support/accounts/random.hpp", "actors/support/accounts/sha256.hpp",
-     "actors/support/tls/", "protocols/common/", "protocols/apis/federation/", "protocols/outbound/",
+     "actors/support/tls/", "protocols/base/", "protocols/apis/federation/", "protocols/outbound/",
      "protocols/transport/net/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/frontend/module/"] = (
-    ("actors/core/", "actors/api/", "protocols/common/"), CAF + GRPC + DISK + ("boost/beast",))
+    ("actors/core/", "actors/api/", "protocols/base/"), CAF + GRPC + DISK + ("boost/beast",))
 
 # A module.cpp connects the folders of its product, whose own rules are narrower.
-for product, more in (("consul", ("actors/support/resolver/", "protocols/outbound/", "protocols/probing/")),
+for product, more in (("consul", ("actors/support/resolver/", "protocols/outbound/", "protocols/outbound/probing/")),
                       ("dns", ("actors/support/accounts/random.hpp", "protocols/transport/dns/"))):
     DIRECTIONS[f"protocols/{product}/module.cpp"] = (
-        ("actors/core/", "actors/api/", "protocols/common/", f"protocols/{product}/", *more),
+        ("actors/core/", "actors/api/", "protocols/base/", f"protocols/{product}/", *more),
         CAF + GRPC + DISK + ("boost/beast",))
 
 SERVER_FILES = (*PRODUCT, "conf/", "tools/cmake/", "tools/lib/", "CMakeLists.txt")
@@ -219,8 +219,8 @@ BANNED = {
 LOOP_OVER_LOST = re.compile(r"\bfor \([^;{}()]*: (?:[^;{}()]|\([^()]*\))*(?<!leading)\(\)->")
 RANDOM = r"(?<![\w.>])s?rand\s*\(|\brandom_device\b"
 RANDOM_ALLOWED = ("actors/node/", "actors/runtime/", "actors/core/base/", "storage/",
-                  "actors/support/trace/", "protocols/common/", "protocols/otlp/")
-# GCC 12 destroys such an aggregate twice (protocols/common/calls/ask.hpp).
+                  "actors/support/trace/", "protocols/base/", "protocols/outbound/otlp/")
+# GCC 12 destroys such an aggregate twice (protocols/base/async/ask.hpp).
 BRACED_ASK = re.compile(r"\bco_await\s+(?:\w+::)*ask\s*\([^;]*?,\s*[\w:]+(?:<[^;{}]*>)?"
                         r"\s*\{\s*[^}\s]")
 # GCC 12 awaits the right side there even if the left one has decided.
@@ -230,15 +230,15 @@ DIRECT_STORE_ACCESS = r"\bapi::(?:propose(?:_in_term)?|query|read_barrier)\b"
 DIRECT_STORE_ACCESS_ALLOWED = (
     "protocols/frontend/store/store.cpp",
     "protocols/frontend/jobs/job.cpp",  # fences the writes of the store client
-    "protocols/common/calls/node_calls.cpp",  # below the store client
+    "protocols/frontend/store/node_calls.cpp",  # below the store client
     # These send to many partitions concurrently.
     "protocols/apis/admin/backup.cpp",
     "protocols/apis/admin/import.cpp",
     "protocols/apis/nacos/configs/capacity.cpp",
     "protocols/apis/nacos/configs/store.cpp",
 )
-# The only files in protocols that reach a CAF header. Others use protocols/common/calls/ask.hpp.
-CAF_ADAPTERS = ("protocols/common/calls/actor_bridge.cpp",)
+# The only files in protocols that reach a CAF header. Others use protocols/base/async/ask.hpp.
+CAF_ADAPTERS = ("protocols/base/async/actor_bridge.cpp",)
 # Envelopes, and the data that products share. Any other generated header belongs to one product.
 SHARED_PROTOBUFS = {f"muster/{name}.pb.h" for name in
                     ("audit", "catalog", "command", "import", "lock", "query", "record", "sync")}
@@ -247,13 +247,13 @@ LOCK = re.compile(r"\b(?:std|boost|caf)::(?:\w+::)*(?:\w*mutex|\w*spinlock|condi
                   r"|\bpthread_(?:mutex|rwlock|spinlock|cond)_t\b")
 LOCK_FILES_MAX = 8
 # The files of `protocols` that declare a lock. Each gives its reason beside it. For alternatives,
-# see "State that threads share" in protocols/common/README.md.
+# see "State that threads share" in protocols/base/README.md.
 LOCK_FILES = (
-    "protocols/common/access/authenticator.hpp",
-    "protocols/common/calls/batch_queue.hpp",
-    "protocols/common/calls/io_pool.cpp",
-    "protocols/common/limits/keyed_table.hpp",
-    "protocols/common/limits/send_budget.hpp",
+    "protocols/frontend/auth/authenticator.hpp",
+    "protocols/base/async/batch_queue.hpp",
+    "protocols/base/async/io_pool.cpp",
+    "protocols/base/limits/keyed_table.hpp",
+    "protocols/base/limits/send_budget.hpp",
     "protocols/apis/nacos/grpc/client.hpp",
     "protocols/transport/grpc/stream_exchange.hpp",
 )
@@ -313,7 +313,7 @@ def directions_of(name):
     if folder == "protocols/":
         folder = "/".join(name.split("/")[:2]) + "/"
         allowed += (folder,)
-    if name.startswith("protocols/") and "actors/api/" in allowed and folder != "protocols/common/":
+    if name.startswith("protocols/") and "actors/api/" in allowed and folder != "protocols/base/":
         allowed += ("protocols/frontend/", "actors/support/settings/")
     if not name.startswith("actors/core/"):  # spans and breakers read the clock
         allowed += ("actors/support/trace/", "actors/support/breakers/")
@@ -540,7 +540,7 @@ def settings_are_obeyed(tree):
         wiring += re.sub(r"\b(?:values|v)\.", "ldap.", strip(tree.text(name)))
     # The provider's settings go as a whole to who asks it.
     for name in [*tree.of(".cpp", under="actors/support/accounts/oidc/"),
-                 "protocols/common/access/oidc_log_in.cpp"]:
+                 "protocols/frontend/auth/oidc_log_in.cpp"]:
         wiring += re.sub(r"\b(?:values|v)\.", "oidc.", strip(tree.text(name)))
     row = re.compile(r"(not_yet\()?\w+<&s::(\w+), &s::\w+::(\w+)>")
     for match in row.finditer(strip(tree.text(table))):

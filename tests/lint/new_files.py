@@ -26,9 +26,9 @@ MOVED_OLDER_FILES = {
     "protocols/transport/grpc/dispatcher.hpp",
     "protocols/transport/grpc/server.cpp",
     "protocols/transport/grpc/server.hpp",
-    "protocols/transport/http/server.cpp",
-    "protocols/transport/http/server.hpp",
-    "protocols/transport/http/session.cpp",
+    "protocols/frontend/http/server.cpp",
+    "protocols/frontend/http/server.hpp",
+    "protocols/frontend/http/session.cpp",
 }
 
 

@@ -65,10 +65,10 @@ set(own_base <actors/core/base/ascii.hpp> <actors/core/base/clock.hpp>
   <actors/core/base/result.hpp> <actors/core/base/text.hpp> <actors/core/naming/view.hpp>)
 set(own_model <actors/core/model/domain_list.hpp> <actors/core/model/table.hpp>
   <muster/query.pb.h>)
-set(own_front_end <actors/api/node.hpp> <protocols/common/access/authorizer.hpp>
-  <protocols/common/calls/node_calls.hpp> <protocols/common/metrics.hpp>
-  <protocols/common/requests/route.hpp> <protocols/common/text/json.hpp>
-  <protocols/common/text/json_out.hpp> <protocols/common/text/words.hpp>
+set(own_front_end <actors/api/node.hpp> <protocols/frontend/auth/authorizer.hpp>
+  <protocols/frontend/store/node_calls.hpp> <protocols/base/metrics/metrics.hpp>
+  <protocols/frontend/routing/route.hpp> <protocols/base/text/json.hpp>
+  <protocols/base/text/json_out.hpp> <protocols/base/text/words.hpp>
   <protocols/frontend/jobs/job.hpp> <protocols/frontend/store/store.hpp>)
 muster_add_pch(plain HEADERS ${standard})
 muster_add_pch(model DEPS muster_proto HEADERS ${standard} ${protobuf}

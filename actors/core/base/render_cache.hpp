@@ -12,7 +12,7 @@ namespace muster {
 /// A few slots for what was rendered from the snapshot that owns this cache.
 /// The snapshot never changes, so a rendering is valid as long as the snapshot
 /// lives, and a new snapshot starts with none. The renderer decides what a slot
-/// means: `protocols/common/calls/render_slots.hpp` hands out the numbers.
+/// means: `protocols/base/async/render_slots.hpp` hands out the numbers.
 ///
 /// All caches of the process share one byte budget. Above it, those that were
 /// not read recently are emptied, but never the one that was just written.

@@ -9,8 +9,8 @@
 
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/runtime/node/node.hpp"
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/apis/admin/import.hpp"
 
 namespace muster {

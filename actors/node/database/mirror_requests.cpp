@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster {
 

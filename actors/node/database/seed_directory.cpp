@@ -12,7 +12,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/keys.hpp"
 #include "actors/node/config_folder/nacos_files.hpp"
-#include "protocols/common/formats/syntax.hpp"
+#include "protocols/base/formats/syntax.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"

@@ -9,7 +9,7 @@
 
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/module_ports.hpp"
-#include "protocols/common/access/oidc_log_in.hpp"
+#include "protocols/frontend/auth/oidc_log_in.hpp"
 #include "protocols/apis/console/parts.hpp"
 #include "protocols/apis/console/routes.hpp"
 #include "protocols/frontend/watch/watcher.hpp"

@@ -4,7 +4,7 @@
 #include <span>
 
 #include "actors/node/front_ends/front_end.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster {
 

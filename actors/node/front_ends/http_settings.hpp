@@ -8,7 +8,7 @@
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/support/settings/values.hpp"
-#include "protocols/transport/http/server.hpp"
+#include "protocols/frontend/http/server.hpp"
 
 namespace muster {
 

@@ -17,8 +17,8 @@
 #include "actors/node/interfaces.hpp"
 #include "actors/node/security/strict_routes.hpp"
 #include "actors/node/settings/modules.hpp"
-#include "protocols/common/calls/questions.hpp"
-#include "protocols/common/limits/send_budget.hpp"
+#include "protocols/frontend/store/questions.hpp"
+#include "protocols/base/limits/send_budget.hpp"
 #include "protocols/apis/console/signposts.hpp"
 #include "protocols/apis/admin/database.hpp"
 #include "protocols/apis/admin/health.hpp"
@@ -27,7 +27,7 @@
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/apis/admin/status.hpp"
 #include "protocols/apis/admin/suspension.hpp"
-#include "protocols/transport/http/server.hpp"
+#include "protocols/frontend/http/server.hpp"
 
 namespace muster {
 

@@ -24,8 +24,8 @@
 #include "actors/runtime/cluster/messages.hpp"
 #include "actors/support/settings/values.hpp"
 #include "muster/peer.pb.h"
-#include "protocols/common/calls/ask.hpp"
-#include "protocols/common/calls/datacenters.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/frontend/store/datacenters.hpp"
 #include "protocols/apis/console/session.hpp"
 #include "protocols/apis/nacos/http/metric_names.hpp"
 

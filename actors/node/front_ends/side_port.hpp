@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/node/front_ends/front_end.hpp"
-#include "protocols/transport/http/server.hpp"
+#include "protocols/frontend/http/server.hpp"
 
 namespace muster {
 

@@ -16,7 +16,7 @@
 
 #include "actors/core/base/utc_text.hpp"
 #include "actors/node/settings/modules.hpp"
-#include "protocols/transport/http/access_log.hpp"
+#include "protocols/frontend/http/access_log.hpp"
 #include "storage/journal/line_file.hpp"
 
 namespace muster {

@@ -14,7 +14,7 @@
 #include "actors/support/breakers/breaker.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "actors/node/version/version.hpp"
-#include "protocols/common/metric_list.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 
 namespace muster {
 

@@ -1,4 +1,4 @@
 muster_optimize_less()
 muster_library(muster_node_security
-  DEPS muster_protocols_common muster_protocols_probing muster_runtime
-  muster_settings muster_frontend_jobs muster_frontend_module muster_tls PCH node)
+  DEPS muster_frontend muster_protocols_probing muster_runtime
+  muster_settings muster_frontend_module muster_tls PCH node)

@@ -10,7 +10,7 @@
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/audit/text.hpp"
 #include "actors/runtime/node/node.hpp"
-#include "protocols/common/calls/ask.hpp"
+#include "protocols/base/async/ask.hpp"
 
 namespace muster {
 

@@ -8,7 +8,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/common/metric_list.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 
 namespace muster {
 

@@ -10,7 +10,7 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/support/tls/expiry.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 
 namespace muster {
 

@@ -7,8 +7,8 @@
 
 #include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/settings/modules.hpp"
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 namespace muster {
 

@@ -4,7 +4,7 @@
 #include <span>
 #include <vector>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster {
 

@@ -1,2 +1,2 @@
 muster_optimize_less()
-muster_library(muster_protocols_admin DEPS muster_breakers muster_protocols_common muster_frontend_store PCH net)
+muster_library(muster_protocols_admin DEPS muster_breakers muster_frontend PCH net)

@@ -7,9 +7,9 @@
 #include "actors/api/node.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/check.hpp"
-#include "protocols/common/calls/ask_each.hpp"
-#include "protocols/common/calls/wait_for.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/ask_each.hpp"
+#include "protocols/base/async/wait_for.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/admin/members.hpp"
 #include "protocols/apis/admin/routes.hpp"
 

@@ -8,7 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/admin/backup_pins.hpp"
 
 /// A node's part of a backup. `musterctl backup` coordinates the steps

@@ -5,9 +5,9 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/base/split.hpp"
-#include "protocols/common/calls/ask.hpp"
-#include "protocols/common/calls/questions.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/frontend/store/questions.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/admin/members.hpp"
 #include "protocols/apis/admin/routes.hpp"
 

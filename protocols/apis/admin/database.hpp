@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "actors/api/clients.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// The routes of `musterctl database`. A POST starts work under an ID that the
 /// caller chooses, and a GET polls it.

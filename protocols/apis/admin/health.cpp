@@ -13,7 +13,7 @@
 
 #include "actors/api/node.hpp"
 #include "actors/support/breakers/breaker.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
 
 namespace muster::admin {

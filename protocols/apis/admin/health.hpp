@@ -7,8 +7,8 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// Endpoints for probes and load balancers. They need no account and call no
 /// actor.

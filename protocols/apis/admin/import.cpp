@@ -4,9 +4,9 @@
 
 #include "actors/core/model/import/domain.hpp"
 #include "actors/core/model/import/records.hpp"
-#include "protocols/common/calls/ask_each.hpp"
-#include "protocols/common/calls/node_calls.hpp"
-#include "protocols/common/requests/error_status.hpp"
+#include "protocols/base/async/ask_each.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/base/http/error_status.hpp"
 #include "protocols/apis/admin/members.hpp"
 #include "protocols/apis/admin/routes.hpp"
 

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "actors/core/model/lock/timers.hpp"
-#include "protocols/common/calls/node_calls.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/store/locks.hpp"
 
 namespace muster::admin {

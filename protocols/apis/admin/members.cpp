@@ -7,9 +7,9 @@
 #include "actors/api/node.hpp"
 #include "actors/api/readiness.hpp"
 #include "actors/core/cluster/member_address.hpp"
-#include "protocols/common/calls/ask.hpp"
-#include "protocols/common/requests/error_status.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/base/http/error_status.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::admin {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// Muster's own HTTP API (README.md) as one product of the listener.
 namespace muster::admin {

@@ -8,10 +8,10 @@
 
 #include "actors/core/catalog/check_warnings.hpp"
 #include "actors/core/cluster/zones.hpp"
-#include "protocols/common/calls/census.hpp"
-#include "protocols/common/calls/questions.hpp"
-#include "protocols/common/metric_list.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/store/census.hpp"
+#include "protocols/frontend/store/questions.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/admin/routes.hpp"
 
 namespace muster::admin {

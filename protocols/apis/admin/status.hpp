@@ -6,9 +6,9 @@
 #include <string_view>
 
 #include "actors/api/clients.hpp"
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/metrics.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// The cluster's status: a few metrics per member, and counts of the stored
 /// data.

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::common {

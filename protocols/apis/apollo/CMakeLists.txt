@@ -1,5 +1,5 @@
-muster_library(muster_protocols_apollo SUBFOLDERS PCH net DEPS muster_protocols_http
+muster_library(muster_protocols_apollo SUBFOLDERS PCH net DEPS muster_frontend_http
   COLD access/ items/ nacos/ open_api/ releasing/ structure/)
-target_link_libraries(muster_protocols_apollo PRIVATE muster_frontend_watch muster_protocols_probing
+target_link_libraries(muster_protocols_apollo PRIVATE muster_frontend muster_protocols_probing
   ${MUSTER_YAML})
-target_link_libraries(muster_protocols_apollo PUBLIC muster_frontend_store muster_core_permissions)
+target_link_libraries(muster_protocols_apollo PUBLIC muster_frontend muster_core_permissions)

@@ -8,8 +8,8 @@
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/apis/apollo/access/authorization.hpp"
-#include "protocols/common/requests/error_status.hpp"
-#include "protocols/common/requests/status_text.hpp"
+#include "protocols/base/http/error_status.hpp"
+#include "protocols/base/http/status_text.hpp"
 
 namespace muster::apollo {
 

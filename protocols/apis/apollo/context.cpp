@@ -2,7 +2,7 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/model/apollo/numbers.hpp"
-#include "protocols/common/requests/request_id.hpp"
+#include "protocols/base/http/request_id.hpp"
 
 namespace muster::apollo {
 

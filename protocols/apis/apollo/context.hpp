@@ -11,9 +11,9 @@
 #include "actors/api/node.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/model/apollo/names.hpp"
-#include "protocols/common/access/authorizer.hpp"
-#include "protocols/common/limits/rate_limiter.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
+#include "protocols/base/limits/rate_limiter.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::frontend {

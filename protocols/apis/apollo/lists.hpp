@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

@@ -26,7 +26,7 @@
 #include "protocols/apis/apollo/structure/routes.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 namespace muster::apollo {
 

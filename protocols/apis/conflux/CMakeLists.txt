@@ -1,6 +1,6 @@
 muster_library(muster_protocols_conflux SUBFOLDERS PCH net BATCH 24
   COLD cluster/ graphql/ guards/ maintenance/ webhooks/ "access/(login|routes|tenants)"
-  DEPS muster_protocols_http muster_protocols_grpc muster_outbound muster_door_proto)
+  DEPS muster_frontend_http muster_protocols_grpc muster_outbound muster_door_proto)
 target_link_libraries(muster_protocols_conflux PRIVATE muster_protocols_probing
-  muster_frontend_fields muster_frontend_watch muster_sealing re2::re2 ${MUSTER_TOML})
-target_link_libraries(muster_protocols_conflux PUBLIC muster_frontend_store muster_core_permissions)
+  muster_fields muster_frontend muster_sealing re2::re2 ${MUSTER_TOML})
+target_link_libraries(muster_protocols_conflux PUBLIC muster_frontend muster_core_permissions)

@@ -12,8 +12,8 @@
 #include "actors/core/access/caller.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "muster/conflux.pb.h"
-#include "protocols/common/access/authorizer.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::frontend {

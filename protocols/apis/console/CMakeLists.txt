@@ -1,5 +1,5 @@
 muster_optimize_less()
-muster_library(muster_protocols_console DEPS muster_protocols_http muster_frontend_watch PCH net)
+muster_library(muster_protocols_console DEPS muster_frontend_http muster_frontend PCH net)
 
 find_program(MUSTER_NODE node REQUIRED)
 find_program(MUSTER_NPM npm REQUIRED)

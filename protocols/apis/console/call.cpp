@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/base/base64.hpp"
-#include "protocols/common/requests/request_id.hpp"
+#include "protocols/base/http/request_id.hpp"
 
 namespace muster::console {
 

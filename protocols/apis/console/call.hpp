@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/common/requests/http_types.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/base/http/http_types.hpp"
+#include "protocols/base/text/json.hpp"
 
 /// A request to a public API, as the page describes it. It is a plain value,
 /// and the functions below are pure and can run on any thread.

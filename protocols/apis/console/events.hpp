@@ -1,7 +1,7 @@
 #pragma once
 
-#include "protocols/common/requests/route.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/frontend/routing/route.hpp"
+#include "protocols/base/text/json.hpp"
 
 namespace muster::console {
 

@@ -10,7 +10,7 @@
 
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/invariant.hpp"
-#include "protocols/common/text/digest.hpp"
+#include "protocols/base/text/digest.hpp"
 #include "protocols/apis/console/embedded.hpp"
 
 namespace muster::console {

@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "protocols/common/requests/http_types.hpp"
+#include "protocols/base/http/http_types.hpp"
 
 namespace muster::console {
 

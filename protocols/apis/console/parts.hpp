@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/common/limits/limits.hpp"
+#include "protocols/base/limits/limits.hpp"
 #include "protocols/apis/console/relay.hpp"
 
 namespace muster::frontend {

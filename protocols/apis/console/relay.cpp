@@ -4,14 +4,14 @@
 #include <optional>
 #include <utility>
 
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/requests/cookies.hpp"
-#include "protocols/common/requests/request_id.hpp"
-#include "protocols/common/requests/response_writer.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/http/cookies.hpp"
+#include "protocols/base/http/request_id.hpp"
+#include "protocols/base/http/response_writer.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
-#include "protocols/transport/http/request_audit.hpp"
-#include "protocols/transport/http/request_call.hpp"
-#include "protocols/transport/http/worker_call.hpp"
+#include "protocols/frontend/http/request_audit.hpp"
+#include "protocols/frontend/http/request_call.hpp"
+#include "protocols/frontend/http/worker_call.hpp"
 
 namespace muster::console {
 

@@ -10,8 +10,8 @@
 
 #include "protocols/apis/console/call.hpp"
 #include "protocols/frontend/pipeline/chain.hpp"
-#include "protocols/transport/http/request_dispatcher.hpp"
-#include "protocols/transport/http/server.hpp"
+#include "protocols/frontend/http/request_dispatcher.hpp"
+#include "protocols/frontend/http/server.hpp"
 
 namespace muster::console {
 

@@ -4,13 +4,13 @@
 #include <limits>
 #include <utility>
 
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/console/events.hpp"
 #include "protocols/apis/console/files.hpp"
 #include "protocols/apis/console/parts.hpp"
 #include "protocols/apis/console/session.hpp"
-#include "protocols/transport/http/request_audit.hpp"
+#include "protocols/frontend/http/request_audit.hpp"
 
 namespace muster::console {
 

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// The web console.
 namespace muster::console {

@@ -5,9 +5,9 @@
 
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/common/requests/cookies.hpp"
-#include "protocols/common/text/digest.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/http/cookies.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/console/parts.hpp"
 
 namespace muster::console {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/requests/router.hpp"
+#include "protocols/frontend/routing/router.hpp"
 #include "protocols/apis/console/files.hpp"
 
 namespace muster::console {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// Leads browsers from other addresses to the console.
 namespace muster::console {

@@ -13,7 +13,7 @@
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/support/resolver/look_up.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/consul/checks/heartbeat_channel.hpp"
 #include "protocols/apis/consul/checks/runner.hpp"
 #include "protocols/apis/consul/dns/registered.hpp"
@@ -30,7 +30,7 @@
 #include "protocols/frontend/module/dns_zones.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/outbound/trust_store.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 namespace muster::consul {
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/support/accounts/random.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
 #include "protocols/transport/dns/server/server.hpp"

@@ -6,7 +6,7 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/core/model/federation/tables.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/federation/follow/follower.hpp"
 
 namespace muster::federation {

@@ -10,7 +10,7 @@
 #include "actors/core/federation/homes.hpp"
 #include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/common/calls/run_all.hpp"
+#include "protocols/base/async/run_all.hpp"
 
 namespace muster::federation {
 

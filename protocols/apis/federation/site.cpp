@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/outbound/urls.hpp"
 

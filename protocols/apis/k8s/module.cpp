@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/apis/k8s/sync/clusters.hpp"
 #include "protocols/apis/k8s/sync/status.hpp"

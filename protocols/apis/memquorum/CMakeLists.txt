@@ -1,4 +1,4 @@
 muster_library(muster_protocols_memquorum SUBFOLDERS PCH net
-  DEPS muster_protocols_http muster_protocols_grpc muster_door_proto
-    muster_frontend_watch ${MUSTER_KAFKA})
-target_link_libraries(muster_protocols_memquorum PUBLIC muster_frontend_store)
+  DEPS muster_frontend_http muster_protocols_grpc muster_door_proto
+    muster_frontend ${MUSTER_KAFKA})
+target_link_libraries(muster_protocols_memquorum PUBLIC muster_frontend)

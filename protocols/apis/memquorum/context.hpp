@@ -7,8 +7,8 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/raft/quick_reader.hpp"
-#include "protocols/common/limits/limits.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/base/limits/limits.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::frontend {
 class watch_group;

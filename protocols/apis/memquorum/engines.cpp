@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/common/calls/instance_calls.hpp"
-#include "protocols/common/calls/leadership.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
+#include "protocols/frontend/store/leadership.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
 #include "protocols/frontend/store/store.hpp"
 

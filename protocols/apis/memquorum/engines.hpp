@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/common/metric_list.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/apis/memquorum/shards.hpp"
 
 /// The cluster in MemQuorum's terms: members are engines, and the leader of

@@ -10,7 +10,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "protocols/common/metric_list.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/apis/memquorum/engines.hpp"

@@ -3,8 +3,8 @@
 #include <future>
 #include <utility>
 
-#include "protocols/common/calls/instance_calls.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/memquorum/engines.hpp"
 
 namespace muster::memquorum {

@@ -7,7 +7,7 @@
 
 #include "actors/core/model/memquorum/rules.hpp"
 #include "muster/memory.pb.h"
-#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 /// Access to a shard, whether or not this node has a replica. Nothing here

@@ -8,8 +8,8 @@
 
 #include "actors/core/model/memquorum/domain.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/requests/request_id.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/http/request_id.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
 
 namespace muster::memquorum {

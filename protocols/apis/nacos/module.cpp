@@ -7,7 +7,7 @@
 
 #include "actors/api/node.hpp"
 #include "actors/support/settings/values.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
 #include "protocols/apis/nacos/ai/http/routes.hpp"

@@ -1,2 +1,2 @@
 muster_optimize_less()
-muster_library(muster_frontend_checks DEPS muster_frontend_jobs muster_outbound_probes PCH net)
+muster_library(muster_frontend_checks DEPS muster_frontend muster_outbound_probes PCH net)

@@ -8,7 +8,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 
 namespace muster::frontend {
 

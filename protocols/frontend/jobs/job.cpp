@@ -15,8 +15,8 @@
 #include "actors/api/fenced_proposal.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/model/packed.hpp"
-#include "protocols/common/calls/ask_each.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/ask_each.hpp"
+#include "protocols/base/async/io_pool.hpp"
 
 namespace muster::frontend {
 

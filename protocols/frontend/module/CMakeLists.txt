@@ -1,2 +1,1 @@
-muster_library(muster_frontend_module DEPS muster_frontend_jobs muster_frontend_watch
-  muster_protocols_pipeline muster_setting_rows)
+muster_library(muster_frontend_module DEPS muster_frontend muster_setting_rows)

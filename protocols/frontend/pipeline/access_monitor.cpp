@@ -2,7 +2,7 @@
 
 #include <boost/asio/steady_timer.hpp>
 
-#include "protocols/common/calls/actor_bridge.hpp"
+#include "protocols/base/async/actor_bridge.hpp"
 
 namespace muster::pipeline {
 

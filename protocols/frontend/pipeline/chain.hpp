@@ -8,9 +8,9 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "protocols/common/access/authorizer.hpp"
-#include "protocols/common/limits/traffic_control.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// The admission chain of all HTTP and gRPC requests.
 namespace muster::pipeline {

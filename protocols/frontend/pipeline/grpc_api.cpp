@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "actors/support/trace/propagation.hpp"
-#include "protocols/common/access/audit_record.hpp"
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/limits/limits.hpp"
+#include "protocols/frontend/auth/audit_record.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/limits/limits.hpp"
 #include "protocols/frontend/pipeline/peer_address.hpp"
 #include "protocols/frontend/pipeline/unchecked.hpp"
 

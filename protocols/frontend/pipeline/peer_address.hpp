@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/http/params.hpp"
 
 namespace muster::pipeline {
 

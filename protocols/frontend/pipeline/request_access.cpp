@@ -6,7 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/readiness.hpp"
-#include "protocols/common/requests/response_writer.hpp"
+#include "protocols/base/http/response_writer.hpp"
 #include "protocols/frontend/pipeline/unchecked.hpp"
 
 namespace muster::pipeline {

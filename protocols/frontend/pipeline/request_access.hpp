@@ -7,7 +7,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/pipeline/chain.hpp"
 

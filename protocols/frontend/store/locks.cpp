@@ -6,8 +6,8 @@
 
 #include "actors/api/tallies.hpp"
 #include "actors/core/model/lock/domain.hpp"
-#include "protocols/common/calls/node_calls.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 
 namespace muster::frontend {
 

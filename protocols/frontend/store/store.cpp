@@ -8,7 +8,7 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/base/error_reason.hpp"
-#include "protocols/common/calls/ask.hpp"
+#include "protocols/base/async/ask.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::frontend {

@@ -12,7 +12,7 @@
 
 #include "actors/api/row_events.hpp"
 #include "actors/core/base/invariant.hpp"
-#include "protocols/common/calls/actor_bridge.hpp"
+#include "protocols/base/async/actor_bridge.hpp"
 
 namespace muster::frontend {
 

@@ -2,4 +2,4 @@
 add_subdirectory(server)
 muster_check_closely()
 muster_library(muster_protocols_dns
-  DEPS muster_protocols_common PkgConfig::LDNS PCH net)
+  DEPS muster_protocols_base PkgConfig::LDNS PCH net)

@@ -7,7 +7,7 @@
 #include <string>
 #include <type_traits>
 
-#include "protocols/common/calls/render_slots.hpp"
+#include "protocols/base/async/render_slots.hpp"
 
 namespace muster::dns {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::dns {
 

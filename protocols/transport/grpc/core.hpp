@@ -8,9 +8,9 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/common/calls/batch_queue.hpp"
-#include "protocols/common/limits/limits.hpp"
-#include "protocols/common/limits/receive_shares.hpp"
+#include "protocols/base/async/batch_queue.hpp"
+#include "protocols/base/limits/limits.hpp"
+#include "protocols/base/limits/receive_shares.hpp"
 #include "protocols/transport/grpc/server.hpp"
 #include "protocols/transport/http2/stream.hpp"
 

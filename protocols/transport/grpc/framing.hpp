@@ -9,8 +9,8 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
-#include "protocols/common/limits/limits.hpp"
-#include "protocols/common/limits/receive_shares.hpp"
+#include "protocols/base/limits/limits.hpp"
+#include "protocols/base/limits/receive_shares.hpp"
 #include "protocols/transport/grpc/call.hpp"
 #include "protocols/transport/http2/byte_queue.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <boost/asio/post.hpp>
 
-#include "protocols/common/limits/send_budget.hpp"
+#include "protocols/base/limits/send_budget.hpp"
 #include "protocols/transport/grpc/call.hpp"
 #include "protocols/transport/net/sockets.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <boost/asio/post.hpp>
 
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/transport/grpc/greeter.hpp"
 #include "protocols/transport/net/listener.hpp"
 

@@ -7,9 +7,9 @@
 
 #include <boost/asio/post.hpp>
 
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/calls/worker_loop.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/async/worker_loop.hpp"
 
 namespace muster::rpc {
 

@@ -9,8 +9,8 @@
 #include <boost/beast/http/basic_parser.hpp>
 
 #include "actors/api/messages.hpp"
-#include "protocols/common/requests/http_types.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/base/http/http_types.hpp"
+#include "protocols/base/http/refusal_kind.hpp"
 
 /// From bytes to the parts of one request, without copying them.
 namespace muster::http {

@@ -8,8 +8,8 @@
 #include <variant>
 
 #include "actors/core/base/ascii.hpp"
-#include "protocols/common/requests/response_writer.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/http/response_writer.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::http {
 

@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "protocols/common/requests/http_types.hpp"
+#include "protocols/base/http/http_types.hpp"
 #include "protocols/transport/http2/stream.hpp"
 
 /// Sends handlers' responses over HTTP/2. The fields are as for HTTP/1.1, but

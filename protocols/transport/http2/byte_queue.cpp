@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/common/limits/send_budget.hpp"
+#include "protocols/base/limits/send_budget.hpp"
 
 namespace muster::http2 {
 

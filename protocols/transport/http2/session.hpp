@@ -10,7 +10,7 @@
 
 #include <nghttp2/nghttp2.h>
 
-#include "protocols/common/limits/send_budget.hpp"
+#include "protocols/base/limits/send_budget.hpp"
 #include "protocols/transport/http2/idle_resets.hpp"
 #include "protocols/transport/http2/worker.hpp"
 #include "protocols/transport/net/admission.hpp"

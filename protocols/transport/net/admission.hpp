@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "protocols/common/limits/drain_count.hpp"
-#include "protocols/common/limits/limits.hpp"
+#include "protocols/base/limits/drain_count.hpp"
+#include "protocols/base/limits/limits.hpp"
 
 namespace muster::net {
 

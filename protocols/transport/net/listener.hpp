@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/transport/net/admission.hpp"
 #include "protocols/transport/net/sockets.hpp"
 #include "protocols/transport/net/unix_socket.hpp"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 using namespace muster::probing;
 

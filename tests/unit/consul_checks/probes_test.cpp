@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "protocols/apis/consul/checks/probe.hpp"
-#include "protocols/probing/name_cache.hpp"
+#include "protocols/outbound/probing/name_cache.hpp"
 #include "tests/support/poll.hpp"
 #include "tests/support/run_probe.hpp"
 #include "tests/support/test_authority.hpp"

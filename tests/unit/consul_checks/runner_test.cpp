@@ -8,7 +8,7 @@
 
 #include <caf/send.hpp>
 
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/consul/checks/finding.hpp"
 #include "protocols/apis/consul/checks/heartbeat_channel.hpp"
 #include "protocols/apis/consul/checks/runner.hpp"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "muster/record.pb.h"
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 #include "tests/unit/consul_filter/outcome.hpp"
 #include "tests/unit/consul_filter/shapes.hpp"
 

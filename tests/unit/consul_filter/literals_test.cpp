@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/filter/literals.hpp"
 
 using namespace muster::filter;
 

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 
 /// What becomes of `text`: a digit for each value, 1 where it is true, or the
 /// error.

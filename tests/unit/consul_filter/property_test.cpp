@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 #include "tests/unit/consul_filter/shapes.hpp"
 
 using namespace muster::filter;

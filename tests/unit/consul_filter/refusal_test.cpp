@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 #include "tests/unit/consul_filter/outcome.hpp"
 #include "tests/unit/consul_filter/shapes.hpp"
 

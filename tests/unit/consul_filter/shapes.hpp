@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "protocols/frontend/filter/fields.hpp"
+#include "protocols/base/filter/fields.hpp"
 
 /// Structs in the shape of what Consul's lists show, and some instances.
 namespace shapes {

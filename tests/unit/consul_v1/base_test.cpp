@@ -2,7 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/catalog/stamps.hpp"
-#include "protocols/common/text/gzip.hpp"
+#include "protocols/base/text/gzip.hpp"
 #include "protocols/apis/consul/v1/base/blocking.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/apis/consul/v1/cluster/archive.hpp"

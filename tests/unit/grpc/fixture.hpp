@@ -12,7 +12,7 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/transport/grpc/server.hpp"
 #include "tests/unit/http/fake_node.hpp"
 

@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-#include "protocols/common/limits/send_budget.hpp"
+#include "protocols/base/limits/send_budget.hpp"
 #include "tests/support/grpc_client.hpp"
 #include "tests/support/poll.hpp"
 #include "tests/unit/grpc/fixture.hpp"

@@ -1,1 +1,1 @@
-muster_test(http_test PCH node DEPS muster_protocols_http muster_tls)
+muster_test(http_test PCH node DEPS muster_frontend_http muster_tls)

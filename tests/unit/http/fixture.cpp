@@ -3,7 +3,7 @@
 #include <deque>
 #include <stdexcept>
 
-#include "protocols/common/calls/actor_bridge.hpp"
+#include "protocols/base/async/actor_bridge.hpp"
 #include "tests/support/account_tables.hpp"
 
 namespace muster::test {

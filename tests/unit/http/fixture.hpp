@@ -8,7 +8,7 @@
 #include <string_view>
 #include <thread>
 
-#include "protocols/transport/http/server.hpp"
+#include "protocols/frontend/http/server.hpp"
 #include "tests/unit/http/fake_node.hpp"
 #include "tests/unit/http/raw_client.hpp"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/common/limits/traffic_control.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "tests/support/account_tables.hpp"
 #include "tests/support/http2_client.hpp"
 #include "tests/support/stepped_clock.hpp"

@@ -7,7 +7,7 @@
 #include <doctest/doctest.h>
 #include <openssl/ssl.h>
 
-#include "protocols/common/limits/send_budget.hpp"
+#include "protocols/base/limits/send_budget.hpp"
 #include "protocols/transport/net/tls_context.hpp"
 #include "tests/support/test_authority.hpp"
 #include "tests/unit/http/fixture.hpp"

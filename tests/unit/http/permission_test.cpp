@@ -1,7 +1,7 @@
 // A route or gRPC method that states no permission does not compile.
 #include <type_traits>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
 
 namespace {

@@ -1,1 +1,1 @@
-muster_test(jobs_test DEPS muster_frontend_jobs muster_runtime muster_storage_memory PCH node)
+muster_test(jobs_test DEPS muster_frontend muster_runtime muster_storage_memory PCH node)

@@ -12,7 +12,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/api/fenced_proposal.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "tests/unit/runtime/whole_cluster.hpp"
 
 using namespace muster;

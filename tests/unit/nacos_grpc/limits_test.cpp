@@ -14,7 +14,7 @@
 #include <boost/json/parse.hpp>
 
 #include "actors/runtime/node/node.hpp"
-#include "protocols/common/limits/traffic_control.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/apis/nacos/grpc/payload.hpp"
 #include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "storage/memory/memory_store.hpp"

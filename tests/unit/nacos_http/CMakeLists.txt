@@ -1,2 +1,2 @@
-muster_test(nacos_http_test DEPS muster_protocols_http muster_protocols_nacos
+muster_test(nacos_http_test DEPS muster_frontend_http muster_protocols_nacos
   muster_protocols_admin PCH node)

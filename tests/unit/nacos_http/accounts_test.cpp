@@ -3,7 +3,7 @@
 
 #include <boost/json.hpp>
 
-#include "protocols/common/access/authenticator.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
 #include "tests/unit/nacos_http/memory_node.hpp"
 
 using namespace muster;

@@ -12,7 +12,7 @@
 #include "protocols/apis/nacos/http/audit.hpp"
 #include "protocols/apis/nacos/http/oauth.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
-#include "protocols/transport/http/server.hpp"
+#include "protocols/frontend/http/server.hpp"
 #include "tests/support/memory_audit.hpp"
 #include "tests/unit/http/raw_client.hpp"
 #include "tests/unit/nacos_http/memory_node.hpp"

@@ -11,7 +11,7 @@
 #include "actors/api/errors.hpp"
 #include "actors/core/model/answer.hpp"
 #include "actors/core/model/check.hpp"
-#include "protocols/common/requests/router.hpp"
+#include "protocols/frontend/routing/router.hpp"
 #include "protocols/apis/nacos/http/audit.hpp"
 #include "protocols/apis/nacos/http/oauth.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"

@@ -4,7 +4,7 @@
 #include <array>
 #include <set>
 
-#include "protocols/common/requests/router.hpp"
+#include "protocols/frontend/routing/router.hpp"
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/apis/nacos/http/oauth.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"

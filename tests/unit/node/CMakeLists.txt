@@ -1,2 +1,2 @@
 muster_test(node_test PCH node DEPS muster_application muster_runtime
-  muster_protocols_common muster_node_security)
+  muster_frontend muster_node_security)

@@ -4,7 +4,7 @@
 #include <openssl/ssl.h>
 
 #include "actors/support/tls/pem.hpp"
-#include "protocols/common/metric_list.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 #include "tests/support/test_authority.hpp"
 
 using namespace muster;

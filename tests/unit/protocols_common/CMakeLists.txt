@@ -1,1 +1,1 @@
-muster_test(protocols_common_test PCH node DEPS muster_protocols_common)
+muster_test(protocols_common_test PCH node DEPS muster_frontend)

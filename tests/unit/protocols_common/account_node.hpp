@@ -14,7 +14,7 @@
 #include <caf/send.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "tests/support/account_tables.hpp"
 #include "tests/unit/http/fake_node.hpp"
 

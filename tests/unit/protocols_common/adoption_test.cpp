@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/common/access/authenticator.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
 #include "tests/unit/protocols_common/account_node.hpp"
 
 using namespace muster;

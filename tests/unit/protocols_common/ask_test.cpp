@@ -20,10 +20,10 @@
 
 #include "actors/api/burst.hpp"
 #include "actors/api/message_code.hpp"
-#include "protocols/common/calls/ask.hpp"
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/calls/worker_loop.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/async/worker_loop.hpp"
 #include "tests/unit/http/fake_node.hpp"
 
 using namespace muster;

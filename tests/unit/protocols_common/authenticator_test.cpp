@@ -11,7 +11,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "actors/core/base/base64.hpp"
-#include "protocols/common/access/authenticator.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
 #include "tests/unit/protocols_common/account_node.hpp"
 
 using namespace muster;

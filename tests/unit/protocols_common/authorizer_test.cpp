@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "protocols/common/access/authorizer.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
 #include "tests/support/account_tables.hpp"
 #include "tests/unit/http/fake_node.hpp"
 

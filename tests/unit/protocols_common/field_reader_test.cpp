@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/frontend/fields/field_reader.hpp"
+#include "protocols/base/fields/field_reader.hpp"
 
 using namespace muster;
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "protocols/common/requests/http_types.hpp"
-#include "protocols/common/requests/multipart.hpp"
+#include "protocols/base/http/http_types.hpp"
+#include "protocols/base/http/multipart.hpp"
 
 using namespace muster;
 using namespace muster::common;

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "actors/core/base/network.hpp"
-#include "protocols/common/limits/rate_limiter.hpp"
+#include "protocols/base/limits/rate_limiter.hpp"
 #include "tests/support/environment.hpp"
 
 using namespace muster;

@@ -1,8 +1,8 @@
 #include <doctest/doctest.h>
 
-#include "protocols/common/limits/limits.hpp"
-#include "protocols/common/metrics.hpp"
-#include "protocols/common/requests/router.hpp"
+#include "protocols/base/limits/limits.hpp"
+#include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/routing/router.hpp"
 
 using namespace muster;
 using namespace muster::common;

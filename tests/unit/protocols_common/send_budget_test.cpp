@@ -1,4 +1,4 @@
-#include "protocols/common/limits/send_budget.hpp"
+#include "protocols/base/limits/send_budget.hpp"
 
 #include <cstddef>
 #include <string>

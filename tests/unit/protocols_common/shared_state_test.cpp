@@ -11,9 +11,9 @@
 #include <thread>
 #include <vector>
 
-#include "protocols/common/calls/batch_queue.hpp"
-#include "protocols/common/limits/drain_count.hpp"
-#include "protocols/common/limits/keyed_table.hpp"
+#include "protocols/base/async/batch_queue.hpp"
+#include "protocols/base/limits/drain_count.hpp"
+#include "protocols/base/limits/keyed_table.hpp"
 
 using namespace muster::common;
 using namespace std::chrono_literals;

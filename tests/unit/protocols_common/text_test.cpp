@@ -3,12 +3,12 @@
 #include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/percent.hpp"
-#include "protocols/common/requests/http_types.hpp"
-#include "protocols/common/requests/params.hpp"
-#include "protocols/common/requests/response_writer.hpp"
-#include "protocols/common/text/digest.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/http/http_types.hpp"
+#include "protocols/base/http/params.hpp"
+#include "protocols/base/http/response_writer.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 using namespace muster;
 using namespace muster::common;

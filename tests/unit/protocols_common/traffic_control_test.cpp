@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/common/limits/traffic_control.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "tests/support/stepped_clock.hpp"
 
 using namespace muster;

@@ -1,1 +1,1 @@
-muster_test(store_client_test DEPS muster_frontend_store muster_runtime muster_storage_memory PCH node)
+muster_test(store_client_test DEPS muster_frontend muster_runtime muster_storage_memory PCH node)

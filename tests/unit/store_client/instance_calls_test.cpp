@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/common/calls/instance_calls.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "tests/unit/runtime/whole_cluster.hpp"
 
 using namespace muster;

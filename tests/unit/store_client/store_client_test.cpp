@@ -5,7 +5,7 @@
 
 #include "actors/core/base/released_errors.hpp"
 #include "actors/core/model/lock/domain.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/frontend/store/store.hpp"
 #include "tests/unit/runtime/whole_cluster.hpp"

@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
 #include "muster/otlp.pb.h"
-#include "protocols/otlp/exporter.hpp"
+#include "protocols/outbound/otlp/exporter.hpp"
 #include "tests/support/poll.hpp"
 
 using namespace muster;

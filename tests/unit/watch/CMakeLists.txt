@@ -1,1 +1,1 @@
-muster_test(watch_test PCH node DEPS muster_frontend_watch muster_runtime muster_storage_memory)
+muster_test(watch_test PCH node DEPS muster_frontend muster_runtime muster_storage_memory)

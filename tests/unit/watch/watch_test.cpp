@@ -16,7 +16,7 @@
 #include "actors/api/row_events.hpp"
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
 #include "tests/unit/runtime/whole_node.hpp"
 

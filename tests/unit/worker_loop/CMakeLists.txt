@@ -1,1 +1,1 @@
-muster_test(worker_loop_test PCH node DEPS muster_protocols_http muster_protocols_grpc)
+muster_test(worker_loop_test PCH node DEPS muster_frontend_http muster_protocols_grpc)

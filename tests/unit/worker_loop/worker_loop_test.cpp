@@ -12,10 +12,10 @@
 #include <thread>
 #include <utility>
 
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/calls/worker_loop.hpp"
-#include "protocols/transport/http/worker_call.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/async/worker_loop.hpp"
+#include "protocols/frontend/http/worker_call.hpp"
 #include "tests/support/http2_client.hpp"
 #include "tests/unit/grpc/fixture.hpp"
 

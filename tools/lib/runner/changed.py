@@ -13,7 +13,7 @@ BUILD_STEPS = {STEP_PREFIX + name for name in
 SHARED_SERVER_CODE = (
     "actors/", "storage/", "proto/", "tools/cmake/", "CMakeLists.txt", "CMakePresets.json",
     *(f"protocols/{name}/" for name in
-      ("common", "muster", "otlp", "outbound", "probing", "transport/grpc", "transport/http",
+      ("base", "frontend", "apis/admin", "outbound", "transport/grpc", "transport/http",
        "transport/http2", "transport/net")))
 SHARED_TEST_CODE = ("tests/support/", "tools/lib/", "tools/test", ".ci/")
 ALL_FILES = "*"

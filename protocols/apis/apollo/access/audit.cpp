@@ -5,7 +5,7 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/apis/apollo/access/routes.hpp"
-#include "protocols/common/calls/wait_for.hpp"
+#include "protocols/base/async/wait_for.hpp"
 
 namespace muster::apollo {
 

@@ -12,10 +12,10 @@
 #include "actors/core/permissions/apollo.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
 #include "protocols/apis/apollo/answers.hpp"
-#include "protocols/common/access/audit_record.hpp"
-#include "protocols/common/limits/rate_limiter.hpp"
-#include "protocols/common/requests/origin.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/frontend/auth/audit_record.hpp"
+#include "protocols/base/limits/rate_limiter.hpp"
+#include "protocols/base/http/origin.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

@@ -7,7 +7,7 @@
 
 #include "actors/core/permissions/apollo.hpp"
 #include "protocols/apis/apollo/context.hpp"
-#include "protocols/common/requests/loggable_path.hpp"
+#include "protocols/base/http/loggable_path.hpp"
 
 /// Authentication and authorization for the Open API.
 namespace muster::apollo {

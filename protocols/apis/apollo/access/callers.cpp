@@ -11,8 +11,8 @@
 #include "protocols/apis/apollo/access/secrets.hpp"
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
-#include "protocols/common/calls/node_calls.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

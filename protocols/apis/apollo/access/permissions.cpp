@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "protocols/apis/apollo/access/routes.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

@@ -8,7 +8,7 @@
 #include "protocols/apis/apollo/access/actions.hpp"
 #include "protocols/apis/apollo/access/routes.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

@@ -7,8 +7,8 @@
 #include "protocols/apis/apollo/clients/inquiry.hpp"
 #include "protocols/apis/apollo/clients/routes.hpp"
 #include "protocols/apis/apollo/clients/visits.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::apollo {
 

@@ -6,7 +6,7 @@
 #include "actors/core/model/apollo/names.hpp"
 #include "actors/core/model/apollo/numbers.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

@@ -14,7 +14,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::apollo {

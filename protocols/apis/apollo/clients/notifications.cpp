@@ -6,9 +6,9 @@
 #include "protocols/apis/apollo/clients/held_poll.hpp"
 #include "protocols/apis/apollo/clients/inquiry.hpp"
 #include "protocols/apis/apollo/clients/routes.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
 
 namespace muster::apollo {

@@ -6,8 +6,8 @@
 #include "protocols/apis/apollo/clients/inquiry.hpp"
 #include "protocols/apis/apollo/clients/visits.hpp"
 #include "protocols/apis/apollo/lists.hpp"
-#include "protocols/common/metrics.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/metrics/metrics.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::apollo {

@@ -5,8 +5,8 @@
 #include <cstdint>
 
 #include "muster/apollo_clients.pb.h"
-#include "protocols/common/limits/keyed_table.hpp"
-#include "protocols/common/limits/limits.hpp"
+#include "protocols/base/limits/keyed_table.hpp"
+#include "protocols/base/limits/limits.hpp"
 
 namespace muster::apollo {
 

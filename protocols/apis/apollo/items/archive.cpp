@@ -12,9 +12,9 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/work.hpp"
 #include "protocols/apis/apollo/items/texts.hpp"
-#include "protocols/common/formats/syntax.hpp"
-#include "protocols/common/formats/zip.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/formats/zip.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo::itemwork {
 

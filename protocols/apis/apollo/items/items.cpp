@@ -16,7 +16,7 @@
 #include "protocols/apis/apollo/items/texts.hpp"
 #include "protocols/apis/apollo/open_api/conditional.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

@@ -7,8 +7,8 @@
 
 #include "actors/core/model/lock/domain.hpp"
 #include "protocols/apis/apollo/items/steps.hpp"
-#include "protocols/common/calls/node_calls.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/frontend/store/locks.hpp"
 
 namespace muster::apollo::namespace_locks {

@@ -5,7 +5,7 @@
 
 #include "actors/core/model/apollo/items.hpp"
 #include "protocols/apis/apollo/open_api/operation.hpp"
-#include "protocols/common/calls/offload.hpp"
+#include "protocols/base/async/offload.hpp"
 
 /// Steps that the operations on items share.
 namespace muster::apollo::itemwork {

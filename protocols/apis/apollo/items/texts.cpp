@@ -8,8 +8,8 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/apollo/editing.hpp"
-#include "protocols/common/formats/syntax.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo::itemwork {
 

@@ -5,7 +5,7 @@
 
 #include "actors/core/base/result.hpp"
 #include "muster/apollo.pb.h"
-#include "protocols/common/text/json.hpp"
+#include "protocols/base/text/json.hpp"
 
 /// Parses items as users write them. These pure functions can run on any
 /// thread.

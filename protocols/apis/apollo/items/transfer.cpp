@@ -11,9 +11,9 @@
 #include "protocols/apis/apollo/items/routes.hpp"
 #include "protocols/apis/apollo/items/steps.hpp"
 #include "protocols/apis/apollo/lists.hpp"
-#include "protocols/common/formats/zip.hpp"
-#include "protocols/common/requests/multipart.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/formats/zip.hpp"
+#include "protocols/base/http/multipart.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

@@ -6,8 +6,8 @@
 #include "actors/core/base/properties.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/editing.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/formats/syntax.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/formats/syntax.hpp"
 
 namespace muster::apollo {
 

@@ -7,7 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>
 
-#include "protocols/common/calls/config_wait.hpp"
+#include "protocols/frontend/store/config_wait.hpp"
 
 namespace muster::apollo {
 

@@ -6,7 +6,7 @@
 #include <stop_token>
 
 #include "protocols/apis/apollo/nacos/calls.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::apollo {

@@ -10,7 +10,7 @@
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/federation/tables.hpp"
 #include "protocols/apis/apollo/nacos/follower.hpp"
-#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 namespace muster::apollo {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "protocols/apis/apollo/context.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
 /// While this node is the leader, mirrors releases to Nacos configs and creates

@@ -2,7 +2,7 @@
 
 #include <span>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::apollo {
 

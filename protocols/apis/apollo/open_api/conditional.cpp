@@ -7,8 +7,8 @@
 
 #include "actors/core/base/hash.hpp"
 #include "protocols/apis/apollo/structure/asking.hpp"
-#include "protocols/common/calls/node_calls.hpp"
-#include "protocols/common/requests/request_id.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/base/http/request_id.hpp"
 #include "protocols/frontend/store/locks.hpp"
 
 namespace muster::apollo {

@@ -7,9 +7,9 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/permissions/apollo.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/text/words.hpp"
-#include "protocols/frontend/fields/field_reader.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/words.hpp"
+#include "protocols/base/fields/field_reader.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/pipeline/unchecked.hpp"
 

@@ -14,7 +14,7 @@
 
 #include "protocols/apis/apollo/access/authorization.hpp"
 #include "protocols/apis/apollo/answers.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/base/text/json.hpp"
 
 /// An Open API operation is a plain function. It reads its request and returns
 /// either the response or a table access with a continuation.

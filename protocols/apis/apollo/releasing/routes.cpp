@@ -12,7 +12,7 @@
 #include "protocols/apis/apollo/open_api/operation.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
 #include "protocols/apis/apollo/structure/asking.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

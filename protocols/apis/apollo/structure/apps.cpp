@@ -7,7 +7,7 @@
 #include "protocols/apis/apollo/structure/asking.hpp"
 #include "protocols/apis/apollo/structure/known_settings.hpp"
 #include "protocols/apis/apollo/structure/routes.hpp"
-#include "protocols/common/text/digest.hpp"
+#include "protocols/base/text/digest.hpp"
 
 namespace muster::apollo::structure {
 

@@ -6,7 +6,7 @@
 
 #include "actors/core/model/apollo/structure.hpp"
 #include "protocols/apis/apollo/open_api/operation.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 /// Query and change helpers for the operations in this folder.
 namespace muster::apollo::structure {

@@ -7,8 +7,8 @@
 #include "actors/core/model/apollo/known_settings.hpp"
 #include "actors/core/model/apollo/names.hpp"
 #include "protocols/apis/apollo/lists.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo::structure {
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::conflux {
 

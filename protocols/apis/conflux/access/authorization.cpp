@@ -5,7 +5,7 @@
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/common/access/audit_record.hpp"
+#include "protocols/frontend/auth/audit_record.hpp"
 
 namespace muster::conflux {
 

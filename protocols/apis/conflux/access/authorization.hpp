@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/common/limits/rate_limiter.hpp"
+#include "protocols/base/limits/rate_limiter.hpp"
 #include "protocols/apis/conflux/context.hpp"
 
 /// Authorization and rate limiting for tenants.

@@ -7,7 +7,7 @@
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "muster/command.pb.h"
-#include "protocols/common/calls/ask.hpp"
+#include "protocols/base/async/ask.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
 
 /// The users, roles and permissions of tenants, stored as Muster accounts.

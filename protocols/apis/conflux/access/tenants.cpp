@@ -5,7 +5,7 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/common/calls/wait_for.hpp"
+#include "protocols/base/async/wait_for.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
 #include "protocols/apis/conflux/operations/given.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"

@@ -1,8 +1,8 @@
 #include <set>
 #include <utility>
 
-#include "protocols/common/metric_list.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/conflux/access/authorization.hpp"
 #include "protocols/apis/conflux/cluster/routes.hpp"
 #include "protocols/apis/conflux/watch/notices.hpp"

@@ -11,7 +11,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::conflux::graphql {
 

@@ -10,8 +10,8 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/graphql/plan.hpp"
 #include "protocols/apis/conflux/http/answers.hpp"
 #include "protocols/apis/conflux/operations/given.hpp"

@@ -6,7 +6,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::conflux::graphql {
 

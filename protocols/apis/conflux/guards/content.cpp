@@ -7,11 +7,11 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/formats/syntax.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/guards/documents.hpp"
 #include "protocols/apis/conflux/guards/schema.hpp"
-#include "protocols/frontend/fields/yaml_values.hpp"
+#include "protocols/base/fields/yaml_values.hpp"
 
 namespace muster::conflux {
 

@@ -14,8 +14,8 @@
 #include <toml++/toml.h>
 
 #include "actors/core/base/properties.hpp"
-#include "protocols/common/formats/syntax.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::conflux {
 

@@ -10,10 +10,10 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/formats/syntax.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/text/json.hpp"
 #include "protocols/outbound/client.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 namespace muster::conflux {
 

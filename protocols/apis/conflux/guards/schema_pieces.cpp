@@ -6,7 +6,7 @@
 
 #include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/http/params.hpp"
 
 namespace muster::conflux {
 

@@ -17,7 +17,7 @@
 #include "actors/support/accounts/sha256.hpp"
 #include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/base64.hpp"
-#include "protocols/common/calls/wait_for.hpp"
+#include "protocols/base/async/wait_for.hpp"
 #include "protocols/apis/conflux/guards/key_holders.hpp"
 
 namespace muster::conflux {

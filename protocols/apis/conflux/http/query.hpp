@@ -2,7 +2,7 @@
 
 #include <tuple>
 
-#include "protocols/common/requests/http_types.hpp"
+#include "protocols/base/http/http_types.hpp"
 
 namespace muster::conflux {
 

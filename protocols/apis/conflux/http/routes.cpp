@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/formats/syntax.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/http/answers.hpp"
 #include "protocols/apis/conflux/http/query.hpp"

@@ -10,7 +10,7 @@
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/mirror.hpp"
 #include "actors/core/model/conflux/rules.hpp"
-#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::conflux {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/api/handle_cell.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/conflux/context.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 

@@ -4,7 +4,7 @@
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/common/calls/offload.hpp"
+#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"

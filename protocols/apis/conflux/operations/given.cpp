@@ -14,7 +14,7 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
 
 namespace muster::conflux::given {

@@ -10,7 +10,7 @@
 #include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 
 /// Converts request fields to record fields, without I/O. Numbers and booleans

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "actors/core/model/conflux/rules.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
 
 /// Operations on release rules and proposals.

@@ -5,7 +5,7 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/model/conflux/domain.hpp"
-#include "protocols/common/calls/offload.hpp"
+#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/frontend/store/store.hpp"

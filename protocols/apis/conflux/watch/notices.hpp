@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/common/limits/limits.hpp"
+#include "protocols/base/limits/limits.hpp"
 
 /// Which configs a stream watches, and the events that it has not sent yet.
 namespace muster::conflux {

@@ -5,10 +5,10 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/common/requests/origin.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/http/origin.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/http/answers.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 #include "protocols/apis/conflux/watch/subscription.hpp"

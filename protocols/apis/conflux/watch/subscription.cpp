@@ -9,7 +9,7 @@
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/common/calls/actor_bridge.hpp"
+#include "protocols/base/async/actor_bridge.hpp"
 #include "protocols/apis/conflux/access/authorization.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 

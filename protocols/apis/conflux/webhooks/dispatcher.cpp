@@ -16,10 +16,10 @@
 #include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/conflux/webhooks/messages.hpp"
 #include "protocols/outbound/client.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 namespace muster::conflux {
 

@@ -10,8 +10,8 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/invariant.hpp"
-#include "protocols/common/text/digest.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::conflux::webhooks {
 

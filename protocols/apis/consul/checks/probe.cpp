@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "actors/core/base/host_port.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/outbound/urls.hpp"
 
 namespace muster::consul::checks {

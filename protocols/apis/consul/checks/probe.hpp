@@ -6,8 +6,8 @@
 #include "actors/core/base/result.hpp"
 #include "protocols/apis/consul/checks/finding.hpp"
 #include "protocols/outbound/probes/probe.hpp"
-#include "protocols/probing/name_cache.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/name_cache.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 namespace muster::consul::checks {
 

@@ -7,7 +7,7 @@
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/catalog/check_notes.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::checks {
 

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul {
 

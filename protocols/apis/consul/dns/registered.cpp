@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/core/catalog/names.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/transport/dns/live_hosts.hpp"
 
 namespace muster::consul {

@@ -8,7 +8,7 @@
 
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/dns/names.hpp"
 #include "protocols/transport/dns/domain.hpp"
 #include "protocols/transport/dns/live_hosts.hpp"

@@ -1,6 +1,6 @@
 muster_library(muster_protocols_consul_http
   DEPS muster_protocols_consul_v1 muster_protocols_consul_checks
-    muster_protocols_pipeline PCH net)
-target_link_libraries(muster_protocols_consul_http PUBLIC muster_frontend_jobs muster_frontend_watch)
+    muster_frontend PCH net)
+target_link_libraries(muster_protocols_consul_http PUBLIC muster_frontend)
 target_link_libraries(muster_protocols_consul_http PRIVATE muster_outbound)
-target_link_libraries(muster_protocols_consul_http PRIVATE muster_frontend_store)
+target_link_libraries(muster_protocols_consul_http PRIVATE muster_frontend)

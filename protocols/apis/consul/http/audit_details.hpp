@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/common/requests/audit_list.hpp"
+#include "protocols/base/http/audit_list.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
 
 namespace muster::consul {

@@ -6,9 +6,9 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/type_of_name.hpp"
-#include "protocols/common/calls/node_calls.hpp"
-#include "protocols/common/text/digest.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 #include "protocols/apis/consul/v1/keys/kv.hpp"
 #include "protocols/frontend/store/store.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/consul/http/routes.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 

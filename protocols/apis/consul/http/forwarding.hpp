@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/common/calls/datacenters.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/store/datacenters.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/consul/v1/base/blocking.hpp"
 
 /// Requests that one datacenter forwards to another.

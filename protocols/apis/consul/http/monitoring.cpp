@@ -10,9 +10,9 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/base/ascii.hpp"
-#include "protocols/common/calls/actor_bridge.hpp"
-#include "protocols/common/calls/batch_queue.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/async/actor_bridge.hpp"
+#include "protocols/base/async/batch_queue.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 

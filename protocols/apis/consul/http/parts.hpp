@@ -8,11 +8,11 @@
 
 #include <boost/asio/thread_pool.hpp>
 
-#include "protocols/common/calls/datacenters.hpp"
-#include "protocols/common/limits/limits.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/store/datacenters.hpp"
+#include "protocols/base/limits/limits.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/consul/v1/base/context.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 namespace muster::frontend {
 class watch_group;

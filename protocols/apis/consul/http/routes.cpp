@@ -3,7 +3,7 @@
 #include <limits>
 #include <vector>
 
-#include "protocols/common/requests/loggable_path.hpp"
+#include "protocols/base/http/loggable_path.hpp"
 #include "protocols/apis/consul/http/exchange.hpp"
 #include "protocols/apis/consul/http/parts.hpp"
 #include "protocols/apis/consul/http/wire.hpp"

@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "protocols/common/requests/loggable_path.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/base/http/loggable_path.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::consul {
 

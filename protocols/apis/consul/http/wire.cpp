@@ -4,8 +4,8 @@
 
 #include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/percent.hpp"
-#include "protocols/common/text/gzip.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/gzip.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul {
 

@@ -3,9 +3,9 @@
 #include <optional>
 #include <string_view>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 /// The steps of Consul's HTTP server before and after its handlers.
 namespace muster::consul {

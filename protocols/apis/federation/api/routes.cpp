@@ -7,9 +7,9 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/common/requests/error_status.hpp"
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/http/error_status.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/federation/api/operations.hpp"
 #include "protocols/apis/federation/api/status.hpp"
 

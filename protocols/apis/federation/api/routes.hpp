@@ -3,7 +3,7 @@
 #include <functional>
 #include <memory>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/federation/site.hpp"
 
 namespace muster::federation {

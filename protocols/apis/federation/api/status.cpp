@@ -7,8 +7,8 @@
 
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/federation/peers.hpp"
-#include "protocols/common/metric_list.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::federation {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/federation/site.hpp"
 
 namespace muster::federation {

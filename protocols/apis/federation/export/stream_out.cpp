@@ -10,7 +10,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/calls/run_all.hpp"
+#include "protocols/base/async/run_all.hpp"
 #include "protocols/apis/federation/records.hpp"
 
 namespace muster::federation {

@@ -5,7 +5,7 @@
 
 #include "actors/core/federation/peers.hpp"
 #include "actors/core/model/sync/domain.hpp"
-#include "protocols/common/calls/run_all.hpp"
+#include "protocols/base/async/run_all.hpp"
 
 namespace muster::federation {
 

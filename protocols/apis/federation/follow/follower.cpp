@@ -7,7 +7,7 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/federation/peers.hpp"
-#include "protocols/common/calls/run_all.hpp"
+#include "protocols/base/async/run_all.hpp"
 #include "protocols/apis/federation/follow/adoption.hpp"
 #include "protocols/apis/federation/link/client.hpp"
 

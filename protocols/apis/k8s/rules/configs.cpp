@@ -10,7 +10,7 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/type_of_name.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/k8s/rules/exports.hpp"
 
 namespace muster::k8s {

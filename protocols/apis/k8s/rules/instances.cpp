@@ -12,7 +12,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::k8s {
 

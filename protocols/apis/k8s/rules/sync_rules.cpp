@@ -5,7 +5,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::k8s {
 

@@ -6,9 +6,9 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::k8s {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/k8s/sync/task.hpp"
 
 namespace muster::api {

@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/calls/ask.hpp"
-#include "protocols/common/calls/wait_for.hpp"
-#include "protocols/common/metric_list.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/base/async/wait_for.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/k8s/sync/clusters.hpp"
 #include "protocols/apis/k8s/sync/import_task.hpp"
 

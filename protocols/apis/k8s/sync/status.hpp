@@ -5,8 +5,8 @@
 
 #include <prometheus/collectable.h>
 
-#include "protocols/common/calls/questions.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/store/questions.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// What operators see and do: the routes and the metrics.
 namespace muster::k8s {

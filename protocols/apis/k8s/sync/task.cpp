@@ -9,7 +9,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::k8s {
 

@@ -12,7 +12,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/properties.hpp"
-#include "protocols/common/formats/syntax.hpp"
+#include "protocols/base/formats/syntax.hpp"
 
 namespace muster::memquorum::kafka {
 

@@ -14,7 +14,7 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/kafka/record.hpp"
-#include "protocols/common/calls/batch_queue.hpp"
+#include "protocols/base/async/batch_queue.hpp"
 
 struct rd_kafka_s;
 struct rd_kafka_queue_s;

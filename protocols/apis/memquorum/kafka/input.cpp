@@ -13,9 +13,9 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/kafka/progress.hpp"
-#include "protocols/common/calls/batch_queue.hpp"
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/metrics.hpp"
+#include "protocols/base/async/batch_queue.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/memquorum/kafka/client.hpp"
 #include "protocols/apis/memquorum/shards.hpp"
 

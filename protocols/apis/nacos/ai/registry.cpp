@@ -2,9 +2,9 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "protocols/common/calls/instance_calls.hpp"
-#include "protocols/common/text/digest.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 

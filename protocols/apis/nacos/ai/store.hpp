@@ -7,7 +7,7 @@
 
 #include "actors/core/access/caller.hpp"
 #include "actors/core/model/ai/entry.hpp"
-#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/apis/nacos/ai/model/document.hpp"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
 

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "actors/core/base/host_port.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/outbound/request_writer.hpp"
 #include "protocols/outbound/urls.hpp"
 

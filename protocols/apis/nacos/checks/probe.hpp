@@ -4,8 +4,8 @@
 
 #include "actors/core/naming/check_schedule.hpp"
 #include "protocols/outbound/probes/probe.hpp"
-#include "protocols/probing/name_cache.hpp"
-#include "protocols/probing/networks.hpp"
+#include "protocols/outbound/probing/name_cache.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 
 /// Turns a persistent instance into a probe request, and a report into Nacos'
 /// result. No I/O.

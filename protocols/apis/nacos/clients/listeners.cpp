@@ -1,7 +1,7 @@
 // Lists the listeners of configs and the versions that they have.
 #include <map>
 
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/clients/routes.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"
 #include "protocols/apis/nacos/codec/client_caches.hpp"

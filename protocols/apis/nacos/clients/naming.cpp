@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "actors/core/distro/ring_of.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/clients/routes.hpp"
 #include "protocols/apis/nacos/clients/subscriptions.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "actors/core/catalog/check_warnings.hpp"
-#include "protocols/common/calls/census.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/store/census.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"

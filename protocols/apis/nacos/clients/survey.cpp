@@ -10,9 +10,9 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "protocols/common/calls/ask_each.hpp"
-#include "protocols/common/calls/wait_for.hpp"
-#include "protocols/common/calls/worker_loop.hpp"
+#include "protocols/base/async/ask_each.hpp"
+#include "protocols/base/async/wait_for.hpp"
+#include "protocols/base/async/worker_loop.hpp"
 #include "protocols/apis/nacos/codec/client_caches.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/read.hpp"

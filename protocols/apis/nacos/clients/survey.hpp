@@ -4,7 +4,7 @@
 
 #include "actors/api/clients.hpp"
 #include "muster/watchers.pb.h"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
 
 /// Finds the clients that watch by stream, long poll or UDP on any member.

@@ -1,3 +1,3 @@
 muster_check_closely()
 muster_library(muster_protocols_nacos_codec
-  DEPS muster_protocols_common PCH net)
+  DEPS muster_frontend PCH net)

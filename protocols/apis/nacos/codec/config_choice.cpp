@@ -4,7 +4,7 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/config/choose.hpp"
 #include "actors/core/config/lists.hpp"
-#include "protocols/common/requests/http_types.hpp"
+#include "protocols/base/http/http_types.hpp"
 
 namespace muster::nacos {
 

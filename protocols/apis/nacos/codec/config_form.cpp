@@ -6,7 +6,7 @@
 
 #include "actors/core/base/field_lengths.hpp"
 #include "actors/core/base/split.hpp"
-#include "protocols/common/text/digest.hpp"
+#include "protocols/base/text/digest.hpp"
 #include "protocols/apis/nacos/codec/config_choice.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 

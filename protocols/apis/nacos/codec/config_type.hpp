@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::nacos {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/core/base/split.hpp"
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 
 namespace muster::nacos {

@@ -6,8 +6,8 @@
 
 #include "actors/core/base/result.hpp"
 #include "actors/core/naming/view.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 
 /// Instance and ServiceInfo as JSON, the same members over HTTP and gRPC.

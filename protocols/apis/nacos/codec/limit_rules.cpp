@@ -5,8 +5,8 @@
 #include <limits>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::nacos {
 

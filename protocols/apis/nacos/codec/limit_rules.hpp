@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/common/limits/traffic_control.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 
 /// Pure parsers for Nacos' limit rule files. A blank text means no rule. Absent
 /// and null members get Nacos' defaults, and unknown members are ignored. An

@@ -4,7 +4,7 @@
 #include <unordered_map>
 
 #include "actors/core/model/keys.hpp"
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/http/params.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 
 namespace muster::nacos {

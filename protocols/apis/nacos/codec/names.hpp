@@ -7,7 +7,7 @@
 
 #include "actors/core/model/keys.hpp"
 #include "actors/core/naming/view.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
 
 /// Names as Nacos spells them on the wire, and what it accepts as a name.

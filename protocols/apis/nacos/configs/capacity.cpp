@@ -10,8 +10,8 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/quota/domain.hpp"
-#include "protocols/common/calls/ask_each.hpp"
-#include "protocols/common/calls/census.hpp"
+#include "protocols/base/async/ask_each.hpp"
+#include "protocols/frontend/store/census.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::nacos::configs {

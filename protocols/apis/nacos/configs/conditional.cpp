@@ -1,6 +1,6 @@
 #include "protocols/apis/nacos/configs/conditional.hpp"
 
-#include "protocols/common/text/digest.hpp"
+#include "protocols/base/text/digest.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
 #include "protocols/apis/nacos/configs/questions.hpp"
 

@@ -1,6 +1,6 @@
 #include "protocols/apis/nacos/configs/content_check.hpp"
 
-#include "protocols/common/calls/offload.hpp"
+#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
 
 namespace muster::nacos::configs {

@@ -6,7 +6,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/common/formats/syntax.hpp"
+#include "protocols/base/formats/syntax.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
 
 /// Checks a config's content against its type, for HTTP and gRPC. Arguments

@@ -5,7 +5,7 @@
 #include <unordered_map>
 
 #include "actors/core/model/config/admin.hpp"
-#include "protocols/common/calls/ask_each.hpp"
+#include "protocols/base/async/ask_each.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
 #include "protocols/apis/nacos/configs/questions.hpp"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "muster/record.pb.h"
-#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
 
 /// Finds, searches and publishes configs, for HTTP and gRPC. Nothing here

@@ -2,8 +2,8 @@
 #include <limits>
 
 #include "actors/core/model/lock/domain.hpp"
-#include "protocols/common/calls/node_calls.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/store/locks.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"

@@ -2,8 +2,8 @@
 #include <array>
 
 #include "actors/core/base/host_port.hpp"
-#include "protocols/common/calls/leadership.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/store/leadership.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/core/handlers.hpp"
 
 /// Nacos' cluster operations, where Muster has an equivalent.

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/transport/dns/domain.hpp"
 #include "protocols/transport/dns/live_hosts.hpp"

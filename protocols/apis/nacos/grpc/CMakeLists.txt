@@ -1,8 +1,8 @@
 muster_check_closely()
 muster_library(muster_protocols_nacos_grpc
-  DEPS muster_protocols_grpc muster_protocols_pipeline muster_protocols_nacos_codec
+  DEPS muster_protocols_grpc muster_frontend muster_protocols_nacos_codec
   PCH net)
 target_link_libraries(muster_protocols_nacos_grpc PRIVATE muster_protocols_nacos_configs)
 target_link_libraries(muster_protocols_nacos_grpc PRIVATE
   muster_protocols_nacos_ai)
-target_link_libraries(muster_protocols_nacos_grpc PRIVATE muster_frontend_store)
+target_link_libraries(muster_protocols_nacos_grpc PRIVATE muster_frontend)

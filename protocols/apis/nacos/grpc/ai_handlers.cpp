@@ -2,7 +2,7 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "protocols/common/calls/instance_calls.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
 #include "protocols/apis/nacos/ai/registry.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"

@@ -1,6 +1,6 @@
 #include "protocols/apis/nacos/grpc/answer.hpp"
 
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::nacos::remote {
 

@@ -5,8 +5,8 @@
 
 #include <spdlog/spdlog.h>
 
-#include "protocols/common/calls/ask.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/base/text/json.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 
 namespace muster::nacos::remote {

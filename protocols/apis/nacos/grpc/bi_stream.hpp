@@ -6,8 +6,8 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/audit/ports.hpp"
-#include "protocols/common/access/authorizer.hpp"
-#include "protocols/common/limits/traffic_control.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
 #include "protocols/apis/nacos/grpc/fuzzy_limits.hpp"
 #include "protocols/apis/nacos/grpc/payload.hpp"

@@ -14,7 +14,7 @@
 #include "actors/api/connection.hpp"
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/clock.hpp"
-#include "protocols/common/access/authorizer.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
 #include "protocols/apis/nacos/codec/client_caches.hpp"
 #include "protocols/transport/grpc/call.hpp"
 

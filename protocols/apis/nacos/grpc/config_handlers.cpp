@@ -1,8 +1,8 @@
 #include <functional>
 
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/calls/render_slots.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/async/render_slots.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/config_choice.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"

@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "actors/api/messages.hpp"
-#include "protocols/common/limits/keyed_table.hpp"
-#include "protocols/common/limits/limits.hpp"
+#include "protocols/base/limits/keyed_table.hpp"
+#include "protocols/base/limits/limits.hpp"
 
 namespace muster::nacos::remote {
 

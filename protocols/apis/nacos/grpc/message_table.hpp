@@ -9,8 +9,8 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/access/caller.hpp"
-#include "protocols/common/requests/route.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/frontend/routing/route.hpp"
+#include "protocols/base/text/json.hpp"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
 #include "protocols/apis/nacos/grpc/answer.hpp"
 #include "protocols/apis/nacos/grpc/client.hpp"

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "protocols/common/metric_list.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 
 namespace muster::nacos::remote {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/apis/nacos/grpc/message_table.hpp"
 
 /// What handlers ask on behalf of a request.

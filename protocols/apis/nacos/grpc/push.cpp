@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/grpc/pattern.hpp"
 #include "protocols/apis/nacos/grpc/payload.hpp"
 #include "protocols/apis/nacos/grpc/service_body.hpp"

@@ -3,7 +3,7 @@
 #include <optional>
 #include <utility>
 
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/http/params.hpp"
 
 namespace muster::nacos::remote {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
-#include "protocols/common/limits/drain_count.hpp"
-#include "protocols/common/limits/keyed_table.hpp"
+#include "protocols/base/limits/drain_count.hpp"
+#include "protocols/base/limits/keyed_table.hpp"
 #include "protocols/frontend/pipeline/peer_address.hpp"
 #include "protocols/apis/nacos/grpc/client.hpp"
 

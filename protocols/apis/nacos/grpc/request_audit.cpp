@@ -4,7 +4,7 @@
 #include <string>
 
 #include "actors/core/audit/text.hpp"
-#include "protocols/common/access/audit_record.hpp"
+#include "protocols/frontend/auth/audit_record.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 #include "protocols/apis/nacos/grpc/resources.hpp"
 

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/common/requests/route.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/frontend/routing/route.hpp"
+#include "protocols/base/text/json.hpp"
 
 namespace muster::nacos::remote {
 

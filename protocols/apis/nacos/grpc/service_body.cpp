@@ -1,6 +1,6 @@
 #include "protocols/apis/nacos/grpc/service_body.hpp"
 
-#include "protocols/common/calls/render_slots.hpp"
+#include "protocols/base/async/render_slots.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 
 namespace muster::nacos::remote {

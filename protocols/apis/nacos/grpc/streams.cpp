@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "protocols/common/calls/ask.hpp"
+#include "protocols/base/async/ask.hpp"
 
 namespace muster::nacos::remote {
 

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <string_view>
 
-#include "protocols/common/limits/limits.hpp"
+#include "protocols/base/limits/limits.hpp"
 #include "protocols/apis/nacos/grpc/bi_stream.hpp"
 #include "protocols/apis/nacos/grpc/metrics.hpp"
 #include "protocols/transport/grpc/call.hpp"

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/access/authenticator.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/accounts.hpp"
 #include "protocols/apis/nacos/http/credentials.hpp"

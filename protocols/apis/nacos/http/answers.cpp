@@ -1,9 +1,9 @@
 #include "protocols/apis/nacos/http/answers.hpp"
 
 #include "actors/core/base/clock.hpp"
-#include "protocols/common/requests/status_text.hpp"
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/times.hpp"
+#include "protocols/base/http/status_text.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/times.hpp"
 
 namespace muster::nacos {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/common/requests/http_types.hpp"
+#include "protocols/base/http/http_types.hpp"
 
 /// The answer shapes of Nacos' HTTP APIs and its errors.
 ///

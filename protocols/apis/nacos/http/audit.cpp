@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "actors/core/audit/search.hpp"
-#include "protocols/common/calls/wait_for.hpp"
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/times.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/async/wait_for.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/times.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/audit_members.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"

@@ -6,7 +6,7 @@
 
 #include "actors/api/clients.hpp"
 #include "actors/core/audit/ports.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// Serves the audit log in the format of Batata's console API. It is a
 /// separate product on the listener, because it has other dependencies.

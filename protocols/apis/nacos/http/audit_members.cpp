@@ -8,11 +8,11 @@
 #include "actors/api/node.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/common/calls/ask.hpp"
-#include "protocols/common/calls/questions.hpp"
-#include "protocols/common/calls/run_all.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/frontend/store/questions.hpp"
+#include "protocols/base/async/run_all.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::nacos {
 

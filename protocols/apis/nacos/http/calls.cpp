@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "protocols/common/calls/instance_calls.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 
 namespace muster::nacos {

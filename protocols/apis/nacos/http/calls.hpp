@@ -8,8 +8,8 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "muster/command.pb.h"
-#include "protocols/common/calls/node_calls.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/nacos/http/answers.hpp"
 #include "protocols/apis/nacos/http/parts.hpp"
 

@@ -3,7 +3,7 @@
 #include <functional>
 
 #include "actors/core/base/ascii.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/http/handlers.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
 

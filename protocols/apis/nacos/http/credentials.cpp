@@ -1,6 +1,6 @@
 #include "protocols/apis/nacos/http/credentials.hpp"
 
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/http/params.hpp"
 
 namespace muster::nacos {
 

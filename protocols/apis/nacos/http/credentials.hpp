@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::nacos {
 

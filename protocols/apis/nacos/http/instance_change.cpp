@@ -1,9 +1,9 @@
 #include <map>
 #include <set>
 
-#include "protocols/common/calls/instance_calls.hpp"
-#include "protocols/common/calls/naming_command.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
+#include "protocols/frontend/store/naming_command.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"

@@ -7,8 +7,8 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/tallies.hpp"
-#include "protocols/common/calls/config_wait.hpp"
-#include "protocols/common/calls/offload.hpp"
+#include "protocols/frontend/store/config_wait.hpp"
+#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/nacos/codec/config_choice.hpp"
 #include "protocols/apis/nacos/codec/listening.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/common/metric_list.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 
 /// Repeats Muster's metrics under the names that other products' dashboards
 /// use. deploy/docs/operating/monitoring.md explains each of them.

@@ -6,7 +6,7 @@
 #include <sys/sysinfo.h>
 
 #include "actors/api/tallies.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/handlers.hpp"
 #include "protocols/apis/nacos/http/parts.hpp"

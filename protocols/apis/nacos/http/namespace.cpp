@@ -3,9 +3,9 @@
 #include <openssl/rand.h>
 
 #include "actors/core/base/field_lengths.hpp"
-#include "protocols/common/calls/census.hpp"
-#include "protocols/common/text/digest.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/store/census.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"

@@ -3,8 +3,8 @@
 #include <string>
 #include <utility>
 
-#include "protocols/common/requests/cookies.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/http/cookies.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/http/answers.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
 

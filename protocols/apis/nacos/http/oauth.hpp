@@ -5,9 +5,9 @@
 #include <memory>
 #include <string>
 
-#include "protocols/common/access/authenticator.hpp"
-#include "protocols/common/access/oidc_log_in.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
+#include "protocols/frontend/auth/oidc_log_in.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// OpenID Connect login with Batata's paths and responses. It is a separate
 /// product on the listener, because it has other dependencies.

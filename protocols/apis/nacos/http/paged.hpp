@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/paging.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/paging.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/http/answers.hpp"
 
 /// Pagination in Nacos' request and response formats.

@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
 
 namespace muster::common {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::nacos {
 

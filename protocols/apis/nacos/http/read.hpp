@@ -7,8 +7,8 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/naming/view.hpp"
-#include "protocols/common/requests/params.hpp"
-#include "protocols/common/text/paging.hpp"
+#include "protocols/base/http/params.hpp"
+#include "protocols/base/text/paging.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 #include "protocols/apis/nacos/http/answers.hpp"

@@ -5,8 +5,8 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/requests/http_types.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/http/http_types.hpp"
 #include "protocols/apis/nacos/http/answers.hpp"
 
 namespace muster::nacos {

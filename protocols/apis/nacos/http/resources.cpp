@@ -1,6 +1,6 @@
 #include "protocols/apis/nacos/http/resources.hpp"
 
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/http/params.hpp"
 #include "protocols/apis/nacos/codec/listening.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"

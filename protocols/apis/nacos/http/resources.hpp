@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::nacos {
 

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/nacos/http/parts.hpp"
 
 /// Nacos' HTTP APIs as one product of the listener.

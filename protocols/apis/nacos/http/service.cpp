@@ -2,8 +2,8 @@
 #include <set>
 
 #include "actors/core/base/field_lengths.hpp"
-#include "protocols/common/calls/naming_command.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/store/naming_command.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/health_checker.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"

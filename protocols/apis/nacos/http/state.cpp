@@ -1,6 +1,6 @@
 #include <array>
 
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
 #include "protocols/apis/nacos/http/accounts.hpp"
 #include "protocols/apis/nacos/http/core_handlers.hpp"

@@ -3,8 +3,8 @@
 #include <cmath>
 
 #include "actors/core/base/host_port.hpp"
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/times.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/times.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/apis/nacos/http/read.hpp"

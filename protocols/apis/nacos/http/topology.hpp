@@ -5,7 +5,7 @@
 #include <string>
 
 #include "actors/api/clients.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// Nacos' operations on clients' streams (`core/loader`) and on how members are
 /// found: a product of its own, since it works with other parts.

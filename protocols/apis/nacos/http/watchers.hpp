@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/common/limits/keyed_table.hpp"
+#include "protocols/base/limits/keyed_table.hpp"
 #include "protocols/apis/nacos/codec/listening.hpp"
 
 namespace muster::nacos {

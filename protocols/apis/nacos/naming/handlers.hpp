@@ -1,7 +1,7 @@
 #pragma once
 
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/http/naming_forms.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
 

@@ -1,5 +1,5 @@
 #include "actors/core/base/field_lengths.hpp"
-#include "protocols/common/calls/naming_command.hpp"
+#include "protocols/frontend/store/naming_command.hpp"
 #include "protocols/apis/nacos/codec/health_checker.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/naming/handlers.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/core/naming/view.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 /// The output for `overview=true`: the API through which things were
 /// registered. Metadata cannot show that, because clients control it.

@@ -1,7 +1,7 @@
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
 
-#include "protocols/common/calls/questions.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/frontend/store/questions.hpp"
+#include "protocols/base/text/json.hpp"
 #include "protocols/apis/nacos/codec/health_checker.hpp"
 #include "protocols/apis/nacos/codec/limit_points.hpp"
 #include "protocols/apis/nacos/http/resources.hpp"

@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "actors/core/model/checks/domain.hpp"
-#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/apis/nacos/http/naming_switches.hpp"
 

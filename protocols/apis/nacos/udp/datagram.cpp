@@ -3,8 +3,8 @@
 #include <zlib.h>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::nacos::udp {
 

@@ -17,9 +17,9 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <spdlog/spdlog.h>
 
-#include "protocols/common/calls/ask.hpp"
-#include "protocols/common/calls/large_service.hpp"
-#include "protocols/common/calls/offload.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/frontend/store/large_service.hpp"
+#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/udp/datagram.hpp"
 

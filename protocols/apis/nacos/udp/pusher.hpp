@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/nacos/udp/counts.hpp"
 #include "protocols/apis/nacos/udp/push_book.hpp"
 

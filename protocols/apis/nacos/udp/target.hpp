@@ -5,7 +5,7 @@
 
 #include <boost/asio/ip/udp.hpp>
 
-#include "protocols/common/requests/http_types.hpp"
+#include "protocols/base/http/http_types.hpp"
 
 namespace muster::nacos::udp {
 

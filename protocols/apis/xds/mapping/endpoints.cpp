@@ -13,7 +13,7 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/mapping/wire_values.hpp"
 #include "xds/cluster.pb.h"
 

@@ -7,8 +7,8 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
-#include "protocols/common/text/words.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/text/words.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/mapping/routes.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 

@@ -8,7 +8,7 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/mapping/endpoints.hpp"
 #include "protocols/apis/xds/mapping/wire_values.hpp"
 #include "protocols/apis/xds/protocol/resources.hpp"

@@ -7,7 +7,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/catalog/names.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/rules/rule_reader.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "actors/core/base/result.hpp"
 #include "actors/core/naming/view.hpp"
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 #include "protocols/apis/xds/rules/rules.hpp"
 
 /// Consul's config entries as rules. Pure, any thread.

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/formats/syntax.hpp"
-#include "protocols/common/text/words.hpp"
-#include "protocols/frontend/fields/yaml_values.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/text/words.hpp"
+#include "protocols/base/fields/yaml_values.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/rules/istio_kinds.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/rules/rule_size.hpp"

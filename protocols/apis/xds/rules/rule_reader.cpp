@@ -10,7 +10,7 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/rules/header_values.hpp"
 
 namespace muster::xds {

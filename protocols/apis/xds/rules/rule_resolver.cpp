@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/core/base/ascii.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/rules/rule_reader.hpp"
 #include "protocols/apis/xds/rules/rule_size.hpp"

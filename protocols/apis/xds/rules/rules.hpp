@@ -9,7 +9,7 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/model/keys.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/filter/literals.hpp"
 
 /// Traffic rules in one form, whatever they were written in. The readers admit
 /// only values that every client accepts. Plain values, for any thread.

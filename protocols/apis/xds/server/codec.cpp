@@ -12,7 +12,7 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/transport/grpc/wire_fields.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "xds/discovery.pb.h"

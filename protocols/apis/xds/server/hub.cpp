@@ -5,7 +5,7 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/core/base/invariant.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/server/session.hpp"
 

@@ -13,7 +13,7 @@
 
 #include "actors/api/clients.hpp"
 #include "actors/api/handle_cell.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/xds/mapping/registry_view.hpp"
 #include "protocols/apis/xds/server/codec.hpp"
 

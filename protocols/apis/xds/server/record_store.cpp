@@ -8,7 +8,7 @@
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/internal_documents.hpp"
 #include "actors/core/catalog/table_snapshot.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::xds {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "protocols/common/calls/offload.hpp"
+#include "protocols/base/async/offload.hpp"
 #include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/xds/mapping/registry.hpp"
 #include "protocols/apis/xds/rules/istio_rules.hpp"

@@ -7,8 +7,8 @@
 
 #include "actors/core/accounts/resource_name.hpp"
 #include "actors/core/base/split.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/xds/mapping/explanation.hpp"
 #include "protocols/apis/xds/mapping/rule_check.hpp"
 #include "protocols/apis/xds/rules/istio_rules.hpp"

@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// Routes for the authors of rules. They read the node's newest snapshot, and
 /// change nothing. Their product's parts are an `api_context`.

@@ -5,8 +5,8 @@
 
 #include <spdlog/spdlog.h>
 
-#include "protocols/common/text/json_out.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
 
 namespace muster::xds {

@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/calls/ask.hpp"
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/questions.hpp"
-#include "protocols/common/calls/wait_for.hpp"
-#include "protocols/common/metric_list.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/frontend/store/questions.hpp"
+#include "protocols/base/async/wait_for.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/xds/server/rule_routes.hpp"
 #include "protocols/apis/xds/server/session.hpp"
 

@@ -10,7 +10,7 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/base/result.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/transport/dns/responder.hpp"
 #include "protocols/transport/dns/server/upstream.hpp"
 

@@ -10,7 +10,7 @@
 #include <boost/asio/ip/address.hpp>
 
 #include "actors/core/base/clock.hpp"
-#include "protocols/common/limits/limits.hpp"
+#include "protocols/base/limits/limits.hpp"
 #include "protocols/transport/dns/message.hpp"
 #include "protocols/transport/dns/responder.hpp"
 

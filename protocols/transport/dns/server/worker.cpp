@@ -12,7 +12,7 @@
 #include <boost/asio/write.hpp>
 
 #include "actors/core/base/network.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/transport/dns/server/framing.hpp"
 #include "protocols/transport/dns/server/spans.hpp"
 

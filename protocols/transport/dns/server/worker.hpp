@@ -11,7 +11,7 @@
 
 #include "actors/api/node.hpp"
 #include "actors/support/trace/span.hpp"
-#include "protocols/common/limits/rate_limiter.hpp"
+#include "protocols/base/limits/rate_limiter.hpp"
 #include "protocols/transport/dns/responder.hpp"
 #include "protocols/transport/dns/server/counts.hpp"
 #include "protocols/transport/dns/server/datagrams.hpp"

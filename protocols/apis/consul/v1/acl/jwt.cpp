@@ -8,7 +8,7 @@
 #include "actors/support/accounts/oidc/key_set.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/http_url.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 

@@ -6,7 +6,7 @@
 #include "protocols/apis/consul/v1/acl/tokens.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/record_writes.hpp"
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 
 namespace muster::consul::v1 {
 

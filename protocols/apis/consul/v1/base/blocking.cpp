@@ -4,7 +4,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/catalog/stamps.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 
 namespace muster::consul::v1 {

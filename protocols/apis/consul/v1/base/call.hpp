@@ -16,7 +16,7 @@
 #include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/core/model/consul/rules.hpp"
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/http/params.hpp"
 #include "protocols/apis/consul/v1/base/context.hpp"
 
 namespace muster::common {

@@ -3,7 +3,7 @@
 #include <functional>
 
 #include "protocols/apis/consul/v1/base/call.hpp"
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 
 namespace muster::consul::v1 {
 

@@ -5,7 +5,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 

@@ -10,7 +10,7 @@
 #include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 

@@ -10,7 +10,7 @@
 #include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/result.hpp"
-#include "protocols/frontend/filter/literals.hpp"
+#include "protocols/base/filter/literals.hpp"
 
 /// Durations, times and IDs in Go's formats. These can run on any thread.
 namespace muster::consul::v1 {

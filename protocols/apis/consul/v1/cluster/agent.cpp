@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "actors/core/base/host_port.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/json_filters.hpp"
 #include "protocols/apis/consul/v1/cluster/coordinates.hpp"

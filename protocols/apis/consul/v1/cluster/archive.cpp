@@ -4,7 +4,7 @@
 #include <map>
 #include <numeric>
 
-#include "protocols/common/text/gzip.hpp"
+#include "protocols/base/text/gzip.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 
 namespace muster::consul::v1 {

@@ -9,7 +9,7 @@
 #include "protocols/apis/consul/v1/base/documents.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 
 namespace muster::consul::v1 {
 

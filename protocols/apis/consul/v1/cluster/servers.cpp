@@ -5,7 +5,7 @@
 
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 
 namespace muster::consul::v1 {

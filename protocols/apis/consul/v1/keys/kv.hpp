@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
 
 namespace muster::consul::v1 {

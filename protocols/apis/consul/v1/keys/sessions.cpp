@@ -1,6 +1,6 @@
 // Sessions, which hold locks.
 #include "actors/core/catalog/watched_rows.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/apis/consul/v1/base/lengths.hpp"

@@ -7,7 +7,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/mesh/entry_fields.hpp"
 
 namespace muster::consul::v1 {

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "actors/core/model/table.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/lengths.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 #include "protocols/apis/consul/v1/services/filters.hpp"

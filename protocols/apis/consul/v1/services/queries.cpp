@@ -13,7 +13,7 @@
 #include "protocols/apis/consul/v1/base/record_writes.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
 #include "protocols/apis/consul/v1/services/views.hpp"
-#include "protocols/frontend/filter/expression.hpp"
+#include "protocols/base/filter/expression.hpp"
 
 namespace muster::consul::v1 {
 

@@ -6,7 +6,7 @@
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/stamps.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/cluster/coordinates.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "protocols/apis/consul/v1/services/records.hpp"

@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
 
 /// Writes nodes, services and checks for responses.

@@ -1,7 +1,7 @@
 #include <boost/json/serialize.hpp>
 
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/requests/multipart.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/http/multipart.hpp"
 #include "protocols/apis/nacos/ai/http/call.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 

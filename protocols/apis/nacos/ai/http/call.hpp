@@ -2,7 +2,7 @@
 
 #include <deque>
 
-#include "protocols/common/text/paging.hpp"
+#include "protocols/base/text/paging.hpp"
 #include "protocols/apis/nacos/ai/registry.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
 

@@ -9,8 +9,8 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/ai/spec_copies.hpp"
-#include "protocols/common/formats/yaml_reader.hpp"
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/formats/yaml_reader.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::nacos::ai::asset {
 

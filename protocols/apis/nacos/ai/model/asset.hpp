@@ -1,7 +1,7 @@
 #pragma once
 
 #include "actors/core/model/ai/asset.hpp"
-#include "protocols/common/formats/zip.hpp"
+#include "protocols/base/formats/zip.hpp"
 #include "protocols/apis/nacos/ai/model/document.hpp"
 
 /// Validates, packs and renders prompts, skills and agent specs. These pure

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "protocols/common/text/words.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::nacos::ai {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/core/model/ai/document.hpp"
-#include "protocols/common/text/json.hpp"
+#include "protocols/base/text/json.hpp"
 
 /// Helpers for validating requests to the AI registries and for rendering their
 /// responses. These pure functions can run on any thread.

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/base/host_port.hpp"
-#include "protocols/common/text/digest.hpp"
+#include "protocols/base/text/digest.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 
 namespace muster::nacos::ai::mcp {

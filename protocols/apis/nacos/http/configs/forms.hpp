@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/configs/questions.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/apis/nacos/http/read.hpp"

@@ -2,7 +2,7 @@
 
 #include "actors/core/config/choose.hpp"
 #include "actors/core/model/config/records.hpp"
-#include "protocols/common/requests/audit_overwrite.hpp"
+#include "protocols/frontend/routing/audit_overwrite.hpp"
 #include "protocols/apis/nacos/codec/config_choice.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/configs/content_check.hpp"

@@ -1,5 +1,5 @@
 #include "actors/core/model/config/records.hpp"
-#include "protocols/common/text/times.hpp"
+#include "protocols/base/text/times.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
 
 /// A config's history, and rolling back to a version in it.

@@ -2,8 +2,8 @@
 #include <functional>
 
 #include "actors/core/config/search_pattern.hpp"
-#include "protocols/common/calls/census.hpp"
-#include "protocols/common/calls/offload.hpp"
+#include "protocols/frontend/store/census.hpp"
+#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"

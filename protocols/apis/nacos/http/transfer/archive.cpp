@@ -6,9 +6,9 @@
 #include <map>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/formats/syntax.hpp"
-#include "protocols/common/formats/yaml_reader.hpp"
-#include "protocols/common/requests/params.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/formats/yaml_reader.hpp"
+#include "protocols/base/http/params.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
 
 namespace muster::nacos::transfer {

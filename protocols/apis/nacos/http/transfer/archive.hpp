@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "protocols/common/formats/zip.hpp"
+#include "protocols/base/formats/zip.hpp"
 
 /// The files of a Nacos export: `<group>/<dataId>` for each config, and one
 /// metadata file. These pure functions can run on any thread.

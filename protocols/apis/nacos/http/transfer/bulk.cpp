@@ -5,7 +5,7 @@
 #include <unordered_set>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/calls/run_all.hpp"
+#include "protocols/base/async/run_all.hpp"
 #include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "actors/core/access/caller.hpp"
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/nacos/configs/store.hpp"
 #include "protocols/apis/nacos/http/transfer/archive.hpp"
 

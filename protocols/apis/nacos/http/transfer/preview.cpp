@@ -1,7 +1,7 @@
 #include "protocols/apis/nacos/http/transfer/preview.hpp"
 
-#include "protocols/common/text/digest.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 
 namespace muster::nacos::transfer {

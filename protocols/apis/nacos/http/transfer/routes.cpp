@@ -4,12 +4,12 @@
 #include <map>
 
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/common/calls/offload.hpp"
-#include "protocols/common/limits/limits.hpp"
-#include "protocols/common/requests/audit_overwrite.hpp"
-#include "protocols/common/requests/multipart.hpp"
-#include "protocols/common/text/json.hpp"
-#include "protocols/common/text/json_out.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/limits/limits.hpp"
+#include "protocols/frontend/routing/audit_overwrite.hpp"
+#include "protocols/base/http/multipart.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/configs/content_check.hpp"

@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/nacos/http/parts.hpp"
 
 /// Import, export, clone and validation of configs over HTTP.

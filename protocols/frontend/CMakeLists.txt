@@ -1,0 +1,8 @@
+add_subdirectory(checks)
+add_subdirectory(http)
+add_subdirectory(module)
+
+muster_check_closely()
+muster_library(muster_frontend DEPS muster_protocols_base muster_protocols_grpc muster_oidc
+  PCH net SUBFOLDERS COLD jobs/)
+target_link_libraries(muster_frontend PRIVATE muster_ldap)

@@ -1,4 +1,0 @@
-muster_optimize_less()
-muster_check_closely()
-muster_library(muster_frontend_fields PCH json DEPS muster_protocols_common)
-target_link_libraries(muster_frontend_fields PRIVATE re2::re2 ${MUSTER_YAML})

@@ -1,0 +1,136 @@
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <list>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <boost/asio/awaitable.hpp>
+
+#include "protocols/base/limits/receive_shares.hpp"
+#include "protocols/base/http/http_types.hpp"
+#include "protocols/frontend/routing/route.hpp"
+#include "protocols/frontend/http/request_dispatcher.hpp"
+#include "protocols/frontend/http/worker.hpp"
+
+/// The steps from a request's head to its response, for all HTTP versions.
+namespace muster::http {
+
+/// Sets path and query from the raw target. `decoded` holds the path if it
+/// needed decoding. Returns false if the target is invalid.
+bool set_path(request& asked, std::string_view target, std::string& decoded);
+
+/// Replaces invalid UTF-8 in header values with U+FFFD, because values are
+/// stored and shown again. `repaired` holds the replaced values.
+void repair_headers(request& asked, std::list<std::string>& repaired);
+
+/// The next size of a full buffer. It grows with what has arrived, not with
+/// what the head has announced.
+constexpr std::size_t next_body_capacity(std::size_t received,
+                                         std::size_t announced) noexcept {
+  constexpr std::size_t first = std::size_t{64} << 10U;
+  return std::min(announced, std::max(first, 8 * received));
+}
+
+/// The sender of a request, as needed for responding to it.
+class requester : public client_link {
+public:
+  /// Sends a streamed response.
+  virtual asio::awaitable<void> send_live(const response& r) = 0;
+};
+
+/// Finds a request's route, accounts for its body, calls its handler or rejects
+/// it, and records the outcome. One connection or stream owns it and uses it on
+/// its thread.
+class request_call {
+public:
+  explicit request_call(worker& home)
+      : home_(home), body_share_(home.core().body_shares) {}
+  ~request_call() { next(); }
+  request_call(const request_call&) = delete;
+
+  /// Returns false if the request is rejected at once. A missing route is
+  /// reported only after the body has been read.
+  bool find(request& asked);
+  /// Whether the route that was found reads parameters from a form body.
+  bool reads_forms() const noexcept { return reads_forms_; }
+  /// The body size limit for the route that was found.
+  std::size_t body_bytes_max() const;
+  /// Whether a body of the announced size would fit now. It reserves nothing,
+  /// and false means that the request is rejected.
+  bool expect_body(std::size_t bytes);
+  /// Accounts for the body bytes received so far. Returns false, and rejects
+  /// the request, if there are too many. `head` returns the request with valid
+  /// views; it is called only if the caller's share is used up.
+  bool hold_body(std::size_t bytes,
+                 const std::function<const request&()>& head);
+  /// Always returns false.
+  bool refuse(common::refusal_kind why, std::string detail);
+
+  /// Checks the complete request before its handler is called.
+  void check(request& asked);
+  /// Whether a handler will be called that can wait for a long time.
+  bool will_hold() const noexcept { return !refusal_ && is_held(); }
+  bool is_held() const noexcept {
+    return route_ != nullptr && route_->row->long_poll;
+  }
+  /// Call this after `check`. Returns the handler's response or the rejection.
+  asio::awaitable<response> answer(request& asked, requester& by);
+  /// Returns the rejection for a request that was not read to its end.
+  response reject(const request& asked);
+  /// After `answer`, whether the response is a rejection that must be delayed.
+  bool is_delayed() const noexcept { return is_delayed_; }
+  /// Waits until the delay is over or the client is gone.
+  asio::awaitable<void> delay(requester& by);
+
+  /// Resets the state for the next request.
+  void next() noexcept;
+
+private:
+  asio::awaitable<response> call(request& asked, requester& by);
+  asio::awaitable<response> handle(request& asked, requester& by);
+  asio::awaitable<void> check_in_worker(request& asked);
+  asio::awaitable<void> audit_in_worker(const request& asked,
+                                        const response& r);
+  bool can_hold(const request& asked) const;
+  asio::awaitable<void> hold(request& asked, requester& by);
+  void take(admission found);
+  bool take_place();
+  response say_no(const request& asked);
+  void record(const request& asked, const response& r,
+              std::chrono::nanoseconds took);
+  void audit(const request& asked, const response& r);
+  void take_id(const request& asked);
+  void add_ids(const request& asked, response& to) const;
+
+  worker& home_;
+  const common::bound_route* route_ = nullptr;
+  const common::product* owner_ = nullptr;
+  std::optional<common::refusal> refusal_;
+  bool reads_forms_ = false;
+  /// Whether the request was complete and well-formed.
+  bool is_checked_ = false;
+  /// Whether a password must be verified before the handler is called.
+  bool needs_log_in_ = false;
+  common::admitted who_;
+  bool is_delayed_ = false;
+  bool was_held_ = false; ///< by `hold`, so it needs no further delay
+  bool is_traced_ = false;
+  std::string id_; ///< empty if the client sent none and no log needs one
+  /// A held request's slot among the long-lived clients.
+  std::optional<common::traffic_control::place> place_;
+  std::size_t body_permits_ = 0;
+  std::string_view peer_ip_; ///< owned by the connection
+  common::receive_shares::claim body_share_;
+  /// The head has a valid token, so the body does not count against a share.
+  bool is_authenticated_ = false;
+  /// `check` has left its work to `answer`.
+  bool has_large_body_ = false;
+  io_time started_{};
+};
+
+} // namespace muster::http

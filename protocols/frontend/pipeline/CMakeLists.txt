@@ -1,1 +1,0 @@
-muster_library(muster_protocols_pipeline DEPS muster_protocols_common PCH net)

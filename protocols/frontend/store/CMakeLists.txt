@@ -1,1 +1,0 @@
-muster_library(muster_frontend_store DEPS muster_frontend_jobs PCH net)

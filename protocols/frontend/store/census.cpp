@@ -1,0 +1,39 @@
+#include "protocols/frontend/store/census.hpp"
+
+#include <utility>
+
+namespace muster::common {
+
+awaitable<result<std::vector<naming::service_view_ptr>>>
+service_views(asker by, std::string_view only) {
+  std::vector<naming::service_view_ptr> out;
+  auto spaces = by.node.services().spaces();
+  for (auto& space : spaces) {
+    if (!only.empty() && space != only)
+      continue;
+    api::list_services all{by.meta, std::move(space), {}};
+    const auto found = co_await ask(by.node.namespaces(), std::move(all));
+    if (!found)
+      co_return std::unexpected(found.error());
+    for (const auto& slot : found->services)
+      if (auto view = slot->view(); view->kind_fixed)
+        out.push_back(std::move(view));
+  }
+  co_return out;
+}
+
+awaitable<result<std::map<std::string, std::uint64_t>>>
+count_configs(asker by) {
+  pb::Query query;
+  query.set_config_counts(true);
+  const auto counted = co_await ask_partitions(by, std::move(query));
+  if (!counted)
+    co_return std::unexpected(counted.error());
+  std::map<std::string, std::uint64_t> sums;
+  for (const auto& part : *counted)
+    for (const auto& row : part.what->config_counts().rows())
+      sums[row.space()] += row.count();
+  co_return sums;
+}
+
+} // namespace muster::common

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocols/frontend/store/node_calls.hpp"
+
+/// Cluster-wide data for metrics. The rules in node_calls.hpp apply.
+namespace muster::common {
+
+/// Returns the services of the namespace `only`, or of all if it is empty.
+awaitable<result<std::vector<naming::service_view_ptr>>>
+service_views(asker by, std::string_view only = {});
+
+/// Counts the formal configs per namespace, over all partitions.
+awaitable<result<std::map<std::string, std::uint64_t>>> count_configs(asker by);
+
+} // namespace muster::common

@@ -1,0 +1,46 @@
+#include "protocols/frontend/store/leadership.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+namespace muster::common {
+
+namespace {
+
+/// Only a node's own leadership has events, and the new leader may be another.
+constexpr milliseconds leader_poll_interval{20};
+
+} // namespace
+
+awaitable<result<node_id>> transfer_leadership(asker by,
+                                               leadership_transfer wanted) {
+  const auto& time = by.node.time();
+  const auto& candidates = wanted.candidates;
+  const auto pause = actor_bridge::here().open_inbox();
+  steady_time ask_at{};
+  for (std::size_t attempts = 0;;) {
+    if (time.steady() >= ask_at) {
+      ask_at = wanted.retry_after > milliseconds{0}
+                   ? time.steady() + wanted.retry_after
+                   : steady_time::max();
+      api::change_member order{by.meta, api::change_member::what::lead,
+                               candidates[attempts++ % candidates.size()]};
+      const auto asked = co_await ask(by.node.placement(), std::move(order));
+      // Later attempts can fail because the first one has caused an election.
+      if (!asked && attempts == 1)
+        co_return std::unexpected(asked.error());
+    }
+    const auto leader = by.node.group(partition_id{0}).leader;
+    if (leader.value != 0
+        && std::ranges::find(candidates, leader, &api::member::id)
+               != candidates.end())
+      co_return leader;
+    if (time.steady() >= wanted.deadline
+        || by.node.state() != api::node_state::serving)
+      co_return std::unexpected(std::move(wanted.timeout));
+    co_await pause->wait(time.steady() + leader_poll_interval);
+  }
+}
+
+} // namespace muster::common

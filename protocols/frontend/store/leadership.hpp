@@ -1,0 +1,26 @@
+#pragma once
+
+#include <vector>
+
+#include "protocols/frontend/store/node_calls.hpp"
+
+namespace muster::common {
+
+struct leadership_transfer {
+  /// The members that may lead afterwards; at least one.
+  std::vector<api::member> candidates;
+  steady_time deadline;
+  /// Returned if none of them leads by then, or if this node stops serving. The
+  /// transfer may still complete.
+  error timeout;
+  /// How long a candidate has before the next one, or the same one again, is
+  /// asked for. 0: only the first is, once.
+  milliseconds retry_after{0};
+};
+
+/// Asks the leader of partition 0 to transfer its leadership, and returns the
+/// new leader once this node knows it. On a thread with an actor bridge.
+awaitable<result<node_id>> transfer_leadership(asker by,
+                                               leadership_transfer wanted);
+
+} // namespace muster::common

@@ -1,1 +1,0 @@
-muster_library(muster_frontend_watch DEPS muster_protocols_common PCH net)

@@ -1,2 +1,0 @@
-muster_library(muster_otlp DEPS muster_trace muster_tls muster_outbound
-  muster_protocols_common Boost::url gRPC::grpc++ spdlog::spdlog)

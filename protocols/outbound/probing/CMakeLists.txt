@@ -1,0 +1,2 @@
+muster_library(muster_protocols_probing
+  DEPS muster_protocols_base muster_resolver)

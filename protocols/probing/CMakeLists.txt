@@ -1,2 +1,0 @@
-muster_library(muster_protocols_probing
-  DEPS muster_protocols_common muster_resolver)
