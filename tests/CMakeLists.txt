@@ -32,7 +32,8 @@ add_dependencies(suite_programs musterd musterctl musterd-fault musterd-change-r
   history_check stored_rows ldap-log-in grpc-interop-server musterd-sample)
 
 # Every folder with a CMakeLists.txt is one test program.
-file(GLOB parts CONFIGURE_DEPENDS "*/CMakeLists.txt" "unit/*/CMakeLists.txt")
+file(GLOB_RECURSE parts CONFIGURE_DEPENDS "CMakeLists.txt")
+list(REMOVE_ITEM parts "${CMAKE_CURRENT_LIST_FILE}")
 foreach(part ${parts})
   get_filename_component(folder ${part} DIRECTORY)
   if(MUSTER_COVERAGE OR NOT folder MATCHES "/fuzz$")

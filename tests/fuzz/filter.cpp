@@ -7,7 +7,7 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "protocols/base/filter/expression.hpp"
-#include "tests/unit/consul_filter/shapes.hpp"
+#include "tests/unit/protocols/base/filter/shapes.hpp"
 
 using muster::filter::expression;
 using shapes::instance;

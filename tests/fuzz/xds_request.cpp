@@ -11,7 +11,7 @@
 #include "protocols/apis/xds/protocol/stream_state.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/server/codec.hpp"
-#include "tests/unit/xds/services.hpp"
+#include "tests/unit/protocols/apis/xds/services.hpp"
 #include "xds/discovery.pb.h"
 
 using namespace muster;

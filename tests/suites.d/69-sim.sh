@@ -5,7 +5,7 @@
 # cpu: 1
 # seconds: 70
 # minutes: 60
-# covers: tests/sim/ tests/unit/partition_views/ tests/unit/core/
+# covers: tests/sim/ tests/unit/actors/runtime/partition/ tests/unit/actors/core/
 first=1001 times=1
 if [ "${MUSTER_TEST_LONG:-0}" = 1 ]; then
   first=$(date +%Y%m%d)000 times=20
@@ -31,14 +31,14 @@ play groups 6 3000
 play growth 1 2000
 play model 15
 if MUSTER_VIEWS_SEED=$first MUSTER_VIEWS_SEEDS=$((300 * times)) \
-  "$ROOT/build/release/tests/unit/partition_views/partition_views_test"; then
+  "$ROOT/build/release/tests/unit/actors/runtime/partition/partition_views_test"; then
   passed=$((passed + 1))
 else
   echo 'FAIL: partition views'
   failed=$((failed + 1))
 fi
 if MUSTER_REPLICAS_SEED=$first MUSTER_REPLICAS_SEEDS=$((30000 * times)) \
-  "$ROOT/build/release/tests/unit/core/core_test" -tc='replica life: whatever*'; then
+  "$ROOT/build/release/tests/unit/actors/core/core_test" -tc='replica life: whatever*'; then
   passed=$((passed + 1))
 else
   echo 'FAIL: life cycles of replicas'

@@ -5,7 +5,7 @@
 # seconds: 270
 # minutes: 15
 # long-minutes: 160
-# covers: protocols/ tests/fuzz/ tests/unit/consul_filter/
+# covers: protocols/ tests/fuzz/ tests/unit/protocols/base/filter/
 seconds=10
 [ "${MUSTER_TEST_LONG:-0}" = 0 ] || { seconds=600 && export FUZZ_JOBS=2; }
 exec bash "$ROOT/tests/fuzz/run.sh" $seconds

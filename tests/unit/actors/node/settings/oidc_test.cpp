@@ -1,0 +1,51 @@
+// The settings of an OpenID Connect provider, as Nacos' files have them.
+#include <doctest/doctest.h>
+
+#include "tests/unit/actors/node/settings/load_helper.hpp"
+
+using namespace muster;
+
+TEST_CASE("settings of the OpenID Connect provider are read") {
+  const auto loaded = test::load(
+      {"--nacos.core.auth.plugin.oidc.issuer-uri=https://login.test",
+       "--muster.core.auth.plugin.oidc.name=corp",
+       "--nacos.core.auth.plugin.oidc.client-id=muster",
+       "--nacos.core.auth.plugin.oidc.client-secret=hush",
+       "--muster.core.auth.plugin.oidc.redirect-uri=https://muster.test/x",
+       "--nacos.core.auth.plugin.oidc.scope=openid profile",
+       "--nacos.core.auth.plugin.oidc.username-claim=email",
+       "--nacos.core.auth.plugin.oidc.roles-claim=realm_access.roles",
+       "--nacos.core.auth.plugin.oidc.admin-role=root",
+       "--muster.core.auth.plugin.oidc.role-mapping=ops:dev",
+       "--nacos.core.auth.plugin.oidc.auto-create-user=false",
+       "--nacos.core.auth.plugin.oidc.jwks-cache-ttl-seconds=60",
+       "--muster.core.auth.plugin.oidc.ca=file:/ca.pem",
+       "--muster.core.auth.plugin.oidc.plaintext=true",
+       // As it is done anyway.
+       "--nacos.core.auth.plugin.oidc.strict-nonce-validation=true"});
+  REQUIRE_MESSAGE(loaded, (loaded ? "" : loaded.error().message));
+  const auto& oidc = loaded->values.oidc;
+  CHECK(oidc.issuer == "https://login.test");
+  CHECK(oidc.name == "corp");
+  CHECK(oidc.client_id == "muster");
+  CHECK(oidc.client_secret.text == "hush");
+  CHECK(oidc.redirect_uri == "https://muster.test/x");
+  CHECK(oidc.scope == "openid profile");
+  CHECK(oidc.username_claim == "email");
+  CHECK(oidc.roles_claim == "realm_access.roles");
+  CHECK(oidc.admin_role == "root");
+  CHECK(oidc.role_mapping == "ops:dev");
+  CHECK(!oidc.create_users);
+  CHECK(oidc.keys_kept == std::chrono::seconds(60));
+  CHECK(oidc.ca == "/ca.pem");
+  CHECK(oidc.plaintext);
+  CHECK(loaded->warnings.empty());
+}
+
+TEST_CASE("the OpenID Connect provider's tokens are always looked at") {
+  const auto loaded = test::load(
+      {"--nacos.core.auth.plugin.oidc.strict-nonce-validation=false"});
+  REQUIRE(loaded);
+  REQUIRE(loaded->warnings.size() == 1);
+  CHECK(loaded->warnings.front().contains("intentionally not supported"));
+}

@@ -1,0 +1,99 @@
+// Logins on worker threads: limits and shutdown.
+#include <doctest/doctest.h>
+
+#include <future>
+#include <latch>
+#include <vector>
+
+#include "actors/support/accounts/ldap/log_in_queue.hpp"
+#include "tests/unit/actors/support/accounts/ldap/listener.hpp"
+
+using namespace muster;
+using ldap::identity;
+using ldap::log_in_queue;
+
+namespace {
+
+/// An answer that can be waited for.
+struct caller {
+  std::promise<result<identity>> promise;
+  std::future<result<identity>> answer = promise.get_future();
+
+  log_in_queue::answer then() {
+    return
+        [this](result<identity> what) { promise.set_value(std::move(what)); };
+  }
+};
+
+errc code_of(caller& who) {
+  const auto answer = who.answer.get();
+  return answer ? errc::ok : answer.error().code;
+}
+
+} // namespace
+
+TEST_CASE("the directory's word reaches who asked") {
+  log_in_queue queue([](const std::string& name, const std::string& password,
+                        const std::stop_token&) -> result<identity> {
+    if (password != "secret")
+      return fail(errc::unauthenticated, "no");
+    return identity{"LDAP_" + name, {}, {}, {}};
+  });
+  caller good;
+  caller bad;
+  queue.log_in("ann", "secret", good.then());
+  queue.log_in("ann", "other", bad.then());
+  const auto who = good.answer.get();
+  REQUIRE(who);
+  CHECK(who->name == "LDAP_ann");
+  CHECK(code_of(bad) == errc::unauthenticated);
+}
+
+TEST_CASE("log-ins are bounded, and the end answers all of them") {
+  std::latch working(2);
+  std::latch asked_to_stop(2);
+  log_in_queue queue(
+      [&](const std::string&, const std::string&,
+          const std::stop_token& stop) -> result<identity> {
+        working.count_down();
+        const std::stop_callback on_stop(stop,
+                                         [&] { asked_to_stop.count_down(); });
+        asked_to_stop.wait();
+        return fail(errc::unavailable, "stopped");
+      },
+      {.threads = 2, .waiting_max = 3});
+  std::vector<caller> all(7);
+  for (std::size_t i = 0; i < 2; ++i)
+    queue.log_in("ann", "secret", all[i].then());
+  working.wait();
+  for (std::size_t i = 2; i < 6; ++i)
+    queue.log_in("ann", "secret", all[i].then());
+  CHECK(code_of(all[5]) == errc::resource_exhausted);
+  queue.stop();
+  queue.log_in("ann", "secret", all[6].then());
+  for (const std::size_t i : {0U, 1U, 2U, 3U, 4U, 6U})
+    CHECK(code_of(all[i]) == errc::unavailable);
+}
+
+TEST_CASE("the end does not wait for a directory that says nothing") {
+  test::listener silent;
+  ldap_settings values;
+  values.password.text = "of the service";
+  values.timeout = std::chrono::hours(1);
+  for (const std::string scheme : {"ldap://", "ldaps://"}) {
+    CAPTURE(scheme);
+    values.urls = scheme + silent.address();
+    const auto from = ldap::check(values);
+    REQUIRE(from);
+    ldap::directory whom(*from);
+    log_in_queue queue(whom);
+    caller ann;
+    queue.log_in("ann", "secret", ann.then());
+    silent.wait_for_request();
+    queue.stop();
+    const auto answer = ann.answer.get();
+    REQUIRE(!answer);
+    CHECK(answer.error().code == errc::unavailable);
+    CHECK(answer.error().message.ends_with("this node is stopping"));
+  }
+}

@@ -1,0 +1,236 @@
+// Which calls a port starts, queues and refuses under load.
+#include <chrono>
+#include <cstddef>
+#include <future>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/asio/awaitable.hpp>
+#include <doctest/doctest.h>
+
+#include "protocols/frontend/pipeline/grpc_api.hpp"
+#include "protocols/transport/grpc/fair_queue.hpp"
+#include "tests/support/grpc_client.hpp"
+#include "tests/unit/protocols/transport/grpc/fixture.hpp"
+
+using namespace muster;
+using namespace muster::test;
+using namespace std::chrono_literals;
+
+namespace {
+
+struct queued_sender {
+  explicit queued_sender(std::string_view address)
+      : flow(std::make_shared<rpc::fair_queue::flow>(address)) {}
+  std::shared_ptr<rpc::fair_queue::flow> flow;
+  std::size_t served = 0;
+  std::size_t refused = 0;
+};
+
+/// A queue whose calls are their senders, and finish as soon as they start.
+struct simulated_queue {
+  explicit simulated_queue(const rpc::overload_rules& rules = {},
+                           std::size_t capacity = 1'000'000)
+      : queue(rules, capacity) {}
+
+  static std::shared_ptr<queued_sender> connect(std::string_view address) {
+    return std::make_shared<queued_sender>(address);
+  }
+  void send(const std::shared_ptr<queued_sender>& from, std::size_t calls) {
+    for (; calls > 0; --calls)
+      if (!queue.push(from->flow, from, now))
+        ++from->refused;
+  }
+  /// Serves up to this many calls, at 1 ms each.
+  void serve(std::size_t calls) {
+    while (calls > 0) {
+      const auto next = queue.pop(now);
+      if (!next)
+        return;
+      auto& from = *static_cast<queued_sender*>(next->call.get());
+      if (next->is_refused) {
+        ++from.refused;
+        continue;
+      }
+      ++from.served;
+      queue.finish(from.flow);
+      now += 1ms;
+      --calls;
+    }
+  }
+  /// Sends twice what can be served, for this long.
+  void flood(const std::shared_ptr<queued_sender>& from, milliseconds time) {
+    for (const auto end = now + time; now < end; serve(1))
+      send(from, 2);
+  }
+
+  rpc::fair_queue queue;
+  rpc::fair_queue::time_point now{1h};
+};
+
+boost::asio::awaitable<result<std::string>>
+respond_empty(pipeline::grpc_call& /*call*/, const rpc::unary_call& /*from*/) {
+  co_return std::string();
+}
+
+} // namespace
+
+TEST_CASE("fair queue: a burst is served, even across a pause") {
+  simulated_queue port;
+  const auto app = port.connect("a");
+  port.send(app, 3'000);
+  port.serve(100);
+  port.now += 1min;
+  port.serve(3'000);
+  CHECK(app->served == 3'000);
+  CHECK(app->refused == 0);
+}
+
+TEST_CASE("fair queue: only lasting overload is refused, and only its source") {
+  simulated_queue port;
+  const auto noisy = port.connect("a");
+  const auto other = port.connect("b");
+  port.flood(noisy, rpc::overload_rules{}.after - 1ms);
+  CHECK(noisy->refused == 0);
+  port.flood(noisy, 1s);
+  CHECK(noisy->refused > 0);
+  port.send(other, 1'000);
+  port.flood(noisy, 2'010ms);
+  CHECK(other->served == 1'000);
+  CHECK(other->refused == 0);
+
+  // The overload ends with the queue.
+  port.serve(10'000);
+  const auto refused = noisy->refused;
+  port.send(noisy, 3'000);
+  port.serve(3'000);
+  CHECK(noisy->refused == refused);
+  CHECK_FALSE(port.queue.has_ready());
+}
+
+TEST_CASE("fair queue: an overloaded connection's queue stays short") {
+  simulated_queue port;
+  const auto noisy = port.connect("a");
+  port.flood(noisy, 10s);
+  const auto served = noisy->served;
+  port.serve(10'000);
+  CHECK(served == 10'000);
+  // Without refusals on arrival, 2,000 calls would be waiting.
+  CHECK(noisy->served - served <= 500);
+  CHECK(noisy->served + noisy->refused == 20'000);
+}
+
+TEST_CASE("fair queue: a client that waits for its calls is only slowed down") {
+  simulated_queue port;
+  const auto app = port.connect("a");
+  port.send(app, 900);
+  for (int i = 0; i < 20'000; ++i) {
+    port.serve(1);
+    port.send(app, 1);
+  }
+  CHECK(app->refused == 0);
+}
+
+TEST_CASE("fair queue: more connections give an address no larger share") {
+  simulated_queue port;
+  std::vector<std::shared_ptr<queued_sender>> noisy;
+  for (int i = 0; i < 20; ++i)
+    port.send(noisy.emplace_back(port.connect("a")), 100);
+  const auto other = port.connect("b");
+  port.send(other, 1'000);
+  port.serve(400);
+  CHECK(other->served >= 180);
+  for (const auto& each : noisy)
+    CHECK(each->served >= 9);
+}
+
+TEST_CASE("fair queue: a full queue has room for those below their share") {
+  simulated_queue port({}, 100);
+  const auto noisy = port.connect("a");
+  const auto other = port.connect("b");
+  port.send(noisy, 130);
+  CHECK(noisy->refused == 30);
+  port.send(other, 51);
+  CHECK(other->refused == 1);
+}
+
+TEST_CASE("fair queue: calls in progress block only their own connection") {
+  simulated_queue port({.calls = 10, .connection_calls = 2});
+  const auto stuck = port.connect("a");
+  const auto other = port.connect("b");
+  for (int i = 0; i < 10; ++i)
+    CHECK(port.queue.try_start(*stuck->flow));
+  CHECK_FALSE(port.queue.try_start(*other->flow)); // the loop must poll first
+  port.queue.begin_round();
+  CHECK_FALSE(port.queue.try_start(*stuck->flow));
+  port.send(stuck, 5);
+  port.send(other, 50);
+  port.serve(100);
+  CHECK(stuck->served == 0);
+  CHECK(other->served == 50);
+  port.queue.finish(stuck->flow);
+  CHECK_FALSE(port.queue.try_start(*stuck->flow)); // it must not overtake
+  port.serve(100);
+  CHECK(stuck->served == 5);
+}
+
+TEST_CASE("a queued call starts when there is room, unless it has expired") {
+  rpc::server_settings settings;
+  settings.overload = {.calls = 1, .connection_calls = 1, .after = 1h};
+  rpc_fixture server(settings);
+  grpc_client busy(server.port());
+  const auto start = [&busy](const char* method) {
+    return std::async(std::launch::async, [&busy, method] {
+      return busy.call(method, "x").status.ok();
+    });
+  };
+  auto first = start(hang);
+  CHECK(server.wait_hanging(1));
+  auto second = start(echo);
+  CHECK(busy.call(hang, "x", 50ms).status.error_code()
+        == grpc::StatusCode::DEADLINE_EXCEEDED);
+  CHECK(grpc_client(server.port()).call(echo, "x").status.ok());
+  {
+    const std::lock_guard lock(server.mutex);
+    CHECK(server.hanging.size() == 1);
+  }
+  server.let_go();
+  CHECK(first.get());
+  CHECK(second.get());
+  CHECK(busy.call(echo, "x").status.ok());
+}
+
+TEST_CASE("a product refuses excess calls, but not its health checks") {
+  static constexpr pipeline::grpc_method methods[] = {
+      {.service = "Test",
+       .name = "Work",
+       .needs = {.where = common::scope::anonymous,
+                 .what = common::action::none},
+       .unary = &respond_empty},
+      {.service = "Test",
+       .name = "Health",
+       .needs = common::always_public,
+       .unary = &respond_empty}};
+  const pipeline::grpc_api service{
+      .product = "test", .package = {}, .methods = methods};
+  fake_node node;
+  common::io_pool pool{{.threads = 1}, node.system(), node.time()};
+  pool.start();
+  rpc::server_settings settings;
+  settings.address = "127.0.0.1";
+  settings.overload = {.calls = 0, .after = 0ms, .max_wait = 0ms};
+  const auto server = rpc::server::start(
+      settings,
+      pipeline::serve_grpc(
+          {&service, 1}, {node, common::authorizer({}, node), nullptr, nullptr,
+                          std::make_shared<common::metrics_registry>()}),
+      pool);
+  REQUIRE(server);
+  grpc_client client((*server)->port());
+  const auto refused = client.call("/Test/Work", "").status;
+  CHECK(refused.error_code() == grpc::StatusCode::RESOURCE_EXHAUSTED);
+  CHECK(refused.error_message() == "the server is overloaded; retry later");
+  CHECK(client.call("/Test/Health", "").status.ok());
+}
