@@ -8,7 +8,7 @@ endif()
 enable_testing()
 add_custom_target(unit_tests)
 find_package(doctest REQUIRED)
-add_library(muster_test_main STATIC support/main.cpp)
+add_library(muster_test_main STATIC harness/support/main.cpp)
 target_link_libraries(muster_test_main PUBLIC doctest::doctest)
 target_compile_options(muster_test_main PRIVATE "$<$<CONFIG:Release>:${MUSTER_OG}>")
 # Only this one line is compiled again in another clone.

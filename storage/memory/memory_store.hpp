@@ -11,7 +11,7 @@
 #include "storage/log_rules.hpp"
 
 /// In-memory twins of the stores, for unit tests and simulation. Same contract
-/// as the RocksDB ones (tests/contract runs both), except that a crash is the
+/// as the RocksDB ones (tests/unit/storage/contract runs both), except that a crash is the
 /// end of the object.
 namespace muster::storage {
 

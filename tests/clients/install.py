@@ -1,4 +1,4 @@
-"""Installs third-party clients for the steps in tests/steps.d. Argument: the name of a step."""
+"""Installs third-party clients for the steps in tests/harness/steps.d. Argument: the name of a step."""
 
 import sys
 from collections.abc import Callable
@@ -8,16 +8,16 @@ from pathlib import Path
 # This replaces the script's folder, whose packages would hide those of the same name in tests.
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
-from service_mesh import install as xds
-from traces import jaeger_build
+from apis.xds import install as xds
+from system.traces import jaeger_build
 
 from clients.apollo import programs as apollo
 from clients.consul import programs as consul
 from clients.harness import java_apps
 from clients.harness.install import INSTALLERS
-from grpc_interop import install as grpc
-from oidc import keycloak
-from oidc.run import provider_program
+from apis.grpc_interop import install as grpc
+from system.oidc import keycloak
+from system.oidc.run import provider_program
 
 STEPS: dict[str, list[Callable[[], object]]] = {
     "nacos-sdks": [*INSTALLERS.values()],

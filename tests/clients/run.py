@@ -19,7 +19,7 @@ from clients.harness.install import INSTALLERS  # noqa: E402
 from clients.harness.restart import AFTER_RESTART, NOT_FOR, Restart  # noqa: E402
 from clients.harness.scenarios import ALONE, CROSS, ONLY_FOR, cross_language  # noqa: E402
 from clients.harness.workdir import workdir  # noqa: E402
-from support.server import Server  # noqa: E402
+from harness.support.server import Server  # noqa: E402
 
 ALL_SCENARIOS = [*ALONE, *AFTER_RESTART, CROSS]
 

@@ -15,12 +15,12 @@ from clients.harness.accounts import ask
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
-from cluster.network import Loopback
-from support.checks import run_checks
-from support.cluster import Cluster
-from support.server import Server
-from support.stored_bytes import files_with
-from upgrade import contents
+from system.cluster.network import Loopback
+from harness.support.checks import run_checks
+from harness.support.cluster import Cluster
+from harness.support.server import Server
+from harness.support.stored_bytes import files_with
+from system.upgrade import contents
 
 MAX_WAIT_S = 60
 NAME = {"dataId": "cipher-aes-database.properties", "group": "SECRETS"}

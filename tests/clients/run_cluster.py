@@ -20,12 +20,12 @@ from clients.harness import cluster_probe  # noqa: E402
 from clients.harness.cluster_sdk import ClusterSdk  # noqa: E402
 from clients.harness.install import INSTALLERS  # noqa: E402
 from clients.harness.workdir import workdir  # noqa: E402
-from support.cluster import Cluster  # noqa: E402
-from cluster.network import (  # noqa: E402
+from harness.support.cluster import Cluster  # noqa: E402
+from system.cluster.network import (  # noqa: E402
     Loopback, Namespaces, enter_own_network, missing_for_namespaces)
-from cluster.scenarios import expect_few_late  # noqa: E402
-from cluster.stage import INTERRUPTION_MS_MIN  # noqa: E402
-from support.server import wait_until  # noqa: E402
+from system.cluster.scenarios import expect_few_late  # noqa: E402
+from system.cluster.stage import INTERRUPTION_MS_MIN  # noqa: E402
+from harness.support.server import wait_until  # noqa: E402
 
 LONG_MINUTES = 3
 SHORT_SDKS = ("java3", "go")

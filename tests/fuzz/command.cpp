@@ -10,7 +10,7 @@
 
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/check.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 

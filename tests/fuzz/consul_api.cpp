@@ -7,7 +7,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
-#include "tests/support/consul_api.hpp"
+#include "tests/harness/support/consul_api.hpp"
 
 using namespace muster;
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from golden.consul_compare import ABSENT, Difference, Line
 
-from support.consul_api import Answer
+from harness.support.consul_api import Answer
 
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+"
 KEY = re.compile(r"\d{14}-[0-9a-f]{16}")

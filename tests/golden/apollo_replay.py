@@ -27,10 +27,10 @@ from golden.apollo_differences import AWAITED, UNDO, mistakes_in_the_list, wante
 from golden.apollo_stage import Stage, stage
 from golden.consul_compare import Difference, Line
 
-from support.api_nodes import MAX_WAIT_S
-from support.apollo_api import held_polls
-from support.consul_api import Answer, Api, receive
-from support.server import wait_until
+from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.apollo_api import held_polls
+from harness.support.consul_api import Answer, Api, receive
+from harness.support.server import wait_until
 
 HOLDS_S = {"notifications-hold": 60, "notifications-v1-hold": 30}
 Outcome = tuple[Line, list[Difference]]

@@ -3,9 +3,9 @@
 import contextlib
 from collections.abc import Iterator
 
-from apollo.shared import ADMIN_TOKEN, USER, Portal
-from support.api_nodes import Node, nodes
-from support.apollo_api import new_consumer
+from apis.apollo.shared import ADMIN_TOKEN, USER, Portal
+from harness.support.api_nodes import Node, nodes
+from harness.support.apollo_api import new_consumer
 
 KEYS = "/apps/golden-keys/envs/DEV/accesskeys"
 

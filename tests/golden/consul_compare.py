@@ -13,7 +13,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from support.consul_api import Answer
+from harness.support.consul_api import Answer
 
 Line = dict[str, Any]
 ABSENT = "<absent>"

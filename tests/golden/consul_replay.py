@@ -27,8 +27,8 @@ from golden.consul_compare import Difference, Line, compare
 from golden.consul_differences import WANTED
 from golden.consul_questions import ask
 
-from support.consul_api import Answer, ConsulPorts, consul_node
-from support.server import CLUSTER_OFFSET, Server, wait_until
+from harness.support.consul_api import Answer, ConsulPorts, consul_node
+from harness.support.server import CLUSTER_OFFSET, Server, wait_until
 
 # These mostly wait: each group has a node of its own. So has DNS, whose data stays.
 APART = (("session-ttl",), ("block-wake-health", "event"), ("block-wake-*",),

@@ -32,10 +32,10 @@ import grpc
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
-from support.nacos_payload import decode, encode  # noqa: E402
-from support.naming_admin import Operator  # noqa: E402
-from support.server import SDK_OFFSET, wait_until  # noqa: E402
-from support.stopping import CheckedServer  # noqa: E402
+from harness.support.nacos_payload import decode, encode  # noqa: E402
+from harness.support.naming_admin import Operator  # noqa: E402
+from harness.support.server import SDK_OFFSET, wait_until  # noqa: E402
+from harness.support.stopping import CheckedServer  # noqa: E402
 
 CALL_DEADLINE_S = 30
 # Recorded times are a range, not a value: the recording machine was busy, and so

@@ -29,9 +29,9 @@ HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 
 from golden import http2  # noqa: E402
-from support.archives import MULTIPART, multipart, unzipped, zipped  # noqa: E402
-from support.server import wait_until  # noqa: E402
-from support.stopping import CheckedServer  # noqa: E402
+from harness.support.archives import MULTIPART, multipart, unzipped, zipped  # noqa: E402
+from harness.support.server import wait_until  # noqa: E402
+from harness.support.stopping import CheckedServer  # noqa: E402
 
 CONTEXT = "/nacos"
 # Waits that the recorded server needed only because it applies writes late.

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "tests/sim/distro/world.hpp"
-#include "tests/support/environment.hpp"
+#include "tests/harness/support/environment.hpp"
 
 using namespace muster;
 

@@ -18,8 +18,8 @@
 #include "actors/core/model/packed.hpp"
 #include "actors/core/model/table.hpp"
 #include "tests/sim/raft/random.hpp"
-#include "tests/support/environment.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/environment.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 namespace {
 namespace federation_sim {

@@ -15,8 +15,8 @@
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/cluster/tables.hpp"
 #include "tests/sim/raft/random.hpp"
-#include "tests/support/environment.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/environment.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 

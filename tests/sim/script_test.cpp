@@ -9,7 +9,7 @@
 #include <string>
 
 #include "tests/sim/script/script.hpp"
-#include "tests/support/source_folder.hpp"
+#include "tests/harness/support/source_folder.hpp"
 
 using muster::sim::script::play;
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by the scripts of tools/ and of tests/suites.d/. Sets ROOT, and the
+# Sourced by the scripts of tools/ and of tests/harness/suites.d/. Sets ROOT, and the
 # words they share. Callers have set -euo pipefail.
 ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 export ROOT

@@ -16,7 +16,7 @@
 /// What the Raft core's shell needs from outside. The core itself calls none of
 /// these: it puts effects into `output`, the shell carries them out. They stand
 /// here so that every implementation (RocksDB, memory, fault injection,
-/// simulation) keeps one contract, tested by tests/contract.
+/// simulation) keeps one contract, tested by tests/unit/storage/contract.
 namespace muster::raft {
 
 /// What one group wants on disk. All parts of one `append_batch` become durable

@@ -4,10 +4,10 @@ import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from apollo.clients import metric
-from apollo.shared import ADMIN_TOKEN
-from support.api_nodes import MAX_WAIT_S, nodes
-from support.server import wait_until
+from apis.apollo.clients import metric
+from apis.apollo.shared import ADMIN_TOKEN
+from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.server import wait_until
 
 from . import loadgen
 from .apollo_app import create_app

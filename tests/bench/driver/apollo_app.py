@@ -1,7 +1,7 @@
 """The Apollo application that the generator reads and releases."""
 
-from apollo.shared import USER, Portal, path_of
-from support.api_nodes import Node
+from apis.apollo.shared import USER, Portal, path_of
+from harness.support.api_nodes import Node
 
 VALUE = "v" * 40
 

@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from backup.shell import Node, Shell
+from system.backup.shell import Node, Shell
 
 from .main import report, show
 from .resources import MIB, Row

@@ -10,8 +10,8 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
-from support.naming_admin import MAX_WAIT_S, Operator, Port
-from support.server import Server, wait_until
+from harness.support.naming_admin import MAX_WAIT_S, Operator, Port
+from harness.support.server import Server, wait_until
 
 from .loadgen import cpu_seconds
 from .main import report, show

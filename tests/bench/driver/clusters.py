@@ -8,10 +8,10 @@ import time
 import urllib.request
 from contextlib import ExitStack
 
-from support.cluster import Cluster
-from cluster.network import Loopback
-from support.server import ROOT, wait_until
-from support.stored_bytes import total_size
+from harness.support.cluster import Cluster
+from system.cluster.network import Loopback
+from harness.support.server import ROOT, wait_until
+from harness.support.stored_bytes import total_size
 
 from . import loadgen
 from .peers import READY_S, Etcd, Rnacos
@@ -274,7 +274,7 @@ def fail_over(sizes, _):
     """How long writes wait when the nodes of leaders are killed one after the other."""
     with tempfile.TemporaryDirectory() as folder:
         done = subprocess.run(
-            [sys.executable, ROOT / "tests/cluster/run.py", "--only", "kill-leaders",
+            [sys.executable, ROOT / "tests/system/cluster/run.py", "--only", "kill-leaders",
              "--minutes", str(sizes["fail-over-minutes"])],
             env={**os.environ, "MUSTER_TEST_LOGS": folder}, capture_output=True, text=True,
             check=False)

@@ -3,7 +3,7 @@
 import sys
 from collections.abc import Iterator
 
-from support.api_nodes import nodes
+from harness.support.api_nodes import nodes
 
 from .resources import Row
 from .shared_port import Side, Sizes, bench, median, note_of

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 
 from playwright.sync_api import Browser
 
-from console import crowd
-from console.cluster import Cluster, running
-from console.desk import Desk, Look, chromium
+from apis.console import crowd
+from apis.console.cluster import Cluster, running
+from apis.console.desk import Desk, Look, chromium
 
 from . import loadgen
 from .main import report, show

@@ -17,10 +17,10 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from support.consul_api import MAX_WAIT_S, Api, ConsulPorts, consul_node, receive
-from support.consul_tally import at_once, becomes, same
-from support.consul_waiting import Crowd, after
-from support.server import CLUSTER_OFFSET, SDK_OFFSET, wait_until
+from harness.support.consul_api import MAX_WAIT_S, Api, ConsulPorts, consul_node, receive
+from harness.support.consul_tally import at_once, becomes, same
+from harness.support.consul_waiting import Crowd, after
+from harness.support.server import CLUSTER_OFFSET, SDK_OFFSET, wait_until
 
 from .loadgen import cpu_seconds
 from .main import report, show

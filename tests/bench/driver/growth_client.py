@@ -8,10 +8,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 from urllib.parse import urlencode
 
-from support.api_nodes import MAX_WAIT_S, nodes
-from support.consul_api import ConsulPorts
-from support.grpc_connection import END_STREAM, GrpcConnection
-from support.server import wait_until
+from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.consul_api import ConsulPorts
+from harness.support.grpc_connection import END_STREAM, GrpcConnection
+from harness.support.server import wait_until
 
 TOKEN = "7d1c2f0e-5b7a-4c1d-9e3f-2a6b8c0d4e51"
 

@@ -6,8 +6,8 @@ import uuid
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from support.api_nodes import MAX_WAIT_S
-from support.server import wait_until
+from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.server import wait_until
 
 from .growth_client import TOKEN, Client
 

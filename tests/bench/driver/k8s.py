@@ -12,12 +12,12 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from kubernetes.api import Api, Object, path_of
-from kubernetes.control_plane import ControlPlane
-from kubernetes.network import Network
-from support.connection import Connection
-from support.grpc_pushes import PushedConnection
-from support.server import Server, wait_until
+from harness.kubernetes.api import Api, Object, path_of
+from harness.kubernetes.control_plane import ControlPlane
+from harness.kubernetes.network import Network
+from harness.support.connection import Connection
+from harness.support.grpc_pushes import PushedConnection
+from harness.support.server import Server, wait_until
 
 from . import loadgen
 from .resources import Row

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
 
-from support.server import ROOT, wait_until
+from harness.support.server import ROOT, wait_until
 
 SOURCES = ROOT / "tests/bench/loadgen"
 PROGRAM = ROOT / "build/bench/loadgen"

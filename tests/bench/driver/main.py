@@ -8,7 +8,7 @@ import platform
 import statistics
 import sys
 
-from support.server import ROOT
+from harness.support.server import ROOT
 
 from . import loadgen
 from .clusters import CLUSTERS

@@ -4,7 +4,7 @@ import contextlib
 import sys
 from collections.abc import Iterator
 
-from support.api_nodes import nodes
+from harness.support.api_nodes import nodes
 
 from .peers import Process
 from .resources import Row

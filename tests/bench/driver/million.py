@@ -6,7 +6,7 @@ import urllib.request
 from collections.abc import Generator, Iterator
 from contextlib import ExitStack
 
-from support.server import wait_until
+from harness.support.server import wait_until
 
 from . import loadgen
 from .clusters import GROUPS, Through

@@ -9,7 +9,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 
-from support.connection import Connection
+from harness.support.connection import Connection
 
 from . import loadgen
 from .main import report, show

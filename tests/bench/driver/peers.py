@@ -10,7 +10,7 @@ import urllib.request
 from pathlib import Path
 
 from clients.harness.accounts import Admin
-from support.server import ROOT, PortFamily, Server, wait_until
+from harness.support.server import ROOT, PortFamily, Server, wait_until
 
 HERE = ROOT / "tests/bench"
 LOGS = ROOT / "build/bench/logs"

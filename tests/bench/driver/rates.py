@@ -6,7 +6,7 @@ import statistics
 from contextlib import ExitStack
 from dataclasses import dataclass, field
 
-from support.consul_target import Target
+from harness.support.consul_target import Target
 
 from . import loadgen
 from .clusters import GROUPS, NODES, EtcdCluster, MusterCluster, RnacosCluster

@@ -7,7 +7,7 @@ from clients.harness.adapter import Adapter
 from clients.harness.context import PUSH_DEADLINE_S, Context, instance
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
-from support.server import Server
+from harness.support.server import Server
 
 from .resources import Row
 

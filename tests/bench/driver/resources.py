@@ -8,7 +8,7 @@ import urllib.request
 from contextlib import ExitStack
 from typing import Any
 
-from support.server import wait_until
+from harness.support.server import wait_until
 
 from . import loadgen
 from .peers import Muster, Rnacos

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 
-from support.server import Server
+from harness.support.server import Server
 
 from . import loadgen
 from .clusters import CONSUL, GROUPS, MusterCluster, Through, balanced, metric

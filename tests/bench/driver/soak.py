@@ -5,10 +5,10 @@ import time
 from collections.abc import Iterator
 from contextlib import ExitStack
 
-from apollo.shared import ADMIN_TOKEN, Portal
-from support.api_nodes import Node, nodes
-from support.server import SDK_OFFSET, PortFamily, Server
-from support.stored_bytes import total_size
+from apis.apollo.shared import ADMIN_TOKEN, Portal
+from harness.support.api_nodes import Node, nodes
+from harness.support.server import SDK_OFFSET, PortFamily, Server
+from harness.support.stored_bytes import total_size
 
 from . import loadgen
 from .apollo_app import create_app

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from clients.harness import packages
-from support.server import SDK_OFFSET, PortFamily
+from harness.support.server import SDK_OFFSET, PortFamily
 
 from . import loadgen
 from .peers import HERE, Muster, Process

@@ -7,7 +7,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from clients.harness import java_apps
 from clients.harness.accounts import Admin
-from support.server import Server
+from harness.support.server import Server
 
 
 def main() -> int:

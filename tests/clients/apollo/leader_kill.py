@@ -6,12 +6,12 @@ import threading
 import urllib.parse
 from collections.abc import Callable
 
-from apollo.shared import USER, Portal, path_of
+from apis.apollo.shared import USER, Portal, path_of
 from clients.apollo.readers import Readers, await_change
 from clients.harness.account_kill import find_leader
-from support.api_nodes import MAX_WAIT_S, Node
-from support.consul_api import Answer
-from support.server import wait_until
+from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.consul_api import Answer
+from harness.support.server import wait_until
 
 AROUND_THE_KILL = 10
 RELEASES_MAX = 500

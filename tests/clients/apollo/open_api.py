@@ -4,11 +4,11 @@ import json
 from collections.abc import Callable
 from typing import Any
 
-from apollo.shared import USER, Portal, fresh
+from apis.apollo.shared import USER, Portal, fresh
 from clients.apollo.readers import await_equal
 from clients.harness.adapter import Adapter, SdkError
-from support.api_nodes import Node
-from support.apollo_api import new_consumer
+from harness.support.api_nodes import Node
+from harness.support.apollo_api import new_consumer
 
 BY_USER = {"dataChangeCreatedBy": USER, "dataChangeLastModifiedBy": USER}
 # The library sends the last two in Base64, which then has a `/` and a `+`.

@@ -5,13 +5,13 @@ import contextlib
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from apollo.shared import USER, Portal, path_of
+from apis.apollo.shared import USER, Portal, path_of
 from clients.apollo.programs import Programs
 from clients.harness.account_kill import find_leader
 from clients.harness.adapter import Adapter, SdkError
-from support.api_nodes import MAX_WAIT_S, Node
-from support.apollo_api import held_polls
-from support.server import wait_until
+from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.apollo_api import held_polls
+from harness.support.server import wait_until
 
 NAMESPACES = ["application", "common", "pool.yaml"]
 LABEL = "canary"

@@ -11,13 +11,13 @@ from pathlib import Path
 # In place of this folder, whose modules would hide those of the same name elsewhere.
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
-from apollo import shared
+from apis.apollo import shared
 from clients.apollo.leader_kill import LeaderKill
 from clients.apollo.open_api import OpenApi
 from clients.apollo.programs import Programs
 from clients.apollo.readers import Readers
 from clients.harness.adapter import Adapter, SdkError
-from support.api_nodes import Node
+from harness.support.api_nodes import Node
 
 
 def run_in_order(site: str, checks: list[Callable[[], None]]) -> list[bool]:

@@ -3,8 +3,8 @@
 from collections.abc import Callable
 from functools import partial
 
-from support.consul_api import Api
-from support.consul_tally import at_once, same
+from harness.support.consul_api import Api
+from harness.support.consul_tally import at_once, same
 
 CLIENTS, ROUNDS = 16, 5
 NAMES = sorted(f"busy-{client}-{turn}" for client in range(CLIENTS) for turn in range(ROUNDS))

@@ -15,7 +15,7 @@ from clients.harness import packages
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS, ROOT
 from clients.harness.workdir import LOGS, workdir
-from support.server import PortFamily
+from harness.support.server import PortFamily
 
 HERE = Path(__file__).resolve().parent
 BUILD = ROOT / "build/clients"

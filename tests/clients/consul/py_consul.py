@@ -4,7 +4,7 @@ import concurrent.futures
 import importlib
 import sys
 
-# By name: the type checker would take tests/consul for it.
+# By name: the type checker would take tests/apis/consul for it.
 library = importlib.import_module("consul")
 PORT, TOKEN = int(sys.argv[1]), sys.argv[2]
 client = library.Consul("127.0.0.1", PORT, TOKEN)

@@ -9,16 +9,16 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from consul import acls
-from consul.consul_cluster import SETTINGS, three_nodes
-from consul.data_set import CONFIGS, Ends, instance
+from apis.consul import acls
+from apis.consul.consul_cluster import SETTINGS, three_nodes
+from apis.consul.data_set import CONFIGS, Ends, instance
 
 from clients.consul import programs
 from clients.consul.concurrent_writes import concurrent_writes
 from clients.consul.programs import HERE, adapter, environment, free_port, running, scratch
-from support.consul_api import MAX_WAIT_S, Api, consul_node
-from support.consul_tally import Tally, at_once, becomes, same
-from support.consul_target import Target
+from harness.support.consul_api import MAX_WAIT_S, Api, consul_node
+from harness.support.consul_tally import Tally, at_once, becomes, same
+from harness.support.consul_target import Target
 
 HAPROXY = """defaults
   mode http

@@ -14,15 +14,15 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from consul.consul_cluster import holder, passing, three_nodes
-from consul.data_set import CONFIGS, Ends
+from apis.consul.consul_cluster import holder, passing, three_nodes
+from apis.consul.data_set import CONFIGS, Ends
 
 from clients.consul import programs
 from clients.consul.programs import adapter, environment, free_port, running, scratch
 from clients.harness import jvm
-from support.consul_api import MAX_WAIT_S, Api
-from support.consul_tally import Tally, becomes, same
-from support.consul_target import Target
+from harness.support.consul_api import MAX_WAIT_S, Api
+from harness.support.consul_tally import Tally, becomes, same
+from harness.support.consul_target import Target
 
 START_S = 240
 Started = tuple[Api, subprocess.Popen[bytes]]

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterable
 from functools import partial
 
-from support.server import Server, wait_until
+from harness.support.server import Server, wait_until
 
 from .accounts import EVERYTHING, READING, Admin, RefusedError, SignedIn, User, ask, log_in
 from .adapter import Adapter, SdkError

@@ -3,7 +3,7 @@
 import re
 import urllib.request
 
-from support.server import Server, wait_until
+from harness.support.server import Server, wait_until
 
 from .account_cases import Desk, expect_no_reading, reads, takes_effect
 from .accounts import EVERYTHING, READING, Admin, RefusedError, ask, log_in

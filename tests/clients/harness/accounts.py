@@ -9,7 +9,7 @@ import urllib.parse
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from support.server import Server
+from harness.support.server import Server
 
 from .adapter import Adapter
 

@@ -10,15 +10,15 @@ import urllib.request
 from collections import Counter, defaultdict
 from functools import partial
 
-from cluster.client import HttpClient
-from cluster.history import OK, History
-from cluster.load import Load
-from support.server import wait_until
+from system.cluster.client import HttpClient
+from system.cluster.history import OK, History
+from system.cluster.load import Load
+from harness.support.server import wait_until
 
 from .context import GROUP
 
 LOOK_EVERY_S = 0.1
-# After a fault, as in tests/cluster.
+# After a fault, as in tests/system/cluster.
 RETURN_S_MAX = 20
 
 

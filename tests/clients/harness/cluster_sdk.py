@@ -7,7 +7,7 @@ import itertools
 import threading
 import time
 
-from support.server import wait_until
+from harness.support.server import wait_until
 
 from .adapter import Adapter, SdkError
 from .context import GROUP, instance

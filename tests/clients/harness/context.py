@@ -5,7 +5,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from support.server import wait_until
+from harness.support.server import wait_until
 
 from .adapter import SdkError
 

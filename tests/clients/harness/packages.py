@@ -1,6 +1,6 @@
 """Installs and compiles third-party programs into the user's cache directory.
 
-Each result is keyed by its inputs, so all clones share it. A step (tests/steps.d) calls these
+Each result is keyed by its inputs, so all clones share it. A step (tests/harness/steps.d) calls these
 functions with the network; when a suite calls them again, they only return the folder.
 """
 
@@ -15,8 +15,8 @@ import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from support import golang
-from support.server import ROOT
+from harness.support import golang
+from harness.support.server import ROOT
 
 from . import jvm
 

@@ -4,7 +4,7 @@ Reads are local reads: one node never goes back, and another one may lag a momen
 SDK may change its node at any time, if that is slow to answer, so a read may be behind
 by that lag, and no more; from a fault until the SDK is back, by that lag before the
 fault, since its node may be cut off or have been down. (That single nodes do not go
-back is checked by tests/cluster, which knows who answered.)
+back is checked by tests/system/cluster, which knows who answered.)
 """
 
 import bisect

@@ -4,7 +4,7 @@ import json
 import threading
 import time
 
-from support.server import wait_until
+from harness.support.server import wait_until
 
 from .adapter import SdkError
 from .context import LIST_DEADLINE_S, Context, expect_equal, instance, refused

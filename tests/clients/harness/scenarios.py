@@ -6,7 +6,7 @@ services hold the SDK's name, so that SDKs can run side by side on one server.
 
 import hashlib
 
-from support.server import wait_until
+from harness.support.server import wait_until
 
 from .context import (GROUP, LIST_DEADLINE_S, PUSH_DEADLINE_S, expect, expect_equal,
                       instance, refused)

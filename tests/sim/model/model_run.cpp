@@ -7,7 +7,7 @@
 #include "tests/sim/model/oracle.hpp"
 #include "tests/sim/model/told.hpp"
 #include "tests/sim/raft/checker.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 namespace muster::sim {
 

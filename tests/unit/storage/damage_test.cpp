@@ -9,7 +9,7 @@
 
 #include "storage/rocksdb/codec.hpp"
 #include "storage/rocksdb/wal_check.hpp"
-#include "tests/support/group_batch.hpp"
+#include "tests/harness/support/group_batch.hpp"
 #include "tests/unit/storage/node_disk.hpp"
 
 /// Damaged bytes are found when they are read and never served.

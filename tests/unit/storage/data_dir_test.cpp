@@ -7,7 +7,7 @@
 #include <iterator>
 
 #include "storage/rocksdb/data_dir.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 
 namespace muster::storage {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "tests/support/group_batch.hpp"
+#include "tests/harness/support/group_batch.hpp"
 #include "tests/unit/storage/node_disk.hpp"
 
 /// One call of the disk fails, for every call that a fixed piece of work makes:

@@ -9,7 +9,7 @@
 #include <doctest/doctest.h>
 
 #include "storage/rocksdb/wal_file_system.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 
 TEST_CASE("lines of RocksDB's log that do not fit are lost, and no more") {
   const muster::test::temporary_directory folder;

@@ -11,7 +11,7 @@
 
 #include "storage/fault/fault_environment.hpp"
 #include "storage/rocksdb/engine.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 
 namespace muster::storage {
 

@@ -3,7 +3,7 @@
 #include <map>
 #include <random>
 
-#include "tests/support/group_batch.hpp"
+#include "tests/harness/support/group_batch.hpp"
 #include "tests/unit/storage/node_disk.hpp"
 
 /// Random work, then the power goes: what was acknowledged is there, nothing is

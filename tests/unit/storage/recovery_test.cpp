@@ -11,8 +11,8 @@
 
 #include "storage/descriptors/descriptor_reserve.hpp"
 #include "storage/rocksdb/database.hpp"
-#include "tests/support/group_batch.hpp"
-#include "tests/support/poll.hpp"
+#include "tests/harness/support/group_batch.hpp"
+#include "tests/harness/support/poll.hpp"
 #include "tests/unit/storage/node_disk.hpp"
 
 /// Stores that stopped take writes again without a new start, and nothing that

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from .jobs import STEP_PREFIX, Job
 
-OPTIONS = "tests/support/sanitizers.env"
+OPTIONS = "tests/harness/support/sanitizers.env"
 # Factors for the CPU cost, the typical duration and the time limit of the plain suite.
 FACTORS = {"asan": (2.0, 1.5, 3.0), "tsan": (3.0, 2.0, 4.0)}
 REPORT_FOLDER = "sanitizer-reports"

@@ -9,7 +9,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/model/answer.hpp"
-#include "tests/support/account_commands.hpp"
+#include "tests/harness/support/account_commands.hpp"
 
 namespace muster::test {
 

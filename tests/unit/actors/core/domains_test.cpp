@@ -11,7 +11,7 @@
 #include "actors/core/model/answer.hpp"
 #include "actors/core/model/domains.hpp"
 #include "actors/core/watch/change_feed.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 #include "tests/unit/actors/core/notes.hpp"
 
 using namespace muster;

@@ -13,7 +13,7 @@
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/naming/queries.hpp"
 #include "actors/core/model/naming/tables.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 /// A partition's tables and short ways to write commands; for the model_*
 /// tests.

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "actors/core/cluster/replica_lifecycle.hpp"
-#include "tests/support/environment.hpp"
+#include "tests/harness/support/environment.hpp"
 
 using namespace muster;
 using cluster::replica_lifecycle;

@@ -3,7 +3,7 @@
 
 #include <initializer_list>
 
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 #include "tests/unit/actors/core/notes.hpp"
 
 using namespace muster;

@@ -5,7 +5,7 @@
 
 #include "actors/support/tls/pem.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
-#include "tests/support/test_authority.hpp"
+#include "tests/harness/support/test_authority.hpp"
 
 using namespace muster;
 using std::chrono::days;

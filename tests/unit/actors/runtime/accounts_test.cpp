@@ -9,7 +9,7 @@
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/model/difference.hpp"
 #include "actors/runtime/accounts/account_cache.hpp"
-#include "tests/support/account_commands.hpp"
+#include "tests/harness/support/account_commands.hpp"
 #include "tests/unit/actors/runtime/naming_harness.hpp"
 #include "tests/unit/actors/runtime/whole_node.hpp"
 

@@ -11,7 +11,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/runtime/raft/leader_forwarder.hpp"
-#include "tests/support/stepped_clock.hpp"
+#include "tests/harness/support/stepped_clock.hpp"
 #include "tests/unit/actors/runtime/whole_node.hpp"
 
 using namespace muster;

@@ -23,7 +23,7 @@
 #include "actors/runtime/client/spawn_connection.hpp"
 #include "actors/runtime/naming/namespaces.hpp"
 #include "actors/runtime/node/context.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 /// The naming actors on CAF's test scheduler: no threads, no waiting. Time goes
 /// on only by `pass`. Partition 0 is a table in memory.

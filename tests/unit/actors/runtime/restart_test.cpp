@@ -11,7 +11,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/distro/journal.hpp"
-#include "tests/support/memory_records.hpp"
+#include "tests/harness/support/memory_records.hpp"
 #include "tests/unit/actors/runtime/naming_harness.hpp"
 #include "tests/unit/actors/runtime/whole_node.hpp"
 

@@ -13,7 +13,7 @@
 
 #include "actors/runtime/node/node.hpp"
 #include "storage/memory/memory_store.hpp"
-#include "tests/support/poll.hpp"
+#include "tests/harness/support/poll.hpp"
 
 namespace muster::test {
 

@@ -15,7 +15,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "protocols/base/async/io_pool.hpp"
-#include "tests/support/account_tables.hpp"
+#include "tests/harness/support/account_tables.hpp"
 #include "tests/unit/protocols/frontend/http/fake_node.hpp"
 
 /// Nodes for tests of who is who.

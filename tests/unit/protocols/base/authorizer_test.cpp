@@ -1,7 +1,7 @@
 #include <doctest/doctest.h>
 
 #include "protocols/frontend/auth/authorizer.hpp"
-#include "tests/support/account_tables.hpp"
+#include "tests/harness/support/account_tables.hpp"
 #include "tests/unit/protocols/frontend/http/fake_node.hpp"
 
 using namespace muster;

@@ -13,7 +13,7 @@
 
 #include "actors/core/base/network.hpp"
 #include "protocols/base/limits/rate_limiter.hpp"
-#include "tests/support/environment.hpp"
+#include "tests/harness/support/environment.hpp"
 
 using namespace muster;
 using common::rate;

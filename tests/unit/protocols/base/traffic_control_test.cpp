@@ -9,7 +9,7 @@
 
 #include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/base/metrics/metrics.hpp"
-#include "tests/support/stepped_clock.hpp"
+#include "tests/harness/support/stepped_clock.hpp"
 
 using namespace muster;
 using namespace muster::common;

@@ -18,7 +18,7 @@
 #include "actors/support/breakers/breaker.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/client.hpp"
-#include "tests/support/gzipped.hpp"
+#include "tests/harness/support/gzipped.hpp"
 
 using namespace muster;
 using namespace muster::outbound;

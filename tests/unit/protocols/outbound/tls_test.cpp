@@ -13,7 +13,7 @@
 #include <boost/asio/write.hpp>
 
 #include "protocols/outbound/blocking.hpp"
-#include "tests/support/test_authority.hpp"
+#include "tests/harness/support/test_authority.hpp"
 
 using namespace muster;
 using namespace muster::outbound;

@@ -7,7 +7,7 @@
 #include "protocols/outbound/request_writer.hpp"
 #include "protocols/outbound/response_parser.hpp"
 #include "protocols/outbound/urls.hpp"
-#include "tests/support/gzipped.hpp"
+#include "tests/harness/support/gzipped.hpp"
 
 using namespace muster;
 using namespace muster::outbound;

@@ -13,7 +13,7 @@
 
 #include "storage/descriptors/descriptor_reserve.hpp"
 #include "storage/journal/generations.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 
 using namespace muster;
 using storage::generations;

@@ -11,7 +11,7 @@
 
 #include "actors/core/distro/journal.hpp"
 #include "actors/core/naming/service_core.hpp"
-#include "tests/support/memory_records.hpp"
+#include "tests/harness/support/memory_records.hpp"
 
 using namespace muster;
 using namespace muster::naming;

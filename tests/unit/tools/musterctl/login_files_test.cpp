@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/io/password_input.hpp"
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 #include "tools/musterctl/commands.hpp"
 
 using namespace muster;

@@ -11,7 +11,7 @@
 #include <openssl/x509v3.h>
 
 #include "actors/core/cluster/node_role.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 #include "actors/support/tls/certificates.hpp"
 #include "tools/musterctl/tls/tls_files.hpp"
 

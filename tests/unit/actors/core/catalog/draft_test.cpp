@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/core/model/draft_state.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 

@@ -13,7 +13,7 @@
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/stamps.hpp"
 #include "actors/core/model/table.hpp"
-#include "tests/support/logged_catalog.hpp"
+#include "tests/harness/support/logged_catalog.hpp"
 #include "tests/unit/actors/core/catalog/oracle/copying_merger.hpp"
 
 using namespace muster;

@@ -10,7 +10,7 @@
 #include "actors/core/distro/journal.hpp"
 #include "actors/core/model/config/values.hpp"
 #include "actors/core/naming/publication.hpp"
-#include "tests/support/logged_catalog.hpp"
+#include "tests/harness/support/logged_catalog.hpp"
 
 using namespace muster;
 using namespace std::chrono_literals;

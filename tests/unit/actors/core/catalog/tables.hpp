@@ -10,7 +10,7 @@
 #include "actors/core/model/catalog/kv.hpp"
 #include "actors/core/model/catalog/sessions.hpp"
 #include "actors/core/model/catalog/tables.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 /// The tables of hosts, sessions and keys, and short names for what changes
 /// them.

@@ -5,7 +5,7 @@
 
 #include "actors/core/kafka/progress.hpp"
 #include "actors/core/model/memquorum/domain.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 using namespace muster::kafka;

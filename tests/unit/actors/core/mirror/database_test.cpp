@@ -11,7 +11,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/import/domain.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 using imports::record;

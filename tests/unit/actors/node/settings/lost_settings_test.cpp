@@ -13,7 +13,7 @@
 #include "actors/node/settings/source.hpp"
 #include "actors/node/settings/text_file.hpp"
 #include "actors/support/settings/values.hpp"
-#include "tests/support/source_folder.hpp"
+#include "tests/harness/support/source_folder.hpp"
 #include "tests/unit/actors/node/settings/load_helper.hpp"
 #include "tests/unit/actors/node/settings/temp_file.hpp"
 

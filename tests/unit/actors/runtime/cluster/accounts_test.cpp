@@ -8,7 +8,7 @@
 #include <caf/send.hpp>
 
 #include "actors/runtime/node/messages.hpp"
-#include "tests/support/account_commands.hpp"
+#include "tests/harness/support/account_commands.hpp"
 #include "tests/unit/actors/runtime/whole_cluster.hpp"
 
 using namespace muster;

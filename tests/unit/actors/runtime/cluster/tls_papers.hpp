@@ -4,7 +4,7 @@
 
 #include "actors/core/cluster/node_role.hpp"
 #include "actors/runtime/peer/tls_credentials.hpp"
-#include "tests/support/test_authority.hpp"
+#include "tests/harness/support/test_authority.hpp"
 
 namespace muster::test {
 

@@ -4,7 +4,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "tests/support/environment.hpp"
+#include "tests/harness/support/environment.hpp"
 #include "tests/unit/actors/runtime/partition/world.hpp"
 
 using namespace muster;

@@ -21,7 +21,7 @@
 
 #include "actors/core/model/command_set.hpp"
 #include "storage/rocksdb/engine.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 #include "tests/unit/actors/runtime/whole_cluster.hpp"
 
 using namespace muster;

@@ -4,7 +4,7 @@
 #include <iterator>
 
 #include "storage/journal/line_file.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 
 using namespace muster;
 using namespace muster::test;

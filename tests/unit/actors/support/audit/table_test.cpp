@@ -9,7 +9,7 @@
 
 #include "actors/core/audit/search.hpp"
 #include "storage/rocksdb/audit_table.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 #include "tests/unit/actors/support/audit/records.hpp"
 
 using namespace muster;

@@ -2,7 +2,7 @@
 
 #include "muster/otlp.pb.h"
 #include "protocols/outbound/otlp/exporter.hpp"
-#include "tests/support/poll.hpp"
+#include "tests/harness/support/poll.hpp"
 
 using namespace muster;
 using namespace muster::otlp;

@@ -5,7 +5,7 @@
 
 #include "protocols/apis/admin/backup_pins.hpp"
 #include "storage/memory/memory_store.hpp"
-#include "tests/support/stepped_clock.hpp"
+#include "tests/harness/support/stepped_clock.hpp"
 
 using namespace muster;
 using admin::backup_pins;

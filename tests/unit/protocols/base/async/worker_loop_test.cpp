@@ -16,7 +16,7 @@
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/async/worker_loop.hpp"
 #include "protocols/frontend/http/worker_call.hpp"
-#include "tests/support/http2_client.hpp"
+#include "tests/harness/support/http2_client.hpp"
 #include "tests/unit/protocols/transport/grpc/fixture.hpp"
 
 using namespace muster;

@@ -1,7 +1,7 @@
 // Authentication: tokens, passwords, and requests that outlast a permission.
 #include <doctest/doctest.h>
 
-#include "tests/support/account_tables.hpp"
+#include "tests/harness/support/account_tables.hpp"
 #include "tests/unit/protocols/frontend/http/fixture.hpp"
 
 using namespace muster;

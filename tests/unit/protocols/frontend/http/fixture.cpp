@@ -4,7 +4,7 @@
 #include <stdexcept>
 
 #include "protocols/base/async/actor_bridge.hpp"
-#include "tests/support/account_tables.hpp"
+#include "tests/harness/support/account_tables.hpp"
 
 namespace muster::test {
 

@@ -12,8 +12,8 @@
 #include <openssl/ssl.h>
 
 #include "protocols/transport/net/tls_context.hpp"
-#include "tests/support/http2_client.hpp"
-#include "tests/support/test_authority.hpp"
+#include "tests/harness/support/http2_client.hpp"
+#include "tests/harness/support/test_authority.hpp"
 #include "tests/unit/protocols/frontend/http/fixture.hpp"
 
 using namespace muster;

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "protocols/frontend/pipeline/traffic_control.hpp"
-#include "tests/support/account_tables.hpp"
-#include "tests/support/http2_client.hpp"
-#include "tests/support/stepped_clock.hpp"
+#include "tests/harness/support/account_tables.hpp"
+#include "tests/harness/support/http2_client.hpp"
+#include "tests/harness/support/stepped_clock.hpp"
 #include "tests/unit/protocols/frontend/http/fixture.hpp"
 
 using namespace muster;

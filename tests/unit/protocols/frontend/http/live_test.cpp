@@ -9,7 +9,7 @@
 
 #include "protocols/base/limits/send_budget.hpp"
 #include "protocols/transport/net/tls_context.hpp"
-#include "tests/support/test_authority.hpp"
+#include "tests/harness/support/test_authority.hpp"
 #include "tests/unit/protocols/frontend/http/fixture.hpp"
 
 using namespace muster;

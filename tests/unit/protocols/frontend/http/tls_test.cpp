@@ -8,7 +8,7 @@
 #include <openssl/ssl.h>
 
 #include "protocols/transport/net/tls_context.hpp"
-#include "tests/support/test_authority.hpp"
+#include "tests/harness/support/test_authority.hpp"
 #include "tests/unit/protocols/frontend/http/fixture.hpp"
 
 using namespace muster;

@@ -8,7 +8,7 @@
 
 #include "actors/core/naming/view.hpp"
 #include "protocols/transport/dns/responder.hpp"
-#include "tests/support/stepped_clock.hpp"
+#include "tests/harness/support/stepped_clock.hpp"
 
 namespace muster::api {
 class service_directory;

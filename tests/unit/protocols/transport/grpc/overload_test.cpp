@@ -12,7 +12,7 @@
 
 #include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/transport/grpc/fair_queue.hpp"
-#include "tests/support/grpc_client.hpp"
+#include "tests/harness/support/grpc_client.hpp"
 #include "tests/unit/protocols/transport/grpc/fixture.hpp"
 
 using namespace muster;

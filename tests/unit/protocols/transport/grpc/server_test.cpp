@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "protocols/base/limits/send_budget.hpp"
-#include "tests/support/grpc_client.hpp"
-#include "tests/support/poll.hpp"
+#include "tests/harness/support/grpc_client.hpp"
+#include "tests/harness/support/poll.hpp"
 #include "tests/unit/protocols/transport/grpc/fixture.hpp"
 
 using namespace muster;

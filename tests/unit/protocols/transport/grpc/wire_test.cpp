@@ -11,9 +11,9 @@
 
 #include "actors/support/tls/certificates.hpp"
 #include "protocols/transport/net/tls_context.hpp"
-#include "tests/support/grpc_client.hpp"
-#include "tests/support/http2_client.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/grpc_client.hpp"
+#include "tests/harness/support/http2_client.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 #include "tests/unit/protocols/transport/grpc/fixture.hpp"
 
 using namespace muster;

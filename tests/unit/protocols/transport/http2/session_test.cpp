@@ -11,7 +11,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "protocols/transport/http2/session.hpp"
-#include "tests/support/http2_client.hpp"
+#include "tests/harness/support/http2_client.hpp"
 
 using namespace muster;
 using namespace std::chrono_literals;

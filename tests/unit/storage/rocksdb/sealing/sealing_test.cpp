@@ -8,8 +8,8 @@
 #include "storage/rocksdb/codec.hpp"
 #include "storage/rocksdb/database.hpp"
 #include "storage/rocksdb/sealing/resealer.hpp"
-#include "tests/support/group_batch.hpp"
-#include "tests/support/poll.hpp"
+#include "tests/harness/support/group_batch.hpp"
+#include "tests/harness/support/poll.hpp"
 #include "tests/unit/storage/node_disk.hpp"
 
 namespace muster::storage {

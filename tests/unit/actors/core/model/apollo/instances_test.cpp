@@ -6,7 +6,7 @@
 
 #include "actors/core/model/apollo/clients.hpp"
 #include "actors/core/model/apollo/instances.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 namespace apollo = model::apollo;

@@ -6,7 +6,7 @@
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/nacos/links.hpp"
 #include "actors/core/model/apollo/nacos/mirror.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 using namespace muster::model::apollo;

@@ -13,7 +13,7 @@
 #include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/model/apollo/work.hpp"
 #include "actors/core/model/check.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 namespace apollo = model::apollo;

@@ -9,7 +9,7 @@
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/queries.hpp"
 #include "actors/core/model/config/tables.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 

@@ -10,7 +10,7 @@
 #include "actors/core/config/finder.hpp"
 #include "actors/core/model/config/queries.hpp"
 #include "actors/core/model/quota/domain.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 

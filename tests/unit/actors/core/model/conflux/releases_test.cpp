@@ -13,7 +13,7 @@
 #include "actors/core/model/conflux/mirror.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/conflux/tables.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 using namespace muster::pb::conflux;

@@ -2,7 +2,7 @@
 
 #include "actors/core/model/lock/timers.hpp"
 #include "actors/core/model/table.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 using namespace std::chrono_literals;

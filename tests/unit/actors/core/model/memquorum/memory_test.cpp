@@ -9,7 +9,7 @@
 
 #include "actors/core/model/memquorum/domain.hpp"
 #include "actors/core/model/memquorum/glob.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 using namespace muster;
 using namespace muster::model::memory;

@@ -5,7 +5,7 @@
 #include <functional>
 
 #include "actors/support/accounts/ldap/configuration.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 
 using namespace muster;
 

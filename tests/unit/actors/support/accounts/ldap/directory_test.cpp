@@ -1,4 +1,4 @@
-// Logins without a directory. Those with one: tests/ldap.
+// Logins without a directory. Those with one: tests/system/ldap.
 #include <doctest/doctest.h>
 
 #include "actors/support/accounts/ldap/directory.hpp"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "actors/support/accounts/oidc/id_token.hpp"
-#include "tests/support/oidc_provider.hpp"
+#include "tests/harness/support/oidc_provider.hpp"
 
 using namespace muster;
 using namespace muster::test;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "actors/support/accounts/oidc/provider.hpp"
-#include "tests/support/oidc_provider.hpp"
+#include "tests/harness/support/oidc_provider.hpp"
 
 using namespace muster;
 using namespace muster::test;

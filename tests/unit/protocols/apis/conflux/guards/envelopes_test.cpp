@@ -10,7 +10,7 @@
 #include "actors/core/base/base64.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/apis/conflux/webhooks/messages.hpp"
-#include "tests/support/temporary_directory.hpp"
+#include "tests/harness/support/temporary_directory.hpp"
 
 using namespace muster::conflux;
 using muster::errc;

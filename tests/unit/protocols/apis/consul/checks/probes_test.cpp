@@ -7,9 +7,9 @@
 
 #include "protocols/apis/consul/checks/probe.hpp"
 #include "protocols/outbound/probing/name_cache.hpp"
-#include "tests/support/poll.hpp"
-#include "tests/support/run_probe.hpp"
-#include "tests/support/test_authority.hpp"
+#include "tests/harness/support/poll.hpp"
+#include "tests/harness/support/run_probe.hpp"
+#include "tests/harness/support/test_authority.hpp"
 #include "tests/unit/protocols/apis/consul/checks/snapshots.hpp"
 #include "tests/unit/protocols/apis/consul/checks/target.hpp"
 

@@ -3,7 +3,7 @@
 
 #include "protocols/apis/consul/v1/base/documents.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
-#include "tests/support/consul_api.hpp"
+#include "tests/harness/support/consul_api.hpp"
 
 using namespace muster::consul::v1;
 using namespace std::chrono_literals;

@@ -7,7 +7,7 @@
 #include "actors/core/catalog/mapping.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
-#include "tests/support/consul_api.hpp"
+#include "tests/harness/support/consul_api.hpp"
 
 namespace {
 namespace nodes_test {

@@ -12,7 +12,7 @@
 #include "actors/core/model/index_build.hpp"
 #include "protocols/apis/consul/v1/acl/tokens.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
-#include "tests/support/consul_api.hpp"
+#include "tests/harness/support/consul_api.hpp"
 
 using namespace muster::consul::v1;
 

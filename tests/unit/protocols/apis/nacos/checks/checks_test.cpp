@@ -6,8 +6,8 @@
 #include "actors/core/model/checks/domain.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "protocols/apis/nacos/checks/probe.hpp"
-#include "tests/support/map_state.hpp"
-#include "tests/support/run_probe.hpp"
+#include "tests/harness/support/map_state.hpp"
+#include "tests/harness/support/run_probe.hpp"
 #include "tests/unit/protocols/apis/consul/checks/target.hpp"
 
 using namespace muster;

@@ -13,7 +13,7 @@
 #include "protocols/apis/nacos/grpc/resources.hpp"
 #include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "storage/memory/memory_store.hpp"
-#include "tests/support/grpc_client.hpp"
+#include "tests/harness/support/grpc_client.hpp"
 
 using namespace muster;
 using namespace muster::nacos::remote;

@@ -22,9 +22,9 @@
 #include "protocols/apis/nacos/grpc/payload.hpp"
 #include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "storage/memory/memory_store.hpp"
-#include "tests/support/account_commands.hpp"
-#include "tests/support/grpc_client.hpp"
-#include "tests/support/memory_audit.hpp"
+#include "tests/harness/support/account_commands.hpp"
+#include "tests/harness/support/grpc_client.hpp"
+#include "tests/harness/support/memory_audit.hpp"
 
 /// An SDK listener with accounts on.
 namespace muster::test {

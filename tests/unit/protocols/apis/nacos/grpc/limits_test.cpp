@@ -18,8 +18,8 @@
 #include "protocols/apis/nacos/grpc/payload.hpp"
 #include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "storage/memory/memory_store.hpp"
-#include "tests/support/grpc_client.hpp"
-#include "tests/support/stepped_clock.hpp"
+#include "tests/harness/support/grpc_client.hpp"
+#include "tests/harness/support/stepped_clock.hpp"
 
 using namespace muster;
 using namespace muster::nacos::remote;

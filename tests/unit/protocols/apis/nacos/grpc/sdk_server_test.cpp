@@ -16,8 +16,8 @@
 #include "actors/runtime/node/node.hpp"
 #include "protocols/apis/nacos/grpc/payload.hpp"
 #include "protocols/apis/nacos/grpc/sdk_server.hpp"
-#include "tests/support/grpc_client.hpp"
-#include "tests/support/memory_records.hpp"
+#include "tests/harness/support/grpc_client.hpp"
+#include "tests/harness/support/memory_records.hpp"
 #include "tests/unit/protocols/apis/nacos/grpc/served_node.hpp"
 
 using namespace muster;

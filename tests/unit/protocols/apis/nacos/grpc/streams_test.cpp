@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/support/grpc_client.hpp"
+#include "tests/harness/support/grpc_client.hpp"
 #include "tests/unit/protocols/apis/nacos/grpc/served_node.hpp"
 
 using namespace muster;

@@ -2,7 +2,7 @@
 // of its own instances.
 #include "tests/unit/protocols/apis/nacos/grpc/guarded_node.hpp"
 
-#include "tests/support/poll.hpp"
+#include "tests/harness/support/poll.hpp"
 
 using namespace muster;
 using namespace muster::test;

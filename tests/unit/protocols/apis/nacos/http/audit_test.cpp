@@ -4,7 +4,7 @@
 #include <boost/json/parse.hpp>
 
 #include "protocols/apis/nacos/http/audit.hpp"
-#include "tests/support/memory_audit.hpp"
+#include "tests/harness/support/memory_audit.hpp"
 #include "tests/unit/protocols/apis/nacos/http/memory_node.hpp"
 
 using namespace muster;

@@ -13,7 +13,7 @@
 #include "protocols/apis/nacos/http/oauth.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/frontend/http/server.hpp"
-#include "tests/support/memory_audit.hpp"
+#include "tests/harness/support/memory_audit.hpp"
 #include "tests/unit/protocols/frontend/http/raw_client.hpp"
 #include "tests/unit/protocols/apis/nacos/http/memory_node.hpp"
 

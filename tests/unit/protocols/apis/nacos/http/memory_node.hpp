@@ -16,8 +16,8 @@
 #include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/nacos/http/parts.hpp"
 #include "protocols/apis/nacos/http/topology.hpp"
-#include "tests/support/account_tables.hpp"
-#include "tests/support/map_state.hpp"
+#include "tests/harness/support/account_tables.hpp"
+#include "tests/harness/support/map_state.hpp"
 
 /// A node for handler tests: the real state machine over tables in memory, and
 /// small actors around it; services keep what is published, without expiry.

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "protocols/apis/nacos/http/oauth.hpp"
-#include "tests/support/oidc_provider.hpp"
+#include "tests/harness/support/oidc_provider.hpp"
 #include "tests/unit/protocols/apis/nacos/http/memory_node.hpp"
 
 using namespace muster;

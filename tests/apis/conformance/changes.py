@@ -1,0 +1,133 @@
+"""The audit record of an allowed change, in every API that can change something."""
+
+import contextlib
+import dataclasses
+import json
+import re
+import uuid
+
+from apis.conformance.admission import audit_records, span_collector
+from apis.conformance.endpoints import (
+    CONSUL_ACLS,
+    HOST,
+    PASSWORD,
+    STRICT,
+    Endpoint,
+    Node,
+    all_endpoints,
+    assert_none,
+    node_with,
+    receive,
+)
+
+from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.grpc_connection import GrpcConnection
+from harness.support.nacos_payload import field
+
+
+@dataclasses.dataclass(frozen=True)
+class Change:
+    """Valid arguments for the endpoints that match `pattern`. `resource` is part of the record."""
+
+    pattern: str
+    resource: str
+    query: str = ""
+    body: object = None
+    message: bytes = b""
+
+
+# The tables have no arguments, and some of their changes stop the node or contact other hosts.
+# So each API needs an entry here. They run in this order.
+CHANGES = [
+    Change(r"nacos POST .*/cs/configs?", "audited",
+           "?dataId=audited&group=G&groupName=G&content=text"),
+    Change(r"nacos DELETE .*/cs/configs?", "audited", "?dataId=audited&group=G&groupName=G"),
+    Change(r"nacos gRPC Config(Publish|Remove)Request", "audited",
+           body={"dataId": "audited", "group": "G", "content": "text"}),
+    Change(r"muster DELETE .*/backup/pins", "console/backup", "?backup=1"),
+    Change(r"k8s POST .*/k8s/prune", "console/k8s", "?cluster=default"),
+    Change(r"federation POST .*/federation/(token|exports)", "console/federation", "?services=a"),
+    Change(r"consul (PUT|DELETE) /v1/kv/\{key...\}", "/v1/kv/a", body="text"),
+    Change(r"apollo POST /openapi/v1/apps", "apollo",
+           body={"app": {"appId": "a", "name": "a", "orgId": "o", "orgName": "o",
+                         "ownerName": "nacos", "ownerEmail": "a@example.com"}}),
+    Change(r"apollo POST .*/apps/\{appId\}.*/accesskeys", "apollo/a"),
+    Change(r"conflux PUT .*/envs/\{env\}/configs/\{name\}", "tenants/a", body={"content": "text"}),
+    Change(r"conflux POST .*/\{name\}/(versions|publish)", "tenants/a", body={"content": "new"}),
+    Change(r"conflux gRPC .*/PublishConfig", "tenants/a",
+           message=field(1, field(1, b"a") + field(2, b"a") + field(3, b"DEV") + field(4, b"a"))
+           + field(2, b"newer")),
+    Change(r"memquorum (POST|DELETE) .*/memory/(set|delete|users/.*)", "users:a",
+           body={"userId": "a", "key": "a", "value": "text"}),
+    Change(r"memquorum gRPC .*/(Set|Delete)", "users:a", message=field(1, b"a") + field(2, b"a")),
+]
+
+
+def can_change(endpoint: Endpoint) -> bool:
+    """A product with its own authenticator states no action."""
+    return endpoint.action == "write" or (
+        endpoint.action == "none" and endpoint.needs_credentials and endpoint.method != "GET")
+
+
+def make(node: Node, to: Endpoint, change: Change, token: str) -> str:
+    """Returns the trace ID of the successful request."""
+    trace = uuid.uuid4().hex
+    headers = {"traceparent": f"00-{trace}-00f067aa0ba902b7-01", "authorization": f"Bearer {token}",
+               "x-consul-token": CONSUL_ACLS["consul.acl.tokens.initial-management"]}
+    if to.is_http:
+        link = node.connect(to.listener)
+        link.request(to.method, to.target + change.query, json.dumps(change.body or {}),
+                     {"Content-Type": "application/json", **headers})
+        response = receive(link)
+        assert response.code in (200, 201), f"{to}: {response}"
+    elif to.listener == "sdk":
+        with contextlib.closing(GrpcConnection(HOST, node.ports["sdk"], MAX_WAIT_S)) as client:
+            client.shown = {**headers, "accessToken": token}
+            body = client.call(to.path, change.body)[1]
+        assert body["resultCode"] == 200, f"{to}: {body}"
+    else:
+        response = node.call_grpc(to, headers, message=change.message)[0]
+        assert response.code == 0, f"{to}: {response}"
+    return trace
+
+
+def allowed_changes_are_recorded() -> None:
+    changing = [each for each in all_endpoints() if can_change(each)]
+    chosen = {each: change for change in CHANGES for each in changing
+              if re.fullmatch(change.pattern, str(each))}
+    assert_none([f"no entry in CHANGES for {api}"
+                 for api in {each.api for each in changing} - {each.api for each in chosen}])
+    assert_none([f"nothing matches {each}" for each in CHANGES if each not in chosen.values()])
+    # The traceparent of a Nacos message is read only if tracing is enabled.
+    with span_collector() as (port, _), node_with({
+            **STRICT, "otel.exporter.otlp.endpoint": f"http://127.0.0.1:{port}/v1/traces",
+            # Pruning fails while an import cannot reach Kubernetes.
+            "k8s.sync.services": "false", "k8s.sync.export": "public",
+            "otel.exporter.otlp.protocol": "http/protobuf"}) as node:
+        link = node.connect("main")
+        link.request("POST", f"/nacos/v3/auth/user/login?username=nacos&password={PASSWORD}")
+        token = json.loads(receive(link).text)["accessToken"]
+        traces = {each: make(node, each, change, token) for each, change in chosen.items()}
+        assert node.server.stop(MAX_WAIT_S) == 0
+        records = audit_records(node)
+    faults = []
+    for each, change in chosen.items():
+        record = records.get(traces[each], {})
+        wanted = {"outcome": "ok", "address": HOST, "door": "http" if each.is_http else "grpc"}
+        if each.product != "consul":
+            wanted["user"] = "nacos"
+        if not (wanted.items() <= record.items() and record.get("user")
+                and record["operation"] in ("create", "update", "delete")
+                and change.resource in str(record["resource"])):
+            faults.append(f"{each}: audit record {record}")
+    assert_none(faults)
+
+
+def conflux_routes_are_guarded() -> None:
+    """Every account passes their row, so the handler must check. GraphQL guards each field."""
+    assert_none([str(each) for each in all_endpoints()
+                 if each.product == "conflux" and each.scope == "accounts"
+                 and not each.has("checked-in-handler") and "/graphql" not in each.path])
+
+
+CHECKS = [allowed_changes_are_recorded, conflux_routes_are_guarded]

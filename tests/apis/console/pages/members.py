@@ -1,0 +1,178 @@
+"""The members of the cluster come, go and rest."""
+
+import contextlib
+import json
+import re
+from typing import Any
+
+from playwright.sync_api import Browser, Locator, expect
+
+from apis.console.cluster import MAX_WAIT_S, Cluster, Node, running
+from apis.console.desk import Desk, Look
+from harness.support.server import wait_until
+
+MEMBERS = "/muster/v1/cluster/members"
+
+
+def members(cluster: Cluster) -> dict[str, Any]:
+    return {one["address"]: one for one in cluster.api("GET", MEMBERS, node=0)["members"]}
+
+
+def remarks(desk: Desk) -> Locator:
+    return desk.main.get_by_role("status")
+
+
+def row_of(desk: Desk, address: str) -> Locator:
+    table = desk.main.get_by_role("table", name=desk.t("Members"))
+    return table.get_by_role("row").filter(has_text=address)
+
+
+def partitions(desk: Desk) -> Locator:
+    return desk.main.get_by_role("table", name=desk.t("Partitions"))
+
+
+def roles(desk: Desk, address: str, *names: str) -> Locator:
+    """The cells of the partitions in which this member has one of these roles."""
+    cells = partitions(desk).get_by_role("row").filter(has_text=address).get_by_role("cell")
+    return cells.filter(has_text=re.compile("|".join(map(desk.t, names))))
+
+
+def drain_and_take_back(desk: Desk) -> None:
+    cluster = desk.cluster
+    before = members(cluster)
+    address = max((node.address for node in cluster.nodes[1:]), key=lambda at: before[at]["leads"])
+    desk.open("cluster")
+    row = row_of(desk, address)
+    expect(roles(desk, address, "Leader", "Voter")).to_have_count(before[address]["votes"])
+    expect(partitions(desk).locator(".leader")).to_have_count(3)
+    expect(desk.main).not_to_contain_text(desk.t("No leader"))
+    try:
+        desk.button("Drain", row).click()
+        assert f"member drain {address} --wait" in desk.line("musterctl")
+        desk.confirm("Drain")
+        expect(remarks(desk)).to_contain_text(
+            desk.t("{address} is drained. You can stop or reactivate it.", address=address))
+        now = members(cluster)[address]
+        assert (now["votes"], now["leads"]) == (0, 0), now
+        expect(row).to_contain_text(
+            desk.t("Replicas: {held}, voter: {votes}, leader: {leads}", **now))
+        expect(roles(desk, address, "Leader", "Voter")).to_have_count(0)
+        expect(roles(desk, address, "Learner").first).to_be_visible()
+        desk.inspect()
+        expect(row.get_by_role("button")).to_have_text([desk.t("Reactivate"), desk.t("Remove")])
+        desk.button("Reactivate", row).click()
+        desk.confirm("Reactivate")
+        expect(desk.button("Drain", row)).to_be_visible()
+        assert members(cluster)[address]["wish"] == "active"
+    finally:
+        cluster.api("POST", MEMBERS, {"address": address})
+        wait_until(lambda: members(cluster)[address]["votes"] == before[address]["votes"],
+                   MAX_WAIT_S, "it votes as before")
+    expect(remarks(desk)).to_be_empty()
+
+
+def a_fourth_node_comes_and_goes(browser: Browser) -> None:
+    with (running(is_guarded=False) as cluster,
+          contextlib.closing(Node({**cluster.settings, "muster.zone": "east"})) as fourth,
+          contextlib.closing(Desk(browser, cluster, Look())) as desk):
+        address = fourth.address
+        desk.open("cluster")
+        desk.button("Add a node").click()
+        desk.enter({"Address": cluster.nodes[1].address})
+        desk.button("Add node", desk.dialog).click()
+        expect(desk.dialog.get_by_role("alert")).to_have_text("This node is already a member.")
+        desk.enter({"Address": address})
+        fourth.args += desk.dialog.locator("[data-start]").inner_text().split()[-4:]
+        desk.inspect()
+        desk.confirm("Add node")
+        expect(remarks(desk)).to_contain_text(f"{address} has not joined yet. Start it with --join")
+        expect(row_of(desk, address).get_by_role("button")).to_have_text(["Remove"])
+        fourth.start()
+        expect(desk.button("Drain", row_of(desk, address))).to_be_visible()
+        expect(remarks(desk)).to_be_empty()
+        assert members(cluster)[address]["votes"] > 0
+        expect(partitions(desk).get_by_role("rowgroup").last).to_contain_text(f"east{address}")
+        expect(desk.main).to_contain_text("these partitions lose their majority: 0, 1, 2")
+        expect(partitions(desk).get_by_role("columnheader", name="Majority in one zone")
+               ).to_have_count(3)
+        with desk.other("") as there:
+            there.page.goto(f"{fourth.console}/#/cluster")
+            there.button("Remove", row_of(there, address)).click()
+            expect(there.dialog).to_contain_text("This page is served by the node being removed")
+            there.confirm("Remove")
+            expect(remarks(desk)).to_contain_text(f"{address} is no longer a member.")
+            assert address not in members(cluster)
+            expect(remarks(there)).to_contain_text("Continue in the console of another member")
+            expect(there.main.get_by_role("button")).to_have_count(0)
+        only_what_can_be_done_is_offered(desk)
+
+
+def only_what_can_be_done_is_offered(desk: Desk) -> None:
+    first, second, third = desk.cluster.nodes
+    third.kill9()
+    expect(row_of(desk, third.address)).to_contain_text("Down")
+    expect(row_of(desk, third.address).get_by_role("button")).to_have_text(["Drain", "Remove"])
+    expect(roles(desk, third.address, "Voter")).to_have_count(3)
+    for node in (first, second):
+        expect(row_of(desk, node.address).get_by_role("button")).to_have_count(0)
+    second.kill9()
+    expect(remarks(desk)).to_contain_text("Partitions without a leader since")
+    expect(partitions(desk).get_by_role("columnheader", name="No leader")).to_have_count(3)
+    expect(desk.main.get_by_role("button")).to_have_count(0)
+
+
+def status_of(size: int, count: int) -> dict[str, object]:
+    """The status of a cluster in three zones. Partition 5 has all its voters in one of them."""
+    addresses = [f"10.100.200.{100 + at}:8848" for at in range(size)]
+    voters = [[addresses[(number + step * (3 if number == 5 else 1)) % size] for step in range(3)]
+              for number in range(count)]
+    figures = []
+    for address in addresses:
+        leads = [number for number in range(count) if voters[number][0] == address]
+        figures.append({
+            "address": address, "leads": leads,
+            "replicas": [0, *(number for number in range(count) if address in voters[number])],
+            "voters": [{"partition": number, "voters": voters[number],
+                        **({"criticalZone": "zone-2"} if number == 5 else {})}
+                       for number in leads]})
+    return {"partitions": count, "figures": figures, "members": [
+        {"address": address, "zone": f"zone-{at % 3}", "state": "UP"}
+        for at, address in enumerate(addresses)]}
+
+
+def draw_status(desk: Desk, status: dict[str, object]) -> None:
+    """Replaces the cluster page's content with the partitions of this status."""
+    desk.open("cluster")
+    expect(partitions(desk)).to_be_visible()
+    desk.page.evaluate("""async (json) => {
+      const { partitionCard } = await import("/ui/pages/cluster/index.js");
+      const page = { watch: (_, take) => take(JSON.parse(json)) };
+      document.querySelector("main").replaceChildren(partitionCard(page));
+    }""", json.dumps(status))
+
+
+def many_partitions_fit_the_screen(desk: Desk) -> None:
+    """Thirty nodes are too many to start, so only the layout is tested at this size."""
+    draw_status(desk, status_of(30, 64))
+    expect(partitions(desk).locator(".leader")).to_have_count(64)
+    expect(partitions(desk).get_by_role("columnheader", name="63")).to_be_in_viewport(ratio=1)
+
+
+def a_node_that_stands_alone(browser: Browser) -> None:
+    with (running(is_guarded=False, size=1) as cluster,
+          contextlib.closing(Desk(browser, cluster, Look(width=390))) as desk):
+        desk.open("cluster")
+        expect(desk.main).to_contain_text(f"--join {cluster.nodes[0].address}")
+        expect(desk.main.get_by_role("button")).to_have_count(0)
+        desk.inspect()
+        desk.open("accounts")
+        desk.button("Create administrator").click()
+        desk.enter({"Password": "First-admin-1", "Confirm password": "First-admin-1"})
+        desk.confirm("Create administrator")
+        expect(desk.row("nacos")).to_be_visible()
+        expect(desk.button("Create administrator")).to_have_count(0)
+
+
+TASKS = [drain_and_take_back]
+OPEN = [many_partitions_fit_the_screen]
+ALONE = [a_fourth_node_comes_and_goes, a_node_that_stands_alone]

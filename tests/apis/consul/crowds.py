@@ -1,0 +1,44 @@
+"""20,000 queries wait, and one change answers them."""
+
+import concurrent.futures
+import contextlib
+import functools
+import multiprocessing
+
+from apis.consul.consul_cluster import ConsulCluster
+
+from harness.support.consul_waiting import Crowd, after
+
+AT_EACH_NODE = 6667
+
+
+@functools.cache
+def _crowd() -> Crowd:
+    return Crowd()
+
+
+def _do(method: str, *arguments: object) -> None:
+    getattr(_crowd(), method)(*arguments)
+
+
+def one_change_answers_20000(cluster: ConsulCluster) -> None:
+    target = "/v1/kv/crowd?raw"
+    cluster.apis[0].put("/v1/kv/crowd", "old")
+    cluster.everywhere(lambda api: api.ok("GET", target).text, "old")
+    waiting = after(target, cluster.apis[0].ok("GET", target).index)
+    with contextlib.ExitStack() as stack:
+        # One process may not have that many files.
+        workers = [stack.enter_context(concurrent.futures.ProcessPoolExecutor(
+            1, multiprocessing.get_context("spawn"))) for _ in cluster.apis]
+        for worker, api in zip(workers, cluster.apis, strict=True):
+            worker.submit(_do, "gather", api.port, waiting, AT_EACH_NODE).result()
+        cluster.apis[1].put("/v1/kv/crowded", "other")
+        cluster.everywhere(lambda api: api.ok("GET", "/v1/kv/crowded?raw").text, "other")
+        for worker in workers:
+            worker.submit(_do, "still_waits").result()
+        cluster.apis[2].put("/v1/kv/crowd", "new")
+        for worker in workers:
+            worker.submit(_do, "answered", b"new").result()
+
+
+ALONE = [one_change_answers_20000]

@@ -1,0 +1,79 @@
+"""Clients of a node that do nothing but what SDKs do to show that they live."""
+
+import os
+import resource
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+
+from clients.harness.adapter import Adapter
+from clients.harness.install import INSTALLERS
+from clients.harness.workdir import workdir
+from apis.grpc_interop.frame_proxy import GOAWAY, HEADERS, PING, FrameProxy, Side
+from harness.support.grpc_connection import GrpcConnection
+from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
+
+CONNECTIONS = 2000
+# SDKs ask every 5 s; ten minutes of it are 120 rounds.
+ROUNDS, ROUNDS_LONG = 10, 120
+GROWTH_BYTES_MAX = 1024
+# Two minutes of them, and how long that may take.
+CHECKS, CHECKS_WITHIN_S = 24, 300
+KEEP_ALIVE = "nacos.remote.grpc.keep.alive.millis"
+
+
+@contextmanager
+def open_files(count: int) -> Iterator[None]:
+    """For this process and those that it starts."""
+    before = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE,
+                       (min(max(before[0], count), before[1]), before[1]))
+    try:
+        yield
+    finally:
+        resource.setrlimit(resource.RLIMIT_NOFILE, before)
+
+
+def memory_of_idle_clients(long: bool) -> str:
+    """Connections cost what they cost at first, however often they ask."""
+    with open_files(2 * CONNECTIONS + 500), Server(name="grpc-idle") as node, \
+            ExitStack() as stack:
+        before = node.rss_bytes()
+        clients = []
+        for _ in range(CONNECTIONS):
+            clients.append(GrpcConnection("127.0.0.1", node.sdk_port))
+            stack.callback(clients[-1].close)
+
+        def rounds(count: int) -> int:
+            for _ in range(count):
+                for each in clients:
+                    code = each.call("HealthCheckRequest", {}, "internal")[1]["resultCode"]
+                    assert code == 200, f"a client that is connected got {code}"
+            return (node.rss_bytes() - before) // CONNECTIONS
+
+        first = rounds(3)
+        last = rounds(ROUNDS_LONG if long else ROUNDS)
+    assert last - first <= GROWTH_BYTES_MAX, f"{first} bytes per connection, later {last}"
+    return f"{last} bytes per connection"
+
+
+def keep_alive_of_the_go_sdk() -> str:
+    """It stays on its connections, with the shortest keep-alive it can be given. Its health
+    checks come more often, so that most pings are never sent."""
+    with ExitStack() as stack:
+        node = stack.enter_context(Server(name="grpc-keep-alive"))
+        family = PortFamily()
+        stack.callback(family.release)
+        proxy = stack.enter_context(FrameProxy(node.sdk_port, family.port + SDK_OFFSET))
+        os.environ[KEEP_ALIVE] = "10000"
+        stack.callback(os.environ.pop, KEEP_ALIVE)
+        command = INSTALLERS["go"]()
+        folder = stack.enter_context(workdir("keep-alive"))
+        sdk = Adapter("go", command, f"127.0.0.1:{family.port}", folder / "sdk")
+        stack.callback(sdk.close)
+        assert sdk.call("publish", dataId="a", group="b", content="c")
+        made, calls = proxy.connections, proxy.count(Side.CLIENT, HEADERS)
+        wait_until(lambda: proxy.count(Side.CLIENT, HEADERS) - calls >= CHECKS,
+                   CHECKS_WITHIN_S, "the SDK asks now and then whether the server is well")
+        assert proxy.connections == made, f"{proxy.connections} connections instead of {made}"
+        assert proxy.count(Side.SERVER, GOAWAY) == 0, "the server sent GOAWAY"
+    return f"{proxy.count(Side.CLIENT, PING)} pings"

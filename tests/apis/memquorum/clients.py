@@ -1,0 +1,96 @@
+"""The node that checks share, and clients as MemQuorum's users have them."""
+
+import functools
+import importlib
+import json
+import sys
+import tempfile
+import urllib.parse
+import urllib.request
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import grpc
+from grpc_tools import protoc
+
+from harness.support.api_nodes import MAX_WAIT_S, Node, SharedNodes
+from harness.support.consul_api import Answer
+
+RUNNING = SharedNodes()
+ON = {"memquorum.enabled": "true"}
+MEMORY = "/api/v1/memory"
+PROTOS = Path(__file__).resolve().parents[3] / "proto/doors"
+
+
+def generate() -> tuple[Any, Any]:
+    with tempfile.TemporaryDirectory(prefix="muster-memquorum-") as folder:
+        assert protoc.main(["protoc", f"-I{PROTOS}", f"--python_out={folder}",
+                            f"--grpc_python_out={folder}", "memquorum.proto"]) == 0
+        sys.path.append(folder)
+        return (importlib.import_module("memquorum_pb2"),
+                importlib.import_module("memquorum_pb2_grpc"))
+
+
+pb, stubs = generate()
+SERVICE_OF = {method.name: service for service in pb.DESCRIPTOR.services_by_name.values()
+              for method in service.methods}
+
+
+@functools.cache
+def single() -> Node:
+    """With the 16 shards of the defaults, without accounts."""
+    return RUNNING.start(1, {**ON, "memquorum.node.id": "one"}, name="memquorum")[0]
+
+
+@functools.cache
+def channel(port: int, _pid: int) -> Any:
+    """A new process gets a new one: the old one waits before it connects again."""
+    return RUNNING.enter_context(grpc.insecure_channel(f"127.0.0.1:{port}", [
+        ("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1)]))
+
+
+def rpc(node: Node, method: str, token: str = "", **fields: Any) -> Any:
+    service = SERVICE_OF[method]
+    stub = getattr(stubs, f"{service.name}Stub")(channel(node.grpc_port, node.server.pid))
+    request = getattr(pb, service.methods_by_name[method].input_type.name)(**fields)
+    return getattr(stub, method)(request, timeout=MAX_WAIT_S,
+                                 metadata=[("authorization", f"Bearer {token}")] if token else [])
+
+
+def status_of(call: Callable[[], Any]) -> str:
+    try:
+        call()
+    except grpc.RpcError as problem:
+        return problem.code().name
+    return "OK"
+
+
+def ok(answer: Answer) -> Any:
+    assert answer.status == 200, answer
+    return answer.json
+
+
+def refused(answer: Answer, status: int, cause: str) -> None:
+    assert answer.status == status and cause in answer.json["error"], (
+        f"{answer}, not {status} with {cause!r}")
+
+
+def key_path(user: str, key: str) -> str:
+    user, key = (urllib.parse.quote(each, safe="") for each in (user, key))
+    return f"{MEMORY}/users/{user}/keys/{key}"
+
+
+def nacos(node: Node, method: str, path: str, token: str = "", **params: str) -> Any:
+    """Asks the Nacos API of the same process."""
+    request = urllib.request.Request(
+        node.server.url(f"{path}?{urllib.parse.urlencode(params)}"), method=method,
+        headers={"Authorization": f"Bearer {token}"} if token else {})
+    with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
+        return json.load(answer)
+
+
+def engines(node: Node) -> dict[int, Any]:
+    """By port of gRPC, as a gateway finds them."""
+    hosts = nacos(node, "GET", "/v1/ns/instance/list", serviceName="memquorum-cluster")["hosts"]
+    return {host["port"]: host for host in hosts}

@@ -1,0 +1,153 @@
+"""A real Envoy, and backends that respond with their own name."""
+
+import collections
+import contextlib
+import http.client
+import http.server
+import json
+import subprocess
+import sysconfig
+import threading
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+from typing import Any, Self
+
+from apis.xds.nodes import Node
+
+from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.server import SDK_OFFSET, PortFamily, wait_until
+
+
+class Backend(http.server.ThreadingHTTPServer):
+    """`/fail-once` fails on every second request, and `/hang` never responds. It accepts the
+    handshake of a WebSocket."""
+
+    request_queue_size = 128
+
+    def __init__(self, name: str, status: int = 200) -> None:
+        self.name, self.failures, self.closing = name, 0, threading.Event()
+        self.status = status
+        self.paths: set[str] = set()
+        super().__init__(("127.0.0.1", 0), BackendHandler)
+        self.port = self.server_port
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+    def __exit__(self, *_: object) -> None:
+        self.closing.set()
+        self.shutdown()
+        self.server_close()
+
+
+class BackendHandler(http.server.BaseHTTPRequestHandler):
+    """It closes each connection, so that a stopped backend really serves nothing."""
+
+    server: Backend
+
+    def do_GET(self) -> None:
+        self.server.paths.add(self.path)
+        if self.headers["Upgrade"] == "websocket":
+            self.wfile.write(b"HTTP/1.1 101 OK\r\nConnection: Upgrade\r\n"
+                             b"Upgrade: websocket\r\n\r\n")
+            return
+        if self.path == "/hang":
+            self.server.closing.wait()
+            return
+        self.server.failures += self.path == "/fail-once"
+        fails = self.path == "/fail-once" and self.server.failures % 2
+        self.send_response(500 if fails else self.server.status)
+        body = f"{self.server.name} {self.path} {self.headers.get('x-note', '')}".encode()
+        self.send_header("Content-Length", str(len(body)))
+        self.send_header("Connection", "close")
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_: object) -> None:
+        pass
+
+
+def one_stream_per_type(file: Any) -> None:
+    """Changes a bootstrap file. The streams that Envoy opens later lack the login header."""
+    dynamic = file["dynamic_resources"]
+    source = dynamic.pop("ads_config")
+    dynamic["cds_config"] = dynamic["lds_config"] = {"api_config_source": source,
+                                                     "resource_api_version": "V3"}
+    for header in source["grpc_services"][0].get("initial_metadata", []):
+        file["node"]["metadata"]["AUTHORIZATION"] = header["value"]
+
+
+class Envoy(contextlib.ExitStack):
+    """Started from the file that musterctl prints, after `edit` has changed it."""
+
+    def __init__(self, node: Node, *flags: str, typed: str = "",
+                 edit: Callable[[Any], None] = lambda _: None) -> None:
+        super().__init__()
+        ports = PortFamily()
+        self.callback(ports.release)
+        self.port, self.admin_port = ports.port, ports.port + SDK_OFFSET
+        self.id = f"envoy-{self.port}"
+        self._file = node.bootstrap("envoy", "--id", self.id, f"--listen=127.0.0.1:{self.port}",
+                                    f"--admin-port={self.admin_port}", *flags, typed=typed)
+        edit(self._file)
+        self._log = node.server.log_path.with_name(f"{self.id}.log")
+
+    def __enter__(self) -> Self:
+        program = Path(sysconfig.get_path("purelib")) / "envoy/_bin/envoy"
+        process = subprocess.Popen(
+            [program, "--config-yaml", json.dumps(self._file), "--concurrency", "1",
+             "--disable-hot-restart", "--log-level", "warn"],
+            stdin=subprocess.DEVNULL, stderr=self.enter_context(self._log.open("wb")))
+        self.callback(process.wait)
+        self.callback(process.kill)
+        return self
+
+    def get(self, host: str, path: str = "/", headers: Mapping[str, str] | None = None,
+            port: int = 0) -> str:
+        """The body, or else the status or the error."""
+        with contextlib.closing(http.client.HTTPConnection(
+                "127.0.0.1", port or self.port, timeout=MAX_WAIT_S)) as link:
+            try:
+                link.request("GET", path, None, {"Host": host, **(headers or {})})
+                response = link.getresponse()
+                body = response.read().decode().strip()
+            except (OSError, http.client.HTTPException) as problem:
+                return repr(problem)
+            return body if response.status == 200 else str(response.status)
+
+    def count(self, host: str, requests: int) -> collections.Counter[str]:
+        return collections.Counter(self.get(host).split()[0] for _ in range(requests))
+
+    def wait_for(self, host: str, *backends: str) -> None:
+        """Until exactly these respond."""
+        wait_until(lambda: set(self.count(host, 12)) == set(backends), MAX_WAIT_S,
+                   lambda: f"{backends}, not {self.count(host, 12)}\n{self._log.read_text()}"
+                   + self.admin("/init_dump") + self.admin("/stats?filter=warming|fetch_timeout"))
+
+    def wait_for_body(self, host: str, path: str, wanted: str) -> None:
+        wait_until(lambda: self.get(host, path) == wanted, MAX_WAIT_S,
+                   lambda: f"{wanted}, not {self.get(host, path)}\n{self._log.read_text()}")
+
+    def admin(self, path: str) -> str:
+        return self.get("localhost", path, port=self.admin_port)
+
+    def assert_accepted_all(self) -> None:
+        counts = self.admin("/stats?filter=update_rejected|init_fetch_timeout").splitlines()
+        assert counts and all(line.endswith(": 0") for line in counts), self._log.read_text()
+
+    @contextlib.contextmanager
+    def without_failures(self, host: str, *backends: str, pause_s: float = 0) -> Iterator[None]:
+        """Sends requests for as long as the block runs."""
+        seen: collections.Counter[str] = collections.Counter()
+        done = threading.Event()
+
+        def send() -> None:
+            while not done.wait(pause_s) and seen.total() < 1_000_000:
+                seen.update(self.count(host, 1))
+
+        sender = threading.Thread(target=send)
+        sender.start()
+        try:
+            yield
+        finally:
+            done.set()
+            sender.join()
+        assert seen and set(seen) <= set(backends), seen

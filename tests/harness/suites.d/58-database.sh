@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# about: database mirror, takeover and migration, with a real PostgreSQL, MariaDB and MySQL
+# lane: full
+# needs: release databases mysql
+# cpu: 0.45
+# seconds: 140
+# minutes: 15
+# covers: protocols/apis/nacos/ protocols/apis/apollo/ tools/musterctl/ tests/system/database/ tests/apis/apollo/
+# covers: tests/system/cluster/ tests/clients/harness/ tests/system/monitoring/asking.py
+exec python3 "$ROOT/tests/system/database/run.py" "$@"

@@ -1,0 +1,13 @@
+# shellcheck shell=bash
+# about: no API, health check or webhook bypasses the access control of another API; registrations show in all
+# lane: full
+# needs: release
+# cpu: 0.3
+# seconds: 10
+# minutes: 10
+# covers: protocols/apis/apollo/ protocols/apis/conflux/ protocols/apis/console/ protocols/apis/consul/ protocols/transport/dns/
+# covers: protocols/apis/memquorum/ protocols/apis/nacos/ tests/apis/cross_api/ tests/apis/apollo/ tests/apis/conflux/
+# covers: protocols/transport/http/
+# asan: yes
+# tsan: yes
+exec python3 "$ROOT/tests/apis/cross_api/run.py" "$@"

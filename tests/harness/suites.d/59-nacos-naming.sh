@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: administration of services, switches and health checks, on one node and three
+# lane: full
+# needs: release
+# cpu: 0.2
+# seconds: 20
+# minutes: 10
+# covers: protocols/apis/nacos/ tests/apis/nacos/naming.py protocols/apis/consul/ tests/system/cluster/
+# covers: tests/system/monitoring/asking.py
+# asan: long
+exec python3 "$ROOT/tests/apis/nacos/naming.py" "$@"

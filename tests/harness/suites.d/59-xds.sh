@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: a real Envoy and gRPC's xDS clients carry traffic; the protocol, rules and permissions
+# lane: full
+# needs: release xds-venv xds-clients nacos-sdks
+# cpu: 0.7
+# seconds: 65
+# minutes: 15
+# covers: protocols/apis/xds/ protocols/frontend/ proto/xds/ tools/musterctl/xds/ tests/apis/xds/ tests/apis/grpc_interop/go/ tests/clients/go/ tests/clients/harness/
+# asan: long
+# tsan: yes
+exec "$ROOT/build/xds-venv/bin/python" "$ROOT/tests/apis/xds/run.py" "$@"

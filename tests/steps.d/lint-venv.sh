@@ -1,8 +1,0 @@
-# shellcheck shell=bash
-# about: ruff and mypy
-# cpu: 0.8
-# seconds: 15
-# covers: tests/lint/requirements.txt
-set -euo pipefail
-. "$ROOT/tools/lib/venv.sh"
-python_with lint-venv "$ROOT/tests/lint/requirements.txt"

@@ -1,8 +1,0 @@
-# about: rules of the source tree: who may include whom, sizes, banned calls
-# check: yes
-# lane: fast
-# cpu: 0.95
-# seconds: 15
-# minutes: 10
-# covers: *
-exec python3 "$ROOT/tests/lint/lint.py" "$ROOT"

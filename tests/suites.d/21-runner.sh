@@ -1,8 +1,0 @@
-# about: the test runner itself: heads, scheduling, --changed, failures and isolation
-# check: yes
-# lane: fast
-# cpu: 0.55
-# seconds: 15
-# minutes: 10
-# covers: tests/runner/ tools/lib/runner/
-exec python3 "$ROOT/tests/runner/run.py"

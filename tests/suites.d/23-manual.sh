@@ -1,7 +1,0 @@
-# shellcheck shell=bash
-# about: the manual's links, size and line lengths, and the commands of its first pages
-# needs: release
-# cpu: 0.4
-# seconds: 20
-# covers: tests/manual/ README.md deploy/docs/ conf/ protocols/ tools/musterctl/
-exec python3 "$ROOT/tests/manual/check.py"

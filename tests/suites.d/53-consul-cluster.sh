@@ -1,9 +1,0 @@
-# shellcheck shell=bash
-# about: Consul's API on three nodes: data shared with Nacos, node failures, checks and ACLs
-# lane: full
-# needs: release nacos-sdks consul-clients
-# cpu: 1.15
-# seconds: 55
-# minutes: 20
-# covers: tests/consul/ tests/cluster/network.py tests/clients/ tests/interfaces/ protocols/apis/consul/ protocols/apis/nacos/ protocols/transport/dns/
-exec python3 "$ROOT/tests/consul/run.py"

@@ -1,9 +1,0 @@
-# shellcheck shell=bash
-# about: musterctl's help, global options, login, accounts, status and keys
-# lane: full
-# needs: release
-# cpu: 0.55
-# seconds: 15
-# minutes: 10
-# covers: tests/operations/command_line.py tests/operations/usability.py tools/musterctl/ protocols/apis/nacos/
-exec python3 "$ROOT/tests/operations/command_line.py"

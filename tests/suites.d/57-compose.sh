@@ -1,7 +1,0 @@
-# about: the Compose files: one node, and three through a killed container and a lost volume
-# needs: container-image compose prometheus
-# cpu: 0.4
-# seconds: 55
-# minutes: 20
-# covers: tests/container/ tests/monitoring/ deploy/compose/ deploy/monitoring/
-exec python3 "$ROOT/tests/container/compose.py"

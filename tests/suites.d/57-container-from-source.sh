@@ -1,8 +1,0 @@
-# about: the checks of the suite container, for an image that is built from source
-# lane: long
-# needs: container-from-source nacos-sdks
-# cpu: 0.6
-# seconds: 30
-# minutes: 20
-# covers: tests/container/ deploy/container/
-MUSTER_TEST_IMAGE=$ROOT/build/container-from-source/image.tar exec python3 "$ROOT/tests/container/image.py"

@@ -1,8 +1,0 @@
-# shellcheck shell=bash
-# about: the operator on a real Kubernetes API server: upgrades, failures, volumes and backups
-# needs: release kubernetes
-# cpu: 0.5
-# seconds: 60
-# minutes: 20
-# covers: deploy/helm/ tests/k8s_operator/ tests/helm/ tests/kubernetes/ tools/musterctl/ protocols/apis/k8s/client/
-exec python3 "$ROOT/tests/k8s_operator/run.py" "$@"

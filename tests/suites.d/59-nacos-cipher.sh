@@ -1,9 +1,0 @@
-# shellcheck shell=bash
-# about: encryption at rest: switching it on, new keys under load, snapshots, restore
-# lane: full
-# needs: release
-# cpu: 0.6
-# seconds: 10
-# minutes: 15
-# covers: tests/nacos/cipher.py tests/backup/shell.py tests/clients/harness/accounts.py tests/cluster/network.py tests/upgrade/contents.py protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/ tools/musterctl/
-exec python3 "$ROOT/tests/nacos/cipher.py"

@@ -1,9 +1,0 @@
-# shellcheck shell=bash
-# about: a real Envoy, Nacos, Consul and DNS with a frozen node and without a majority
-# lane: full
-# needs: release xds-venv
-# cpu: 0.2
-# seconds: 85
-# minutes: 15
-# covers: protocols/apis/xds/ tools/musterctl/xds/ actors/runtime/naming/ tests/service_mesh/
-exec "$ROOT/build/xds-venv/bin/python" "$ROOT/tests/service_mesh/outages.py" "$@"

@@ -1,9 +1,0 @@
-# shellcheck shell=bash
-# about: Consul's libraries for Go, Python and Node, consul-template and VictoriaMetrics
-# lane: full
-# needs: release nacos-sdks consul-clients
-# cpu: 0.55
-# seconds: 15
-# minutes: 15
-# covers: tests/clients/consul/ tests/clients/harness/ tests/clients/java/ tests/consul/ tests/cluster/ protocols/apis/consul/ protocols/apis/nacos/
-exec python3 "$ROOT/tests/clients/consul/run.py"

@@ -1,8 +1,0 @@
-# shellcheck shell=bash
-# about: the same random requests to a real Consul and to Muster; Consul's command line
-# needs: release consul-server
-# cpu: 0.7
-# seconds: 80
-# minutes: 20
-# covers: tests/consul/ tests/golden/consul_compare.py tests/bench/driver/ protocols/apis/consul/
-exec python3 "$ROOT/tests/consul/run_real.py"

@@ -1,9 +1,0 @@
-# shellcheck shell=bash
-# about: the unit tests and the Nacos SDKs, with ARM64 programs under qemu-user
-# lane: named
-# needs: nacos-sdks arm64-build
-# cpu: 2
-# seconds: 1200
-# minutes: 120
-# covers: tests/systems/
-exec python3 "$ROOT/tests/systems/run.py" arm64 "$@"

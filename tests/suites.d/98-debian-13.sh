@@ -1,9 +1,0 @@
-# shellcheck shell=bash
-# about: the same in Debian 13, from a source archive; its image; a cluster of both systems
-# lane: named
-# needs: release plain-debian-13
-# cpu: 2
-# seconds: 1500
-# minutes: 120
-# covers: tests/systems/
-exec python3 "$ROOT/tests/systems/run.py" debian-13 "$@"

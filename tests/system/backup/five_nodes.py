@@ -1,0 +1,158 @@
+"""A cluster of five is backed up under load, loses its majority, and is brought back by the
+steps of deploy/docs/operating/recovery.md."""
+
+import contextlib
+import threading
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from typing import Any
+
+from system.backup.shell import MAX_WAIT_S, Node, Shell
+from harness.support.cluster import Cluster
+from harness.support.consul_api import Api
+from harness.support.server import wait_until
+from system.upgrade import contents
+
+LINKS = 12
+WRITES_MAX = 100_000
+
+
+class Chain:
+    """Writes 0, 1, 2, … round a key of Consul and configs of different groups, each once the one
+    before was acknowledged. At any one moment they hold consecutive numbers."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self.acknowledged = -1
+
+    def run(self, nodes: list[Node], stop: threading.Event) -> None:
+        for turn in range(WRITES_MAX):
+            if stop.is_set():
+                return
+            node, number = nodes[turn % len(nodes)], self.acknowledged + 1
+            if link := number % LINKS:
+                done = node.publish(f"{self.name}-{link}", str(number))
+            else:
+                done = node.consul.call("PUT", f"/v1/kv/{self.name}", str(number)).status == 200
+            self.acknowledged += done
+
+    def goes_round(self) -> None:
+        goal = self.acknowledged + LINKS
+        wait_until(lambda: self.acknowledged >= goal, MAX_WAIT_S, f"{self.name} is written")
+
+    def check(self, node: Node, at_least: int) -> None:
+        found = [int(node.config(f"{self.name}-{link}") or -1) for link in range(1, LINKS)]
+        found = sorted([*found, node.consul.get(f"/v1/kv/{self.name}?raw")])
+        assert found == list(range(found[0], found[0] + LINKS)), f"no moment had {found}"
+        assert found[-1] >= at_least, f"{at_least} was acknowledged before: {found}"
+
+
+@contextlib.contextmanager
+def load(chains: list[Chain], nodes: list[Node]) -> Iterator[None]:
+    stop = threading.Event()
+    with ThreadPoolExecutor(len(chains)) as pool:
+        runs = [pool.submit(chain.run, nodes, stop) for chain in chains]
+        try:
+            yield
+        finally:
+            stop.set()
+        for run in runs:
+            run.result()
+
+
+def members(node: Node) -> dict[str, Any]:
+    answer = Api(node.port).call("GET", "/muster/v1/cluster/members")
+    return {each["address"]: each for each in answer.json.get("members", [])}
+
+
+def kept(node: Node) -> dict[str, Any]:
+    """Configs, grays, namespaces, services, persistent instances, keys; with times and ids."""
+    return contents.read(node.address) | {"keys": node.consul.call("GET", "/v1/kv/kept").text}
+
+
+def shows(node: Node, wanted: dict[str, Any]) -> None:
+    wait_until(lambda: kept(node) == wanted, MAX_WAIT_S,
+               lambda: f"{node.address}: {contents.losses(wanted, kept(node))[:3]}", 0.2)
+
+
+def cluster_with_data(shell: Shell) -> list[Node]:
+    nodes = [shell.node() for _ in range(5)]
+    Cluster(nodes).start()
+    first = nodes[0]
+    wait_until(lambda: sum(each["state"] == "UP" and each["entered"] and 0 < each["held"] < 17
+                           for each in members(first).values()) == 5,
+               MAX_WAIT_S, lambda: f"all are up, and none has everything: {members(first)}")
+    contents.write([first.address], contents.writes())
+    first.consul.put("/v1/kv/kept?flags=7", bytes(range(256)))
+    return nodes
+
+
+def back_up_under_load(shell: Shell, nodes: list[Node], chains: list[Chain],
+                       names: list[str]) -> None:
+    before = {}
+    with load(chains, nodes):
+        for name, node in zip(names, nodes, strict=False):
+            for chain in chains:
+                chain.goes_round()
+            before[name] = [chain.acknowledged for chain in chains]
+            done = shell.tries("backup", name, "--node", node.address, "--timeout", str(MAX_WAIT_S))
+            assert done.returncode == 0, done.stderr
+            print(done.stderr + done.stdout, end="", flush=True)
+    for name in names:
+        shell.does("restore", name, "--data", f"{name}.data")
+        with shell.node(data=f"{name}.data") as restored:
+            for chain, at_least in zip(chains, before[name], strict=True):
+                chain.check(restored, at_least)
+
+
+def restore_to_three(shell: Shell, archive: str, ports: Sequence[int | None]) -> list[Node]:
+    shell.does("restore", archive, "--data", "first")
+    first = shell.node(data="first", port=ports[0])
+    cluster = Cluster([first])
+    cluster.start()
+    wait_until(lambda: any(each["entered"] for each in members(first).values()), MAX_WAIT_S,
+               "the list of members shows the first")
+    others = [shell.node(port=port) for port in ports[1:]]
+    for node in others:
+        cluster.add_spare(node)
+        node.start(wait=False)
+    for node in others:
+        shell.does("member", "add", node.address, "--node", first.address, "--wait")
+    wait_until(lambda: [each["leads"] >= 5 for each in members(first).values()] == [True] * 3,
+               MAX_WAIT_S, lambda: f"three lead their share: {members(first)}", 0.1)
+    return [first, *others]
+
+
+def a_lost_cluster_comes_back() -> None:
+    with Shell() as shell:
+        old = cluster_with_data(shell)
+        chains = [Chain(f"chain-{number}") for number in range(4)]
+        back_up_under_load(shell, old, chains, ["a", "b", "c"])
+        wanted = kept(old[0])
+        old[0].kill9()
+        back_up_under_load(shell, old[1:], chains, ["one-down"])
+        # Only the survivor has this, and a longer log than the archive.
+        survivor = old[4]
+        survivor.consul.put("/v1/kv/kept", "behind the archive")
+        for node in old[1:4]:
+            node.kill9()
+        shell.fails("backup", "none", "--node", survivor.address, "--timeout", "0", says="503")
+        survivor.kill9()
+
+        # At addresses of the old members, where the survivor looks for its majority.
+        new = restore_to_three(shell, "one-down", [node.port for node in old[:3]])
+        survivor.start(wait=False)
+        wait_until(lambda: "are in different clusters" in new[1].log_text(), MAX_WAIT_S,
+                   "the survivor is refused")
+        for node in new:
+            shows(node, wanted)
+        assert set(members(new[0])) == {node.address for node in new}
+        new[0].kill9()
+        wait_until(partial(new[1].publish, "new", "x"), MAX_WAIT_S, "two of three take writes")
+        shell.does("backup", "new", "--node", new[1].address, "--timeout", str(MAX_WAIT_S))
+        assert b"first life" in (shell.folder / "new").read_bytes(), "only the history has that"
+        assert not survivor.ready() and not survivor.publish("old", "x")
+
+
+CHECKS = [a_lost_cluster_comes_back]

@@ -1,0 +1,89 @@
+"""Instances with HTTP heartbeats, while one node is cut off and after it has returned."""
+
+import contextlib
+import json
+import sys
+from pathlib import Path
+
+if __name__ == "__main__":
+    sys.path[0] = str(Path(__file__).resolve().parents[2])
+
+from system.cluster import network
+from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.checks import SkipError, run_checks
+from harness.support.cluster import Cluster
+from harness.support.connection import Connection
+from harness.support.server import Server, wait_until
+
+PATH = "/nacos/v1/ns/instance"
+# The second is longer than a node needs to notice the loss of its majority.
+TIMEOUTS = json.dumps({"preserved.heart.beat.interval": "1000",
+                       "preserved.heart.beat.timeout": "12000",
+                       "preserved.ip.delete.timeout": "13000"})
+LIVING, DYING = set(range(1, 13)), set(range(21, 41))
+DEREGISTERED = set(range(51, 57))
+FOR_A_MOMENT = json.dumps({"preserved.heart.beat.interval": "1000",
+                           "preserved.heart.beat.timeout": "2000",
+                           "preserved.ip.delete.timeout": "2000"})
+FOR_AN_HOUR = json.dumps({"preserved.heart.beat.timeout": "3600000",
+                          "preserved.ip.delete.timeout": "3600000"})
+
+
+def call(node: Server, method: str, path: str, **values: object) -> str:
+    with contextlib.closing(Connection(node.address, MAX_WAIT_S)) as to:
+        status, text = to.call(method, PATH + path, serviceName="web", **values)
+    assert status == 200, text
+    return text
+
+
+def healthy_ports(node: Server) -> set[int]:
+    return {one["port"] for one in json.loads(call(node, "GET", "/list"))["hosts"]
+            if one["healthy"]}
+
+
+def the_minority_neither_loses_nor_revives_instances() -> None:
+    def beat(ports: set[int]) -> None:
+        for port in ports:
+            call(first, "PUT", "/beat", ip="127.0.0.1", port=port)
+
+    def is_only_living(node: Server) -> bool:
+        beat(LIVING)
+        assert healthy_ports(last) >= LIVING, "the node that was cut off lost a living instance"
+        seen.update(healthy_ports(first))
+        return len(json.loads(call(node, "GET", "/list"))["hosts"]) == len(LIVING)
+
+    if missing := network.missing_for_namespaces():
+        raise SkipError(missing)
+    network.enter_own_network()
+    seen: set[int] = set()
+    with (contextlib.closing(network.Namespaces(3)) as places,
+          Cluster.on_network(places, "cut-off-instances") as cluster):
+        first, _, last = cluster.nodes
+        for port in LIVING | DYING:
+            call(first, "POST", "", ip="127.0.0.1", port=port, metadata=TIMEOUTS)
+        wait_until(lambda: healthy_ports(last) == LIVING | DYING, MAX_WAIT_S, "all instances")
+        beat(LIVING | DYING)
+        for other in (0, 1):
+            places.cut_both(2, other)
+        wait_until(lambda: is_only_living(first), 2 * MAX_WAIT_S, "the majority's expiry", 0.5)
+        assert healthy_ports(last) == LIVING | DYING
+        # The majority has never listed these, and they would not expire.
+        for port in DEREGISTERED:
+            call(last, "POST", "", ip="127.0.0.1", port=port, metadata=FOR_AN_HOUR)
+        wait_until(lambda: healthy_ports(last) >= DEREGISTERED, MAX_WAIT_S, "the new instances")
+        # Only the clocks order the two sides, and an expiry shows that they have moved on.
+        call(first, "POST", "", ip="127.0.0.1", port=60, metadata=FOR_A_MOMENT)
+        wait_until(lambda: is_only_living(first), MAX_WAIT_S, "another expiry", 0.2)
+        for port in DEREGISTERED:
+            call(first, "DELETE", "", ip="127.0.0.1", port=port)
+        seen.clear()
+        places.heal()
+        wait_until(lambda: is_only_living(last), 2 * MAX_WAIT_S, "the minority's expiry", 0.2)
+        assert not seen & DEREGISTERED, "a deregistered instance came back"
+        # Only its own clients, about a third, can return to the others for a moment.
+        assert not seen >= DYING, "the minority brought back the clients of other nodes"
+        wait_until(lambda: is_only_living(first), MAX_WAIT_S, "the same list everywhere", 0.2)
+
+
+if __name__ == "__main__":
+    sys.exit(run_checks([the_minority_neither_loses_nor_revives_instances]))

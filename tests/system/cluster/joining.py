@@ -1,0 +1,374 @@
+#!/usr/bin/env python3
+"""Real nodes that found, join and leave a cluster with --join and --bootstrap-expect."""
+
+import contextlib
+import http.client
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.error
+import urllib.request
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+sys.path.insert(0, str(ROOT / "tests"))
+
+from system.cluster.growing import READY_S, members, musterctl, publish, shows  # noqa: E402
+from harness.support.checks import run_checks  # noqa: E402
+from harness.support.server import PortFamily, Server, wait_until  # noqa: E402
+
+TOKEN = "a-shared-secret-for-this-test"
+CONTENTS = {f"key-{number}": f"content {number}" for number in range(12)}
+
+
+class Site:
+    """Nodes on 127.0.0.N that share one main port, as hosts do."""
+
+    def __init__(self, folder: Path, name: str) -> None:
+        self.folder = folder
+        self.name = name
+        self.family = PortFamily()
+        self.port = self.family.port
+        self.nodes: dict[int, Server] = {}
+        self.wrap: list[str] = []
+
+    def address(self, number: int) -> str:
+        return f"127.0.0.{number}:{self.port}"
+
+    def join(self, *numbers: int) -> tuple[str, str]:
+        return "--join", ",".join(self.address(each) for each in numbers)
+
+    def data(self, number: int) -> Path:
+        return self.folder / f"data-{number}"
+
+    def start(self, number: int, *args: str, token: str = TOKEN, host: str = "") -> Server:
+        self.data(number).mkdir(exist_ok=True)
+        node = Server(port=self.port, host=host or f"127.0.0.{number}", data=self.data(number),
+                      args=["--storage.partitions=3", *args], ready_s=READY_S, wrap=self.wrap,
+                      env={"MUSTER_CLUSTER_JOIN_TOKEN": token}, name=f"{self.name}-{number}")
+        self.nodes[number] = node
+        return node.start(wait=False)
+
+    def lose_disk(self, number: int) -> None:
+        self.nodes[number].kill9()
+        shutil.rmtree(self.data(number))
+
+    def fill(self, number: int) -> None:
+        self.nodes[number].wait_ready()
+        for name, content in CONTENTS.items():
+            publish(self.nodes[number], name, content)
+
+    def expect_members(self, *numbers: int, names: set[str] | None = None) -> None:
+        """These nodes are ready, list exactly each other, and have all configs."""
+        wanted = names or {self.address(each) for each in numbers}
+        for number in numbers:
+            node = self.nodes[number]
+            node.wait_ready()
+            wait_until(lambda node=node: set(members(node)) == wanted
+                       and all(shows(node, *each) for each in CONTENTS.items()), READY_S,
+                       lambda node=node: f"{node.address} has all data and the members {wanted}, "
+                                         f"not {set(members(node))}")
+
+    def expect_votes(self, number: int, total: int) -> None:
+        node = self.nodes[number]
+        wait_until(lambda: sum(int(each["votes"]) for each in members(node).values()) == total,
+                   READY_S, lambda: f"the members have {total} votes: {members(node)}")
+
+    def expect_directory_known(self, number: int, to: int) -> None:
+        """Until then, node `to` accepts any disk at the other node's address as that member."""
+        identity = (self.data(number) / "IDENTITY").read_bytes()
+        directory = identity.split(b"\ncluster ")[1].split()[0]
+        wait_until(lambda: directory in (self.data(to) / "CLUSTER").read_bytes(), READY_S,
+                   f"node {to} has recorded the data directory of node {number}")
+
+
+@contextlib.contextmanager
+def site(name: str) -> Iterator[Site]:
+    with tempfile.TemporaryDirectory(prefix="muster-joining-") as folder:
+        made = Site(Path(folder), name)
+        try:
+            yield made
+        finally:
+            for node in made.nodes.values():
+                node.close()
+            made.family.release()
+
+
+def readiness(node: Server) -> str:
+    try:
+        with urllib.request.urlopen(node.url("/health/ready", ""), timeout=5) as answer:
+            return json.dumps(json.load(answer))
+    except urllib.error.HTTPError as refusal:
+        return refusal.read().decode()
+    except OSError:
+        return ""
+
+
+def expect_waiting(node: Server, reason: str, in_log: str = "") -> None:
+    wait_until(lambda: reason in readiness(node) and in_log in node.log_text(), READY_S,
+               lambda: f"{node.address} waits with '{reason}' and logs '{in_log}': "
+                       f"{readiness(node)}\n{node.log_tail(5)}")
+    assert "127.0.0." not in readiness(node), "anonymous callers learn no member's address"
+
+
+def refusal(node: Server) -> str:
+    assert node.process.wait(READY_S) == 2, node.log_tail()
+    return node.log_tail(3)
+
+
+def create_token(node: Server, lifetime: str) -> str:
+    return subprocess.run([node.binary, "--data", node.data, "--create-join-token", lifetime],
+                          capture_output=True, text=True, timeout=60, check=True).stdout.strip()
+
+
+def write_often(node: Server, count: int) -> None:
+    with contextlib.closing(http.client.HTTPConnection(node.address, timeout=30)) as line:
+        for number in range(count):
+            line.request("POST", f"/nacos/v1/cs/configs?dataId=a&group=a&content={number}")
+            assert line.getresponse().read() == b"true"
+
+
+def founds_once_and_replaces_lost_disks() -> None:
+    with site("founding") as s:
+        args = (*s.join(1, 2, 3), "--bootstrap-expect", "3")
+        s.start(1, *args)
+        expect_waiting(s.start(2, *args), "every address of --join responds", s.address(3))
+        s.start(3, *args)
+        s.fill(1)
+        s.expect_members(1, 2, 3)
+        assert "node certificates and join tokens" in s.nodes[1].log_text()
+        assert (s.data(2) / "AUTHORITY").stat().st_mode & 0o077 == 0
+
+        s.lose_disk(2)
+        s.start(2, *args)
+        s.expect_members(1, 2, 3)
+        s.expect_votes(1, 4 * 3)
+        s.expect_directory_known(2, to=3)
+
+        # Three empty nodes are enough to found a cluster, but the data holder is down.
+        s.nodes[3].kill9()
+        s.lose_disk(1)
+        s.lose_disk(2)
+        empty = [s.start(number, *args) for number in (1, 2, 4)]
+        for node in empty:
+            expect_waiting(node, "every address of --join responds", "127.0.0.3")
+        s.start(3, *args)
+        for node in empty:
+            expect_waiting(node, "joining the cluster", "no leader or no majority")
+            assert not (node.data / "FOUNDERS").exists()
+
+        s.nodes[3].stop()
+        offline = [s.nodes[3].binary, "--data", str(s.data(3)), "--storage.partitions=3"]
+        report = subprocess.check_output([*offline, "--recovery-report"], text=True)
+        cluster = report.split("Cluster: ")[1].split()[0]
+        subprocess.check_output([*offline, "--force-new-cluster", cluster])
+        s.start(3, *args)
+        s.expect_members(1, 2, 3, 4)
+        assert all(TOKEN not in node.log_text() for node in s.nodes.values())
+
+
+def joins_at_once_and_during_an_election() -> None:
+    with site("election") as s:
+        for number in (1, 2, 3):
+            s.start(number, *s.join(1), "--bootstrap-expect", "3")
+        s.fill(1)
+        s.expect_members(1, 2, 3)
+        # Without a majority there is no leader until the frozen nodes continue.
+        for number in (2, 3):
+            os.kill(s.nodes[number].pid, signal.SIGSTOP)
+        joining = [s.start(number, *s.join(1), "--cluster.leave-on-shutdown=true")
+                   for number in (4, 5)]
+        for node in joining:
+            expect_waiting(node, "joining the cluster", "cannot change its members yet")
+        for number in (2, 3):
+            os.kill(s.nodes[number].pid, signal.SIGCONT)
+        s.expect_members(1, 2, 3, 4, 5)
+        s.expect_votes(1, 5 + 3 * 3)
+
+        for node in joining:
+            node.process.terminate()
+        for node in joining:
+            assert node.process.wait(READY_S) == 0
+            assert "this node has left the cluster" in node.log_text(), node.log_tail()
+        s.expect_members(1, 2, 3)
+
+        # It has its old directory, and needs no token because it has the CA.
+        returned = s.start(4, *s.join(1), token="")
+        s.expect_members(1, 2, 3, 4)
+        musterctl(s.nodes[1], "remove", s.address(4), "--wait")
+        removed = "the node was removed from the cluster"
+        wait_until(lambda: removed in readiness(returned), READY_S,
+                   "a node that an operator removes does not join again")
+        s.expect_members(1, 2, 3)
+
+
+def serves_during_the_removal_delay() -> None:
+    with site("delay") as s:
+        for number in (1, 2, 3, 4):
+            s.start(number, *s.join(1), "--bootstrap-expect", "3", "--cluster.removal-delay=3600")
+        s.fill(1)
+        s.expect_members(1, 2, 3, 4)
+        musterctl(s.nodes[1], "remove", s.address(4))
+        wait_until(lambda: int(members(s.nodes[1])[s.address(4)]["votes"]) == 0
+                   and "being removed" in readiness(s.nodes[4]), READY_S, "the node is drained")
+        write_often(s.nodes[4], 200)
+        assert "being removed" in readiness(s.nodes[4])
+        # Nothing waits for a member that has stopped.
+        s.nodes[4].kill9()
+        s.expect_members(1, 2, 3)
+
+
+def accepts_only_valid_tokens() -> None:
+    with site("tokens") as s:
+        first = s.start(1, token="")
+        s.fill(1)
+        first.stop()
+        assert "--bootstrap-expect 1" in refusal(s.start(1, *s.join(2)))
+        first = s.start(1, "--bootstrap-expect", "1")
+        first.wait_ready()
+
+        wrong = s.start(2, *s.join(1), token="another-secret-of-enough-length")
+        expect_waiting(wrong, "no address of --join", "did not accept the join token")
+        wait_until(lambda: "its join token is wrong" in first.log_text(), READY_S, "a warning")
+        wrong.kill9()
+        assert "at least 20 characters" in refusal(s.start(2, *s.join(1), token="short"))
+
+        expired = create_token(first, "1s")
+        wait_until(lambda: time.time() > int(expired.split(".")[1]), READY_S, "the token expires")
+        assert "has expired" in refusal(s.start(2, *s.join(1), token=expired))
+        token = create_token(first, "1h")
+        extended = f"muster-join.{token.split('.')[1]}.{expired.split('.')[2]}"
+        forged = s.start(3, *s.join(1), token=extended)
+        expect_waiting(forged, "no address of --join", "did not accept the join token")
+        without = s.start(4, *s.join(1), token="")
+        expect_waiting(without, "no address of --join")
+        misnamed = s.start(5, *s.join(1), "--advertise", "127.0.0.6")
+        expect_waiting(misnamed, "joining the cluster", "check --advertise")
+
+        s.start(2, *s.join(1), token=token)
+        s.expect_members(1, 2)
+        assert not any((s.data(number) / "AUTHORITY").exists() for number in (3, 4))
+        s.nodes[2].stop()
+        s.start(2, *s.join(1), token=expired)
+        s.expect_members(1, 2)
+
+
+def is_ready_only_with_its_administrator() -> None:
+    with site("strict") as s:
+        for number in (1, 2):
+            # With a token, a member list takes the place of both join options.
+            s.start(number, "--members", s.join(1, 2)[1], "--security.mode=strict",
+                    "--security.initial-admin-password=First-password-1")
+        wait_until(lambda: "UP" in readiness(s.nodes[1]), READY_S, "node 1 is ready", 0.005)
+        assert "creating the administrator" in s.nodes[1].log_text() + s.nodes[2].log_text()
+        with urllib.request.urlopen(s.nodes[1].url("/v1/auth/login"), timeout=30,
+                                    data=b"username=nacos&password=First-password-1") as answer:
+            assert json.load(answer)["globalAdmin"]
+
+
+def joins_with_certificates() -> None:
+    with site("certificates") as s:
+        program = Path(s.start(1, "--version").binary).with_name("musterctl")
+        for folder in ("ours", "theirs"):
+            subprocess.check_output([program, "tls", "init", "--dir", s.folder / folder,
+                                     "--node", "127.0.0.1,127.0.0.2,127.0.0.3"])
+
+        def files(folder: str, number: int) -> list[str]:
+            base = s.folder / folder
+            return [f"--cluster.tls.ca={base}/ca.crt",
+                    f"--cluster.tls.certificate={base}/127.0.0.{number}.crt",
+                    f"--cluster.tls.key={base}/127.0.0.{number}.key"]
+
+        s.nodes[1].process.wait(READY_S)
+        s.start(1, "--members", s.address(1), *files("ours", 1), token="")
+        s.fill(1)
+        stranger = s.start(3, *s.join(1), *files("theirs", 3), token="")
+        s.start(2, *s.join(1), *files("ours", 2), token="")
+        expect_waiting(stranger, "no address of --join", "certificate is not valid")
+        s.expect_members(1, 2)
+
+
+def returns_to_a_cluster_of_one() -> None:
+    with site("shrinking") as s:
+        args = (*s.join(1, 2, 3), "--bootstrap-expect", "3", "--raft.snapshot-threshold=5",
+                "--cluster.leave-on-shutdown=true", "--log-level=debug")
+        for number in (1, 2, 3):
+            s.start(number, *args, token="")
+        s.fill(1)
+        s.expect_members(1, 2, 3)
+        for number in (2, 3):
+            s.nodes[number].process.terminate()
+        for number in (2, 3):
+            assert s.nodes[number].process.wait(READY_S) == 0
+        s.expect_members(1)
+        # The log keeps 5,000 entries, so the others will need a sole voter's snapshot.
+        with ThreadPoolExecutor(8) as writers:
+            list(writers.map(lambda _: write_often(s.nodes[1], 800), range(8)))
+
+        def is_compacted() -> bool:
+            # Debug lines are buffered, and further ones push them into the file.
+            write_often(s.nodes[1], 100)
+            return bool(re.search(r"log up to index \d{4}", s.nodes[1].log_text()))
+        wait_until(is_compacted, READY_S, "the log is compacted", 0.2)
+        assert s.nodes[1].stop(READY_S) == 0
+        assert "stops without having left" in s.nodes[1].log_text()
+        for number in (1, 2, 3):
+            s.start(number, *args, token="")
+        s.expect_members(1, 2, 3)
+        s.expect_votes(1, 4 * 3)
+        assert "was installed" in s.nodes[2].log_text(), "no snapshot was needed"
+
+
+def follows_names_whose_addresses_change() -> None:
+    with site("names") as s:
+        hosts = s.folder / "hosts"
+
+        def name(addresses: dict[int, int]) -> None:
+            hosts.write_text("".join(f"127.0.0.{last} n{number}.test all.test\n"
+                                     for number, last in addresses.items()))
+
+        def start(number: int, last: int) -> None:
+            s.start(number, "--join", f"all.test:{s.port}", "--bootstrap-expect", "3",
+                    "--advertise", f"n{number}.test", host=f"127.0.0.{last}")
+
+        s.wrap = ["unshare", "--map-root-user", "--mount", "sh", "-c",
+                  'mount --bind "$0" /etc/hosts && RESOLV_MULTI=on exec "$@"', str(hosts)]
+        names = {f"n{number}.test:{s.port}" for number in (1, 2, 3)}
+        name({1: 1, 2: 2, 3: 3})
+        for number in (1, 2, 3):
+            start(number, number)
+        s.fill(1)
+        s.expect_members(1, 2, 3, names=names)
+        for node in s.nodes.values():
+            node.kill9()
+        # Two nodes swap their addresses, and the third gets a new one.
+        name({1: 2, 2: 1, 3: 13})
+        for number, last in ((1, 2), (2, 1), (3, 13)):
+            start(number, last)
+        s.expect_members(1, 2, 3, names=names)
+        s.nodes[3].kill9()
+        name({1: 2, 2: 1, 3: 23})
+        start(3, 23)
+        s.expect_members(1, 2, 3, names=names)
+
+
+def main() -> int:
+    checks = [founds_once_and_replaces_lost_disks, joins_at_once_and_during_an_election,
+              accepts_only_valid_tokens, is_ready_only_with_its_administrator,
+              joins_with_certificates, returns_to_a_cluster_of_one, serves_during_the_removal_delay]
+    if subprocess.run(["unshare", "--map-root-user", "--mount", "true"], check=False).returncode:
+        print("SKIP: changing DNS names needs mount namespaces")
+        return run_checks(checks, skipped=1)
+    return run_checks([*checks, follows_names_whose_addresses_change])
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,104 @@
+"""A cluster of the released version that becomes one of today's, node by node."""
+
+import functools
+import os
+import time
+from pathlib import Path
+
+from system.cluster.history import OK
+from system.cluster.moving import Crowd
+from system.cluster.stage import Stage
+from harness.support.connection import Connection
+from harness.support.server import ROOT, Server, wait_until
+from system.upgrade import RELEASES
+
+# Of the node that is stopped: its clients go first.
+STOP_S = 30
+
+
+def stop(stage: Stage, crowd: Crowd, node: Server) -> None:
+    """As an operator does it; nobody may miss an instance meanwhile."""
+    others = stage.others(node)
+    assert node.process
+    node.process.terminate()
+    crowd.look_until(lambda: not crowd.count_at(node) and crowd.settled(),
+                     f"the clients of {node.name} are elsewhere", others)
+    code = node.stop(STOP_S)
+    assert code == 0, f"{node.name} ended with {code}"
+
+
+def lose_a_leader(stage: Stage, node: Server) -> None:
+    """What old and new nodes agree on survives one of them."""
+    since = time.monotonic_ns()
+    stage.cluster.kill9([node])
+    stage.wait_for_progress(since, f"kill -9 of {node.name} in a cluster of two versions")
+    stage.cluster.start([node])
+
+
+def expect_filled(stage: Stage, keys: list[str]) -> None:
+    """Every node serves what was written before the first node was upgraded."""
+    for node in stage.nodes:
+        client = stage.client(node, "old")
+        for key in keys:
+            done = client.get(key)
+            assert done == (OK, f"{key} of old"), f"{node.name} tells {done} of {key}"
+        client.close()
+
+
+def make_administrator(node: Server) -> tuple[int, str]:
+    connection = Connection(node.address)
+    try:
+        return connection.call("POST", "/nacos/v3/auth/user/admin", password="Upgraded-1")
+    finally:
+        connection.close()
+
+
+def expect_no_accounts(node: Server) -> None:
+    """Old nodes would skip them, and still not have them once they are new."""
+    status, said = make_administrator(node)
+    assert status != 200 and "update it first" in said, f"{node.name} says {status} {said}"
+
+
+def expect_accounts(stage: Stage) -> None:
+    wait_until(lambda: make_administrator(stage.nodes[0])[0] == 200, STOP_S,
+               "an administrator once all nodes are new")
+    for node in stage.nodes:
+        connection = Connection(node.address)
+        wait_until(lambda connection=connection: connection.call(
+            "POST", "/nacos/v3/auth/user/login", username="nacos",
+            password="Upgraded-1")[0] == 200, STOP_S, f"the administrator at {node.name}")
+        connection.close()
+
+
+def upgrade_in_turn(stage: Stage, knows_accounts: bool = False) -> None:
+    """`knows_accounts` says whether the released version already has accounts."""
+    today = Path(os.environ.get("MUSTERD", ROOT / "build/release/musterd"))
+    keys = [f"old-{number}/d" for number in range(60)]
+    writer = stage.client(stage.nodes[0], "writer")
+    for key in keys:
+        assert writer.publish(key, f"{key} of old") == (OK, None), f"{key} was not taken"
+    writer.close()
+    crowd = Crowd(stage.nodes, stage.nodes[0])
+    try:
+        for number, node in enumerate(stage.nodes):
+            since = time.monotonic_ns()
+            stop(stage, crowd, node)
+            node.binary = str(today)
+            stage.cluster.start([node])
+            stage.wait_for_progress(since, f"{node.name} was upgraded")
+            stage.wait_for_writes_at(node)
+            crowd.look_until(crowd.settled, "all clients are registered")
+            if number < len(stage.nodes) - 1:
+                if not knows_accounts:
+                    expect_no_accounts(node)
+                lose_a_leader(stage, stage.nodes[number + 1])
+                crowd.look_until(crowd.settled, "clients of a node that died are back")
+            expect_filled(stage, keys)
+        expect_accounts(stage)
+    finally:
+        crowd.close()
+
+
+# Each release with the function that upgrades its cluster.
+UPGRADES = {release: functools.partial(upgrade_in_turn, knows_accounts=release != RELEASES[0])
+            for release in RELEASES}

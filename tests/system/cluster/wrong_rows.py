@@ -1,0 +1,61 @@
+"""A row that one node alone has is found by comparing the members' tables, and goes."""
+
+import subprocess
+import urllib.error
+import urllib.parse
+import urllib.request
+from pathlib import Path
+
+from system.cluster.stage import Stage
+from harness.support.server import Server, wait_until
+
+GROUP, DATA_ID = "compared", "row"
+FOUND_S_MAX = 60
+FOUND = "differs from the majority's; its replica"
+
+
+def content(node: Server) -> str | None:
+    """As the node shows it; None if it does not answer."""
+    names = urllib.parse.urlencode({"group": GROUP, "dataId": DATA_ID})
+    try:
+        with urllib.request.urlopen(node.url(f"/v1/cs/configs?{names}"), timeout=10) as answer:
+            return answer.read().decode()
+    except (urllib.error.URLError, OSError):
+        return None
+
+
+def publish(node: Server, text: str) -> None:
+    form = urllib.parse.urlencode({"group": GROUP, "dataId": DATA_ID, "content": text})
+    with urllib.request.urlopen(node.url("/v1/cs/configs"), form.encode(),
+                                timeout=10) as answer:
+        assert answer.read() == b"true", "the config was not published"
+
+
+def change_row(node: Server, text: str) -> None:
+    """In the tables of a node that does not run."""
+    program = Path(node.binary).with_name("musterd-change-row")
+    done = subprocess.run([program, node.data, GROUP, DATA_ID, text], capture_output=True,
+                          text=True, timeout=60, check=False)
+    assert done.returncode == 0, f"the row was not changed: {done.stderr.strip()}"
+
+
+def wrong_rows(stage: Stage) -> None:
+    """Each node in turn; clients go on writing elsewhere."""
+    stage.expects_differences = True
+    publish(stage.nodes[0], "right")
+    found = 0
+    for number in stage.rounds(2):
+        node = stage.nodes[number % len(stage.nodes)]
+        wait_until(lambda node=node: content(node) == "right", FOUND_S_MAX,
+                   f"{node.name} has the row")
+        assert node.stop(30) == 0, f"{node.name} did not end well"
+        change_row(node, f"wrong-{number}")
+        since = {each: len(each.log_text()) for each in stage.nodes}
+        node.start()
+        wait_until(lambda since=since: any(FOUND in each.log_text()[begun:]
+                                           for each, begun in since.items()),
+                   FOUND_S_MAX, f"the wrong row of {node.name} is found")
+        wait_until(lambda node=node: content(node) == "right", FOUND_S_MAX,
+                   f"{node.name} shows what the others show")
+        found += 1
+    stage.figures["wrong_rows"] = found

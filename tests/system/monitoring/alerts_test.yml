@@ -1,0 +1,282 @@
+# For `promtool test rules`: each alert fires for the node `ill`, and not for `well`.
+rule_files: [../../../deploy/monitoring/alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{instance="ill"}', values: '1 0x29'}
+      - {series: 'up{instance="well"}', values: '1x30'}
+      - {series: 'muster_build_info{instance="ill"}', values: '1 stale'}
+      - {series: 'muster_build_info{instance="well"}', values: '1x30'}
+      - {series: 'up{instance="no Muster"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: MusterNodeDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: critical}
+            exp_annotations: {summary: "ill is not responding."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_serving{instance="ill"}', values: '0x30'}
+      - {series: 'muster_serving{instance="well"}', values: '1x18 0x11'}
+    alert_rule_test:
+      - alertname: MusterNotServing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill is running but not ready."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_raft_leaderless_seconds{instance="ill"}', values: '0+60x30'}
+      - {series: 'muster_raft_leaderless_seconds{instance="well"}', values: '2x30'}
+    alert_rule_test:
+      - alertname: MusterNoLeader
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: critical}
+            exp_annotations: {summary: "ill has a partition without a leader, so writes fail there. Check that a majority is reachable."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_cluster_members{instance="ill",state="DOWN"}', values: '1x30'}
+      - {series: 'muster_cluster_members{instance="well",state="DOWN"}', values: '0x30'}
+      - {series: 'muster_cluster_members{instance="ill",state="UP"}', values: '2x30'}
+      - {series: 'muster_cluster_members{instance="well",state="UP"}', values: '3x30'}
+    alert_rule_test:
+      - alertname: MusterMemberDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill reports a member as down. Run musterctl member list."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_storage_stopped{instance="ill"}', values: '1x30'}
+      - {series: 'muster_storage_stopped{instance="well"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: MusterStorageStopped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: critical}
+            exp_annotations: {summary: "ill cannot write to storage. See its log for the cause."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_storage_free_bytes{instance="ill"}', values: '900000000x30'}
+      - {series: 'muster_storage_free_bytes{instance="well"}', values: '2000000000x30'}
+    alert_rule_test:
+      - alertname: MusterDiskNearlyFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill has less than 1 GiB of free space in its data directory."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'process_resident_memory_bytes{instance="ill"}', values: '95x30'}
+      - {series: 'process_resident_memory_bytes{instance="well"}', values: '80x30'}
+      - {series: 'muster_memory_limit_bytes{instance="ill"}', values: '100x30'}
+      - {series: 'muster_memory_limit_bytes{instance="well"}', values: '100x30'}
+    alert_rule_test:
+      - alertname: MusterMemoryNearlyFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill is using over 90% of its memory limit."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_table_differences_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_table_differences_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterTablesDiffer
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: critical}
+            exp_annotations: {summary: "ill found replicas with different data. Check their disks and memory."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'http_server_requests_seconds_count{instance="ill",outcome="SERVER_ERROR"}', values: '0+10x30'}
+      - {series: 'http_server_requests_seconds_count{instance="well",outcome="SERVER_ERROR"}', values: '0+1x30'}
+      - {series: 'http_server_requests_seconds_count{instance="ill",outcome="SUCCESS"}', values: '0+90x30'}
+      - {series: 'http_server_requests_seconds_count{instance="well",outcome="SUCCESS"}', values: '0+99x30'}
+      - {series: 'muster_build_info{instance="ill"}', values: '1x30'}
+      - {series: 'muster_build_info{instance="well"}', values: '1x30'}
+    alert_rule_test:
+      - alertname: MusterHttpErrors
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill is failing more than 5% of HTTP requests."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'grpc_server_requests_seconds_count{instance="ill",errorCode="503"}', values: '0+10x30'}
+      - {series: 'grpc_server_requests_seconds_count{instance="well",errorCode="503"}', values: '0+1x30'}
+      - {series: 'grpc_server_requests_seconds_count{instance="ill",errorCode="300"}', values: '0+90x30'}
+      - {series: 'grpc_server_requests_seconds_count{instance="well",errorCode="300"}', values: '0+99x30'}
+      - {series: 'muster_build_info{instance="ill"}', values: '1x30'}
+      - {series: 'muster_build_info{instance="well"}', values: '1x30'}
+    alert_rule_test:
+      - alertname: MusterGrpcErrors
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill is failing more than 5% of SDK gRPC requests."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_pushes_repeated_total{instance="ill"}', values: '0+20x30'}
+      - {series: 'muster_pushes_repeated_total{instance="well"}', values: '0+1x30'}
+      - {series: 'muster_pushes_total{instance="ill"}', values: '0+100x30'}
+      - {series: 'muster_pushes_total{instance="well"}', values: '0+100x30'}
+    alert_rule_test:
+      - alertname: MusterPushesRepeated
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "Clients of ill are not acknowledging more than 10% of pushes."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_audit_lost_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_audit_lost_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterAuditRecordsLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill is losing audit log records."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_access_log_lost_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_access_log_lost_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterAccessLogLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill is losing access log lines."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_db_lag_seconds{instance="ill"}', values: '0+60x30'}
+      - {series: 'muster_db_lag_seconds{instance="well"}', values: '3x30'}
+    alert_rule_test:
+      - alertname: MusterDatabaseBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "The SQL mirror is over a minute behind ill."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_db_errors_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_db_errors_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterDatabaseErrors
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill keeps failing to write to the SQL mirror."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_otel_dropped_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_otel_dropped_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterSpansDropped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill is dropping trace spans. Check the collector."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_xds_nack_total{instance="ill",type="CDS"}', values: '0x18 1x11'}
+      - {series: 'muster_xds_nack_total{instance="ill",type="EDS"}', values: '0x30'}
+      - {series: 'muster_xds_nack_total{instance="well",type="CDS"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterXdsUpdatesRejected
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "An xDS client of ill rejected an update. Run musterctl xds status."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_xds_problems{instance="ill",source="rule"}', values: '1x30'}
+      - {series: 'muster_xds_problems{instance="ill",source="service"}', values: '0x30'}
+      - {series: 'muster_xds_problems{instance="well",source="rule"}', values: '0x18 1x11'}
+    alert_rule_test:
+      - alertname: MusterXdsProblems
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill is ignoring invalid xDS rules or service values. Run musterctl xds status."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_federation_lag_seconds{job="a",datacenter="ill"}', values: '0+60x30'}
+      - {series: 'muster_federation_lag_seconds{job="a",datacenter="well"}', values: '0.5x30'}
+      - {series: 'muster_federation_conflicts{job="a"}', values: '2x30'}
+      - {series: 'muster_federation_problems{job="b",datacenter="ill"}', values: '1x30'}
+      - {series: 'muster_federation_conflicts{job="c"}', values: '0x30'}
+      - {series: 'muster_raft_zone_dependent_partitions{job="a"}', values: '4x30'}
+      - {series: 'muster_raft_zone_dependent_partitions{job="b"}', values: '0x15 4x3 0x10'}
+    alert_rule_test:
+      - alertname: MusterDatacenterBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, datacenter: ill, severity: warning}
+            exp_annotations: {summary: "The copy of the datacenter ill is out of date. Run musterctl federation status."}
+      - alertname: MusterFederationNeedsOperator
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, severity: warning}
+            exp_annotations: {summary: "Local writes were replaced, or data cannot be copied. Run musterctl federation status."}
+          - exp_labels: {job: b, severity: warning}
+            exp_annotations: {summary: "Local writes were replaced, or data cannot be copied. Run musterctl federation status."}
+      - alertname: MusterZoneIsCritical
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, severity: warning}
+            exp_annotations: {summary: "The loss of one zone would stop some partitions. Add members in other zones."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_k8s_lag_seconds{cluster="ill",task="import-services"}', values: '0+60x30'}
+      - {series: 'muster_k8s_lag_seconds{cluster="well",task="import-services"}', values: '0.01x30'}
+      - {series: 'muster_k8s_held_removals{cluster="ill",task="import-configs"}', values: '3x30'}
+      - {series: 'muster_k8s_held_removals{cluster="well",task="import-configs"}', values: '0x18 3 0x10'}
+    alert_rule_test:
+      - alertname: MusterKubernetesSyncBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {cluster: ill, task: import-services, severity: warning}
+            exp_annotations: {summary: "import-services is behind the Kubernetes cluster ill. Run musterctl k8s status."}
+          - exp_labels: {cluster: ill, task: import-configs, severity: warning}
+            exp_annotations: {summary: "import-configs is behind the Kubernetes cluster ill. Run musterctl k8s status."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_warnings{job="a",instance="one",code="certificate_expiring"}', values: '1x30'}
+      - {series: 'muster_warnings{job="a",instance="two",code="certificate_expiring"}', values: '2x30'}
+      - {series: 'muster_warnings{job="a",instance="one",code="brief"}', values: '0x16 1x10'}
+      - {series: 'muster_warnings{job="b",instance="one"}', values: '0x30'}
+      - {series: 'muster_certificate_expiry_timestamp_seconds{instance="ill",certificate="http"}', values: '87000x30'}
+      - {series: 'muster_certificate_expiry_timestamp_seconds{instance="well",certificate="http"}', values: '90000x30'}
+    alert_rule_test:
+      - alertname: MusterNeedsOperator
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {job: a, code: certificate_expiring, severity: warning}
+            exp_annotations: {summary: "The cluster has the warning certificate_expiring. Run musterctl status for the cause and the fix."}
+      - alertname: MusterCertificateExpires
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, certificate: http, severity: critical}
+            exp_annotations: {summary: "The http certificate of ill has expired or expires within a day. Run musterctl status."}

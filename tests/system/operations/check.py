@@ -1,0 +1,536 @@
+#!/usr/bin/env python3
+"""Real nodes as operators handle them: exit codes, signals, reloads, musterctl."""
+
+import contextlib
+import http.server
+import json
+import os
+import pty
+import re
+import signal
+import socket
+import ssl
+import subprocess
+import sys
+import tempfile
+import threading
+import urllib.error
+import urllib.parse
+import urllib.request
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[3]
+sys.path.insert(0, str(ROOT / "tests"))
+
+from harness.support.checks import run_checks  # noqa: E402
+from harness.support.cluster import Cluster  # noqa: E402
+from harness.support.server import PortFamily, Server, wait_until  # noqa: E402
+
+MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
+MUSTERCTL = str(Path(MUSTERD).with_name("musterctl"))
+SAID_S = 60
+SETTINGS_CODE = 2
+# For the nodes that are not started as a `Server`.
+os.environ["MUSTER_NAMING_HEALTHCHECK_NETWORKS"] = "127.0.0.0/8,::1"
+
+
+def run(*command: str | Path, cwd: str | None = None) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([str(each) for each in command], capture_output=True, text=True,
+                          timeout=40, check=False, cwd=cwd)
+
+
+def musterctl(*words: str | Path) -> subprocess.CompletedProcess[str]:
+    return run(MUSTERCTL, *words)
+
+
+@contextlib.contextmanager
+def folder() -> Iterator[Path]:
+    with tempfile.TemporaryDirectory(prefix="muster-operations-") as name:
+        yield Path(name)
+
+
+def make_certificates(at: Path) -> tuple[str, ...]:
+    made = musterctl("tls", "init", "--dir", at, "--node", "127.0.0.1,other")
+    assert made.returncode == 0, made.stderr
+    return (f"--cluster.tls.ca={at}/ca.crt", f"--cluster.tls.certificate={at}/127.0.0.1.crt",
+            f"--cluster.tls.key={at}/127.0.0.1.key")
+
+
+def said_after(node: Server, begin: int, words: str) -> None:
+    """Until the node's log says that, behind its first `begin` characters."""
+    wait_until(lambda: words in node.log_text()[begin:], SAID_S,
+               lambda: f"the log says '{words}':\n{node.log_tail(5)}")
+
+
+# -- settings -------------------------------------------------------------------
+
+
+def wrong_settings() -> None:
+    """Each ends the start with code 2; --check-config finds the same and changes nothing."""
+    family = PortFamily()
+    own = f"127.0.0.1:{family.port}"
+    with folder() as at:
+        tls = make_certificates(at / "tls")
+        mine = ("--members", own)
+        rows: list[tuple[str, tuple[str, ...]]] = [
+            ("not in the member list", ("--members", "127.0.0.1:1,127.0.0.1:2")),
+            ("remote.grpc.listen.ip", ("--remote.grpc.listen.ip=203.0.113.7",)),
+            ("would be used twice", (*mine, "--server.grpc.port.offset=1001")),
+            ("dns.port: port 8500 would be used twice",
+             ("--consul.enabled=true", "--dns.enabled=true", "--dns.port=8500")),
+            ("is this server itself", ("--dns.enabled=true", "--dns.upstream=127.0.0.1:8600")),
+            ("data.dir", (f"--data.dir={MUSTERD}/data",)),
+            ("log.file", (f"--log.file={MUSTERD}/muster.log",)),
+            ("cluster.tls.ca", (*mine, *tls, f"--cluster.tls.ca={at}/none.crt")),
+            ("cluster.tls.key", (*mine, *tls, f"--cluster.tls.key={at}/tls/other.key")),
+            ("not valid for 127.0.0.1",
+             (*mine, *tls, f"--cluster.tls.key={at}/tls/other.key",
+              f"--cluster.tls.certificate={at}/tls/other.crt")),
+        ]
+        for word, arguments in rows:
+            usual = ("--bind", "127.0.0.1", "--port", str(family.port), "--data", at / "data")
+            for mode in (("--check-config",), ()):
+                done = run(MUSTERD, *usual, *arguments, *mode, cwd=str(at))
+                assert done.returncode == SETTINGS_CODE and word in done.stderr, (
+                    f"{arguments} {mode}: {done.returncode}\n{done.stderr}")
+            assert not (at / "data").exists(), f"{arguments}: the data directory was made"
+    family.release()
+
+
+def check_before_the_first_start() -> None:
+    """systemd creates the directories later; the summary names ports, members and protection."""
+    unprivileged = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
+    name = f"muster-check-{os.getpid()}"
+    # Through a descriptor, because that user may be unable to enter the build directory.
+    with Path(MUSTERD).open("rb") as program:
+        def check(*flags: str) -> subprocess.CompletedProcess[str]:
+            return subprocess.run(
+                [*(unprivileged if os.geteuid() == 0 else ()), f"/proc/self/fd/{program.fileno()}",
+                 "--check-config", "--bind=127.0.0.1", *flags], pass_fds=[program.fileno()],
+                cwd="/", env={"MUSTER_ADDR": "127.0.0.1:1"}, capture_output=True, text=True,
+                timeout=SAID_S, check=False)
+        done = check(f"--data=/var/lib/{name}", f"--log.file=/var/log/{name}/log",
+                     "--dns.enabled=true", "--members=127.0.0.1:8848,127.0.0.1:8858")
+        assert done.returncode == 0 and "MUSTER_ADDR" not in done.stdout, done
+        for line in (f"data.dir: /var/lib/{name} does not exist yet", "DNS       127.0.0.1:8600",
+                     "console   127.0.0.1:8081", "cluster   127.0.0.1:9849", "accounts  off",
+                     "members   127.0.0.1:8848, 127.0.0.1:8858", "TLS       HTTP off",
+                     "storage   no encryption"):
+            assert f"\n{line}" in f"\n{done.stdout}", (line, done.stdout)
+        assert check(f"--data=/usr/{name}").returncode == SETTINGS_CODE
+    shown = run(MUSTERD, "--help").stdout
+    assert "--consul.enabled=true" in shown and not re.search("TEXT|--deployment", shown), shown
+
+
+def warns_of_a_size_without_a_unit() -> None:
+    with folder() as at:
+        for setting, warns in (("limits.memory=512", True), ("storage.config-cache-size=128", True),
+                               ("limits.memory=512MB", False), ("limits.memory=0", False),
+                               ("log.file-size=1024", False), ("log.file-count=128", False)):
+            done = run(MUSTERD, "--check-config", "--bind=127.0.0.1", f"--{setting}", cwd=str(at))
+            hint = f"is a number of bytes; did you mean {setting.split('=')[1]}MB?"
+            assert done.returncode == 0 and (hint in done.stdout + done.stderr) == warns, done
+
+
+def check_beside_a_node() -> None:
+    """--check-config wants neither lock nor port; a second node ends with code 1, one whose
+    settings do not go with the directory with 2."""
+    with Server(name="operations-check") as node:
+        command = (MUSTERD, "--bind", node.host, "--port", str(node.port), "--data", node.data)
+        checked = run(*command, "--check-config", cwd=str(node.data))
+        assert checked.returncode == 0 and "settings are valid" in checked.stdout, checked
+        second = run(*command, cwd=str(node.data))
+        assert second.returncode == 1 and "in use" in second.stderr, second
+        assert node.stop() == 0
+        other = run(*command, "--storage.partitions=5", cwd=str(node.data))
+        assert other.returncode == SETTINGS_CODE and "partitions" in other.stderr, other
+
+
+# -- reloads --------------------------------------------------------------------
+
+
+def reloads() -> None:
+    """SIGHUP: the level changes, log files are opened again, a broken file changes nothing."""
+    with folder() as at:
+        config, log = at / "muster.yml", at / "muster.log"
+        config.write_text("muster:\n  log:\n    level: info\n")
+        with Server(name="operations-reload",
+                    args=["--config", str(config), f"--log.file={log}"]) as node:
+            def hup(text: str, expected: str) -> str:
+                config.write_text(text)
+                begin = len(node.log_text())
+                node.process.send_signal(signal.SIGHUP)
+                said_after(node, begin, expected)
+                return str(node.log_text()[begin:])
+
+            publish(node, "before")
+            assert "before" not in node.log_text()
+            log.rename(at / "muster.log.1")
+            hup("muster:\n  log:\n    level: debug\n", "changed: muster.log.level")
+            assert log.exists(), "the log file was not opened again"
+            publish(node, "secret-words")
+            said_after(node, 0, "config publish public/operations/key")
+            assert "secret-words" not in node.log_text(), "contents are in the log"
+            log.rename(at / "muster.log.2")
+            hup("muster: [", "keeping the current settings")
+            wait_until(lambda: log.exists() and "keeping the current settings" in log.read_text(),
+                       SAID_S, "the log file is opened again")
+            said = hup("muster:\n  log:\n    level: debug\n  cluster.tls:\n    ca: a\n"
+                       "    certificate: b\n    key: c\n", "only after a restart")
+            assert "cluster certificates" not in said, said
+            said = hup("muster:\n  log:\n    level: info\n  server.http.workers: 3\n",
+                       "only after a restart")
+            assert "restart: muster.server.http.workers" in said, said
+            assert node.stop() == 0
+
+
+def reload_refuses_a_new_invalid_value() -> None:
+    """Some invalid values do not stop a start, but a reload must not reset them to the default."""
+    with folder() as at:
+        config = at / "muster.yml"
+        config.write_text("cluster.replicas: 5\nlocality-weight: heavy\n")
+        with Server(name="operations-invalid-reload", args=["--config", str(config)]) as node:
+            def hup(replicas: int, expected: str) -> str:
+                config.write_text(f"cluster.replicas: {replicas}\n\nlocality-weight: heavy\n")
+                begin = len(node.log_text())
+                node.process.send_signal(signal.SIGHUP)
+                said_after(node, begin, expected)
+                return str(node.log_text()[begin:])
+
+            for _ in range(2):
+                hup(7, "keeping the current settings: muster.cluster.replicas: '7' is invalid")
+            assert "changed:" not in hup(5, "reloaded settings")
+            hup(3, "changed: muster.cluster.replicas")
+
+
+def publish(node: Server, content: str) -> None:
+    form = urllib.parse.urlencode({"dataId": "key", "group": "operations", "content": content})
+    with urllib.request.urlopen(node.url("/v1/cs/configs"), form.encode(), timeout=10) as answer:
+        assert answer.read() == b"true"
+
+
+def certificate_of(node: Server, certs: Path) -> bytes:
+    """What the port between nodes shows."""
+    context = ssl.create_default_context(cafile=str(certs / "ca.crt"))
+    context.load_cert_chain(certs / "other.crt", certs / "other.key")
+    with (socket.create_connection((node.host, node.port + 1001), 10) as plain,
+          context.wrap_socket(plain, server_hostname=node.host) as secured):
+        return secured.getpeercert(binary_form=True) or b""
+
+
+def renews_certificates() -> None:
+    """New certificates are shown after SIGHUP; files that do not do change nothing."""
+    family = PortFamily()
+    with folder() as at:
+        tls = make_certificates(at)
+        with Server(port=family.port, name="operations-tls",
+                    args=["--members", f"127.0.0.1:{family.port}", *tls]) as node:
+            first = certificate_of(node, at)
+            for name in ("127.0.0.1.crt", "127.0.0.1.key"):
+                (at / name).rename(at / f"{name}.old")
+            begin = len(node.log_text())
+            node.process.send_signal(signal.SIGHUP)
+            said_after(node, begin, "keeping the current settings: cluster.tls.certificate")
+            assert certificate_of(node, at) == first
+            renewed = musterctl("tls", "init", "--dir", at, "--node", "127.0.0.1")
+            assert renewed.returncode == 0, renewed.stderr
+            node.process.send_signal(signal.SIGHUP)
+            said_after(node, begin, "reloaded cluster certificates")
+            assert certificate_of(node, at) != first
+    family.release()
+
+
+def serves_by_tls() -> None:
+    """HTTPS beside HTTP on one port, and only HTTPS if wanted; files that are replaced are
+    shown to new clients without a word from anybody."""
+    with folder() as at:
+        make_certificates(at)
+        with Server(name="operations-https",
+                    args=[f"--tls.cert=file:{at}/127.0.0.1.crt",
+                          f"--tls.key=file:{at}/127.0.0.1.key"]) as node:
+            trusted = ssl.create_default_context(cafile=str(at / "ca.crt"))
+            path = f"{node.address}/nacos/v3/admin/core/state/liveness"
+
+            def shown() -> bytes:
+                with (socket.create_connection((node.host, node.port), 10) as plain,
+                      trusted.wrap_socket(plain, server_hostname=node.host) as secured):
+                    return secured.getpeercert(binary_form=True) or b""
+
+            for url in (f"http://{path}", f"https://{path}"):
+                context = trusted if url.startswith("https") else None
+                with urllib.request.urlopen(url, timeout=10, context=context) as answer:
+                    assert answer.status == 200, url
+            first = shown()
+            for name in ("127.0.0.1.crt", "127.0.0.1.key"):
+                (at / name).unlink()
+            renewed = musterctl("tls", "init", "--dir", at, "--node", "127.0.0.1")
+            assert renewed.returncode == 0, renewed.stderr
+            wait_until(lambda: shown() != first, SAID_S, "the new certificate is shown")
+            node.stop()
+            node.args.append("--tls.compatibility=false")
+            node.start(wait=False)
+            wait_until(lambda: connects(node), SAID_S, "the node listens")
+            with urllib.request.urlopen(f"https://{path}", timeout=10, context=trusted) as answer:
+                assert answer.status == 200
+            try:
+                urllib.request.urlopen(f"http://{path}", timeout=10)
+                raise AssertionError("it answers without TLS")
+            except urllib.error.HTTPError as refused:
+                assert refused.code == 400 and b"https://" in refused.read(), refused
+
+
+def connects(node: Server) -> bool:
+    with contextlib.suppress(OSError), socket.create_connection((node.host, node.port), 1):
+        return True
+    return False
+
+
+def alone_without_certificates() -> None:
+    """A standalone node does not say that it read certificates: it has no use for them."""
+    with Server(name="operations-alone", args=["--cluster.tls.ca=a", "--cluster.tls.certificate=b",
+                                               "--cluster.tls.key=c"]) as node:
+        begin = len(node.log_text())
+        node.process.send_signal(signal.SIGHUP)
+        said_after(node, begin, "reloaded settings")
+        assert "certificates" not in node.log_text()[begin:], node.log_tail(5)
+
+
+def lives(pid: int) -> bool:
+    """Whether that process has not ended, whoever is to take note of it."""
+    try:
+        return bool(Path(f"/proc/{pid}/cmdline").read_bytes())
+    except OSError:
+        return False
+
+
+@contextlib.contextmanager
+def at_terminal(at: Path, shell: str) -> Iterator[tuple[int, int]]:
+    """A terminal, and the id of the `shell` that has started a node there, which ends at last."""
+    family = PortFamily()
+    log, node = at / "log", at / "id"
+    pid, terminal = pty.fork()
+    if pid == 0:
+        os.chdir(at)
+        os.execvp("bash", ["bash", "-c", shell, "bash", MUSTERD, "--bind", "127.0.0.1", "--port",
+                           str(family.port), "--data", str(at / "data"), f"--log.file={log}"])
+    try:
+        wait_until(lambda: node.exists() and log.exists() and "SDK gRPC on" in log.read_text(),
+                   SAID_S, "the node serves")
+        yield terminal, pid
+        wait_until(lambda: not lives(int(node.read_text())), SAID_S, "the node ends")
+        assert "stopped" in log.read_text(), log.read_text()
+        _, status = os.waitpid(pid, 0)
+        assert os.waitstatus_to_exitcode(status) == 0, status
+    finally:
+        for each in {pid, int(node.read_text())} if node.exists() else {pid}:
+            if lives(each):
+                os.kill(each, signal.SIGKILL)
+        with contextlib.suppress(ChildProcessError):
+            os.waitpid(pid, 0)
+        family.release()
+
+
+def ends_with_its_terminal() -> None:
+    """A closed terminal ends what was started there, as with any program."""
+    with folder() as at, at_terminal(at, 'echo $$ >id; exec "$@"') as (terminal, _):
+        os.close(terminal)
+
+
+def outlives_its_shell() -> None:
+    """A node that was left behind at a terminal, since closed, reloads at SIGHUP like any other."""
+    leave = ('set -m; "$@" >/dev/null 2>&1 & echo $! >id; '
+             'until grep -qs "SDK gRPC on" log; do sleep 0.1; done')
+    with folder() as at, at_terminal(at, leave) as (terminal, shell):
+        wait_until(lambda: not lives(shell), SAID_S, "the shell ends")
+        os.close(terminal)
+        node = int((at / "id").read_text())
+        os.kill(node, signal.SIGHUP)
+        wait_until(lambda: "reloaded settings" in (at / "log").read_text(), SAID_S,
+                   "the node reads its settings again")
+        os.kill(node, signal.SIGTERM)
+
+
+# -- members --------------------------------------------------------------------
+
+
+class LeavingMember(http.server.BaseHTTPRequestHandler):
+    """Answers as a node whose member has gone between a refusal and the next question."""
+
+    refused = False
+
+    def answer(self, status: int, body: str) -> None:
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body.encode())
+
+    def do_GET(self) -> None:
+        self.answer(200, '{"confirmed":true,"members":[]}')
+
+    def do_POST(self) -> None:
+        first, type(self).refused = not self.refused, True
+        self.answer(*((409, '{"message":"it is leaving"}') if first else (200, '{"changed":true}')))
+
+    def log_message(self, *_: object) -> None:
+        """Says nothing."""
+
+
+def adds_who_has_just_gone() -> None:
+    """`member remove X; member add X` works whenever the removal ends."""
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), LeavingMember) as node:
+        threading.Thread(target=node.serve_forever, daemon=True).start()
+        added = musterctl("member", "add", "127.0.0.1:2", "--node",
+                          f"127.0.0.1:{node.server_port}")
+        node.shutdown()
+    assert added.returncode == 0 and added.stdout == "127.0.0.1:2: join started\n", added
+
+
+def metric(node: Server, name: str) -> float:
+    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=10) as answer:
+        lines = answer.read().decode().splitlines()
+    [value] = [line.split()[-1] for line in lines if line.startswith(name)]
+    return float(value)
+
+
+def shows_who_is_missing() -> None:
+    """Two of three are gone: the third says so, in musterctl, log and metrics."""
+    nodes = [Server(ready_s=60, name=f"operations-n{number}") for number in (1, 2, 3)]
+    cluster = Cluster(nodes)
+    try:
+        cluster.start()
+        left, *gone = nodes
+
+        def all_well() -> bool:
+            whole = musterctl("member", "--node", left.address, "list")
+            return whole.returncode == 0 and not whole.stderr
+        # Members hear of each other's readiness a moment later.
+        wait_until(all_well, SAID_S, "musterctl has nothing to complain of", 0.2)
+        begin = len(left.log_text())
+        for node in gone:
+            node.kill9()
+
+        def is_reported() -> bool:
+            shown = musterctl("member", "list", "--node", left.address)
+            assert shown.returncode == 0 and len(shown.stdout.splitlines()) == 4, shown
+            return "partition 0 has no leader" in shown.stderr and all(
+                f"{node.address} is DOWN since 20" in shown.stderr for node in gone)
+        wait_until(is_reported, 40, "musterctl says who is missing", 0.2)
+        said_after(left, begin, "had no leader for")
+        leaderless = 'muster_raft_leaderless_seconds{partition="0"}'
+        wait_until(lambda: metric(left, leaderless) > 0, SAID_S, "the metric rises", 0.1)
+        gone[0].start()
+        said_after(left, begin, "a leader again, after")
+        wait_until(lambda: metric(left, leaderless) == 0, SAID_S, "the metric is 0 again", 0.1)
+    finally:
+        cluster.close()
+
+
+# -- limits ---------------------------------------------------------------------
+
+
+def one_an_hour(kind: str = "intercept") -> str:
+    return ('{"pointName": "ConfigQuery",\n "pointRule": {"maxCount": 1, "period": "HOURS", '
+            f'"monitorType": "{kind}"}}}}\n')
+
+
+def answers(node: Server) -> int:
+    """To a read of a config that is not there."""
+    try:
+        urllib.request.urlopen(node.url("/v1/cs/configs?dataId=no&group=no"), timeout=10)
+    except urllib.error.HTTPError as refusal:
+        return refusal.code
+    raise AssertionError("there is such a config")
+
+
+def limits_by_files() -> None:
+    """Rules that are there before the node, saved by any editor and changed while it runs. One
+    that cannot be read stays as it was."""
+    with folder() as at:
+        rules = at / "data/tps"
+        rules.mkdir(parents=True)
+        (rules / "ConfigQuery").write_bytes(
+            b"\xef\xbb\xbf" + one_an_hour().replace("\n", "\r\n").encode())
+        (rules / "ConfigQuary").write_text(one_an_hour())
+        with Server(name="operations-limits", data=at / "data") as node:
+            said_after(node, 0, "tps/ConfigQuary: this rule has no effect")
+            assert (answers(node), answers(node)) == (404, 503)
+            refused = 'muster_limits_refused_total{point="ConfigQuery",kind="point"}'
+            assert metric(node, refused) == 1
+
+            def hup(text: str, expected: str) -> None:
+                (rules / "ConfigQuery").write_text(text)
+                begin = len(node.log_text())
+                node.process.send_signal(signal.SIGHUP)
+                said_after(node, begin, expected)
+                said_after(node, begin, "reloaded settings")
+
+            hup('{"pointRule": {"maxCount": "many"}}', "tps/ConfigQuery: maxCount is not a whole")
+            assert answers(node) == 503
+            hup(one_an_hour("monitor"), "ConfigQuery 1 in 3600 s (monitor only)")
+            assert (answers(node), answers(node)) == (404, 404)
+            hup(one_an_hour(), "ConfigQuery 1 in 3600 s")
+            assert (answers(node), answers(node)) == (404, 503)
+            begin = len(node.log_text())
+            (rules / "ConfigQuery").write_text(" \n")
+            said_after(node, begin, "rate limit rules: none")  # without a signal
+            wait_until(lambda: answers(node) == 404, SAID_S, "the limit is lifted")
+
+
+# -- accounts ---------------------------------------------------------------------
+
+
+def ask_as(token: str, node: Server, path: str, form: dict[str, str] | None = None) -> Any:
+    """`data` of the answer."""
+    asked = urllib.request.Request(
+        node.url(path), urllib.parse.urlencode(form).encode() if form else None,
+        {"Authorization": f"Bearer {token}"})
+    with urllib.request.urlopen(asked, timeout=10) as answer:
+        said = json.loads(answer.read())
+    return said["data"] if isinstance(said, dict) and "data" in said else said
+
+
+def audit_log_outlives_kill() -> None:
+    """Who changed what is known after kill -9, but for the last moment; and there is no audit
+    log where nobody is asked who they are."""
+    password = "Correct-horse-7"
+    with Server(name="operations-audit", settings={"core.auth.enabled": "true"}) as node:
+        ask_as("", node, "/v3/auth/user/admin", {"password": password})
+        who = {"username": "nacos", "password": password}
+        token = ask_as("", node, "/v3/auth/user/login", who)["accessToken"]
+
+        def publish_some(count: int) -> None:
+            for number in range(count):
+                ask_as(token, node, "/v1/cs/configs",
+                       {"dataId": f"a{number}", "group": "g", "content": "hidden"})
+
+        def recorded() -> int:
+            page = ask_as(token, node, "/v3/console/audit/logs?operator=nacos&resource=g:config/a")
+            return int(page["totalCount"])
+
+        publish_some(50)
+        assert recorded() == 50
+        publish_some(50)
+        node.kill9()
+        node.start()
+        assert 50 <= recorded() <= 100, recorded()
+        lines = (node.data / "audit/audit.log").read_text()
+        assert lines.count("public:g:config/a7\"") >= 1
+        for secret in (password, token, "hidden"):
+            assert secret not in lines and secret not in node.log_text()
+    with Server(name="operations-no-audit") as node:
+        assert node.stop() == 0
+        assert not (node.data / "audit").exists()
+
+
+TESTS: tuple[Callable[[], None], ...] = (
+    wrong_settings, check_before_the_first_start, warns_of_a_size_without_a_unit,
+    check_beside_a_node, reloads, reload_refuses_a_new_invalid_value,
+    renews_certificates, serves_by_tls,
+    alone_without_certificates, ends_with_its_terminal, outlives_its_shell,
+    adds_who_has_just_gone, shows_who_is_missing, limits_by_files, audit_log_outlives_kill)
+
+
+if __name__ == "__main__":
+    sys.exit(run_checks(TESTS))

@@ -1,0 +1,237 @@
+"""What containers rely on: seeded configs, secret files, musterctl health and a memory limit."""
+
+import contextlib
+import json
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import urllib.error
+import urllib.parse
+import urllib.request
+from collections.abc import Iterator
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from system.ldap.certificates import Authority  # noqa: E402
+from system.operations.usability import MUSTERD, TIMEOUT_S, ctl  # noqa: E402
+from harness.support.checks import run_checks  # noqa: E402
+from harness.support.cluster import Cluster
+from harness.support.server import Server, wait_until  # noqa: E402
+
+APP = "public/DEFAULT_GROUP/app.yml"
+DB = "prod/shop/db.properties"
+
+
+@contextlib.contextmanager
+def folder_with(files: dict[str, str | bytes]) -> Iterator[Path]:
+    with tempfile.TemporaryDirectory() as name:
+        for path, content in files.items():
+            file = Path(name, path)
+            file.parent.mkdir(parents=True, exist_ok=True)
+            file.write_bytes(content.encode() if isinstance(content, str) else content)
+        yield Path(name)
+
+
+def new_node(stack: contextlib.ExitStack, seed: Path | None = None) -> Server:
+    return stack.enter_context(contextlib.closing(Server(
+        ready_s=TIMEOUT_S, args=["--storage.partitions=2"],
+        env={"MUSTER_CONFIG_SEED_DIR": str(seed or "")})))
+
+
+def config(node: Server, path: str, method: str = "GET", **more: str) -> str | None:
+    names = dict(zip(("tenant", "group", "dataId"), path.split("/"), strict=True))
+    url = node.url("/v1/cs/configs?" + urllib.parse.urlencode(names | more))
+    try:
+        with urllib.request.urlopen(urllib.request.Request(url, method=method),
+                                    timeout=TIMEOUT_S) as response:
+            return str(response.read().decode())
+    except urllib.error.HTTPError as refusal:
+        assert refusal.code == 404, refusal
+        return None
+
+
+def a_config_map_is_seeded_once() -> None:
+    version = "..2026_01_01"
+    with (folder_with({f"{version}/{APP}": "a: 1\n", f"{version}/{DB}": "user=é\r\n",
+                       f"{version}/prod/.metadata.yml": "x", ".gitkeep": ""}) as seed,
+          contextlib.ExitStack() as stack):
+        (seed / "..data").symlink_to(version)
+        for space in ("public", "prod"):
+            (seed / space).symlink_to(f"..data/{space}")
+        node = new_node(stack, seed).start()
+        assert (config(node, APP), config(node, DB)) == ("a: 1\n", "user=é\n")
+        assert json.loads(config(node, APP, show="all") or "")["type"] == "yaml"
+        assert "prod" in ctl(f"namespace list --node {node.address}").stdout
+        for path in (APP, DB):
+            config(node, path, "DELETE")
+        (seed / "misplaced").write_text("x")
+        node.restart()
+        assert (config(node, APP), config(node, DB)) == (None, None)
+
+
+def the_seed_is_read_as_apply_reads_it() -> None:
+    options = "\ufeffdescription: The database\r\napp: shop\r\ntags: [a, b]\r\ntype: text\r\n"
+    with (folder_with({DB: "\ufeffpool=5\r\n", f"{DB}.nacos.yaml": options, f"{DB}.bak": "pool=4",
+                       APP: "a: 1\r\n", f"{APP}.nacos.yml": "verbatim: true", f"{APP}~": "",
+                       "README.md": "x", "empty/.gitkeep": ""}) as seed,
+          contextlib.ExitStack() as stack):
+        node = new_node(stack, seed).start()
+        assert [config(node, path) for path in (DB, APP, f"{DB}.bak", f"{DB}.nacos.yaml")] == [
+            "pool=5\n", "a: 1\r\n", None, None]
+        assert all(f"{name} is ignored" in node.log_text() for name in ("README.md", f"{DB}.bak"))
+        assert "empty" in ctl(f"namespace list --node {node.address}").stdout
+        ctl(f"apply --nacos -f {seed} --prune --check --node {node.address}")
+
+
+def what_only_apply_refuses_still_seeds() -> None:
+    configs = {"alone.nacos.yaml": "a: 1", "b": "2", "b.nacos.yaml": "server: x", "c": "3",
+               "merged": "<<<<<<< a\n>>>>>>> b\n", "mark": "\ufeff", "n" * 255: "long"}
+    files = {**configs, "c.nacos.yaml": "description: " + "x" * 200}
+    with (folder_with({f"outside/{name}": text for name, text in files.items()}) as folder,
+          contextlib.ExitStack() as stack):
+        (folder / "seed/public").mkdir(parents=True)
+        (folder / "seed/public/G").symlink_to(folder / "outside")
+        node = new_node(stack, folder / "seed").start()
+        assert {name: config(node, f"public/G/{name}") for name in configs} == configs
+        assert "b.nacos.yaml: unknown key 'server'" in node.log_text()
+
+
+def a_missing_seed_is_not_imported_later() -> None:
+    with folder_with({f"later/{APP}": "a: 1"}) as folder, contextlib.ExitStack() as stack:
+        node = new_node(stack, folder / "seed").start()
+        (folder / "later").rename(folder / "seed")
+        assert config(node.restart(), APP) is None
+
+
+def an_invalid_seed_names_the_file() -> None:
+    cases: list[tuple[str, str | bytes, str]] = [
+        ("app.yml", "a", "is misplaced"), ("public/app.yml", "a", "is misplaced"),
+        ("public/g/a b", "a", "invalid name"), ("public/g/a", "\n", "a config cannot be empty"),
+        ("public/g/a", b"\xff", "line 1 is not UTF-8"),
+        ("public/g/a", "a" * 11, "is larger than"),
+        ("public/g/a.json", "{", "is not valid json")]
+    for path, content, reason in cases:
+        with folder_with({path: content}) as seed:
+            done = subprocess.run(
+                [MUSTERD, "--check-config", f"--config.seed-dir={seed}", "--config.maxContent=10",
+                 "--core.config.plugin.fileformatcheck.enabled=true"],
+                cwd=seed, env={}, text=True, capture_output=True, timeout=TIMEOUT_S, check=False)
+            assert done.returncode == 2 and f"{seed / path}: {reason}" in done.stderr, done
+    with folder_with({APP: "a: 1", DB: ""}) as seed, contextlib.ExitStack() as stack:
+        node = new_node(stack, seed).start(wait=False)
+        assert node.process.wait(TIMEOUT_S) == 2 and "cannot be empty" in node.log_text()
+        (seed / DB).unlink()
+        assert config(node.start(), APP) == "a: 1"
+
+
+def a_killed_import_is_completed() -> None:
+    with (folder_with({f"public/g/{i}": "x" for i in range(1000)}) as seed,
+          contextlib.ExitStack() as stack):
+        node = new_node(stack, seed).start(wait=False)
+        wait_until(lambda: "seed-dir: importing" in node.log_text(), TIMEOUT_S, "the import", 0.002)
+        node.kill9()
+        found = config(node.start(), "public//", search="blur", pageNo="1", pageSize="1")
+        assert json.loads(found or "")["totalCount"] == 1000, found
+
+
+def start_cluster(nodes: list[Server]) -> None:
+    first = Cluster(nodes).nodes[0].start(wait=False)
+    wait_until(lambda: "is not ready: the node is starting: waiting" in ctl(
+        f"health --node {first.address}", 1).stderr, TIMEOUT_S, "a reason", 0.1)
+    first.kill9()
+    for node in nodes:
+        node.start(wait=False)
+
+
+def three_nodes_share_a_seed() -> None:
+    with folder_with({APP: "a: 1", DB: "b=2"}) as seed, contextlib.ExitStack() as stack:
+        nodes = [new_node(stack, seed) for _ in range(3)]
+        start_cluster(nodes)
+        for node in nodes:
+            node.wait_ready()
+            assert (config(node, APP), config(node, DB)) == ("a: 1", "b=2")
+
+
+def a_node_that_joins_seeds_nothing() -> None:
+    with folder_with({APP: "a: 1"}) as seed, contextlib.ExitStack() as stack:
+        first, late = new_node(stack), new_node(stack, seed)
+        Cluster([first], spares=[late]).start()
+        ctl(f"member add {late.address} --node {first.address}")
+        assert config(late.start(), APP) is None
+        assert "ignored, because the cluster is not new" in late.log_text()
+
+
+def a_password_file_and_no_home() -> None:
+    password = "Se${cr}et-12345"
+    with (folder_with({"password": f"\ufeff{password}\r\n", f"seed/{APP}": "a: 1"}) as folder,
+          contextlib.ExitStack() as stack):
+        node = new_node(stack, folder / "seed")
+        node.env |= {"MUSTER_SECURITY_INITIAL_ADMIN_PASSWORD_FILE": str(folder / "password"),
+                     "MUSTER_SECURITY_MODE": "strict"}
+        node.start()
+        at = {"MUSTER_ADDR": node.address, "HOME": "/dev/null"}
+        ctl("health", 0, "", **at)
+        wait_until(lambda: ctl("login --print-token", None, password, **at).returncode == 0,
+                   TIMEOUT_S, "the administrator exists", 1)
+        assert "--print-token" in ctl("login", 1, password, **at).stderr
+        token = ctl("login --print-token", 0, password, **at).stdout.strip()
+        assert ctl("config get app.yml", 0, "", MUSTER_TOKEN=token, **at).stdout == "a: 1"
+        assert "et-12345" not in node.log_text()
+
+
+def health_finds_the_local_node() -> None:
+    with tempfile.TemporaryDirectory() as folder:
+        own = Authority(Path(folder), "ca").signs("node", "DNS:muster.example")
+        with contextlib.closing(Server(host="127.0.0.2", env={
+                "MUSTER_TLS_CERT": str(own), "MUSTER_TLS_KEY": str(own.with_suffix(".key")),
+                "MUSTER_TLS_COMPATIBILITY": "false"})) as node:
+            given = node.env | {"NACOS_APPLICATION_PORT": str(node.port),
+                                "MUSTER_SERVER_ADDRESS": node.host,
+                                "MUSTER_LOG_LEVEL": "invalid", "NACOS_AUTH_TOKEN_FILE": "/missing"}
+            assert node.address in ctl("health", 1, "", **given).stderr
+            node.start(wait=False)
+            wait_until(lambda: ctl("health", None, "", **given).returncode == 0, TIMEOUT_S,
+                       "the node is ready", 0.1)
+
+
+def sigterm_ends_a_slow_startup() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as silent, contextlib.ExitStack() as stack:
+        node = new_node(stack)
+        node.args += ["--core.member.lookup.type=address-server", "--core.address-server.retry=100",
+                      "--address.server.domain=127.0.0.1",
+                      f"--address.server.port={silent.getsockname()[1]}"]
+        node.start(wait=False)
+        silent.settimeout(TIMEOUT_S)
+        stack.enter_context(silent.accept()[0])
+        node.process.send_signal(signal.SIGTERM)
+        assert node.process.wait(TIMEOUT_S) == 0, node.log_tail()
+
+
+def a_small_node_takes_the_largest_config() -> None:
+    with Server(ready_s=TIMEOUT_S,
+                args=["--limits.memory=256MB", "--limits.fit-request-sizes=true"]) as node:
+        assert "memory limit 256 MiB (limits.memory); config cache 6 MiB" in node.log_text()
+        assert "exceeds the memory limit" not in node.log_text()
+        content = "x" * (3 << 20)
+        ctl(f"config put big --node {node.address}", 0, content)
+        assert config(node, "public/DEFAULT_GROUP/big") == content
+        assert str(3 << 20) in ctl(f"config put big --node {node.address}", 1, content + "x").stderr
+
+
+def caches_beyond_the_memory_limit_are_reported() -> None:
+    with Server(ready_s=TIMEOUT_S,
+                args=["--limits.memory=256MB", "--limits.response-cache-size=1GB"]) as node:
+        assert "exceeds the memory limit of 256 MiB" in node.log_text(), node.log_tail()
+
+
+if __name__ == "__main__":
+    sys.exit(run_checks([
+        a_config_map_is_seeded_once, a_missing_seed_is_not_imported_later,
+        the_seed_is_read_as_apply_reads_it, what_only_apply_refuses_still_seeds,
+        an_invalid_seed_names_the_file, a_killed_import_is_completed, three_nodes_share_a_seed,
+        a_node_that_joins_seeds_nothing, a_password_file_and_no_home, health_finds_the_local_node,
+        sigterm_ends_a_slow_startup, a_small_node_takes_the_largest_config,
+        caches_beyond_the_memory_limit_are_reported]))

@@ -1,0 +1,50 @@
+"""A link between today's server and a released one, whose datacenter is then upgraded."""
+
+import contextlib
+from pathlib import Path
+
+from system.datacenters.world import Node, becomes
+
+from harness.support.consul_api import MAX_WAIT_S
+from harness.support.server import PortFamily, Server
+
+
+def start(stack: contextlib.ExitStack, name: str, binary: Path | None) -> Node:
+    ports = PortFamily()
+    stack.callback(ports.release)
+    server = stack.enter_context(contextlib.closing(Server(
+        name=f"linked-{name}", binary=binary, ready_s=MAX_WAIT_S,
+        settings={"federation.enabled": "true", "federation.port": ports.port,
+                  "muster.datacenter": name, "storage.partitions": 2})))
+    return Node(server.start(), 0)
+
+
+def exchange(nodes: dict[str, Node], content: str) -> None:
+    """Each node writes the namespace with its key."""
+    for space, node in nodes.items():
+        node.write(space, "a", content)
+    for node in nodes.values():
+        for space in nodes:
+            becomes(lambda node=node, space=space: node.configs(space), {"a": content})
+        becomes(lambda node=node: node.status()["warnings"], [])
+
+
+def upgrade_one_datacenter(released: Path) -> None:
+    api = "/muster/v1/federation"
+    with contextlib.ExitStack() as stack:
+        old, new = start(stack, "old", released), start(stack, "new", None)
+        new.call("POST", f"{api}/links", link=old.call("POST", f"{api}/token")["token"])
+        old.call("POST", f"{api}/exports", configs="one")
+        new.call("POST", f"{api}/exports", configs="two")
+        exchange({"one": old, "two": new}, "first")
+        new.call("POST", f"{api}/promote", namespace="one")
+        old.call("POST", f"{api}/promote", namespace="two")
+        exchange({"one": new, "two": old}, "after the moves")
+
+        # The first write after the upgrade replaces a version that had no identity.
+        new.server.stop()
+        old.server.binary = new.server.binary
+        old.server.restart()
+        old.write("two", "a", "while the link is down")
+        new.server.start()
+        exchange({"one": new, "two": old}, "after the upgrade")
