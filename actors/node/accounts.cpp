@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "actors/support/accounts/passwords.hpp"
-#include "actors/support/accounts/signing_key.hpp"
 #include "actors/core/accounts/permissions.hpp"
 #include "actors/node/ldap_users.hpp"
+#include "actors/support/accounts/passwords.hpp"
+#include "actors/support/accounts/signing_key.hpp"
 #include "actors/support/settings/values.hpp"
 
 namespace muster {
@@ -128,8 +128,7 @@ result<common::authenticator_settings> accounts_of(const settings& s) {
   out.token_ttl = s.auth.token_expire;
   out.passwords = {s.auth.password_length_min,
                    static_cast<int>(s.auth.password_classes_min)};
-  if (const auto fine = check_initial_password(s, out.passwords); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(check_initial_password(s, out.passwords));
   auto key = read_key(std::string(key_setting), s.auth.token_secret);
   auto previous = read_key(std::string(key_setting) + ".previous",
                            s.auth.token_secret_previous);
@@ -139,22 +138,17 @@ result<common::authenticator_settings> accounts_of(const settings& s) {
     out.token_key = key.value_or(std::nullopt);
     return out;
   }
-  if (!key)
-    return std::unexpected(std::move(key.error()));
-  if (!previous)
-    return std::unexpected(std::move(previous.error()));
-  if (!identity)
-    return std::unexpected(identity.error());
-  if (!anonymous)
-    return std::unexpected(anonymous.error());
+  MUSTER_TRY(key);
+  MUSTER_TRY(previous);
+  MUSTER_TRY(identity);
+  MUSTER_TRY(anonymous);
   if (*previous && !*key)
     return fail(
         errc::invalid_argument,
         std::string(key_setting)
             + " is missing; it is required when the previous key is set");
   auto directory = ldap_users_of(s);
-  if (!directory)
-    return std::unexpected(std::move(directory.error()));
+  MUSTER_TRY(directory);
   out.token_key = std::move(*key);
   out.previous_token_key = std::move(*previous);
   out.server_header = s.auth.identity_key;

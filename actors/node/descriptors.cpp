@@ -34,8 +34,7 @@ result<int> fit_descriptors(settings& s) {
       all_http += each.connections_max != 0 ? each.connections_max : http;
   auto shares = divide_descriptors(limit.rlim_max, usable_cpus(), all_http,
                                    grpc_ports * grpc);
-  if (!shares)
-    return std::unexpected(shares.error());
+  MUSTER_TRY(shares);
   const auto part_of = [all_http,
                         granted = std::uint64_t{shares->http_connections}](
                            std::uint32_t wanted) {

@@ -82,8 +82,7 @@ sealing_of(const settings& s) {
   if (s.encryption.key_file.empty())
     return nullptr;
   auto ring = read_ring(s.encryption.key_file);
-  if (!ring)
-    return std::unexpected(ring.error());
+  MUSTER_TRY(ring);
   return std::make_shared<const storage::sealing_options>(
       storage::sealing_options{std::move(*ring), &report_outcome});
 }

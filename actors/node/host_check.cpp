@@ -133,13 +133,11 @@ void check_listen_ports(const std::vector<listen_port>& listen_ports,
 /// standalone node, and "" if it depends on an address server.
 result<std::optional<std::string>> own_host(const settings& s) {
   const auto unknown = needs_address_server(s);
-  if (!unknown)
-    return std::unexpected(unknown.error());
+  MUSTER_TRY(unknown);
   if (*unknown)
     return std::string{};
   const auto plan = plan_own_start(s);
-  if (!plan)
-    return std::unexpected(plan.error());
+  MUSTER_TRY(plan);
   if (!plan->self)
     return std::nullopt;
   return plan->self->at.host;
@@ -234,8 +232,7 @@ result<void> check_on_host(const settings& s, std::vector<std::string>* notes) {
     found.add_line(keys.error().message);
   if (!found.text().empty())
     return fail(errc::invalid_argument, found.text());
-  if (!host)
-    return std::unexpected(host.error());
+  MUSTER_TRY(host);
   return {};
 }
 

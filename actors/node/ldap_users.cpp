@@ -9,9 +9,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/core/model/check.hpp"
 #include "actors/support/accounts/ldap/directory.hpp"
 #include "actors/support/accounts/ldap/log_in_queue.hpp"
-#include "actors/core/model/check.hpp"
 #include "muster/command.pb.h"
 
 namespace muster {
@@ -107,8 +107,7 @@ ldap_users_of(const settings& s, const clock& time) {
   if (s.auth.system_type != "ldap")
     return nullptr;
   const auto how = ldap::check(s.ldap);
-  if (!how)
-    return std::unexpected(how.error());
+  MUSTER_TRY(how);
   // Reject a role mapping now if no login could be stored with it.
   pb::Command sample;
   *sample.mutable_user_adopt() = adoption_of(

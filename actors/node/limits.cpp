@@ -10,10 +10,10 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/node/settings/text_file.hpp"
-#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/nacos/codec/limit_rules.hpp"
 #include "protocols/apis/nacos/grpc/message_table.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 
 namespace muster {
 
@@ -53,8 +53,7 @@ template <class Rule>
 result<Rule> read_file(const fs::path& file,
                        result<Rule> (*parse)(std::string_view)) {
   const auto text = source::read_text(file);
-  if (!text)
-    return std::unexpected(text.error());
+  MUSTER_TRY(text);
   auto rule = parse(*text);
   if (!rule)
     return fail(rule.error().code, file.string() + ": " + rule.error().message);

@@ -3,8 +3,8 @@
 #include <memory>
 #include <utility>
 
-#include "actors/support/breakers/breaker.hpp"
 #include "actors/node/accounts.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "protocols/outbound/client.hpp"
 #include "protocols/outbound/probing/networks.hpp"
 
@@ -19,8 +19,7 @@ send_to_provider(const oidc::http_request& what, outbound::call_options how) {
                                .headers = what.headers,
                                .body = what.body};
   auto got = co_await outbound::fetch(sent, std::move(how));
-  if (!got)
-    co_return std::unexpected(std::move(got.error()));
+  MUSTER_CO_TRY(got);
   oidc::http_answer out{got->status, std::move(got->body)};
   co_return out;
 }
@@ -32,8 +31,7 @@ result<std::optional<oidc_parts>> oidc_of(const settings& s) {
   if ((s.oidc.issuer.empty() && !is_asked_for) || !switches_of(s).any())
     return std::nullopt;
   auto from = oidc::check(s.oidc);
-  if (!from)
-    return std::unexpected(std::move(from.error()));
+  MUSTER_TRY(from);
   auto trusted =
       outbound::trust_store::read("core.auth.plugin.oidc.ca", s.oidc.ca);
   if (!trusted)

@@ -25,8 +25,7 @@ constexpr const char* known_note = "KNOWN";
 template <class Message>
 result<std::optional<Message>>
 parsed(const result<std::optional<std::string>>& text, const char* name) {
-  if (!text)
-    return std::unexpected(text.error());
+  MUSTER_TRY(text);
   std::optional<Message> out;
   if (*text && !out.emplace().ParseFromString(**text))
     return fail(errc::data_loss,
@@ -37,15 +36,13 @@ parsed(const result<std::optional<std::string>>& text, const char* name) {
 result<cluster::directory_knowledge>
 knowledge_in(const std::filesystem::path& directory) {
   const auto owner = storage::data_dir::owner_of(directory);
-  if (!owner)
-    return std::unexpected(owner.error());
+  MUSTER_TRY(owner);
   cluster::directory_knowledge out;
   if (!*owner)
     return out;
   out.node = (*owner)->node;
   const auto begun = storage::data_dir::note_in(directory, recovery_note);
-  if (!begun)
-    return std::unexpected(begun.error());
+  MUSTER_TRY(begun);
   if (*begun)
     return fail(errc::failed_precondition,
                 "the recovery of " + directory.string()
@@ -55,8 +52,7 @@ knowledge_in(const std::filesystem::path& directory) {
   for (const auto* name : {record_note, founders_note}) {
     auto members = parsed<pb::MembershipRecord>(
         storage::data_dir::note_in(directory, name), name);
-    if (!members)
-      return std::unexpected(members.error());
+    MUSTER_TRY(members);
     if (*members) {
       out.members = std::move(*members);
       break;
@@ -92,8 +88,7 @@ plan_joining(const settings& s, const cluster::directory_knowledge& known,
   auto here = place_of(s);
   if (!known.members) {
     const auto own = advertised_address(s);
-    if (!own)
-      return std::unexpected(own.error());
+    MUSTER_TRY(own);
     wish.list = {*own};
     here.find = [self = *own](const auto&) { return result<host_port>{self}; };
   }
@@ -120,13 +115,10 @@ plan_joining(const settings& s, const cluster::directory_knowledge& known,
 result<pb::DirectoryAge> grow_older(const storage::data_dir& directory,
                                     std::uint64_t process) {
   auto last = parsed<pb::DirectoryAge>(directory.load_note(age_note), age_note);
-  if (!last)
-    return std::unexpected(last.error());
+  MUSTER_TRY(last);
   auto age = std::move(*last).value_or(pb::DirectoryAge{});
   cluster::grow_older(age, process);
-  if (const auto done = directory.store_note(age_note, age.SerializeAsString());
-      !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(directory.store_note(age_note, age.SerializeAsString()));
   return age;
 }
 
@@ -134,29 +126,24 @@ result<pb::DirectoryAge> grow_older(const storage::data_dir& directory,
 
 result<bool> needs_address_server(const settings& s) {
   const auto known = knowledge_in(s.storage.data_dir);
-  if (!known)
-    return std::unexpected(known.error());
+  MUSTER_TRY(known);
   return needs_server(s, *known);
 }
 
 result<cluster::start_plan> plan_own_start(const settings& s) {
   const auto known = knowledge_in(s.storage.data_dir);
-  if (!known)
-    return std::unexpected(known.error());
+  MUSTER_TRY(known);
   cluster::start_wish wish{.how = mode_of(s)};
   const auto moved = parse_moves(s.cluster.moved);
-  if (!moved)
-    return std::unexpected(moved.error());
+  MUSTER_TRY(moved);
   for (const auto& each : *moved)
     wish.moved.push_back({each.from, each.to});
   auto list = needs_server(s, *known) ? address_server_members(s)
                                       : configured_members(s);
-  if (!list)
-    return std::unexpected(list.error());
+  MUSTER_TRY(list);
   if (*list)
     wish.list = std::move(**list);
-  if (auto fine = check_join_token(s, !known->members); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(check_join_token(s, !known->members));
   auto plan = joins_by_itself(s)
                   ? plan_joining(s, *known, wish)
                   : cluster::plan_start(*known, wish, place_of(s));
@@ -212,22 +199,19 @@ result<void> remember_in(const storage::data_dir& directory,
   };
   auto record = parsed<pb::MembershipRecord>(directory.load_note(record_note),
                                              record_note);
-  if (!record)
-    return std::unexpected(record.error());
+  MUSTER_TRY(record);
   options.remembered = std::move(*record);
   // The stored record is authoritative for the other members' addresses.
   if (options.remembered)
     options.peers.clear();
   auto others =
       parsed<pb::KnownDirectories>(directory.load_note(known_note), known_note);
-  if (!others)
-    return std::unexpected(others.error());
+  MUSTER_TRY(others);
   if (*others)
     options.directories =
         std::make_shared<const pb::KnownDirectories>(std::move(**others));
   auto age = options.grow_older();
-  if (!age)
-    return std::unexpected(age.error());
+  MUSTER_TRY(age);
   options.directory_age =
       std::make_shared<const pb::DirectoryAge>(std::move(*age));
   return {};

@@ -9,8 +9,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/this_coro.hpp>
 
-#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/error_reason.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/request_writer.hpp"
 #include "protocols/outbound/urls.hpp"
@@ -72,8 +72,7 @@ awaitable<outcome<void>> read_body(http_stream& from, std::size_t bytes_max,
                                    std::string& into) {
   while (into.size() <= bytes_max) {
     const auto size = co_await from.read(into);
-    if (!size)
-      co_return std::unexpected(size.error());
+    MUSTER_CO_TRY(size);
     if (*size == 0)
       co_return outcome<void>();
   }
@@ -118,8 +117,7 @@ address_options http_stream::allowed_addresses() const {
 
 awaitable<outcome<void>> http_stream::exchange() {
   const auto proxy = co_await connect();
-  if (!proxy)
-    co_return std::unexpected(proxy.error());
+  MUSTER_CO_TRY(proxy);
   if (request_.url.is_secure) {
     auto secured = co_await link_.start_tls(request_.url.host, options_.tls);
     if (!secured)
@@ -154,8 +152,7 @@ awaitable<outcome<std::optional<http_url>>> http_stream::connect() {
   const auto allowed = allowed_addresses();
   if (!proxy || allowed.allows) {
     auto found = co_await link_.resolve(to.host, to.port, allowed);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     hosts = std::move(*found);
   }
   const auto way = proxy ? choose_route(request_, hosts) : route::direct;
@@ -168,8 +165,7 @@ awaitable<outcome<std::optional<http_url>>> http_stream::connect() {
     connected = co_await connect_to_proxy(*proxy);
   if (way != route::forward)
     proxy.reset();
-  if (!connected)
-    co_return std::unexpected(connected.error());
+  MUSTER_CO_TRY(connected);
   co_return proxy;
 }
 
@@ -237,8 +233,7 @@ awaitable<outcome<std::size_t>> http_stream::read(std::string& into) {
     if (into.size() > before || parser_.is_done())
       co_return into.size() - before;
     const auto received = co_await receive();
-    if (!received)
-      co_return std::unexpected(received.error());
+    MUSTER_CO_TRY(received);
   }
 }
 
@@ -247,8 +242,7 @@ awaitable<result<response>> fetch(request what, call_options how) {
   const bool is_body_optional = how.body == body_use::optional;
   const auto breaker = how.breaker;
   if (breaker)
-    if (const auto admitted = breaker->admit(); !admitted)
-      co_return std::unexpected(admitted.error());
+    MUSTER_CO_TRY(breaker->admit());
   const auto executor = co_await boost::asio::this_coro::executor;
   http_stream stream(executor, std::move(what), std::move(how));
   const auto opened = co_await stream.open();

@@ -327,8 +327,7 @@ awaitable<outcome<void>> connection::connect(const std::string& host,
                                              std::uint16_t port,
                                              const address_options& how) {
   const auto addresses = co_await resolve(host, port, how);
-  if (!addresses)
-    co_return std::unexpected(addresses.error());
+  MUSTER_CO_TRY(addresses);
   co_return co_await connect(*addresses, port);
 }
 

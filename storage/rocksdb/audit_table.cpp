@@ -279,14 +279,12 @@ audit_table::visit(wall_time first, wall_time last,
 }
 
 result<std::optional<pb::AuditRecord>> audit_table::find(std::uint64_t id) {
-  if (auto opened = open(); !opened)
-    return std::unexpected(opened.error());
+  MUSTER_TRY(open());
   std::string value;
   const auto status = db_->Get({}, record_key(id), &value);
   if (status.IsNotFound())
     return std::nullopt;
-  if (auto done = checked(status, "read"); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(checked(status, "read"));
   pb::AuditRecord out;
   if (!out.ParseFromString(value))
     return fail(errc::data_loss, "record " + std::to_string(id) + " in "
@@ -295,8 +293,7 @@ result<std::optional<pb::AuditRecord>> audit_table::find(std::uint64_t id) {
 }
 
 result<pb::AuditCounts> audit_table::count(wall_time first) {
-  if (auto opened = open(); !opened)
-    return std::unexpected(opened.error());
+  MUSTER_TRY(open());
   pb::AuditCounts out;
   std::unique_ptr<rocksdb::Iterator> at{db_->NewIterator({})};
   pb::AuditCounts hour;
@@ -309,8 +306,7 @@ result<pb::AuditCounts> audit_table::count(wall_time first) {
   }
   const auto status = at->status();
   at.reset();
-  if (auto done = checked(status, "read"); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(checked(status, "read"));
   return out;
 }
 

@@ -136,8 +136,7 @@ result<void> mirror_database::connect() {
 template <class Work>
 auto mirror_database::connected(const Work& work) -> result<decltype(work())> {
   if (!link_)
-    if (const auto made = connect(); !made)
-      return std::unexpected(made.error());
+    MUSTER_TRY(connect());
   auto done = guarded([&] { return work(); });
   if (!done)
     disconnect();

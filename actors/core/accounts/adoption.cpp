@@ -28,10 +28,7 @@ bool has_admin(const table_snapshot& in, std::string_view but) {
 result<bool> is_adopted(const table_snapshot& in,
                         const pb::UserAdopt& command) {
   const auto user = in.users().find(command.name());
-  if (auto fine =
-          model::check_adoption(command, user ? &user->source : nullptr);
-      !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(model::check_adoption(command, user ? &user->source : nullptr));
   if (!user)
     return false;
   const auto bound = in.roles_of_users().find(command.name());

@@ -27,8 +27,7 @@ result<page> search(table& in, const question& asked) {
         ++out.total;
         return true;
       });
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return out;
 }
 

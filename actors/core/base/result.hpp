@@ -77,3 +77,22 @@ inline std::unexpected<error> fail(errc code, std::string message,
 }
 
 } // namespace muster
+
+/// Returns the error of a `result`, or of another `std::expected`, to the
+/// caller. The expression is evaluated once. To use the value, store it first:
+///
+///     MUSTER_TRY(check_name(name));
+///     auto config = co_await read_config(name);
+///     MUSTER_CO_TRY(config);
+#define MUSTER_TRY(...) MUSTER_EXIT_ON_ERROR(return, __VA_ARGS__)
+/// `MUSTER_TRY` for coroutines.
+#define MUSTER_CO_TRY(...) MUSTER_EXIT_ON_ERROR(co_return, __VA_ARGS__)
+
+// `decltype(auto)` refers to a variable without copying it, and owns a
+// temporary.
+#define MUSTER_EXIT_ON_ERROR(exit_statement, ...)                              \
+  do {                                                                         \
+    decltype(auto) muster_outcome = (__VA_ARGS__);                             \
+    if (!muster_outcome)                                                       \
+      exit_statement std::unexpected(muster_outcome.error());                  \
+  } while (false)

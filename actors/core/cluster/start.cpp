@@ -55,8 +55,7 @@ std::optional<host_port> address_behind(node_id id,
 /// them.
 result<start_plan> with_list(const start_wish& wish, const own_place& here) {
   const auto self = here.find(wish.list);
-  if (!self)
-    return std::unexpected(self.error());
+  MUSTER_TRY(self);
   start_plan out;
   for (const auto& each : wish.list) {
     const placed_member member{id_of(each.host, each.port), each};
@@ -159,8 +158,7 @@ result<start_plan> with_own_data(node_id node, const start_wish& wish,
     return alone;
   }
   const auto self = here.find(wish.list);
-  if (!self)
-    return std::unexpected(self.error());
+  MUSTER_TRY(self);
   const auto own = text_of(*self);
   // Two empty nodes could outvote the one that has the data.
   if (wish.list.size() > 1)

@@ -68,8 +68,7 @@ result<bool> tables_adder::go_on(std::size_t bytes_max) {
         last.key = key;
         return true;
       });
-  if (!read)
-    return std::unexpected(read.error());
+  MUSTER_TRY(read);
   after_ = std::move(last);
   return all;
 }

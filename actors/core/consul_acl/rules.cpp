@@ -268,14 +268,12 @@ result<std::vector<rule>> read_rules(std::string_view text) {
                                             + std::to_string(rules_bytes_max)
                                             + " bytes");
   auto written = rule_reader(text).read();
-  if (!written)
-    return std::unexpected(std::move(written).error());
+  MUSTER_TRY(written);
   std::vector<rule> out;
   out.reserve(written->size());
   for (auto& each : *written) {
     auto checked = check(std::move(each));
-    if (!checked)
-      return std::unexpected(std::move(checked).error());
+    MUSTER_TRY(checked);
     if (*checked)
       out.push_back(**std::move(checked));
   }

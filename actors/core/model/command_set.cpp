@@ -93,8 +93,7 @@ result<std::uint32_t> read_active_set(std::string_view row) {
   std::uint64_t set = 0;
   if (!key_codec::decode(row, set))
     return fail(errc::data_loss, "the stored command set is corrupt");
-  if (const auto fine = check_set(set, "the data"); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(check_set(set, "the data"));
   return static_cast<std::uint32_t>(set);
 }
 

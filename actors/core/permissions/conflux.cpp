@@ -228,8 +228,7 @@ result<accounts::permission> permission_of(std::string_view tenant,
   bool has_star = false;
   for (std::size_t n = 2; n < all.size(); ++n) {
     const auto one = stored_segment(all[n]);
-    if (!one)
-      return std::unexpected(one.error());
+    MUSTER_TRY(one);
     has_star = has_star || one->starts_with('*');
     if (!has_star
         && (n >= 2 * levels.size() || (n % 2 == 0 && *one != levels[n / 2])))

@@ -37,8 +37,7 @@ config_seed::prepare(const settings& s, runtime::node& node,
     return nullptr;
   const auto& directory = stores.directory();
   const auto note = directory.load_note(seed_note);
-  if (!note)
-    return std::unexpected(note.error());
+  MUSTER_TRY(note);
   if (*note ? **note != seed_pending
             : !is_first_start(stores.logs(), stores.tables())) {
     spdlog::info("config.seed-dir: ignored, because this is not the first "
@@ -47,12 +46,10 @@ config_seed::prepare(const settings& s, runtime::node& node,
   }
   auto records = read_seed_directory(
       s, [](const std::string& text) { spdlog::warn("{}", text); });
-  if (!records)
-    return std::unexpected(records.error());
+  MUSTER_TRY(records);
   if (records->empty())
     return nullptr;
-  if (const auto done = directory.store_note(seed_note, seed_pending); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(directory.store_note(seed_note, seed_pending));
   node.keep_closed(true, runtime::import_source::seed);
   return std::make_unique<config_seed>(std::move(*records), node, directory);
 }
@@ -109,8 +106,7 @@ result<bool> config_seed::step(initial_import cluster) {
     return false;
   const auto decision = cluster.marker(seed_decision_marker);
   if (decision.empty() && node_.is_founder()) {
-    if (const auto done = decide(cluster); !done)
-      return std::unexpected(done.error());
+    MUSTER_TRY(decide(cluster));
     return false;
   }
   const auto time_ms = parse_number<std::uint64_t>(decision);
@@ -123,16 +119,14 @@ result<bool> config_seed::step(initial_import cluster) {
         !done && done.error().code != errc::aborted)
       return std::unexpected(done.error());
   // The marker can arrive before the last configs of other partitions.
-  if (const auto at = cluster.catch_up(); !at)
-    return std::unexpected(at.error());
+  MUSTER_TRY(cluster.catch_up());
   return true;
 }
 
 result<void> config_seed::decide(const initial_import& cluster) const {
   const auto now = to_unix_ms(node_.time().wall());
   const auto has_configs = cluster.has_configs();
-  if (!has_configs)
-    return std::unexpected(has_configs.error());
+  MUSTER_TRY(has_configs);
   return cluster.set_marker(seed_decision_marker,
                             *has_configs ? "skip" : std::to_string(now));
 }
@@ -149,8 +143,7 @@ result<void> config_seed::import_all(initial_import& cluster,
     if (auto done = cluster.add(std::move(record)); !done)
       return done;
   }
-  if (const auto done = cluster.finish(); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(cluster.finish());
   return cluster.set_marker(seed_done_marker, "done");
 }
 

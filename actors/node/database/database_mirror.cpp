@@ -13,11 +13,11 @@
 #include "actors/node/database/take_over.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/node/node.hpp"
+#include "protocols/apis/admin/database.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/jobs/job.hpp"
-#include "protocols/apis/admin/database.hpp"
 #include "storage/mysql/connection.hpp"
 #include "storage/postgres/connection.hpp"
 
@@ -244,8 +244,7 @@ private:
   /// Returns false until the database's owner has been silent for long enough.
   result<bool> is_owner_gone(const std::string& claim_id) {
     const auto activity = database_.activity_of_others(cluster_);
-    if (!activity)
-      return std::unexpected(activity.error());
+    MUSTER_TRY(activity);
     const auto now = node_.time().steady();
     if (watched_.claim_id != claim_id)
       watched_ = {claim_id, *activity, now};
@@ -298,8 +297,7 @@ private:
   result<void> step(common::io_pool& pool) {
     if (cluster_.empty()) {
       auto id = settle_take_over(take_over_with(pool));
-      if (!id)
-        return std::unexpected(id.error());
+      MUSTER_TRY(id);
       cluster_ = std::move(*id);
       return {};
     }

@@ -9,9 +9,9 @@
 
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/runtime/node/node.hpp"
+#include "protocols/apis/admin/import.hpp"
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/store/node_calls.hpp"
-#include "protocols/apis/admin/import.hpp"
 
 namespace muster {
 
@@ -31,8 +31,7 @@ awaitable<result<bool>> any_config(api::node& node, api::request_meta meta) {
   pb::Query counts;
   counts.set_config_counts(true);
   const auto configs = co_await common::ask_partitions(by, counts);
-  if (!configs)
-    co_return std::unexpected(configs.error());
+  MUSTER_CO_TRY(configs);
   for (const auto& each : *configs)
     if (each.what->config_counts().rows_size() > 0)
       co_return true;
@@ -44,8 +43,7 @@ awaitable<result<bool>> any_namespace(api::node& node, api::request_meta meta) {
   question.what.mutable_namespaces();
   const auto spaces =
       co_await common::ask(node.tables(partition_id{0}), std::move(question));
-  if (!spaces)
-    co_return std::unexpected(spaces.error());
+  MUSTER_CO_TRY(spaces);
   co_return spaces->what->namespaces().rows_size() > 0;
 }
 
@@ -57,9 +55,7 @@ awaitable<result<void>> propose_marker(api::node& node, api::request_meta meta,
   command->set_time_ms(to_unix_ms(node.time().wall()));
   command->mutable_secret_draw()->set_name(name);
   command->mutable_secret_draw()->set_value(value);
-  const auto done = co_await common::propose(by, partition_id{0}, command);
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await common::propose(by, partition_id{0}, command));
   co_return result<void>{};
 }
 
@@ -69,8 +65,7 @@ awaitable<result<positions>> read_barriers(api::node& node,
   for (partition_id p; p.value <= node.facts().partitions; p = p.next()) {
     api::read_barrier barrier{meta};
     const auto at = co_await common::ask(node.replica(p), std::move(barrier));
-    if (!at)
-      co_return std::unexpected(at.error());
+    MUSTER_CO_TRY(at);
     out.push_back(*at);
   }
   co_return out;
@@ -136,8 +131,7 @@ result<bool> initial_import::has_configs() const {
 result<bool> initial_import::is_empty() const {
   for (auto* any : {&any_config, &any_namespace}) {
     const auto found = on_pool(with_, any);
-    if (!found)
-      return std::unexpected(found.error());
+    MUSTER_TRY(found);
     if (*found)
       return false;
   }
@@ -161,8 +155,7 @@ result<void> initial_import::add(imports::record one) {
 }
 
 result<positions> initial_import::finish() {
-  if (const auto done = flush(); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(flush());
   spdlog::info("{}: imported {} rows, skipped {}", with_.source,
                read_ - skipped_, skipped_);
   return catch_up();
@@ -174,8 +167,7 @@ result<void> initial_import::flush() {
   if (!marker(with_.done_marker).empty())
     return fail(errc::aborted, "another node has completed the import");
   const auto answer = on_pool(with_, &admin::import_batch, batch_);
-  if (!answer)
-    return std::unexpected(answer.error());
+  MUSTER_TRY(answer);
   for (int i = 0; i < batch_.records_size(); ++i)
     if (const auto& why = answer->verdicts(i).reason(); !why.empty()) {
       const auto& one = batch_.records(i);

@@ -184,8 +184,7 @@ void mirror_rounds::report(const storage::sql::findings& found) {
 
 result<void> mirror_rounds::count_pending() {
   const auto counts = with_.database.count_pending();
-  if (!counts)
-    return std::unexpected(counts.error());
+  MUSTER_TRY(counts);
   for (std::size_t p = 0; p < partitions_.size(); ++p) {
     partitions_[p].skipped.set((*counts)[p].skipped);
     partitions_[p].conflicts.set((*counts)[p].conflicts);
@@ -196,15 +195,13 @@ result<void> mirror_rounds::count_pending() {
 result<void> mirror_rounds::write(const std::string& cluster, std::size_t p,
                                   storage::sql::comparison* step) {
   const auto cursor = with_.database.lock(cluster, partition_id{p});
-  if (!cursor)
-    return std::unexpected(cursor.error());
+  MUSTER_TRY(cursor);
   see_cursor(p, *cursor);
   // Export only now: it pins old rows, so it must not wait for a connection or
   // a lock.
   const auto began = with_.time.steady();
   const auto view = with_.tables.export_group(partition_id{p});
-  if (!view)
-    return std::unexpected(view.error());
+  MUSTER_TRY(view);
   // Another leader may be further ahead. Then there is nothing to write.
   const auto position = std::max((*view)->position().index, *cursor);
   // A comparison needs tables that are at least as new as the database.
@@ -302,8 +299,7 @@ result<void> mirror_rounds::attach(const std::string& cluster) {
   if (attached_at_ && now - *attached_at_ < attach_every)
     return {};
   const auto cursors = with_.database.attach(cluster);
-  if (!cursors)
-    return std::unexpected(cursors.error());
+  MUSTER_TRY(cursors);
   attached_at_ = now;
   for (std::size_t p = 0; p < partitions_.size(); ++p)
     see_cursor(p, (*cursors)[p]);

@@ -3,12 +3,12 @@
 #include <array>
 #include <functional>
 
-#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/jobs/integration.hpp"
 #include "actors/core/model/suspension/domain.hpp"
 #include "actors/node/database/initial_import.hpp"
 #include "actors/runtime/node/node.hpp"
+#include "actors/support/accounts/random.hpp"
 
 namespace muster {
 
@@ -32,8 +32,7 @@ std::string new_mirror_name(std::string_view prefix) {
 
 result<void> decide(const take_over_parts& with, const initial_import& rows) {
   const auto empty = rows.is_empty();
-  if (!empty)
-    return std::unexpected(empty.error());
+  MUSTER_TRY(empty);
   // A node that has run before may be serving as a registry, so it must not
   // wait for the database.
   const bool takes = *empty
@@ -53,8 +52,7 @@ result<void> take_over(const take_over_parts& with, initial_import& rows,
   const auto is_done = with.database.take_over(
       name, std::bind_front(&initial_import::add, &rows),
       std::bind_front(&initial_import::finish, &rows));
-  if (!is_done)
-    return std::unexpected(is_done.error());
+  MUSTER_TRY(is_done);
   return *is_done ? rows.set_marker(done_marker, name) : result<void>{};
 }
 
@@ -81,10 +79,7 @@ result<bool> open_if_suspended(const take_over_parts& with,
   const initial_import rows(
       {with.node, with.pool, with.stop, "database", done_marker});
   if (rows.marker(name_marker).empty())
-    if (const auto done =
-            rows.set_marker(name_marker, new_mirror_name(has_own_data));
-        !done)
-      return std::unexpected(done.error());
+    MUSTER_TRY(rows.set_marker(name_marker, new_mirror_name(has_own_data)));
   return true;
 }
 
@@ -96,15 +91,12 @@ result<std::string> settle_take_over(const take_over_parts& with) {
   auto name = rows.marker(name_marker);
   const bool is_heir = name.starts_with(takes_over);
   if (name.empty() || (is_heir && rows.marker(done_marker).empty())) {
-    if (auto done = is_heir ? take_over(with, rows, name) : decide(with, rows);
-        !done)
-      return std::unexpected(done.error());
+    MUSTER_TRY(is_heir ? take_over(with, rows, name) : decide(with, rows));
     return std::string();
   }
   // The marker can arrive before the last rows of other partitions.
   if (is_heir)
-    if (const auto at = rows.catch_up(); !at)
-      return std::unexpected(at.error());
+    MUSTER_TRY(rows.catch_up());
   with.node.keep_closed(false);
   return name;
 }

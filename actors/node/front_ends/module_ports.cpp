@@ -24,10 +24,10 @@
 #include "actors/runtime/cluster/messages.hpp"
 #include "actors/support/settings/values.hpp"
 #include "muster/peer.pb.h"
-#include "protocols/base/async/ask.hpp"
-#include "protocols/frontend/store/datacenters.hpp"
 #include "protocols/apis/console/session.hpp"
 #include "protocols/apis/nacos/http/metric_names.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/frontend/store/datacenters.hpp"
 
 namespace muster {
 
@@ -262,8 +262,7 @@ private:
                     s.grpc.permit_keep_alive_time};
     auto started =
         rpc::server::start(std::move(wanted), std::move(methods), parts_.pool);
-    if (!started)
-      return std::unexpected(started.error());
+    MUSTER_TRY(started);
     grpc_.push_back(std::move(*started));
     return {};
   }

@@ -70,8 +70,7 @@ public:
     wanted.plain_too = parts_.sdk_tls.plain_too;
     auto opened = nacos::remote::sdk_server::open(
         parts_.node, parts_.node.system(), std::move(wanted));
-    if (!opened)
-      return std::unexpected(opened.error());
+    MUSTER_TRY(opened);
     server_ = std::move(*opened);
     parts_.metrics->add(server_->metrics());
     parts_.node.serve_clients(server_->streams());

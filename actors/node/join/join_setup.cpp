@@ -41,8 +41,7 @@ struct stored_authority {
       return {};
     const auto fresh =
         runtime::tls_credentials::from_authority(authority, host, token);
-    if (!fresh)
-      return std::unexpected(fresh.error());
+    MUSTER_TRY(fresh);
     if (auto done = directory.store_note(authority_note, authority); !done)
       return done;
     credentials->renew(**fresh);
@@ -59,8 +58,7 @@ result<std::string> first_authority(const storage::data_dir& directory,
   if (options.join.is_undecided && has_token)
     return std::string{};
   auto stored = directory.load_note(authority_note);
-  if (!stored)
-    return std::unexpected(stored.error());
+  MUSTER_TRY(stored);
   if (*stored)
     return std::move(**stored);
   const bool is_only_member = options.remembered
@@ -74,8 +72,7 @@ result<std::string> first_authority(const storage::data_dir& directory,
                 "--bootstrap-expect");
   auto created = runtime::create_cluster_authority();
   if (created)
-    if (auto done = directory.store_note(authority_note, *created); !done)
-      return std::unexpected(done.error());
+    MUSTER_TRY(directory.store_note(authority_note, *created));
   return created;
 }
 
@@ -83,15 +80,12 @@ result<void> set_up_authority(const settings& s,
                               const storage::data_dir& directory,
                               runtime::cluster_options& options) {
   const auto token = join_token_of(s);
-  if (!token)
-    return std::unexpected(token.error());
+  MUSTER_TRY(token);
   const auto first = first_authority(directory, options, token->has_value());
-  if (!first)
-    return std::unexpected(first.error());
+  MUSTER_TRY(first);
   auto credentials = runtime::tls_credentials::from_authority(
       *first, options.self.host, *token);
-  if (!credentials)
-    return std::unexpected(credentials.error());
+  MUSTER_TRY(credentials);
   options.tls = *credentials;
   const std::shared_ptr<stored_authority> own(new stored_authority{
       directory, options.self.host, *token, std::move(*credentials),
@@ -103,8 +97,7 @@ result<void> set_up_authority(const settings& s,
     return own->store(authority);
   };
   auto client = runtime::tls_credentials::from_token(*own->token);
-  if (!client)
-    return std::unexpected(client.error());
+  MUSTER_TRY(client);
   options.join.token = std::move(*client);
   return {};
 }
@@ -130,8 +123,7 @@ std::optional<std::chrono::seconds> parse_lifetime(std::string_view text) {
 
 result<void> check_join_token(const settings& s, bool is_new) {
   const auto token = join_token_of(s);
-  if (!token)
-    return std::unexpected(token.error());
+  MUSTER_TRY(token);
   const auto expires = *token ? (*token)->expires : std::nullopt;
   if (!is_new || !expires)
     return {};
@@ -154,8 +146,7 @@ result<void> set_up_joining(const settings& s,
   join.is_enabled = joins_by_itself(s);
   if (join.is_enabled) {
     const auto founders = directory.load_note(founders_note);
-    if (!founders)
-      return std::unexpected(founders.error());
+    MUSTER_TRY(founders);
     join.addresses = join_addresses(s);
     join.own_hosts = own_hosts(s);
     // The data of a standalone node has a random ID, and becomes a cluster at
@@ -182,8 +173,7 @@ result<std::string> create_temporary_token(const settings& s,
                       "as 90s, 15m, 1h or 7d");
   const auto authority =
       storage::data_dir::note_in(s.storage.data_dir, authority_note);
-  if (!authority)
-    return std::unexpected(authority.error());
+  MUSTER_TRY(authority);
   if (!*authority)
     return fail(errc::failed_precondition,
                 s.storage.data_dir

@@ -48,8 +48,7 @@ result<std::int64_t> wanted_replicas(const std::string& stateful_set) {
                 "the node does not run in a pod with a service account token");
   const auto trusted = outbound::trust_store::read(
       "service account", std::string(service_account_folder) + "ca.crt");
-  if (!trusted)
-    return std::unexpected(trusted.error());
+  MUSTER_TRY(trusted);
   const auto got = outbound::fetch_blocking(
       {.url = {.host = host,
                .port = *port,
@@ -59,8 +58,7 @@ result<std::int64_t> wanted_replicas(const std::string& stateful_set) {
       {.timeout = milliseconds{3'000},
        .tls = {.trusted = *trusted},
        .proxies = nullptr});
-  if (!got)
-    return std::unexpected(got.error());
+  MUSTER_TRY(got);
   // The StatefulSet was deleted.
   if (got->status == 404)
     return 0;
@@ -92,8 +90,7 @@ result<bool> is_scaled_away() {
   auto replicas = wanted_replicas(pod.substr(0, dash));
   for (int attempt = 1; !replicas && attempt < scale_attempts; ++attempt)
     replicas = wanted_replicas(pod.substr(0, dash));
-  if (!replicas)
-    return std::unexpected(replicas.error());
+  MUSTER_TRY(replicas);
   return *replicas > 0 && *replicas <= *ordinal;
 }
 

@@ -15,7 +15,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "actors/support/accounts/passwords.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/raft/most_complete.hpp"
 #include "actors/node/encryption.hpp"
@@ -23,6 +22,7 @@
 #include "actors/node/recovery/partitions.hpp"
 #include "actors/node/recovery/sources.hpp"
 #include "actors/node/security/password_reset.hpp"
+#include "actors/support/accounts/passwords.hpp"
 #include "storage/rocksdb/engine.hpp"
 
 namespace muster::recovery {
@@ -155,13 +155,11 @@ std::string describe_survivor(const survivor& found) {
 }
 
 result<storage::engine_options> options_of_stopped(const settings& s) {
-  if (const auto fine = check_directory(s.storage.data_dir); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(check_directory(s.storage.data_dir));
   storage::engine_options options;
   options.data.directory = s.storage.data_dir;
   auto sealing = sealing_of(s);
-  if (!sealing)
-    return std::unexpected(sealing.error());
+  MUSTER_TRY(sealing);
   options.sealing = std::move(*sealing);
   return options;
 }
@@ -201,20 +199,17 @@ result<survivor> open_survivor(const settings& s,
                                const std::vector<std::string>& source_paths,
                                std::optional<std::string_view> expected_id) {
   auto options = options_of_stopped(s);
-  if (!options)
-    return std::unexpected(options.error());
+  MUSTER_TRY(options);
   auto stores = storage::engine::open(*options);
   if (!stores && stores.error().code == errc::unavailable)
     stores.error().message += ". Stop the node first";
-  if (!stores)
-    return std::unexpected(stores.error());
+  MUSTER_TRY(stores);
   survivor out;
   out.stores = std::move(*stores);
   const auto& directory = out.stores->directory();
   const auto& owner = directory.owner();
   const auto record = directory.load_note(record_note);
-  if (!record)
-    return std::unexpected(record.error());
+  MUSTER_TRY(record);
   if (!*record)
     return fail(errc::invalid_argument,
                 s.storage.data_dir
@@ -227,12 +222,10 @@ result<survivor> open_survivor(const settings& s,
                     + " is corrupt or belongs to another node");
   auto replicas = survey_replicas(out.stores->logs(), out.stores->tables(),
                                   owner.partitions, out.record, owner.node);
-  if (!replicas)
-    return std::unexpected(replicas.error());
+  MUSTER_TRY(replicas);
   out.replicas = std::move(*replicas);
   const auto begun = directory.load_note(recovery_note);
-  if (!begun)
-    return std::unexpected(begun.error());
+  MUSTER_TRY(begun);
   out.is_interrupted = begun->has_value();
   const auto note = begun->value_or(out.record.id() + "\n");
   out.cluster_id = note.substr(0, note.find('\n'));
@@ -240,11 +233,9 @@ result<survivor> open_survivor(const settings& s,
     return out;
   options->data.expected_partitions = owner.partitions;
   auto sources = open_sources(source_paths, *options, out.cluster_id);
-  if (!sources)
-    return std::unexpected(sources.error());
+  MUSTER_TRY(sources);
   out.sources = std::move(*sources);
-  if (const auto done = choose_replicas(out); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(choose_replicas(out));
   out.report = out.is_interrupted ? note.substr(note.find('\n') + 1)
                                   : describe_survivor(out);
   return out;
@@ -276,11 +267,9 @@ result<std::vector<replica_survey>> adopt_chosen(const survivor& found) {
     if (!chosen)
       continue;
     const auto& from = found.sources[*chosen];
-    if (const auto done = adopt_replica(
-            found.stores->tables(), out[p],
-            {from.stores->logs(), from.stores->tables(), from.replicas[p]});
-        !done)
-      return std::unexpected(done.error());
+    MUSTER_TRY(adopt_replica(
+        found.stores->tables(), out[p],
+        {from.stores->logs(), from.stores->tables(), from.replicas[p]}));
   }
   return out;
 }
@@ -302,8 +291,7 @@ result<void> convert_survivor(const survivor& found,
   if (!done)
     return done;
   const auto replicas = adopt_chosen(found);
-  if (!replicas)
-    return std::unexpected(replicas.error());
+  MUSTER_TRY(replicas);
   done = detach_replicas(stores.logs(), stores.tables(), *replicas, record);
   if (!done)
     return done;
@@ -324,8 +312,7 @@ result<void> convert_survivor(const survivor& found,
 result<std::string> report(const settings& s,
                            const std::vector<std::string>& sources) {
   const auto found = open_survivor(s, sources, std::nullopt);
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   return found->report + "\n"
          + (found->is_interrupted
                 ? "A recovery of this directory was interrupted. To finish it,"
@@ -340,8 +327,7 @@ result<std::string> force_new_cluster(const settings& s,
                                       const std::string& cluster_id,
                                       const std::vector<std::string>& sources) {
   const auto found = open_survivor(s, sources, cluster_id);
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   if (cluster_id != found->cluster_id)
     return fail(errc::invalid_argument,
                 "--force-new-cluster: " + s.storage.data_dir
@@ -350,10 +336,7 @@ result<std::string> force_new_cluster(const settings& s,
                       "done, start the node without this option. Otherwise, "
                       "run --recovery-report to see the cluster ID");
   if (found->is_interrupted)
-    if (const auto same =
-            check_same_sources(found->stores->directory(), found->sources);
-        !same)
-      return std::unexpected(same.error());
+    MUSTER_TRY(check_same_sources(found->stores->directory(), found->sources));
   const auto record = new_cluster_of(*found);
   if (const auto done = convert_survivor(*found, record, s.storage.data_dir);
       !done)
@@ -373,14 +356,12 @@ result<std::string> force_new_cluster(const settings& s,
 }
 
 result<std::string> reset_password(const settings& s, const std::string& user) {
-  if (const auto fine = check_directory(s.storage.data_dir); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(check_directory(s.storage.data_dir));
   const auto password = accounts::draw_password(std::clamp<std::size_t>(
       s.auth.password_length_min, generated_password_length,
       accounts::password_bytes_max));
   const auto hash = accounts::hash_password(password);
-  if (!hash)
-    return std::unexpected(hash.error());
+  MUSTER_TRY(hash);
   if (const auto done =
           request_password_reset(s.storage.data_dir, {user, *hash});
       !done)

@@ -50,19 +50,15 @@ result<replica_survey> survey_replica(raft::log_store& logs,
                                       const pb::MembershipRecord& cluster,
                                       node_id self) {
   const auto log = logs.load(partition);
-  if (!log)
-    return std::unexpected(log.error());
+  MUSTER_TRY(log);
   const auto applied = tables.applied(partition);
-  if (!applied)
-    return std::unexpected(applied.error());
+  MUSTER_TRY(applied);
   const auto imported = tables.imported(partition);
-  if (!imported)
-    return std::unexpected(imported.error());
+  MUSTER_TRY(imported);
   const bool is_imported = imported->last.index > log->snapshot.last.index;
   const auto& snapshot = is_imported ? *imported : log->snapshot;
   const auto members = newest_configuration(*log, snapshot, cluster);
-  if (!members)
-    return std::unexpected(members.error());
+  MUSTER_TRY(members);
 
   replica_survey out{.partition = partition};
   out.applied = std::max(applied->index, snapshot.last.index);
@@ -75,8 +71,7 @@ result<replica_survey> survey_replica(raft::log_store& logs,
   if (continues_tables && is_imported) {
     const auto at = snapshot.last.index;
     const auto entry = logs.read(partition, at, at.next(), replay_bytes);
-    if (!entry)
-      return std::unexpected(entry.error());
+    MUSTER_TRY(entry);
     continues_tables =
         !entry->empty() && entry->front().term == snapshot.last.term;
   }
@@ -107,8 +102,7 @@ result<raft::log_position> visit_commands(raft::log_store& logs,
                                           const command_visitor& visit) {
   const auto entries = logs.read(replica.partition, after.next(),
                                  replica.last.index.next(), replay_bytes);
-  if (!entries)
-    return std::unexpected(entries.error());
+  MUSTER_TRY(entries);
   const auto entry_name = [](log_index index) {
     return "log entry " + std::to_string(index.value);
   };
@@ -144,8 +138,7 @@ result<void> replay_log(raft::log_store& logs, raft::state_store& tables,
             return std::unexpected(done.result.to_error());
           return {};
         });
-    if (!last)
-      return std::unexpected(last.error());
+    MUSTER_TRY(last);
     at = last->index;
     batch->set_applied(partition, *last);
     if (auto done = batch->commit(); !done)
@@ -158,8 +151,7 @@ result<void> replay_log(raft::log_store& logs, raft::state_store& tables,
 result<log_index> copy_tables(raft::state_store& from, raft::state_store& to,
                               partition_id partition) {
   const auto rows = from.export_group(partition);
-  if (!rows)
-    return std::unexpected(rows.error());
+  MUSTER_TRY(rows);
   const auto copy = to.import_group(partition);
   result<void> done;
   const auto read = (*rows)->read(
@@ -171,8 +163,7 @@ result<log_index> copy_tables(raft::state_store& from, raft::state_store& to,
   meta.last = (*rows)->position();
   if (done)
     done = read ? copy->finish(meta) : read;
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return meta.last.index;
 }
 

@@ -18,21 +18,18 @@ namespace {
 result<pb::MembershipRecord> record_of_source(const std::string& path,
                                               const std::string& cluster_id) {
   const auto owner = storage::data_dir::owner_of(path);
-  if (!owner)
-    return std::unexpected(owner.error());
+  MUSTER_TRY(owner);
   if (!*owner)
     return fail(errc::invalid_argument,
                 "this is not a data directory: it has no file IDENTITY");
   const auto begun = storage::data_dir::note_in(path, recovery_note);
-  if (!begun)
-    return std::unexpected(begun.error());
+  MUSTER_TRY(begun);
   if (*begun)
     return fail(errc::invalid_argument,
                 "a recovery of this directory was interrupted; use a copy from "
                 "before that recovery");
   const auto note = storage::data_dir::note_in(path, record_note);
-  if (!note)
-    return std::unexpected(note.error());
+  MUSTER_TRY(note);
   if (!*note)
     return fail(errc::invalid_argument,
                 "the directory belongs to a standalone node, or to a node that "
@@ -51,21 +48,18 @@ result<source_directory> open_source(const std::string& path,
                                      storage::engine_options options,
                                      const std::string& cluster_id) {
   const auto record = record_of_source(path, cluster_id);
-  if (!record)
-    return std::unexpected(record.error());
+  MUSTER_TRY(record);
   options.data.directory = path;
   options.data.read_only = true;
   auto stores = storage::engine::open(options);
   if (!stores && stores.error().code == errc::unavailable)
     stores.error().message += ". Stop that node first";
-  if (!stores)
-    return std::unexpected(stores.error());
+  MUSTER_TRY(stores);
   auto& opened = **stores;
   const auto& owner = opened.owner();
   auto replicas = survey_replicas(opened.logs(), opened.tables(),
                                   owner.partitions, *record, owner.node);
-  if (!replicas)
-    return std::unexpected(replicas.error());
+  MUSTER_TRY(replicas);
   const auto* member = cluster::find(*record, owner.node);
   return source_directory{
       path,
@@ -124,8 +118,7 @@ result<void> remember_sources(const storage::data_dir& target,
 result<void> check_same_sources(const storage::data_dir& target,
                                 const std::vector<source_directory>& sources) {
   const auto note = target.load_note(sources_note);
-  if (!note)
-    return std::unexpected(note.error());
+  MUSTER_TRY(note);
   const auto before = lines_in_any_order(note->value_or(""));
   if (before == lines_in_any_order(source_lines(sources)))
     return {};

@@ -46,8 +46,7 @@ result<std::string> read_secret(const std::string& path) {
                 "there is no such file; the value must be the path of a file "
                 "that contains the secret");
   const auto text = read_text(path);
-  if (!text)
-    return std::unexpected(text.error());
+  MUSTER_TRY(text);
   const auto content = values::trim(*text);
   if (content.empty())
     return fail(errc::invalid_argument, path + ": the file is empty");

@@ -12,10 +12,10 @@
 
 #include "actors/core/cluster/discovery.hpp"
 #include "actors/core/cluster/record.hpp"
-#include "actors/support/resolver/look_up.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/cluster/join_admission.hpp"
 #include "actors/runtime/cluster/join_calls.hpp"
+#include "actors/support/resolver/look_up.hpp"
 
 namespace muster::runtime {
 
@@ -311,8 +311,7 @@ result<void> joiner_state::create_authority() const {
   if (!join().token)
     return {};
   const auto created = create_cluster_authority();
-  if (!created)
-    return std::unexpected(created.error());
+  MUSTER_TRY(created);
   return join().store_authority(*created);
 }
 

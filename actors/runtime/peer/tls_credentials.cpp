@@ -165,14 +165,10 @@ tls_credentials::load(const tls_files& files, const std::string& host) {
   auto context = make_context();
   if (!context)
     return fail(errc::internal, "this OpenSSL build does not support TLS 1.3");
-  if (auto fine = tls::read_files(
-          context.get(), {files.ca, files.certificate, files.key, {}}, names);
-      !fine)
-    return std::unexpected(fine.error());
-  if (auto fine = check_own(context.get(), files, host); !fine)
-    return std::unexpected(fine.error());
-  if (auto fine = check_handshake(context.get(), files, host); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(tls::read_files(
+      context.get(), {files.ca, files.certificate, files.key, {}}, names));
+  MUSTER_TRY(check_own(context.get(), files, host));
+  MUSTER_TRY(check_handshake(context.get(), files, host));
   return std::shared_ptr<tls_credentials>(
       new tls_credentials(std::move(context)));
 }

@@ -90,13 +90,11 @@ result<void> certify_node(SSL_CTX* context, const std::string& authority,
     return fail(errc::data_loss,
                 "the cluster's CA is damaged: " + ca.error().message);
   const auto until = tls::valid_until(*ca->certificate);
-  if (!until)
-    return std::unexpected(until.error());
+  MUSTER_TRY(until);
   const auto own =
       tls::issue({"Muster node", {host}, {cluster::node_role}},
                  {system_clock().wall() - backdating, *until}, &*ca);
-  if (!own)
-    return std::unexpected(own.error());
+  MUSTER_TRY(own);
   if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context),
                           ca->certificate.get())
           != 1
@@ -118,8 +116,7 @@ result<std::string> create_cluster_authority() {
   const auto now = system_clock().wall();
   const auto ca = tls::make_authority(
       "Muster cluster CA", {now - backdating, now + authority_lifetime});
-  if (!ca)
-    return std::unexpected(ca.error());
+  MUSTER_TRY(ca);
   const auto certificate = tls::to_pem(*ca->certificate);
   const auto key = tls::to_pem(*ca->key);
   if (!certificate || !key)
@@ -140,8 +137,7 @@ tls_credentials::from_authority(const std::string& authority,
     return no_token_support();
   SSL_CTX_set_psk_server_callback(context.get(), look_up_token);
   if (!authority.empty())
-    if (auto done = certify_node(context.get(), authority, host); !done)
-      return std::unexpected(done.error());
+    MUSTER_TRY(certify_node(context.get(), authority, host));
   return std::shared_ptr<tls_credentials>(
       new tls_credentials(std::move(context)));
 }

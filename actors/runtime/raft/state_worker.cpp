@@ -216,8 +216,7 @@ bool state_worker_state::apply_all() {
 
 result<void> state_worker_state::apply(pending& to, apply_work& work) {
   const auto from = applied(work.partition);
-  if (!from)
-    return std::unexpected(from.error());
+  MUSTER_TRY(from);
   const auto first =
       work.entries.empty() ? work.upto.next() : work.entries.front().index;
   // Entries that the replica no longer had in memory are read from the log. A
@@ -244,8 +243,7 @@ result<void> state_worker_state::catch_up(pending& to, partition_id partition,
     auto entries =
         parts_->logs.read(partition, applied_[partition].index.next(),
                           upto.next(), catch_up_bytes);
-    if (!entries)
-      return std::unexpected(entries.error());
+    MUSTER_TRY(entries);
     if (entries->empty())
       return fail(errc::data_loss,
                   "committed entries are missing from the Raft log");
@@ -331,8 +329,7 @@ result<void> state_worker_state::compare(pending& to, partition_id partition,
   if (auto done = finish(to); !done)
     return done;
   auto tables = parts_->tables.export_group(partition);
-  if (!tables)
-    return std::unexpected(tables.error());
+  MUSTER_TRY(tables);
   parts_->compare({partition, std::make_shared<const pb::CompareTables>(asked),
                    std::move(*tables)});
   return {};
@@ -458,8 +455,7 @@ result<void> state_worker_state::replace(const install_tables& m) {
   if (dropped_.contains(m.partition))
     return fail(errc::failed_precondition, "the replica's data was deleted");
   const auto at = applied(m.partition);
-  if (!at)
-    return std::unexpected(at.error());
+  MUSTER_TRY(at);
   if (at->index >= m.meta.last.index)
     return fail(errc::failed_precondition,
                 "the replica's data is newer than the snapshot");
@@ -517,8 +513,7 @@ state_worker_state::load(const api::load_config& m, partition_id partition) {
 result<std::shared_ptr<pb::Answer>>
 state_worker_state::answer(partition_id partition, const pb::Query& what) {
   const auto at = applied(partition);
-  if (!at)
-    return std::unexpected(at.error());
+  MUSTER_TRY(at);
   auto out = std::make_shared<pb::Answer>();
   try {
     if (what.has_config())

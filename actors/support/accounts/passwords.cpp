@@ -9,8 +9,8 @@
 #include <crypt.h>
 #include <openssl/crypto.h>
 
-#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/invariant.hpp"
+#include "actors/support/accounts/random.hpp"
 
 namespace muster::accounts {
 
@@ -91,8 +91,7 @@ char draw_letter() {
 
 result<std::string> hash_password(const std::string& password, int cost) {
   MUSTER_INVARIANT(cost >= 4 && cost <= bcrypt_cost_max, "bcrypt has the cost");
-  if (auto fine = check_bytes(password); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(check_bytes(password));
   std::array<unsigned char, 16> chance{};
   fill_with_chance(chance);
   std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> salt{};

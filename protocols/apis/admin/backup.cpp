@@ -7,11 +7,11 @@
 #include "actors/api/node.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/check.hpp"
+#include "protocols/apis/admin/members.hpp"
+#include "protocols/apis/admin/routes.hpp"
 #include "protocols/base/async/ask_each.hpp"
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/text/json_out.hpp"
-#include "protocols/apis/admin/members.hpp"
-#include "protocols/apis/admin/routes.hpp"
 
 namespace muster::admin {
 
@@ -92,8 +92,7 @@ answer positions(context& c, const backup_parts& parts) {
   for (std::uint64_t each = 0; each <= c.node.facts().partitions; ++each)
     all.emplace_back(each);
   const auto indexes = co_await barriers(c, all);
-  if (!indexes)
-    co_return std::unexpected(indexes.error());
+  MUSTER_CO_TRY(indexes);
   const auto members = c.node.members();
   std::string body;
   json_out out(body);
@@ -125,8 +124,7 @@ answer hold(context& c, const backup_parts& parts) {
 result<std::string> pin_now(backup_pins& pins, std::uint64_t backup,
                             const std::vector<partition_id>& partitions) {
   const auto pinned = pins.pin(backup, partitions);
-  if (!pinned)
-    return std::unexpected(pinned.error());
+  MUSTER_TRY(pinned);
   std::string body;
   json_out out(body);
   out.array();
@@ -141,14 +139,10 @@ result<std::string> pin_now(backup_pins& pins, std::uint64_t backup,
 
 answer pin(context& c, const backup_parts& parts) {
   const auto backup = number_in(c, "backup");
-  if (!backup)
-    co_return std::unexpected(backup.error());
+  MUSTER_CO_TRY(backup);
   const auto wanted = partitions_in(c);
-  if (!wanted)
-    co_return std::unexpected(wanted.error());
-  const auto caught_up = co_await barriers(c, *wanted);
-  if (!caught_up)
-    co_return std::unexpected(caught_up.error());
+  MUSTER_CO_TRY(wanted);
+  MUSTER_CO_TRY(co_await barriers(c, *wanted));
   for (const auto each : *wanted)
     if (!parts.has_tables(each))
       co_return fail(errc::unavailable, "partition "
@@ -163,10 +157,8 @@ answer pin(context& c, const backup_parts& parts) {
 answer renew(context& c, const backup_parts& parts) {
   return parts.worker.run([backup = number_in(c, "backup")](
                               backup_pins& pins) -> result<std::string> {
-    if (!backup)
-      return std::unexpected(backup.error());
-    if (const auto done = pins.renew(*backup); !done)
-      return std::unexpected(done.error());
+    MUSTER_TRY(backup);
+    MUSTER_TRY(pins.renew(*backup));
     return "{}";
   });
 }
@@ -174,8 +166,7 @@ answer renew(context& c, const backup_parts& parts) {
 answer release(context& c, const backup_parts& parts) {
   return parts.worker.run([backup = number_in(c, "backup")](
                               backup_pins& pins) -> result<std::string> {
-    if (!backup)
-      return std::unexpected(backup.error());
+    MUSTER_TRY(backup);
     return pins.release(*backup) ? R"({"changed":true})"
                                  : R"({"changed":false})";
   });

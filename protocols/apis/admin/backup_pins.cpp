@@ -23,8 +23,7 @@ backup_pins::pin(std::uint64_t backup,
     if (made.sources.contains(each))
       return fail(errc::invalid_argument, "a partition is listed twice");
     auto rows = tables_.export_group(each);
-    if (!rows)
-      return std::unexpected(rows.error());
+    MUSTER_TRY(rows);
     positions.push_back((*rows)->position());
     made.sources.try_emplace(each, std::move(*rows), part_bytes);
   }
@@ -44,8 +43,7 @@ result<void> backup_pins::renew(std::uint64_t backup) {
 result<std::string> backup_pins::part(std::uint64_t backup,
                                       partition_id partition,
                                       std::uint64_t number) {
-  if (const auto known = renew(backup); !known)
-    return std::unexpected(known.error());
+  MUSTER_TRY(renew(backup));
   auto& sources = backups_.at(backup).sources;
   const auto found = sources.find(partition);
   if (found == sources.end())

@@ -4,11 +4,11 @@
 
 #include "actors/core/model/import/domain.hpp"
 #include "actors/core/model/import/records.hpp"
-#include "protocols/base/async/ask_each.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
-#include "protocols/base/http/error_status.hpp"
 #include "protocols/apis/admin/members.hpp"
 #include "protocols/apis/admin/routes.hpp"
+#include "protocols/base/async/ask_each.hpp"
+#include "protocols/base/http/error_status.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 namespace muster::admin {
 
@@ -163,9 +163,7 @@ awaitable<result<pb::ImportAnswer>> import_batch(api::node& node,
   const common::asker by{node, meta};
   // GCC 14 crashes if a pointer to these functions is kept in this coroutine.
   auto sending = batch.dry_run() ? compare_all(by, all) : propose_all(by, all);
-  const auto done = co_await std::move(sending);
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await std::move(sending));
   co_return answer;
 }
 

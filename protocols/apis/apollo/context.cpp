@@ -11,8 +11,7 @@ frontend::store store_of(api::node& node, const api::request_meta& meta) {
 }
 
 result<std::string> data_of(result<model::outcome> done) {
-  if (!done)
-    return std::unexpected(std::move(done.error()));
+  MUSTER_TRY(done);
   return std::move(done->data);
 }
 

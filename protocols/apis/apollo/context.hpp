@@ -11,8 +11,8 @@
 #include "actors/api/node.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/model/apollo/names.hpp"
-#include "protocols/frontend/auth/authorizer.hpp"
 #include "protocols/base/limits/rate_limiter.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
 #include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/store/store.hpp"
 
@@ -71,8 +71,7 @@ read(api::node& node, const api::request_meta& meta,
 /// Decodes a domain's serialized response.
 template <class Message>
 result<Message> parsed(const result<std::string>& bytes) {
-  if (!bytes)
-    return std::unexpected(bytes.error());
+  MUSTER_TRY(bytes);
   Message out;
   if (!out.ParseFromString(*bytes))
     return fail(errc::internal, parse_error);

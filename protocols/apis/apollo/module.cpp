@@ -165,8 +165,7 @@ public:
       return started;
     auto mirror = start_nacos_sync(context.jobs, *shared_, own.mirror_namespace,
                                    *context.metrics);
-    if (!mirror)
-      return std::unexpected(mirror.error());
+    MUSTER_TRY(mirror);
     shared_->background_jobs = std::move(*mirror);
     clients_.start_job(context.jobs, *shared_);
     add_client_metrics(*context.metrics, *shared_);

@@ -113,13 +113,11 @@ public:
     shared_->content_bytes_max = context.config_bytes_max;
     auto seals = make_sealer({own.key_file, own.kms_url, own.kms_token.text,
                               own.kms_ca, own.default_kek});
-    if (!seals)
-      return std::unexpected(seals.error());
+    MUSTER_TRY(seals);
     shared_->seals = std::move(*seals);
     auto webhooks =
         start_dispatcher(context.jobs, {own.webhook_networks, own.webhook_ca});
-    if (!webhooks)
-      return std::unexpected(webhooks.error());
+    MUSTER_TRY(webhooks);
     shared_->webhooks = std::move(*webhooks);
     shared_->background_jobs =
         std::make_shared<maintenance_jobs>(context.jobs, own.collect_every);

@@ -66,14 +66,12 @@ result<void> read_body(const json_value& from, call& into) {
     return wrong("a call can have only one of form, body and upload");
   if (has("form") != 0) {
     const auto form = fields_in(from, "form");
-    if (!form)
-      return std::unexpected(form.error());
+    MUSTER_TRY(form);
     into.set_form(*form);
     return {};
   }
   const auto text = string_member(from, has("upload") != 0 ? "upload" : "body");
-  if (!text)
-    return std::unexpected(text.error());
+  MUSTER_TRY(text);
   if (has("upload") != 0)
     return set_upload(into, *text);
   into.body = *text;
@@ -102,15 +100,13 @@ result<call> read_call(const json_value& from) {
   if (!out.target.starts_with('/') || out.target.size() > target_bytes_max)
     return wrong("target must be a path of at most 64 KiB");
   const auto headers = fields_in(from, "headers");
-  if (!headers)
-    return std::unexpected(headers.error());
+  MUSTER_TRY(headers);
   for (const auto& [name, value] : *headers) {
     if (std::ranges::find(headers_taken, name) == std::end(headers_taken))
       return wrong("only the headers casMd5 and betaIps are allowed");
     out.headers.emplace_back(name, value);
   }
-  if (auto fine = read_body(from, out); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(read_body(from, out));
   return out;
 }
 
@@ -124,8 +120,7 @@ result<std::vector<call>> read_calls(const json_value& from,
   std::vector<call> out;
   for (const auto& item : list->items()) {
     auto one = read_call(item);
-    if (!one)
-      return std::unexpected(std::move(one.error()));
+    MUSTER_TRY(one);
     out.push_back(std::move(*one));
   }
   return out;

@@ -13,7 +13,6 @@
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/support/resolver/look_up.hpp"
-#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/consul/checks/heartbeat_channel.hpp"
 #include "protocols/apis/consul/checks/runner.hpp"
 #include "protocols/apis/consul/dns/registered.hpp"
@@ -26,11 +25,12 @@
 #include "protocols/apis/consul/v1/endpoints.hpp"
 #include "protocols/apis/consul/v1/keys/kv.hpp"
 #include "protocols/apis/consul/v1/services/dns_catalog.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
-#include "protocols/outbound/trust_store.hpp"
 #include "protocols/outbound/probing/networks.hpp"
+#include "protocols/outbound/trust_store.hpp"
 
 namespace muster::consul {
 
@@ -279,12 +279,10 @@ public:
           return static_cast<double>(channel->confirmed_count.load());
         });
     auto proxies = probing::networks::parse(own.trusted_proxies);
-    if (!proxies)
-      return std::unexpected(proxies.error());
+    MUSTER_TRY(proxies);
     parts_->proxies = std::move(*proxies);
     auto allowed = probing::networks::parse(own.check_networks);
-    if (!allowed)
-      return std::unexpected(allowed.error());
+    MUSTER_TRY(allowed);
     parts_->redirect_networks = std::move(*allowed);
     if (auto joined = join_datacenters(context); !joined)
       return joined;
@@ -318,8 +316,7 @@ public:
   result<void> on_listening(const module_context& context) override {
     catalog_jobs_ = start_catalog_jobs(context.jobs, parts_);
     auto started = start_checks(context, parts_->heartbeats);
-    if (!started)
-      return std::unexpected(started.error());
+    MUSTER_TRY(started);
     checks_ = std::move(*started);
     return {};
   }
@@ -385,8 +382,7 @@ public:
   result<void> add_dns_zone(const module_context& context,
                             frontend::dns_zones& to) override {
     auto zone = make_zone(context, to);
-    if (!zone)
-      return std::unexpected(zone.error());
+    MUSTER_TRY(zone);
     // First, so that reverse lookups return the names that Consul would.
     to.all.insert(to.all.begin(), std::move(*zone));
     if (context.settings.of<api_settings>().acl_enabled)

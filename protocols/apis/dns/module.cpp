@@ -66,8 +66,7 @@ public:
         each = without_metadata(std::move(each));
     auto opened = server::open(node, context.jobs.pool, std::move(zones.all),
                                server_settings_of(context));
-    if (!opened)
-      return std::unexpected(opened.error());
+    MUSTER_TRY(opened);
     server_ = std::move(*opened);
     context.metrics->add(server_->metrics());
     return {};

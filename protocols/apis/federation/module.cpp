@@ -49,8 +49,7 @@ public:
 
   result<void> on_listening(const frontend::module_context&) override {
     auto opened = open_port(shared_->here, directory_);
-    if (!opened)
-      return std::unexpected(opened.error());
+    MUSTER_TRY(opened);
     port_ = std::move(*opened);
     directory_->start();
     return {};

@@ -5,11 +5,11 @@
 #include <bit>
 #include <utility>
 
-#include "actors/support/accounts/random.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/federation/homes.hpp"
 #include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/table.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/base/async/run_all.hpp"
 
 namespace muster::federation {
@@ -54,8 +54,7 @@ async<wire::State> records::state(consistency level) const {
   wire::Read what;
   what.set_state(true);
   auto found = co_await read(what, 0, level);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   co_return std::move(*found->mutable_state());
 }
 
@@ -67,8 +66,7 @@ async<wire::State> records::identified_state() const {
     co_return found;
   wire::Change change;
   change.set_create_identity(random_id());
-  if (const auto done = co_await write(change); !done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await write(change));
   co_return co_await state();
 }
 
@@ -82,8 +80,7 @@ async<void> records::change_peer(const wire::State& state,
   change.mutable_peer()->set_kind(kind);
   change.mutable_peer()->set_datacenter(datacenter);
   *change.mutable_peer()->mutable_peer() = peer;
-  if (const auto done = co_await write(change); !done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await write(change));
   co_return result<void>{};
 }
 
@@ -102,9 +99,7 @@ async<void> records::mark(const std::vector<wire::Home>& homes) const {
   wire::Change change;
   change.mutable_mark()->mutable_homes()->Add(homes.begin(), homes.end());
   const common::numbered_step tell = [&](std::size_t i) -> async<void> {
-    const auto done = co_await write(change, i + 1);
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await write(change, i + 1));
     co_return result<void>{};
   };
   const auto told = co_await common::run_all(node_->facts().partitions, tell);
@@ -132,8 +127,7 @@ async<void> records::write_config(wire::ConfigCopy copy) const {
     change.mutable_config()->set_removes_grays(true);
     done = co_await write(change, partition);
   }
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   co_return result<void>{};
 }
 
@@ -153,8 +147,7 @@ async<void> records::apply_conflict(const wire::State& state,
 async<bool> records::has_configs(const std::string& space) const {
   for (scan_position position; !position.is_done;) {
     const auto page = co_await configs(space, position);
-    if (!page)
-      co_return std::unexpected(page.error());
+    MUSTER_CO_TRY(page);
     for (const auto& row : page->configs())
       if (row.digest() != 0)
         co_return true;
@@ -186,8 +179,7 @@ async<listing> records::catalog(const std::string& datacenter,
   what.mutable_catalog()->set_prefix(key_codec::encode(datacenter));
   do {
     const auto found = co_await read(what, 0, level);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     for (const auto& one : found->services())
       out.emplace(one.name(), one.digest());
     what.mutable_catalog()->set_from(found->next());
@@ -205,8 +197,7 @@ async<std::vector<wire::Conflict>> records::conflicts(const std::string& space,
     what.mutable_conflicts()->set_from(position.from);
     const auto found =
         co_await read(what, position.partition, consistency::local);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     out.insert(out.end(), found->conflicts().begin(), found->conflicts().end());
     advance(position, *found);
   }

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocols/frontend/pipeline/readiness.hpp"
 #include "protocols/frontend/store/instance_calls.hpp"
 #include "protocols/frontend/store/leadership.hpp"
-#include "protocols/frontend/pipeline/readiness.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::memquorum {
@@ -144,8 +144,7 @@ std::vector<node_id> heirs_of(const api::node& node, partition_id group) {
 
 awaitable<result<node_id>> move_leadership(common::asker by, std::string to) {
   const auto wanted = wanted_leaders(by.node, to);
-  if (!wanted)
-    co_return std::unexpected(wanted.error());
+  MUSTER_CO_TRY(wanted);
   const auto leader = leader_of(by.node, first_group);
   if (std::ranges::find(*wanted, leader) != wanted->end())
     co_return leader;

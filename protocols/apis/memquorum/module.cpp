@@ -10,14 +10,14 @@
 
 #include <spdlog/spdlog.h>
 
-#include "protocols/base/metrics/metric_list.hpp"
-#include "protocols/frontend/module/api_module.hpp"
-#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/apis/memquorum/engines.hpp"
 #include "protocols/apis/memquorum/kafka/input.hpp"
 #include "protocols/apis/memquorum/presence.hpp"
 #include "protocols/apis/memquorum/routes.hpp"
 #include "protocols/apis/memquorum/services.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/frontend/module/api_module.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::memquorum {
 
@@ -104,8 +104,7 @@ public:
         kafka::start_input({own.kafka_servers, own.kafka_topic, own.kafka_group,
                             own.kafka_properties_file},
                            context.jobs, *context.metrics);
-    if (!input)
-      return std::unexpected(std::move(input.error()));
+    MUSTER_TRY(input);
     kafka_ = std::move(*input);
     return {};
   }

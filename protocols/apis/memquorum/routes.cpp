@@ -10,15 +10,15 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/apis/memquorum/context.hpp"
+#include "protocols/apis/memquorum/engines.hpp"
+#include "protocols/apis/memquorum/values.hpp"
+#include "protocols/base/fields/field_reader.hpp"
 #include "protocols/base/http/error_status.hpp"
 #include "protocols/base/http/origin.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/words.hpp"
-#include "protocols/base/fields/field_reader.hpp"
-#include "protocols/apis/memquorum/context.hpp"
-#include "protocols/apis/memquorum/engines.hpp"
-#include "protocols/apis/memquorum/values.hpp"
 
 namespace muster::memquorum {
 
@@ -113,11 +113,9 @@ result<operands> operands_of(const http::request& asked) {
     out.pattern = asked.params().get("pattern");
     return out;
   }
-  if (auto fine = check_site(asked); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(check_site(asked));
   auto body = body_of(asked);
-  if (!body)
-    return std::unexpected(std::move(body.error()));
+  MUSTER_TRY(body);
   out.body = std::move(*body);
   if (!out.user.empty())
     return out;
@@ -144,8 +142,7 @@ std::vector<std::string> name_resources(const common::route& row,
 // -- values -------------------------------------------------------------------
 
 result<std::string_view> value_of(const result<operands>& sent) {
-  if (!sent)
-    return std::unexpected(sent.error());
+  MUSTER_TRY(sent);
   const auto& value = (*sent->body)["value"];
   if (value.is(json_kind::null))
     return fail(errc::invalid_argument, "Value is required");
@@ -364,8 +361,7 @@ result<void> set_log_level(const context& c) {
   if (auto fine = check_logger(c.request); !fine)
     return fine;
   const auto order = order_of(c.request);
-  if (!order)
-    return std::unexpected(order.error());
+  MUSTER_TRY(order);
   std::optional<error> wrong;
   frontend::field_reader in(**order, body_dialect, &wrong);
   const auto wanted =

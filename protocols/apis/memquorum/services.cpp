@@ -37,8 +37,7 @@ awaitable<result<wire::GetResponse>> get(asker by, wire::GetRequest& asked,
                                          const api_context& shared) {
   auto found =
       co_await read_value(by, asked.userid(), asked.key(), shared.tables);
-  if (!found)
-    co_return std::unexpected(std::move(found.error()));
+  MUSTER_CO_TRY(found);
   wire::GetResponse out;
   if (auto& value = *found) {
     out.set_found(true);
@@ -52,8 +51,7 @@ awaitable<result<wire::DeleteResponse>> erase(asker by,
                                               wire::DeleteRequest& asked) {
   const auto existed =
       co_await write_value(by, asked.userid(), asked.key(), std::nullopt);
-  if (!existed)
-    co_return std::unexpected(existed.error());
+  MUSTER_CO_TRY(existed);
   wire::DeleteResponse out;
   out.set_success(*existed);
   co_return out;
@@ -61,8 +59,7 @@ awaitable<result<wire::DeleteResponse>> erase(asker by,
 
 awaitable<result<wire::ListResponse>> list(asker by, wire::ListRequest& asked) {
   auto keys = co_await list_keys(by, asked.userid(), asked.pattern());
-  if (!keys)
-    co_return std::unexpected(std::move(keys.error()));
+  MUSTER_CO_TRY(keys);
   wire::ListResponse out;
   for (auto& key : *keys)
     out.add_keys(std::move(key));
@@ -88,8 +85,7 @@ awaitable<result<wire::ProduceResponse>> produce(asker by,
   auto& entry = *asked.mutable_entry();
   const auto shard = shard_named(by.node, asked.partition(),
                                  rules::split_key(entry.key()).user);
-  if (!shard)
-    co_return std::unexpected(shard.error());
+  MUSTER_CO_TRY(shard);
   if (entry.timestamp() == 0)
     entry.set_timestamp(
         static_cast<std::int64_t>(to_unix_ms(by.node.time().wall())));
@@ -107,8 +103,7 @@ awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
     co_return fail(errc::invalid_argument,
                    "offset and count must not be negative");
   const auto shard = shard_named(by.node, asked.partition(), asked.topic());
-  if (!shard)
-    co_return std::unexpected(shard.error());
+  MUSTER_CO_TRY(shard);
   const auto from = static_cast<std::uint64_t>(asked.offset());
   stored::Read what;
   what.mutable_entries()->set_topic(asked.topic());
@@ -118,8 +113,7 @@ awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
                          : static_cast<std::uint32_t>(asked.count()));
   auto found = co_await read_shard(by, *shard, std::move(what),
                                    consistency::linearizable);
-  if (!found)
-    co_return std::unexpected(std::move(found.error()));
+  MUSTER_CO_TRY(found);
   if (const auto first = found->stream().first(); from < first)
     co_return fail(errc::out_of_range,
                    "offset out of range; the oldest retained offset is "
@@ -244,8 +238,7 @@ awaitable<result<std::string>> respond(pipeline::grpc_call& call,
   const asker by{call.node(), call.meta()};
   const auto& shared = static_cast<const api_context&>(*call.parts());
   auto answer = co_await handle<Handler>(by, asked, shared);
-  if (!answer)
-    co_return std::unexpected(std::move(answer.error()));
+  MUSTER_CO_TRY(answer);
   call.reported = outcome_of(*answer);
   co_return answer->SerializeAsString();
 }

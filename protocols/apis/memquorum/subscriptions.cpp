@@ -63,8 +63,7 @@ private:
   result<void> begin() {
     const auto& asked = call_->decoded<wire::SubscribeRequest>();
     const auto shard = shard_named(node_, asked.partition(), asked.topic());
-    if (!shard)
-      return std::unexpected(shard.error());
+    MUSTER_TRY(shard);
     shard_ = *shard;
     turn().set_topic(asked.topic());
     turn().set_group(asked.groupid());

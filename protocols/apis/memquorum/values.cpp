@@ -41,8 +41,7 @@ error of_write(error why) {
 awaitable<result<bool>> write_value(common::asker by, std::string_view user,
                                     std::string_view key,
                                     std::optional<std::string_view> value) {
-  if (auto fine = rules::check_key(user, key); !fine)
-    co_return std::unexpected(std::move(fine.error()));
+  MUSTER_CO_TRY(rules::check_key(user, key));
   stored::Change change;
   auto& write = *change.mutable_write();
   write.mutable_user()->assign(user);
@@ -58,8 +57,7 @@ awaitable<result<bool>> write_value(common::asker by, std::string_view user,
 awaitable<result<std::optional<std::string>>>
 read_value(common::asker by, std::string_view user, std::string_view key,
            const raft::quick_reader* tables) {
-  if (auto fine = rules::check_key(user, key); !fine)
-    co_return std::unexpected(std::move(fine.error()));
+  MUSTER_CO_TRY(rules::check_key(user, key));
   std::optional<std::string> value;
   if (tables != nullptr && peek(by.node, *tables, user, key, value))
     co_return value;
@@ -68,8 +66,7 @@ read_value(common::asker by, std::string_view user, std::string_view key,
   what.mutable_value()->mutable_key()->assign(key);
   auto found = co_await read_shard(by, shard_of(by.node, user), std::move(what),
                                    consistency::linearizable);
-  if (!found)
-    co_return std::unexpected(std::move(found.error()));
+  MUSTER_CO_TRY(found);
   if (found->has_value())
     value = std::move(*found->mutable_value());
   co_return value;
@@ -82,8 +79,7 @@ list_keys(common::asker by, std::string_view user, std::string_view pattern) {
   auto fine = rules::check_name("userId", user);
   if (fine)
     fine = rules::check_name("pattern", pattern);
-  if (!fine)
-    co_return std::unexpected(std::move(fine.error()));
+  MUSTER_CO_TRY(fine);
   stored::Read what;
   auto& wanted = *what.mutable_keys();
   wanted.mutable_user()->assign(user);
@@ -93,8 +89,7 @@ list_keys(common::asker by, std::string_view user, std::string_view pattern) {
   auto how = consistency::linearizable;
   while (by.node.time().steady() < by.meta.deadline) {
     auto page = co_await read_shard(by, shard_of(by.node, user), what, how);
-    if (!page)
-      co_return std::unexpected(std::move(page.error()));
+    MUSTER_CO_TRY(page);
     for (auto& key : *page->mutable_keys()) {
       bytes += key.size() + bytes_around_key;
       keys.push_back(std::move(key));

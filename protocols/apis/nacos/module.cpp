@@ -7,9 +7,6 @@
 
 #include "actors/api/node.hpp"
 #include "actors/support/settings/values.hpp"
-#include "protocols/base/metrics/metrics.hpp"
-#include "protocols/frontend/module/api_module.hpp"
-#include "protocols/frontend/module/dns_zones.hpp"
 #include "protocols/apis/nacos/ai/http/routes.hpp"
 #include "protocols/apis/nacos/ai/pending_writes.hpp"
 #include "protocols/apis/nacos/clients/routes.hpp"
@@ -31,6 +28,9 @@
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
 #include "protocols/apis/nacos/naming/routes.hpp"
 #include "protocols/apis/nacos/udp/pusher.hpp"
+#include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/module/api_module.hpp"
+#include "protocols/frontend/module/dns_zones.hpp"
 
 namespace muster::nacos {
 
@@ -69,8 +69,7 @@ public:
     has_service_discovery_ = own.service_discovery;
     auto pushes = udp::pusher::open(jobs.node, jobs.pool,
                                     {.bind = context.server_address});
-    if (!pushes)
-      return std::unexpected(pushes.error());
+    MUSTER_TRY(pushes);
     pushes_ = std::move(*pushes);
     context.metrics->add(pushes_->metrics());
     ai_writes_ = ai::start_pending_writes(jobs);
@@ -78,8 +77,7 @@ public:
     auto checks =
         instance_checks::start(jobs, context.watches, api_->switches,
                                {own.checks_enabled, own.check_networks});
-    if (!checks)
-      return std::unexpected(checks.error());
+    MUSTER_TRY(checks);
     checks_ = std::move(*checks);
     context.metrics->add(checks_);
     questions_.emplace(probes_topic, tells_of_probes(checks_));
@@ -145,8 +143,7 @@ public:
     };
     wanted.near_zone = to.near_zone;
     auto zone = make_dns_zone(to.services, wanted);
-    if (!zone)
-      return std::unexpected(zone.error());
+    MUSTER_TRY(zone);
     to.all.push_back(std::move(*zone));
     return {};
   }

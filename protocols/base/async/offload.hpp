@@ -37,8 +37,7 @@ run_on_worker(std::function<result<T>()> job) {
   std::optional<result<T>> made;
   std::function<void()> keep = [&made, &job] { made.emplace(job()); };
   auto ran = co_await offload_document(std::move(keep));
-  if (!ran)
-    co_return std::unexpected(std::move(ran.error()));
+  MUSTER_CO_TRY(ran);
   co_return std::move(*made);
 }
 

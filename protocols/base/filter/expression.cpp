@@ -184,14 +184,12 @@ result<question> bind(match from, const type& root, int& pattern_size_left) {
                    + shown(from.selector, from.selector.size()));
   if (from.how == comparison::matches) {
     auto pattern = read_pattern(from.value, pattern_size_left);
-    if (!pattern)
-      return std::unexpected(std::move(pattern.error()));
+    MUSTER_TRY(pattern);
     bound.pattern = std::move(*pattern);
   } else if (from.how != comparison::empty) {
     const auto converted =
         convert(from, at->is == kind::list ? *at->element : *at, bound);
-    if (!converted)
-      return std::unexpected(converted.error());
+    MUSTER_TRY(converted);
   }
   bound.text = std::move(from.value);
   return bound;
@@ -304,8 +302,7 @@ private:
 result<std::shared_ptr<const program>> compile(std::string_view text,
                                                const type& of) {
   auto tree = parse(text);
-  if (!tree)
-    return std::unexpected(std::move(tree.error()));
+  MUSTER_TRY(tree);
   // Some patterns take long to parse and still compile to a small program.
   constexpr std::size_t pattern_text_max = 16'384;
   std::size_t pattern_text = 0;
@@ -320,8 +317,7 @@ result<std::shared_ptr<const program>> compile(std::string_view text,
   int pattern_size_left = pattern_size_max;
   for (auto& each : tree->matches) {
     auto bound = bind(std::move(each), of, pattern_size_left);
-    if (!bound)
-      return std::unexpected(std::move(bound.error()));
+    MUSTER_TRY(bound);
     questions.push_back(std::move(*bound));
   }
   return std::make_shared<const program>(of, std::move(questions),

@@ -43,8 +43,7 @@ public:
     if (text.empty())
       return expression();
     auto compiled = compile(text, type_of<T>);
-    if (!compiled)
-      return std::unexpected(std::move(compiled.error()));
+    MUSTER_TRY(compiled);
     return expression(std::move(*compiled));
   }
 

@@ -190,8 +190,7 @@ result<std::vector<zip_entry>> read_zip(std::string_view bytes,
                                         const zip_limits& limits) {
   const auto source = source_of(bytes);
   const auto opened = open_archive(source.get(), ZIP_RDONLY);
-  if (!opened)
-    return std::unexpected(opened.error());
+  MUSTER_TRY(opened);
   auto* archive = opened->get();
   const auto count = static_cast<std::size_t>(zip_get_num_entries(archive, 0));
   if (count > limits.entries_max)
@@ -199,8 +198,7 @@ result<std::vector<zip_entry>> read_zip(std::string_view bytes,
   if (overlaps(archive, count, bytes.size()))
     return bad("the archive's entries overlap or exceed its size");
   const auto names = names_in(archive, count);
-  if (!names)
-    return std::unexpected(names.error());
+  MUSTER_TRY(names);
   std::vector<zip_entry> files;
   std::set<std::string_view> seen;
   auto room = limits.bytes_max;

@@ -5,9 +5,9 @@
 
 #include <openssl/crypto.h>
 
-#include "actors/support/accounts/ldap/text.hpp"
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/base/clock.hpp"
+#include "actors/support/accounts/ldap/text.hpp"
 #include "muster/command.pb.h"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/base/async/wait_for.hpp"
@@ -113,8 +113,7 @@ bool authenticator::is_server(std::string_view shown) const noexcept {
 }
 
 awaitable<result<std::string>> authenticator::hash(std::string password) {
-  if (auto fine = accounts::check_password(password, passwords_); !fine)
-    co_return std::unexpected(std::move(fine.error()));
+  MUSTER_CO_TRY(accounts::check_password(password, passwords_));
   auto start = [this, password = std::move(password)](auto then) mutable {
     checker_.hash(std::move(password), std::move(then));
   };
@@ -185,8 +184,7 @@ result<identity> authenticator::by_token(std::string_view token) const {
   if (!with)
     return refuse("token invalid!");
   const auto said = with->read(token, node_.time().wall());
-  if (!said)
-    return std::unexpected(said.error());
+  MUSTER_TRY(said);
   const auto table_snapshot = node_.account_snapshot();
   const auto user =
       table_snapshot ? table_snapshot->users().find((*said)->user) : nullptr;
@@ -225,8 +223,7 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
   const bool is_try = !by_directory(*table_snapshot, user, password)
                       && (directory_ || checker_.is_new(question));
   if (is_try)
-    if (const auto may = begin_try(user, from); !may)
-      co_return std::unexpected(may.error());
+    MUSTER_CO_TRY(begin_try(user, from));
   auto start = [this, question = std::move(question)](auto then) mutable {
     checker_.check(std::move(question), std::move(then));
   };
@@ -280,8 +277,7 @@ authenticator::ask_directory(const std::string& user,
   auto said = co_await wait_for<pb::UserAdopt>(std::move(start));
   if (!said && said.error().code == errc::unauthenticated)
     co_return refuse(unknown_user);
-  if (!said)
-    co_return std::unexpected(std::move(said.error()));
+  MUSTER_CO_TRY(said);
   auto known = co_await adopt(std::move(*said));
   if (known) {
     directory_->remember(user, password,
@@ -301,14 +297,11 @@ awaitable<result<identity>> authenticator::adopt(pb::UserAdopt who) {
     co_return fail(errc::unavailable,
                    "accounts are not loaded yet; retry later");
   const auto known = accounts::is_adopted(*table_snapshot, who);
-  if (!known)
-    co_return std::unexpected(known.error());
+  MUSTER_CO_TRY(known);
   if (!*known) {
     pb::Command command;
     *command.mutable_user_adopt() = who;
-    const auto done = co_await change(std::move(command));
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await change(std::move(command)));
     table_snapshot = node_.account_snapshot();
   }
   const auto user = table_snapshot->users().find(who.name());
@@ -348,8 +341,7 @@ awaitable<result<void>> authenticator::change(pb::Command command) {
   api::change_accounts message{
       {}, std::make_shared<const pb::Command>(std::move(command))};
   const auto done = co_await ask(node_.account_cache(), std::move(message));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (done->code != errc::ok)
     co_return std::unexpected(done->to_error());
   co_return result<void>{};
@@ -359,8 +351,7 @@ awaitable<result<authenticator::tokens_ptr>> authenticator::tokens_with_key() {
   auto with = tokens();
   if (!with) {
     const auto drawn = co_await draw_key();
-    if (!drawn)
-      co_return std::unexpected(drawn.error());
+    MUSTER_CO_TRY(drawn);
     with = tokens();
   }
   if (!with)
@@ -371,16 +362,14 @@ awaitable<result<authenticator::tokens_ptr>> authenticator::tokens_with_key() {
 
 awaitable<result<std::string>> authenticator::make_token(identity of) {
   const auto with = co_await tokens_with_key();
-  if (!with)
-    co_return std::unexpected(with.error());
+  MUSTER_CO_TRY(with);
   co_return (*with)->make(of.who->name, of.credentials, node_.time().wall());
 }
 
 awaitable<result<std::vector<std::string>>>
 authenticator::derive_keys(std::string purpose) {
   const auto with = co_await tokens_with_key();
-  if (!with)
-    co_return std::unexpected(with.error());
+  MUSTER_CO_TRY(with);
   co_return (*with)->derive_keys(purpose);
 }
 

@@ -70,8 +70,7 @@ authorizer::log_in(access::transport_kind through, std::string_view from,
                    std::string user, std::string password) const {
   auto known = co_await authn_->log_in(std::move(user), std::move(password),
                                        std::string(from));
-  if (!known)
-    co_return std::unexpected(std::move(known.error()));
+  MUSTER_CO_TRY(known);
   co_return admit(std::move(*known), through, from);
 }
 

@@ -69,8 +69,7 @@ awaitable<result<T>> oidc_log_in::run_step(const Advance& advance) {
 
 awaitable<result<oidc_log_in::redirection>> oidc_log_in::begin() {
   const auto keys = co_await authn_.derive_keys(key_purpose);
-  if (!keys)
-    co_return std::unexpected(keys.error());
+  MUSTER_CO_TRY(keys);
   const auto what = oidc::pending_log_in::begin(time_.wall());
   const auto advance = [&what](oidc::login_step& step) {
     return step.begin(what);
@@ -101,18 +100,15 @@ awaitable<result<identity>> oidc_log_in::finish(oidc::callback with,
 awaitable<result<identity>> oidc_log_in::recognise(oidc::callback with,
                                                    std::string cookie) {
   const auto keys = co_await authn_.derive_keys(key_purpose);
-  if (!keys)
-    co_return std::unexpected(keys.error());
+  MUSTER_CO_TRY(keys);
   const auto what =
       oidc::unseal(cookie, *keys, settings().values.name, time_.wall());
-  if (!what)
-    co_return std::unexpected(what.error());
+  MUSTER_CO_TRY(what);
   const auto advance = [&what, &with](oidc::login_step& step) {
     return step.finish(*what, with);
   };
   const auto who = co_await run_step<oidc::identity>(advance);
-  if (!who)
-    co_return std::unexpected(who.error());
+  MUSTER_CO_TRY(who);
   auto adoption = adoption_of(*who, settings());
   co_return co_await authn_.adopt(std::move(adoption));
 }

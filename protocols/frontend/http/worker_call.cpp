@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "protocols/base/async/worker_loop.hpp"
-#include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/http/params_check.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::http {
 
@@ -29,8 +29,7 @@ asio::awaitable<result<response>> worker_call::run() {
     made = co_await context_.admission->call(context_);
   };
   auto ran = co_await common::run_in_worker_loop(std::move(task));
-  if (!ran)
-    co_return std::unexpected(std::move(ran.error()));
+  MUSTER_CO_TRY(ran);
   co_return made;
 }
 

@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "actors/support/trace/propagation.hpp"
-#include "protocols/frontend/auth/audit_record.hpp"
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/base/limits/limits.hpp"
+#include "protocols/frontend/auth/audit_record.hpp"
 #include "protocols/frontend/pipeline/peer_address.hpp"
 #include "protocols/frontend/pipeline/unchecked.hpp"
 
@@ -343,8 +343,7 @@ std::vector<std::string> grpc_call::resources() const {
 result<verdict> grpc_call::begin_admission(std::string_view first_message) {
   if (method_.decode != nullptr) {
     auto parsed = method_.decode(first_message);
-    if (!parsed)
-      return std::unexpected(std::move(parsed.error()));
+    MUSTER_TRY(parsed);
     decoded_ = std::move(*parsed);
     if (credentials().empty())
       read_credentials(decoded_.authorization);
@@ -372,8 +371,7 @@ result<void> grpc_call::admit_stream(verdict found) {
   if (const auto& traffic = api_->with.traffic) {
     auto place = method_.counts_as_connection ? traffic->connect(address)
                                               : traffic->hold();
-    if (!place)
-      return std::unexpected(std::move(place.error()));
+    MUSTER_TRY(place);
     place_.emplace(std::move(*place));
   }
   const request_view& view = *this;

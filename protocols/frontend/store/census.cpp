@@ -13,8 +13,7 @@ service_views(asker by, std::string_view only) {
       continue;
     api::list_services all{by.meta, std::move(space), {}};
     const auto found = co_await ask(by.node.namespaces(), std::move(all));
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     for (const auto& slot : found->services)
       if (auto view = slot->view(); view->kind_fixed)
         out.push_back(std::move(view));
@@ -27,8 +26,7 @@ count_configs(asker by) {
   pb::Query query;
   query.set_config_counts(true);
   const auto counted = co_await ask_partitions(by, std::move(query));
-  if (!counted)
-    co_return std::unexpected(counted.error());
+  MUSTER_CO_TRY(counted);
   std::map<std::string, std::uint64_t> sums;
   for (const auto& part : *counted)
     for (const auto& row : part.what->config_counts().rows())

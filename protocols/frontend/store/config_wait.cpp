@@ -12,8 +12,7 @@ namespace muster::common {
 
 awaitable<result<bool>> config_wait::differs(std::size_t item) {
   const auto snapshot = co_await load_config(by_, keys_[item]);
-  if (!snapshot)
-    co_return std::unexpected(snapshot.error());
+  MUSTER_CO_TRY(snapshot);
   co_return differs_(item, snapshot->get());
 }
 
@@ -27,8 +26,7 @@ awaitable<result<config_wait::items>> config_wait::compare_in_worker() {
     changed = co_await compare_here();
   };
   const auto ran = co_await run_in_worker_loop(std::move(task));
-  if (!ran)
-    co_return std::unexpected(ran.error());
+  MUSTER_CO_TRY(ran);
   co_return changed;
 }
 
@@ -54,11 +52,8 @@ awaitable<result<void>> watch_configs(asker by, actor_bridge::inbox& inbox,
     open.space = where.first;
     open.group = where.second;
     const auto group = co_await ask(by.node.namespaces(), std::move(open));
-    if (!group)
-      co_return std::unexpected(group.error());
-    const auto done = co_await inbox.watch(*group, std::move(names));
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(group);
+    MUSTER_CO_TRY(co_await inbox.watch(*group, std::move(names)));
   }
   co_return result<void>{};
 }
@@ -73,8 +68,7 @@ awaitable<result<config_wait::items>> config_wait::compare_fired(
       continue;
     const auto number = static_cast<std::size_t>(item - keys_.begin());
     const auto other = co_await differs(number);
-    if (!other)
-      co_return std::unexpected(other.error());
+    MUSTER_CO_TRY(other);
     if (*other) {
       changed.push_back(number);
       co_return changed;
@@ -91,8 +85,7 @@ awaitable<result<config_wait::items>> config_wait::look_again() {
   over_ = fired.empty() && !overflow && !lost;
   if (lost) {
     const auto again = co_await watch();
-    if (!again)
-      co_return std::unexpected(again.error());
+    MUSTER_CO_TRY(again);
   }
   if (lost || overflow)
     co_return co_await compare();
@@ -101,9 +94,7 @@ awaitable<result<config_wait::items>> config_wait::look_again() {
 
 awaitable<result<config_wait::items>> config_wait::hold(steady_time until) {
   inbox_ = actor_bridge::here().open_inbox();
-  const auto done = co_await watch();
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await watch());
   // Compare again, to catch changes made before the watches were registered.
   auto changed = co_await compare();
   while (changed && changed->empty() && !over_) {

@@ -48,9 +48,7 @@ awaitable<result<void>> register_instance(asker by, service_key key,
     auto& put = *command->mutable_instance_put();
     set_key(*put.mutable_key(), key);
     fill_record(*put.mutable_record(), instance);
-    const auto stored = co_await change_service(by, key, command);
-    if (!stored)
-      co_return std::unexpected(stored.error());
+    MUSTER_CO_TRY(co_await change_service(by, key, command));
     co_return result<void>{};
   }
   const auto shared =
@@ -58,9 +56,7 @@ awaitable<result<void>> register_instance(asker by, service_key key,
   const auto make = [&] {
     return api::publish_instances{by.meta, client, {}, {shared}};
   };
-  const auto done = co_await ask_service(by, key, make);
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await ask_service(by, key, make));
   co_return result<void>{};
 }
 
@@ -74,9 +70,7 @@ awaitable<result<void>> remove_instance(asker by, service_key key,
     if (!may_exist)
       co_return result<void>{};
     const auto make = [&] { return api::retract_instances{by.meta, client}; };
-    const auto done = co_await ask_service(by, key, make);
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await ask_service(by, key, make));
     co_return result<void>{};
   }
   const auto command = stamped(by);

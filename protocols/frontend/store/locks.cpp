@@ -6,8 +6,8 @@
 
 #include "actors/api/tallies.hpp"
 #include "actors/core/model/lock/domain.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 namespace muster::frontend {
 
@@ -50,8 +50,7 @@ store::async<lock_outcome> change_lock(common::asker by,
   lock_outcome out;
   out.is_done = done && done->id != 0;
   count(change.kind(), out.is_done);
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (!done->data.empty() && !out.holder.emplace().ParseFromString(done->data))
     co_return fail(errc::internal, "cannot decode the stored lock holder");
   co_return out;

@@ -36,8 +36,7 @@ awaitable<result<config_snapshot_ptr>> load_config(asker by, key_view key) {
   auto wanted = request_for(by, key);
   auto loaded =
       co_await ask(by.node.tables(partition_of(by, key)), std::move(wanted));
-  if (!loaded)
-    co_return std::unexpected(std::move(loaded.error()));
+  MUSTER_CO_TRY(loaded);
   co_return std::move(loaded->snapshot);
 }
 
@@ -89,8 +88,7 @@ awaitable<result<std::vector<api::answer>>> ask_partitions(asker by,
   auto answers = co_await ask_each(std::move(tables), make);
   std::vector<api::answer> out;
   for (auto& one : answers) {
-    if (!one)
-      co_return std::unexpected(std::move(one.error()));
+    MUSTER_CO_TRY(one);
     out.push_back(std::move(*one));
   }
   co_return out;
@@ -125,8 +123,7 @@ change_service(asker by, const service_key& key,
   }
   api::open_service open{by.meta, key};
   const auto opened = co_await ask(by.node.namespaces(), std::move(open));
-  if (!opened)
-    co_return std::unexpected(opened.error());
+  MUSTER_CO_TRY(opened);
   auto answer = co_await ask(opened->slot->actor(), make());
   co_return checked(std::move(answer));
 }

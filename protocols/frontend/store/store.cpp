@@ -54,8 +54,7 @@ store::async<void> store::run_barrier(store client) {
   const api::read_barrier message{client.step_meta()};
   const auto index =
       co_await common::ask(client.node_->replica(client.partition_), message);
-  if (!index)
-    co_return std::unexpected(index.error());
+  MUSTER_CO_TRY(index);
   co_return result<void>{};
 }
 
@@ -70,16 +69,14 @@ store::async<std::string> store::run_query(store client, std::uint32_t domain,
                                            consistency level) {
   if (level == consistency::linearizable) {
     const auto current = co_await client.barrier();
-    if (!current)
-      co_return std::unexpected(current.error());
+    MUSTER_CO_TRY(current);
   }
   api::query query{client.step_meta(), client.partition_, {}};
   query.what.mutable_packed()->set_domain(domain);
   query.what.mutable_packed()->set_body(std::move(body));
   const auto response = co_await common::ask(
       client.node_->tables(client.partition_), std::move(query));
-  if (!response)
-    co_return std::unexpected(response.error());
+  MUSTER_CO_TRY(response);
   if (response->what->packed().domain() != domain)
     co_return fail(errc::internal, "cannot decode the result of the read");
   co_return response->what->packed().body();

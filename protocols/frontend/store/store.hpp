@@ -119,8 +119,7 @@ private:
   static async<Message> decode(async<std::string> pending,
                                const char* message) {
     auto bytes = co_await std::move(pending);
-    if (!bytes)
-      co_return std::unexpected(std::move(bytes.error()));
+    MUSTER_CO_TRY(bytes);
     Message out;
     if (!out.ParseFromString(*bytes))
       co_return fail(errc::internal, message);
@@ -146,8 +145,7 @@ void propose_and_forget(const api::node& node, partition_id partition,
 /// Decodes the data that a domain returned with the outcome of a write.
 template <class Message>
 result<Message> decode_outcome(const result<model::outcome>& done) {
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   Message out;
   if (!out.ParseFromString(done->data))
     return fail(errc::internal, "cannot decode the result of the write");

@@ -4,12 +4,12 @@
 
 #include <boost/asio/ssl/context.hpp>
 
-#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/text.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "actors/support/tls/pem.hpp"
 #include "protocols/base/text/gzip.hpp"
-#include "protocols/outbound/otlp/transport.hpp"
 #include "protocols/outbound/blocking.hpp"
+#include "protocols/outbound/otlp/transport.hpp"
 
 namespace muster::otlp {
 
@@ -84,8 +84,7 @@ result<outbound::trust_store_ptr> read_papers(const receiver& of) {
     return out;
   const auto read = tls::read_files((*out)->context().native_handle(),
                                     {{}, of.certificate, of.key, {}}, names);
-  if (!read)
-    return std::unexpected(read.error());
+  MUSTER_TRY(read);
   return out;
 }
 
@@ -94,8 +93,7 @@ result<outbound::trust_store_ptr> read_papers(const receiver& of) {
 result<std::unique_ptr<transport>> open_transport(const receiver& to) {
   // Read the TLS files for gRPC too, which would not explain an error in them.
   auto papers = read_papers(to);
-  if (!papers)
-    return std::unexpected(papers.error());
+  MUSTER_TRY(papers);
   if (to.is_grpc)
     return grpc_transport(to);
   return std::make_unique<http_transport>(to, std::move(*papers));

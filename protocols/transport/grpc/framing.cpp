@@ -140,8 +140,7 @@ message_reader::next(std::string_view& in) {
   in.remove_prefix(piece.size());
   auto whole = piece;
   if (piece.size() < size_) {
-    if (auto done = store(piece); !done)
-      return std::unexpected(std::move(done.error()));
+    MUSTER_TRY(store(piece));
     if (kept_.size() < size_)
       return std::nullopt;
     whole = kept_;
@@ -149,8 +148,7 @@ message_reader::next(std::string_view& in) {
   }
   head_size_ = 0;
   auto read = decode(whole);
-  if (!read)
-    return std::unexpected(std::move(read.error()));
+  MUSTER_TRY(read);
   return *read;
 }
 
@@ -158,8 +156,7 @@ result<std::string_view> message_reader::keep(std::string_view message) {
   if (given_)
     return message;
   given_ = true;
-  if (auto done = store(message); !done)
-    return std::unexpected(std::move(done.error()));
+  MUSTER_TRY(store(message));
   return kept_;
 }
 

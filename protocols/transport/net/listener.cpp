@@ -194,8 +194,7 @@ result<std::unique_ptr<listener>>
 listener::open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
                     const std::shared_ptr<admission>& guests) {
   auto file = std::make_unique<unix_socket>();
-  if (auto opened = file->listen(path, mode); !opened)
-    return std::unexpected(std::move(opened.error()));
+  MUSTER_TRY(file->listen(path, mode));
   // Unix sockets have no SO_REUSEPORT, so all threads accept from one socket.
   std::vector<std::shared_ptr<accept_loop>> threads;
   for (std::size_t i = 0; i < pool.size(); ++i) {

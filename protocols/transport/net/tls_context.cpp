@@ -130,11 +130,8 @@ tls_context::load(const tls_settings& wanted) {
   if (!made)
     return fail(errc::internal, "cannot create an OpenSSL TLS context");
   for (auto* step : {set_versions, set_ciphers, set_clients})
-    if (auto fine = step(made.get(), wanted); !fine)
-      return std::unexpected(fine.error());
-  if (auto fine = tls::read_files(made.get(), wanted.files, wanted.names);
-      !fine)
-    return std::unexpected(fine.error());
+    MUSTER_TRY(step(made.get(), wanted));
+  MUSTER_TRY(tls::read_files(made.get(), wanted.files, wanted.names));
   set_habits(made.get());
   ERR_clear_error();
   return std::shared_ptr<tls_context>(new tls_context(std::move(made)));

@@ -57,8 +57,7 @@ result<note> parse_note(const std::string& text, const key_ring& ring) {
   auto& keys = out.in_use.keys;
   for (std::string name, id; words >> name >> id;) {
     auto key = key_of(ring, out.salt, bytes(id), name);
-    if (!key)
-      return std::unexpected(key.error());
+    MUSTER_TRY(key);
     keys.push_back(std::move(*key));
   }
   std::string nothing;
@@ -75,11 +74,9 @@ result<note> parse_note(const std::string& text, const key_ring& ring) {
 result<std::unique_ptr<seals>> seals::open(const data_dir& directory,
                                            const key_ring* ring) {
   const auto marked = directory.is_sealed();
-  if (!marked)
-    return std::unexpected(marked.error());
+  MUSTER_TRY(marked);
   const auto text = directory.load_note(note_name);
-  if (!text)
-    return std::unexpected(text.error());
+  MUSTER_TRY(text);
   if (*marked && !*text)
     return fail(
         errc::data_loss,
@@ -92,16 +89,14 @@ result<std::unique_ptr<seals>> seals::open(const data_dir& directory,
     return std::unique_ptr<seals>{};
   auto found = *text ? parse_note(**text, *ring)
                      : result<note>(note{sealing::draw_salt(), {{}, true}});
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   std::unique_ptr<seals> made{new seals(found->salt, found->in_use)};
   if (directory.is_read_only())
     return made;
   auto done = made->add(directory, *ring);
   if (done && !*marked)
     done = directory.mark_sealed();
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return made;
 }
 
@@ -114,8 +109,7 @@ result<void> seals::add(const data_dir& directory, const key_ring& ring) {
   keys_in_use next{{sealing_key(ring.front(), salt_)}, before->plain_too};
   for (const auto& used : before->keys) {
     auto key = key_of(ring, salt_, used.id(), used.name());
-    if (!key)
-      return std::unexpected(key.error());
+    MUSTER_TRY(key);
     if (key->id() != next.keys.front().id())
       next.keys.push_back(std::move(*key));
   }

@@ -15,11 +15,9 @@ result<std::string> log_in(const node_client& at, const std::string& user,
       at.ask({.method = "POST",
               .path = std::string(users.path) + "/login",
               .form = {{"username", user}, {"password", password}}});
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   const auto fields = object_in(*body);
-  if (!fields)
-    return std::unexpected(fields.error());
+  MUSTER_TRY(fields);
   auto token = text_in(*fields, "accessToken");
   if (token.empty())
     return fail(errc::data_loss, at.name() + " returned no token");

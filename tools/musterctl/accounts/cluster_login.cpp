@@ -68,8 +68,7 @@ result<std::vector<std::string>> log_in_and_save(const node_client& node,
   if (!files)
     return cannot_save_login(files.error());
   const auto token = log_in(node, user, password);
-  if (!token)
-    return std::unexpected(token.error());
+  MUSTER_TRY(token);
   saved_login login{user, *token, node.ca()};
   const auto logged_in = node.at_port(node.where().port, *token);
   if (const auto members = cluster_client(logged_in).members())

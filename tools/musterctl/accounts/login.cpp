@@ -43,14 +43,12 @@ void log_in_at_others(const login_request& wanted, const std::string& password,
 
 result<std::string> enter(const login_request& wanted) {
   const auto node = node_client::of_nobody(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   if (const auto files = login_files::of_user(); !files && !wanted.prints_token)
     return cannot_save_login(files.error());
   const auto password =
       read_password("Password for " + wanted.user + " at " + node->name());
-  if (!password)
-    return std::unexpected(password.error());
+  MUSTER_TRY(password);
   if (wanted.prints_token) {
     auto token = log_in(*node, wanted.user, *password);
     if (token)
@@ -58,8 +56,7 @@ result<std::string> enter(const login_request& wanted) {
     return token;
   }
   auto members = log_in_and_save(*node, wanted.user, *password);
-  if (!members)
-    return std::unexpected(members.error());
+  MUSTER_TRY(members);
   if (!members->empty())
     std::fprintf(stderr, "The login also applies to %s\n",
                  printable(CLI::detail::join(*members, ", ")).c_str());
@@ -78,8 +75,7 @@ result<std::string> leave(const std::string& from) {
     if (!node || !files)
       return std::unexpected(node ? files.error() : node.error());
     const auto was_there = files->remove(*node);
-    if (!was_there)
-      return std::unexpected(was_there.error());
+    MUSTER_TRY(was_there);
     was_logged_in = was_logged_in || *was_there;
   }
   return printable(from) + (was_logged_in ? ": done\n" : ": not logged in\n");

@@ -33,11 +33,9 @@ parameters permission(const role_request& wanted) {
 result<std::string> show(const role_request& wanted, const list_kind& what,
                          const parameters& filter) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto all = list(*node, what, filter);
-  if (!all)
-    return std::unexpected(all.error());
+  MUSTER_TRY(all);
   return shown(sorted(*all), wanted.format);
 }
 
@@ -55,10 +53,8 @@ void warn_of_unknown_resource(const node_client& node,
 result<std::string> add(const role_request& wanted, const list_kind& what,
                         const parameters& row) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
-  if (const auto done = change(*node, "POST", what.path, row); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(node);
+  MUSTER_TRY(change(*node, "POST", what.path, row));
   if (!wanted.resource.empty())
     warn_of_unknown_resource(*node, wanted.resource);
   return printable(wanted.role) + ": done\n";
@@ -81,8 +77,7 @@ bool has(const text_table& rows, const parameters& values) {
 result<std::string> remove(const role_request& wanted, const list_kind& what,
                            const parameters& row, const std::string& missing) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const parameters of_role{{"role", wanted.role}};
   auto known = list(*node, what, of_role);
   bool is_there = known && has(*known, row);
@@ -91,12 +86,10 @@ result<std::string> remove(const role_request& wanted, const list_kind& what,
     known = list(*node, permissions, of_role);
     is_there = known && !known->rows.empty();
   }
-  if (!known)
-    return std::unexpected(known.error());
+  MUSTER_TRY(known);
   if (!is_there)
     return fail(errc::not_found, printable(missing));
-  if (const auto done = change(*node, "DELETE", what.path, row); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(change(*node, "DELETE", what.path, row));
   return printable(wanted.role) + ": done\n";
 }
 

@@ -27,11 +27,9 @@ struct user_request {
 
 result<std::string> list_users(const user_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto all = list(*node, users);
-  if (!all)
-    return std::unexpected(all.error());
+  MUSTER_TRY(all);
   return shown(sorted(*all), wanted.format);
 }
 
@@ -48,53 +46,41 @@ std::string told(const std::string& user, bool drawn,
 
 result<std::string> add_user(const user_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto password = wanted.asks_password ? read_new_password(wanted.name)
                                              : accounts::draw_password();
-  if (!password)
-    return std::unexpected(password.error());
+  MUSTER_TRY(password);
   const std::string path = users.path;
-  const auto done =
+  MUSTER_TRY(
       wanted.is_first_admin
           ? change(*node, "POST", path + "/admin", {{"password", *password}})
           : change(*node, "POST", path,
-                   {{"username", wanted.name}, {"password", *password}});
-  if (!done)
-    return std::unexpected(done.error());
+                   {{"username", wanted.name}, {"password", *password}}));
   return told(wanted.name, !wanted.asks_password, *password);
 }
 
 result<std::string> remove_user(const user_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const parameters who{{"username", wanted.name}};
   // The API reports success for any name, so a typo would go unnoticed.
   const auto known = list(*node, users, who);
-  if (!known)
-    return std::unexpected(known.error());
+  MUSTER_TRY(known);
   if (known->rows.empty())
     return fail(errc::not_found,
                 "user '" + printable(wanted.name) + "' does not exist");
-  if (const auto done = change(*node, "DELETE", users.path, who); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(change(*node, "DELETE", users.path, who));
   return printable(wanted.name) + ": done\n";
 }
 
 result<std::string> set_password(const user_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto password = wanted.draws_password ? accounts::draw_password()
                                               : read_new_password(wanted.name);
-  if (!password)
-    return std::unexpected(password.error());
-  if (const auto done =
-          change(*node, "PUT", users.path,
-                 {{"username", wanted.name}, {"newPassword", *password}});
-      !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(password);
+  MUSTER_TRY(change(*node, "PUT", users.path,
+                    {{"username", wanted.name}, {"newPassword", *password}}));
   // A new password revokes the user's tokens, including the saved one.
   if (node->login().user == wanted.name)
     if (const auto done = log_in_and_save(*node, wanted.name, *password); !done)

@@ -42,8 +42,7 @@ result<parameters::value_type> field_in(const std::string& text) {
                 "invalid -d: expected NAME=VALUE or NAME@FILE");
   const auto rest = text.substr(at + 1);
   auto value = text[at] == '@' ? read_file(rest) : rest;
-  if (!value)
-    return std::unexpected(value.error());
+  MUSTER_TRY(value);
   return parameters::value_type{text.substr(0, at), std::move(*value)};
 }
 
@@ -66,8 +65,7 @@ result<node_request> request_of(const api_request& wanted) {
         "invalid target: expected a percent-encoded path that starts with /");
   auto body =
       wanted.body_file.empty() ? wanted.body : read_file(wanted.body_file);
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   node_request out{.method = wanted.method,
                    .path = wanted.target,
                    .bytes = std::move(*body),
@@ -75,14 +73,12 @@ result<node_request> request_of(const api_request& wanted) {
                    .answer_bytes_max = file_bytes_max};
   for (const auto& text : wanted.fields) {
     auto field = field_in(text);
-    if (!field)
-      return std::unexpected(field.error());
+    MUSTER_TRY(field);
     out.form.push_back(std::move(*field));
   }
   for (const auto& text : wanted.headers) {
     auto header = header_in(text);
-    if (!header)
-      return std::unexpected(header.error());
+    MUSTER_TRY(header);
     out.headers.push_back(std::move(*header));
   }
   return out;
@@ -119,17 +115,14 @@ result<void> check_answer(const api_request& wanted, const std::string& body) {
 
 result<std::string> ask_api(const api_request& wanted) {
   const auto sent = request_of(wanted);
-  if (!sent)
-    return std::unexpected(sent.error());
+  MUSTER_TRY(sent);
   // The Consul API would treat an account token as an ACL token and reject it.
   const auto node = is_consuls(wanted.target)
                         ? node_client::of_nobody(wanted.at)
                         : node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto body = node->ask(*sent);
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   if (const auto done = check_answer(wanted, *body); !done)
     return fail(done.error().code, node->name() + " rejected the request: "
                                        + done.error().message);

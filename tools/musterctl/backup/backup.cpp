@@ -45,11 +45,9 @@ result<std::string> described(const std::string& name,
 
 result<archive::summary> back_up(const archive_request& wanted) {
   const auto first = backup_client::open(wanted.at);
-  if (!first)
-    return std::unexpected(first.error());
+  MUSTER_TRY(first);
   auto file = archive::frame_writer::create(wanted.file);
-  if (!file)
-    return std::unexpected(file.error());
+  MUSTER_TRY(file);
   const auto latest =
       system_clock().steady() + std::chrono::seconds(wanted.timeout_s);
   for (auto pause = pause_min;; pause = std::min(2 * pause, pause_max)) {

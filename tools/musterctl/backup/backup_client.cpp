@@ -52,8 +52,7 @@ template <class Answer>
 result<Answer> ask_for(const node_client& node, const node_request& what,
                        Answer (*read)(const json::value&)) {
   const auto body = node.ask(what);
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   try {
     return read(json::parse(*body));
   } catch (const std::exception&) {
@@ -67,15 +66,13 @@ result<Answer> ask_for(const node_client& node, const node_request& what,
 
 result<backup_client> backup_client::open(const node_options& wanted) {
   auto node = node_client::of_user(wanted);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   backup_client out(std::move(*node));
   std::random_device device;
   out.id_ =
       std::to_string(std::uniform_int_distribution<std::uint64_t>()(device));
   auto tokens = product_tokens();
-  if (!tokens)
-    return std::unexpected(tokens.error());
+  MUSTER_TRY(tokens);
   out.headers_ = std::move(*tokens);
   return out;
 }
@@ -99,8 +96,7 @@ result<parameters> product_tokens() {
 
 result<backup_client> backup_client::at(const std::string& address) const {
   auto node = node_.at(address);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   auto out = *this;
   out.node_ = std::move(*node);
   return out;
@@ -116,8 +112,7 @@ node_request backup_client::request(const char* method,
 }
 
 result<void> backup_client::order(const node_request& what) const {
-  if (const auto done = node_.ask(what); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(node_.ask(what));
   return {};
 }
 

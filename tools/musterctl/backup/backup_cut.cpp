@@ -42,16 +42,13 @@ result<void> backup_cut::with_each(
 result<void> backup_cut::find_members() {
   const auto first = members_.front().client;
   const auto known = first.survey();
-  if (!known)
-    return std::unexpected(known.error());
+  MUSTER_TRY(known);
   members_.front().said = *known;
   const auto meet = [&](const backup_survey::other& who) -> result<member> {
     const auto client = first.at(who.address);
-    if (!client)
-      return std::unexpected(client.error());
+    MUSTER_TRY(client);
     const auto said = client->survey();
-    if (!said)
-      return std::unexpected(said.error());
+    MUSTER_TRY(said);
     // From this host, the address may reach a node of another cluster.
     if (said->process != who.process
         || said->partitions.size() != known->partitions.size())
@@ -103,8 +100,7 @@ result<void> backup_cut::pin_all() {
     if (each.pins.empty())
       return {};
     const auto positions = each.client.pin(each.pins);
-    if (!positions)
-      return std::unexpected(positions.error());
+    MUSTER_TRY(positions);
     // Each partition has one source, so the threads write different elements.
     for (std::size_t i = 0; i < each.pins.size(); ++i)
       about_.positions[each.pins[i].value] = (*positions)[i];
@@ -119,8 +115,7 @@ result<void> backup_cut::pin_until_proven(steady_time latest) {
       return pinned;
     about_.time_ms = to_unix_ms(system_clock().wall());
     const auto after = members_.front().client.survey();
-    if (!after)
-      return std::unexpected(after.error());
+    MUSTER_TRY(after);
     if (std::ranges::equal(about_.positions, after->partitions, {},
                            &raft::log_position::index,
                            &backup_survey::partition::committed))
@@ -134,10 +129,8 @@ result<void> backup_cut::pin_until_proven(steady_time latest) {
 }
 
 result<archive::manifest> backup_cut::make() {
-  if (const auto found = find_members(); !found)
-    return std::unexpected(found.error());
-  if (const auto chosen = choose_sources(); !chosen)
-    return std::unexpected(chosen.error());
+  MUSTER_TRY(find_members());
+  MUSTER_TRY(choose_sources());
   const auto hold = [this](milliseconds at_most) {
     return with_each([at_most](const member& each) {
       return each.client.hold_writes(at_most);
@@ -150,8 +143,7 @@ result<archive::manifest> backup_cut::make() {
   // If the hold cannot be ended, it times out.
   const bool has_ended = hold(milliseconds{0}).has_value();
   held_ = has_ended ? std::min(now() - began, hold_max) : hold_max;
-  if (!proven)
-    return std::unexpected(proven.error());
+  MUSTER_TRY(proven);
   return about_;
 }
 

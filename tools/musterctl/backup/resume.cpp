@@ -32,19 +32,16 @@ std::string names_at(const boost::json::value& response, const char* field) {
 
 result<std::string> send_resume(const resume_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   std::string list;
   for (const auto& name : wanted.names)
     list.append(list.empty() ? "" : ",").append(name);
   const auto body = node->ask({.method = "POST",
                                .path = "/muster/v1/cluster/resume",
                                .query = {{"integrations", list}}});
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   const auto parsed = object_in(*body);
-  if (!parsed)
-    return std::unexpected(parsed.error());
+  MUSTER_TRY(parsed);
   const boost::json::value response(*parsed);
   const auto resumed = names_at(response, "resumed");
   const auto suspended = names_at(response, "suspended");

@@ -193,8 +193,7 @@ result<void> login_files::save(const host_port& node,
     fields["members"] = json::value_from(login.members);
   const auto path = file_of(node);
   const auto written = write_beside(path, json::serialize(fields) + '\n');
-  if (!written)
-    return std::unexpected(written.error());
+  MUSTER_TRY(written);
   if (::rename(written->c_str(), path.c_str()) == 0)
     return {};
   const auto why = last_error();

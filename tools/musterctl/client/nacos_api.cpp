@@ -49,15 +49,13 @@ result<json::object> object_in(const std::string& body) {
 
 result<json::object> ask_json(const node_client& at, const char* path) {
   const auto body = at.ask({.path = path});
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   return object_in(*body);
 }
 
 result<json::value> data_in(const std::string& body) {
   auto envelope = object_in(body);
-  if (!envelope)
-    return std::unexpected(envelope.error());
+  MUSTER_TRY(envelope);
   if (number_in(*envelope, "code") != 0)
     return std::unexpected(refusal_in(200, body));
   const auto* data = envelope->if_contains("data");
@@ -66,8 +64,7 @@ result<json::value> data_in(const std::string& body) {
 
 result<json::value> ask_data(const node_client& at, const node_request& what) {
   const auto body = at.ask(what);
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   return data_in(*body);
 }
 
@@ -90,8 +87,7 @@ result<text_table> rows_in(const json::value& items, const list_kind& of) {
 
 result<list_page> parse_page(const std::string& body, const list_kind& of) {
   const auto data = data_in(body);
-  if (!data)
-    return std::unexpected(data.error());
+  MUSTER_TRY(data);
   const auto* page = data->if_object();
   const auto* items =
       page != nullptr ? page->if_contains("pageItems") : nullptr;
@@ -102,8 +98,7 @@ result<list_page> parse_page(const std::string& body, const list_kind& of) {
       items->get_array().empty()
       || number_in(*page, "pageNumber") >= number_in(*page, "pagesAvailable");
   auto rows = rows_in(*items, of);
-  if (!rows)
-    return std::unexpected(rows.error());
+  MUSTER_TRY(rows);
   out.rows = std::move(rows->rows);
   return out;
 }
@@ -117,8 +112,7 @@ result<text_table> list(const node_client& at, const list_kind& of,
     query.emplace_back("pageSize", rows_a_page);
     const auto body =
         at.ask({.path = std::string(of.path) + "/list", .query = query});
-    if (!body)
-      return std::unexpected(body.error());
+    MUSTER_TRY(body);
     auto page = parse_page(*body, of);
     if (!page)
       return fail(page.error().code, at.name() + ": " + page.error().message);
@@ -137,8 +131,7 @@ result<void> change(const node_client& at, const std::string& method,
                             .path = path,
                             .query = in_query ? what : parameters{},
                             .form = in_query ? parameters{} : what});
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   if (const auto done = data_in(*body); !done)
     return fail(done.error().code, at.name() + ": " + done.error().message);
   return {};

@@ -72,11 +72,8 @@ result<outbound::trust_store_ptr> tls_context(const std::string& ca) {
     return out;
   if (own.certificate.empty())
     return fail(errc::invalid_argument, "--client-key needs --client-cert");
-  if (const auto read =
-          tls::read_files((*out)->context().native_handle(), own,
-                          {"--ca", "--client-cert", "--client-key"});
-      !read)
-    return std::unexpected(read.error());
+  MUSTER_TRY(tls::read_files((*out)->context().native_handle(), own,
+                             {"--ca", "--client-cert", "--client-key"}));
   return out;
 }
 
@@ -347,26 +344,21 @@ result<node_client> node_client::open(const node_options& wanted,
 result<node_client> node_client::open_one(const node_options& wanted,
                                           bool as_user) {
   auto where = address_in(wanted.node);
-  if (!where)
-    return std::unexpected(where.error());
+  MUSTER_TRY(where);
   node_client out(std::move(*where));
   const auto last = last_login(out.where_);
-  if (!last)
-    return std::unexpected(last.error());
+  MUSTER_TRY(last);
   auto ca = choose_ca(wanted, *last);
-  if (!ca)
-    return std::unexpected(ca.error());
+  MUSTER_TRY(ca);
   out.ca_ = std::move(*ca);
   if (out.ca_) {
     auto trusted = tls_context(*out.ca_);
-    if (!trusted)
-      return std::unexpected(trusted.error());
+    MUSTER_TRY(trusted);
     out.trusted_ = std::move(*trusted);
   }
   if (as_user) {
     auto login = login_of(*last);
-    if (!login)
-      return std::unexpected(login.error());
+    MUSTER_TRY(login);
     out.login_ = std::move(*login);
   }
   return out;
@@ -383,8 +375,7 @@ result<node_client> node_client::of_user(const node_options& wanted) {
 result<node_client> node_client::direct(const std::string& node,
                                         outbound::trust_store_ptr trusted) {
   auto where = address_in(node);
-  if (!where)
-    return std::unexpected(where.error());
+  MUSTER_TRY(where);
   node_client out(std::move(*where));
   out.trusted_ = std::move(trusted);
   return out;
@@ -392,8 +383,7 @@ result<node_client> node_client::direct(const std::string& node,
 
 result<node_client> node_client::at(const std::string& node) const {
   auto where = address_in(node);
-  if (!where)
-    return std::unexpected(where.error());
+  MUSTER_TRY(where);
   auto out = *this;
   out.where_ = std::move(*where);
   out.name_ = cluster::address_text(out.where_.host, out.where_.port);
@@ -466,8 +456,7 @@ error node_client::failure(const node_response& response) const {
 
 result<std::string> node_client::ask(const node_request& what) const {
   auto response = send(what);
-  if (!response)
-    return std::unexpected(response.error());
+  MUSTER_TRY(response);
   if (response->status == 200)
     return std::move(response->body);
   // Nacos reports missing credentials as a wrong password.

@@ -109,8 +109,7 @@ void cluster_client::remember(const member_table& seen) {
 
 result<member_table> cluster_client::members() {
   const auto response = node_.send({.path = members_path});
-  if (!response)
-    return std::unexpected(response.error());
+  MUSTER_TRY(response);
   if (response->status == 409)
     return fail(errc::failed_precondition,
                 node_.name()
@@ -151,8 +150,7 @@ result<bool> cluster_client::change(const member_change& what,
   const auto body = node_.ask({.method = what.method,
                                .path = members_path + what.path,
                                .query = {{"address", address}}});
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   boost::system::error_code broken;
   const auto parsed = json::parse(*body, broken);
   const auto* fields = broken ? nullptr : parsed.if_object();

@@ -47,8 +47,7 @@ result<value> call(const wishes& wanted, const std::string& method,
                        .answer_bytes_max = file_bytes_max};
   (method == "POST" ? request.form : request.query) = std::move(given);
   const auto response = node->send(request);
-  if (!response)
-    return std::unexpected(response.error());
+  MUSTER_TRY(response);
   if (response->status == 404 && !response->body.starts_with("{\"message\""))
     return fail(errc::failed_precondition,
                 "federation is not enabled on " + node->name()
@@ -60,8 +59,7 @@ result<value> call(const wishes& wanted, const std::string& method,
 }
 
 output line_of(const result<value>& done, const char* field = "message") {
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return printable(doc::text_at(*done, field)) + '\n';
 }
 
@@ -109,8 +107,7 @@ std::string status_as_text(const value& status) {
 
 output print_status(const wishes& wanted) {
   const auto status = call(wanted, "GET", "status");
-  if (!status)
-    return std::unexpected(status.error());
+  MUSTER_TRY(status);
   return wanted.format == "table" ? status_as_text(*status)
                                   : doc::shown_as(wanted.format, *status, {});
 }
@@ -228,8 +225,7 @@ output conflicts(const wishes& wanted) {
   if (!wanted.shown_id.empty())
     given.emplace_back("id", wanted.shown_id);
   const auto found = call(wanted, "GET", "conflicts", std::move(given));
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   if (wanted.format != "table")
     return doc::shown_as(wanted.format, *found, {});
   return conflicts_as_text(*found, !wanted.shown_id.empty());

@@ -24,8 +24,7 @@ struct health_request {
 
 result<node_client> open_local_node(const std::string& ca) {
   const auto local = find_local_node();
-  if (!local)
-    return std::unexpected(local.error());
+  MUSTER_TRY(local);
   const bool uses_tls = local->requires_tls || !ca.empty();
   auto node = node_client::of_nobody(
       {(uses_tls ? "https://" : "http://") + local->address, ca});
@@ -39,13 +38,11 @@ result<node_client> open_local_node(const std::string& ca) {
 result<std::string> check_health(const health_request& wanted) {
   const auto node = wanted.at.node.empty() ? open_local_node(wanted.at.ca)
                                            : node_client::of_nobody(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto probe =
       node->send({.path = "/health/ready",
                   .at_most = milliseconds{1'000} * wanted.timeout_seconds});
-  if (!probe)
-    return std::unexpected(probe.error());
+  MUSTER_TRY(probe);
   const auto health = object_in(probe->body);
   const auto status = health ? text_in(*health, "status") : std::string();
   if (probe->status == 200 && status == "UP")

@@ -54,11 +54,9 @@ std::string plain(const std::string& address) {
 
 result<std::string> list_members(const member_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto members = cluster_client(*node).members();
-  if (!members)
-    return std::unexpected(members.error());
+  MUSTER_TRY(members);
   if (const auto trouble = trouble_text(*members, node->name());
       !trouble.empty())
     std::fprintf(stderr, "%s", trouble.c_str());
@@ -103,8 +101,7 @@ result<bool> add_once_gone(const member_request& wanted, const command& what,
     return refused;
   if (row != nullptr)
     tell(wanted.address + " is being removed; waiting to add it again");
-  if (const auto gone = wait_for(member_wish::removed, wanted, cluster); !gone)
-    return std::unexpected(gone.error());
+  MUSTER_TRY(wait_for(member_wish::removed, wanted, cluster));
   return cluster.change(what.change, wanted.address);
 }
 
@@ -129,8 +126,7 @@ void stop_sending_logins_to(const std::string& address) {
 result<std::string> change_member(const member_request& wanted,
                                   const command& what) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   cluster_client cluster(*node);
   // This also finds other members to poll, in case that node is removed.
   const auto before = cluster.confirmed_members();
@@ -143,8 +139,7 @@ result<std::string> change_member(const member_request& wanted,
     stop_sending_logins_to(address);
     return wanted.address + ": done\n";
   }
-  if (!changed)
-    return std::unexpected(changed.error());
+  MUSTER_TRY(changed);
   if (before && what.wish != member_wish::added) {
     if (before->find(address) == nullptr)
       warn(address + " is not a member");
@@ -169,8 +164,7 @@ result<std::string> change_member(const member_request& wanted,
     return wanted.address + ": " + what.process
            + (*changed ? " started\n" : " in progress\n");
   }
-  if (const auto done = wait_for(what.wish, wanted, cluster); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(wait_for(what.wish, wanted, cluster));
   return wanted.address + ": done\n";
 }
 

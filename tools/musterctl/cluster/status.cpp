@@ -24,12 +24,10 @@ struct status_request {
 
 result<std::string> show_status(const status_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   // A node that is not ready gives the reason with status 503.
   const auto probe = node->send({.path = "/health/ready"});
-  if (!probe)
-    return std::unexpected(probe.error());
+  MUSTER_TRY(probe);
   const auto health = object_in(probe->body);
   if (!health || !health->contains("status"))
     return fail(errc::data_loss,

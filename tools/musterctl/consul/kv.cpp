@@ -48,8 +48,7 @@ void add_kv(CLI::App& app, action& chosen) {
   const auto add = [&](const char* name, const char* about, kv_command* does) {
     const action work = [wanted, does]() -> result<std::string> {
       const auto consul = open_consul(*wanted);
-      if (!consul)
-        return std::unexpected(consul.error());
+      MUSTER_TRY(consul);
       return does(*consul, *wanted);
     };
     return group->add_subcommand(name, about)->callback([work, &chosen] {

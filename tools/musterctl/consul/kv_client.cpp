@@ -61,8 +61,7 @@ result<std::string> call(const node_client& consul, const kv_request& wanted,
   what.path = path_of(wanted.key);
   what.answer_bytes_max = file_bytes_max;
   auto response = consul.send(what);
-  if (!response)
-    return std::unexpected(response.error());
+  MUSTER_TRY(response);
   if (response->status == 200)
     return std::move(response->body);
   if (response->status == 404 && response->body.empty())
@@ -109,8 +108,7 @@ result<std::string> write(const node_client& consul, const kv_request& wanted,
   if (wanted.cas)
     what.query.emplace_back("cas", std::to_string(*wanted.cas));
   const auto body = call(consul, wanted, std::move(what));
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   if (body->starts_with("true"))
     return printable(wanted.key) + ": done\n";
   return fail(errc::aborted,
@@ -136,8 +134,7 @@ void warn_of_consul_form(const std::string& value) {
 
 result<node_client> open_consul(const kv_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto token = variable("CONSUL_HTTP_TOKEN");
   if (!std::ranges::all_of(token, [](char c) { return c > ' ' && c < 127; }))
     return fail(errc::invalid_argument,
@@ -145,8 +142,7 @@ result<node_client> open_consul(const kv_request& wanted) {
   const auto port = wanted.consul_port != 0
                         ? result<std::uint16_t>(wanted.consul_port)
                         : kv::find_port(*node);
-  if (!port)
-    return std::unexpected(port.error());
+  MUSTER_TRY(port);
   return node->at_port(*port, token);
 }
 
@@ -157,13 +153,11 @@ result<std::string> get_key(const node_client& consul,
   if (is_raw)
     what.query.emplace_back("raw", "true");
   const auto body = kv::call(consul, wanted, what);
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   if (is_raw)
     return for_output(*body);
   const auto entries = kv::entries_in(*body, true);
-  if (!entries)
-    return std::unexpected(entries.error());
+  MUSTER_TRY(entries);
   return shown(*entries, wanted.format);
 }
 
@@ -174,8 +168,7 @@ result<std::string> list_keys(const node_client& consul,
   if (!body && body.error().code != errc::not_found)
     return std::unexpected(body.error());
   const auto entries = kv::entries_in(body.value_or("[]"), false);
-  if (!entries)
-    return std::unexpected(entries.error());
+  MUSTER_TRY(entries);
   return shown(sorted(*entries), wanted.format);
 }
 
@@ -185,8 +178,7 @@ result<std::string> put_key(const node_client& consul,
     kv::warn_of_consul_form(*wanted.value);
   auto value = wanted.value ? result<std::string>(*wanted.value)
                             : read_file(wanted.file);
-  if (!value)
-    return std::unexpected(value.error());
+  MUSTER_TRY(value);
   node_request what{.method = "PUT", .path = {}, .bytes = std::move(*value)};
   if (wanted.flags)
     what.query.emplace_back("flags", std::to_string(*wanted.flags));
@@ -199,8 +191,7 @@ result<std::string> remove_key(const node_client& consul,
   if (wanted.recurses)
     what.query.emplace_back("keys", "true");
   // The API reports success for a key that does not exist.
-  if (const auto found = kv::call(consul, wanted, what); !found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(kv::call(consul, wanted, what));
   what.method = "DELETE";
   what.query.clear();
   if (wanted.recurses)

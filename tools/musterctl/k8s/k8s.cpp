@@ -31,11 +31,9 @@ struct k8s_request {
 result<boost::json::value> call(const k8s_request& wanted,
                                 const node_request& request) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto response = node->send(request);
-  if (!response)
-    return std::unexpected(response.error());
+  MUSTER_TRY(response);
   if (response->status == 404 && !response->body.starts_with("{\"message\""))
     return fail(errc::failed_precondition,
                 "the Kubernetes sync is not enabled on " + node->name()
@@ -107,8 +105,7 @@ std::string status_as_text(const boost::json::value& status,
 result<std::string> print_status(const k8s_request& wanted) {
   const auto status = call(wanted, {.path = "/muster/v1/k8s/status",
                                     .query = {{"filter", wanted.filter}}});
-  if (!status)
-    return std::unexpected(status.error());
+  MUSTER_TRY(status);
   return wanted.format == "table"
              ? status_as_text(*status, wanted)
              : conflux::shown_as(wanted.format, *status, {});
@@ -118,8 +115,7 @@ result<std::string> prune(const k8s_request& wanted) {
   const auto done = call(wanted, {.method = "POST",
                                   .path = "/muster/v1/k8s/prune",
                                   .query = {{"cluster", wanted.cluster}}});
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return printable(wanted.cluster + ": " + field(*done, "message")) + '\n';
 }
 

@@ -10,8 +10,8 @@
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
 
-#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/hex.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/apis/k8s/client/object.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
@@ -90,11 +90,9 @@ public:
 private:
   result<value> call(const node_request& request) const {
     const auto body = node_.ask(request);
-    if (!body)
-      return std::unexpected(body.error());
+    MUSTER_TRY(body);
     auto parsed = object_in(*body);
-    if (!parsed)
-      return std::unexpected(parsed.error());
+    MUSTER_TRY(parsed);
     return value(std::move(*parsed));
   }
 
@@ -135,8 +133,7 @@ result<partition_results> compare(const node_client& node, const char* repair) {
   auto advanced_at = steady_clock::now();
   for (auto progress = work.start("verify", {{"repair", repair}});;
        progress = work.poll()) {
-    if (!progress)
-      return std::unexpected(progress.error());
+    MUSTER_TRY(progress);
     const auto obstacle = collect(*progress, done);
     if (std::ssize(done) >= number_at(*progress, {"partitions"}))
       return done;
@@ -190,11 +187,9 @@ constexpr const char* conflict_advice =
 
 result<std::string> verify(const database_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto results = compare(*node, wanted.repairs ? "all" : "none");
-  if (!results)
-    return std::unexpected(results.error());
+  MUSTER_TRY(results);
   const auto found = summarize(*results, wanted.format);
   if (found.differences == 0)
     return found.text;
@@ -213,8 +208,7 @@ result<std::string> verify(const database_request& wanted) {
 result<void> claim_database(const node_client& node) {
   const operation work(node);
   for (auto progress = work.start("claim", {});; progress = work.poll()) {
-    if (!progress)
-      return std::unexpected(progress.error());
+    MUSTER_TRY(progress);
     const value* state = nullptr;
     for (const auto& member : items_at(*progress, {"members"}))
       if (member.is_object() && member.get_object().contains("claim"))
@@ -232,10 +226,8 @@ result<void> claim_database(const node_client& node) {
 
 result<std::string> claim(const database_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
-  if (const auto done = claim_database(*node); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(node);
+  MUSTER_TRY(claim_database(*node));
   const auto results = compare(*node, "safe");
   if (!results)
     return fail(results.error().code,

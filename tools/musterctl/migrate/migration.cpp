@@ -43,8 +43,7 @@ public:
     const auto body = to_.ask({.method = "POST",
                                .path = "/muster/v1/import",
                                .bytes = to_bytes(batch)});
-    if (!body)
-      return std::unexpected(body.error());
+    MUSTER_TRY(body);
     pb::ImportAnswer answer;
     if (!answer.ParseFromString(*body)
         || answer.verdicts_size() != batch.records_size()
@@ -96,8 +95,7 @@ public:
       pb::ImportBatch question;
       question.set_list_namespace(space);
       const auto answer = ask(question);
-      if (!answer)
-        return std::unexpected(answer.error());
+      MUSTER_TRY(answer);
       record one;
       one.mutable_config();
       for (const auto& key : answer->listed()) {
@@ -130,8 +128,7 @@ private:
     batch_.set_dry_run(wanted_.dry_run);
     sent_ += static_cast<std::size_t>(batch_.records_size());
     const auto answer = ask(batch_);
-    if (!answer)
-      return std::unexpected(answer.error());
+    MUSTER_TRY(answer);
     for (int i = 0; i < batch_.records_size(); ++i)
       count(batch_.records(i), answer->verdicts(i));
     if (const auto now = system_clock().steady(); now >= next_progress_) {
@@ -171,13 +168,11 @@ result<void> read_database(const migration_options& wanted,
                            const secret& password,
                            const imports::record_sink& take) {
   const auto url = url_of("--from", wanted, password);
-  if (!url)
-    return std::unexpected(url.error());
+  MUSTER_TRY(url);
   const auto source = url->kind == database_url::product::postgres
                           ? storage::postgres::open_snapshot(*url)
                           : storage::mysql::open_snapshot(*url);
-  if (!source)
-    return std::unexpected(source.error());
+  MUSTER_TRY(source);
   return storage::sql::read_all(**source, take);
 }
 
@@ -187,8 +182,7 @@ result<secret> password_of(const std::string& user) {
   secret password;
   if (!user.empty()) {
     auto typed = read_password("Password for " + user + " at the source");
-    if (!typed)
-      return std::unexpected(typed.error());
+    MUSTER_TRY(typed);
     password.text = std::move(*typed);
   }
   return password;
@@ -239,18 +233,15 @@ result<std::string> summed_up(const std::string& sums, std::size_t refused,
 
 result<std::string> migrate(const migration_options& wanted) {
   const auto password = password_of(wanted.user);
-  if (!password)
-    return std::unexpected(password.error());
+  MUSTER_TRY(password);
   const auto node = node_client::of_user(wanted.to);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   sender out(*node, wanted);
   // Check that the node is reachable and authorizes us before reading the
   // source.
   pb::ImportBatch nothing;
   nothing.set_dry_run(true);
-  if (const auto answer = out.ask(nothing); !answer)
-    return std::unexpected(answer.error());
+  MUSTER_TRY(out.ask(nothing));
   const imports::record_sink take = std::bind_front(&sender::add, &out);
   auto done = wanted.from.starts_with("http")
                   ? read_nacos(wanted, *password, take,

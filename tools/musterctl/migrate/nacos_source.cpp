@@ -340,8 +340,7 @@ result<nacos_endpoint> base_of(const migration_options& wanted) {
     url.path.pop_back();
   if (has_tls) {
     auto trusted = outbound::trust_store::read("--from-ca", wanted.ca);
-    if (!trusted)
-      return std::unexpected(trusted.error());
+    MUSTER_TRY(trusted);
     out.options.tls.trusted = std::move(*trusted);
   } else if (!wanted.ca.empty()) {
     return fail(errc::invalid_argument, "--from-ca needs an https:// URL");

@@ -21,8 +21,7 @@ struct config_commands {
   CLI::App& add(const char* name, const char* about, config_command* does) {
     const action work = [does, given = wanted]() -> result<std::string> {
       const auto node = node_client::of_user(given->at);
-      if (!node)
-        return std::unexpected(node.error());
+      MUSTER_TRY(node);
       warn_of_unknown_namespace(*node, given->space);
       warn_of_unknown_namespace(*node, given->other_space);
       return does(*node, *given);

@@ -56,8 +56,7 @@ std::string name_of(const config_request& wanted) {
 result<json::object> ask_object(const node_client& node, node_request what) {
   what.answer_bytes_max = file_bytes_max;
   auto data = ask_data(node, what);
-  if (!data)
-    return std::unexpected(data.error());
+  MUSTER_TRY(data);
   if (!data->is_object())
     return fail(errc::data_loss,
                 "unexpected response; is this the main port of a Muster node?");
@@ -116,8 +115,7 @@ result<json::object> published_by(const node_client& node,
                               .query = gray_key});
   auto history =
       list(node, {history_path, {"id", "publishType"}}, key_of(wanted));
-  if (!history)
-    return std::unexpected(history.error());
+  MUSTER_TRY(history);
   std::ranges::reverse(history->rows);
   for (const auto& row : history->rows) {
     if (!natural_less(text_in(update, "id"), row[0])
@@ -164,8 +162,7 @@ void show_published_md5s(text_table& history, std::string newer_md5) {
 result<named_text> content_of(const node_client& node,
                               const config_request& wanted) {
   const auto found = fetch(node, wanted);
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   return named_text{name_of(wanted), text_in(*found, "content")};
 }
 
@@ -173,8 +170,7 @@ result<std::int64_t> count_configs(const node_client& node, parameters query) {
   query.emplace_back("pageSize", "1");
   const auto page = ask_object(
       node, {.path = std::string{config_path} + "/list", .query = query});
-  if (!page)
-    return std::unexpected(page.error());
+  MUSTER_TRY(page);
   return number_in(*page, "totalCount");
 }
 
@@ -239,16 +235,14 @@ result<std::string> list_configs(const node_client& node,
   const auto all =
       with_progress([] { return "listing configs"; },
                     [&] { return list(node, configs, filter_of(wanted)); });
-  if (!all)
-    return std::unexpected(all.error());
+  MUSTER_TRY(all);
   return shown(sorted(*all), wanted.format);
 }
 
 result<std::string> get_config(const node_client& node,
                                const config_request& wanted) {
   const auto found = fetch(node, wanted);
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   if (wanted.format.empty())
     return for_output(text_in(*found, "content"));
   text_table one{{"namespaceId", "groupName", "dataId", "type", "appName",
@@ -263,8 +257,7 @@ result<std::string> get_config(const node_client& node,
 result<std::string> put_config(const node_client& node,
                                const config_request& wanted) {
   const auto content = read_file(wanted.file);
-  if (!content)
-    return std::unexpected(content.error());
+  MUSTER_TRY(content);
   if (content->find_first_not_of(" \t\r\n") == std::string::npos)
     return fail(errc::invalid_argument,
                 "the content is empty or blank, which a config cannot be; to "
@@ -273,8 +266,7 @@ result<std::string> put_config(const node_client& node,
     return fail(errc::invalid_argument,
                 "the content is not UTF-8; save it in that encoding");
   const auto kept = kept_fields(node, wanted);
-  if (!kept)
-    return std::unexpected(kept.error());
+  MUSTER_TRY(kept);
   if (!text_in(*kept, "encryptedDataKey").empty())
     return fail(errc::failed_precondition,
                 name_of(wanted)
@@ -302,8 +294,7 @@ result<std::string> put_config(const node_client& node,
                                   wanted.data_id, *content);
   if (wanted.validates && !rule.error.empty())
     return fail(errc::invalid_argument, rule.error);
-  if (const auto done = ask_data(node, sent); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(ask_data(node, sent));
   show_remarks(rule);
   if (!rule.error.empty())
     warn(rule.error);
@@ -319,9 +310,7 @@ result<std::string> remove_config(const node_client& node,
   if (count == 0)
     return fail(errc::not_found,
                 "config " + name_of(wanted) + " does not exist");
-  if (const auto done = change(node, "DELETE", config_path, key_of(wanted));
-      !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(change(node, "DELETE", config_path, key_of(wanted)));
   return name_of(wanted) + ": done\n";
 }
 
@@ -335,8 +324,7 @@ result<std::string> list_history(const node_client& node,
   query.emplace_back("withMd5", "true");
   auto all = with_progress([] { return "reading the history"; },
                            [&] { return list(node, history, query); });
-  if (!all)
-    return std::unexpected(all.error());
+  MUSTER_TRY(all);
   const auto current = fetch_stored(node, wanted);
   if (!current && current.error().code != errc::not_found)
     return std::unexpected(current.error());
@@ -374,8 +362,7 @@ result<std::string> roll_back(const node_client& node,
   }
   const auto done = change(
       node, "POST", std::string{history_path} + "/rollback", key_of(stored));
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   if (!gray.empty())
     warn("this republished the gray release '" + gray
          + "'; the main version is unchanged");
@@ -385,12 +372,10 @@ result<std::string> roll_back(const node_client& node,
 result<std::string> diff_config(const node_client& node,
                                 const config_request& wanted) {
   const auto before = content_of(node, wanted);
-  if (!before)
-    return std::unexpected(before.error());
+  MUSTER_TRY(before);
   if (!wanted.file.empty()) {
     const auto text = read_file(wanted.file);
-    if (!text)
-      return std::unexpected(text.error());
+    MUSTER_TRY(text);
     return for_output(unified_diff(*before, {wanted.file, *text}));
   }
   auto other = wanted;
@@ -398,16 +383,14 @@ result<std::string> diff_config(const node_client& node,
   if (!wanted.other_space.empty())
     other.space = wanted.other_space;
   const auto after = content_of(node, other);
-  if (!after)
-    return std::unexpected(after.error());
+  MUSTER_TRY(after);
   return for_output(unified_diff(*before, *after));
 }
 
 result<std::string> import_configs(const node_client& node,
                                    const config_request& wanted) {
   auto bytes = read_file(wanted.file);
-  if (!bytes)
-    return std::unexpected(bytes.error());
+  MUSTER_TRY(bytes);
   const parameters place{{"namespaceId", wanted.space},
                          {"groupName", wanted.group}};
   node_request sent{.method = "POST",
@@ -426,8 +409,7 @@ result<std::string> import_configs(const node_client& node,
   };
   const auto answer =
       with_progress(state, [&] { return ask_object(node, std::move(sent)); });
-  if (!answer)
-    return std::unexpected(answer.error());
+  MUSTER_TRY(answer);
   return import_report(*answer, wanted.format);
 }
 
@@ -440,8 +422,7 @@ result<std::string> export_configs(const node_client& node,
                 "name a file");
   // A typo in a name would produce an empty archive that looks like a backup.
   const auto count = count_configs(node, filter_of(wanted));
-  if (!count)
-    return std::unexpected(count.error());
+  MUSTER_TRY(count);
   if (*count == 0)
     return fail(errc::not_found,
                 "no configs match in the namespace " + printable(wanted.space));
@@ -456,8 +437,7 @@ result<std::string> export_configs(const node_client& node,
     return fail(errc::data_loss, "unexpected response: not a ZIP file");
   if (!bytes || is_output)
     return bytes;
-  if (const auto done = write_file(wanted.file, *bytes); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(write_file(wanted.file, *bytes));
   return wanted.file + ": " + std::to_string(bytes->size()) + " bytes\n";
 }
 

@@ -58,11 +58,9 @@ result<std::string> list_spaces(const node_client& node,
     request.path = "/v3/console/core/namespace/list";
     items = ask_data(node, request);
   }
-  if (!items)
-    return std::unexpected(items.error());
+  MUSTER_TRY(items);
   auto all = rows_in(*items, spaces);
-  if (!all)
-    return std::unexpected(all.error());
+  MUSTER_TRY(all);
   all->names = {"id", "name", "configCount", "description", "isCreated"};
   for (auto& row : all->rows)
     row.back() = row.back() == "false" ? "false" : "true";
@@ -85,8 +83,7 @@ result<std::string> add_space(const node_client& node,
                            {{"namespaceId", wanted.id},
                             {"namespaceName", wanted.name},
                             {"namespaceDesc", wanted.description}});
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return printable(wanted.id) + ": done\n";
 }
 
@@ -104,8 +101,7 @@ result<std::string> remove_space(const node_client& node,
   const auto known = ask_data(node, {.path = spaces_path, .query = which});
   if (!known && known.error().code != errc::permission_denied)
     return std::unexpected(known.error());
-  if (const auto done = change(node, "DELETE", spaces_path, which); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(change(node, "DELETE", spaces_path, which));
   if (known && known->is_object())
     if (const auto count = number_in(known->get_object(), "configCount");
         count > 0)
@@ -125,8 +121,7 @@ void add_namespace(CLI::App& app, action& chosen) {
                        decltype(&add_space) does) {
     const action work = [wanted, does]() -> result<std::string> {
       const auto node = node_client::of_user(wanted->at);
-      if (!node)
-        return std::unexpected(node.error());
+      MUSTER_TRY(node);
       return does(*node, *wanted);
     };
     return group->add_subcommand(name, about)->callback([work, &chosen] {

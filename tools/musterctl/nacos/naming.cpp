@@ -56,8 +56,7 @@ result<text_table> instances(const node_client& node,
                                                {"groupName", wanted.group},
                                                {"serviceName", wanted.service}},
                                      .answer_bytes_max = list_bytes_max});
-  if (!items)
-    return std::unexpected(items.error());
+  MUSTER_TRY(items);
   return rows_in(*items, kind);
 }
 
@@ -73,13 +72,11 @@ CLI::App& add_list(CLI::App& parent,
   add_output_option(*command, wanted->format);
   const action work = [wanted, rows_of]() -> result<std::string> {
     const auto node = node_client::of_user(wanted->at);
-    if (!node)
-      return std::unexpected(node.error());
+    MUSTER_TRY(node);
     warn_of_unknown_namespace(*node, wanted->space);
     const auto all = with_progress([] { return "listing"; },
                                    [&] { return rows_of(*node, *wanted); });
-    if (!all)
-      return std::unexpected(all.error());
+    MUSTER_TRY(all);
     return shown(sorted(*all), wanted->format);
   };
   return *command->callback([work, &chosen] { chosen = work; });
@@ -95,8 +92,7 @@ result<std::string> set_instance(const naming_request& wanted) {
   if (ip.starts_with('[') && ip.ends_with(']'))
     ip = ip.substr(1, ip.size() - 2);
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   warn_of_unknown_namespace(*node, wanted.space);
   const auto done = change(*node, "PUT", "/v3/admin/ns/instance/partial",
                            {{"namespaceId", wanted.space},
@@ -108,8 +104,7 @@ result<std::string> set_instance(const naming_request& wanted) {
                             {"weight", wanted.weight},
                             {"enabled", wanted.enabled},
                             {"metadata", wanted.metadata}});
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return printable(wanted.service + ' ' + wanted.address) + ": done\n";
 }
 

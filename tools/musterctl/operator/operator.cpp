@@ -60,8 +60,7 @@ void add_operator(CLI::App& app, action& chosen) {
       ->option_text("SECONDS");
   command->callback([wanted, &chosen] {
     chosen = [wanted]() -> result<std::string> {
-      if (const auto done = k8s_operator::run_controller(*wanted); !done)
-        return std::unexpected(done.error());
+      MUSTER_TRY(k8s_operator::run_controller(*wanted));
       return std::string();
     };
   });

@@ -38,8 +38,7 @@ std::string joined(const std::vector<std::string>& all, const char* separator) {
 result<boost::json::value> call_xds(const node_client& node,
                                     const node_request& what) {
   const auto response = node.send(what);
-  if (!response)
-    return std::unexpected(response.error());
+  MUSTER_TRY(response);
   if (response->status == 404)
     return fail(errc::failed_precondition,
                 "xDS is not enabled on " + node.name()
@@ -65,8 +64,7 @@ result<rule_findings> check_rule(const node_client& node,
              .form = {{"namespaceId", space},
                       {"dataId", data_id},
                       {"content", content.substr(0, checked_bytes_max)}}});
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   return rule_findings{printable(joined(texts_at(*found, "errors"), ". ")),
                        texts_at(*found, "warnings"), texts_at(*found, "notes"),
                        joined(texts_at(*found, "services"), ", ")};

@@ -49,8 +49,7 @@ result<std::string> print_bootstrap(const xds_request& wanted) {
   auto file = wanted.file;
   for (const auto& node : addresses_in(wanted.at.node)) {
     auto address = address_in(node);
-    if (!address)
-      return std::unexpected(address.error());
+    MUSTER_TRY(address);
     if (node.starts_with("https://") && wanted.at.ca.empty())
       return fail(errc::invalid_argument,
                   "pass --ca FILE, which the client needs to verify the nodes");
@@ -133,12 +132,10 @@ std::string status_as_text(const boost::json::value& status) {
 
 result<std::string> print_status(const xds_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto status = call_xds(*node, {.path = "/muster/v1/xds/status",
                                        .query = {{"id", wanted.id_part}}});
-  if (!status)
-    return std::unexpected(status.error());
+  MUSTER_TRY(status);
   return wanted.format == "table"
              ? status_as_text(*status)
              : conflux::shown_as(wanted.format, *status, {});
@@ -149,14 +146,12 @@ result<std::string> print_check(const xds_request& wanted) {
   if (!content)
     return content;
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto name = std::filesystem::path(wanted.rule_file).filename().string();
   const auto found =
       check_rule(*node, wanted.file.space,
                  wanted.data_id.empty() ? name : wanted.data_id, *content);
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   show_remarks(*found);
   if (!found->error.empty())
     return fail(errc::invalid_argument, found->error);
@@ -166,12 +161,10 @@ result<std::string> print_check(const xds_request& wanted) {
 
 result<std::string> print_explanation(const xds_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
-  if (!node)
-    return std::unexpected(node.error());
+  MUSTER_TRY(node);
   const auto found =
       explain(*node, wanted.explained, wanted.file.space, wanted.file.labels);
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   return wanted.format == "table"
              ? explanation_as_text(*found)
              : conflux::shown_as(wanted.format, *found, {});

@@ -237,8 +237,7 @@ result<ap::Commit> apply_commit(work& on, ap::Namespace& in, item_list present,
   auto fits = check_extent(all, present, change);
   if (fits && whom != edited_by::copying)
     fits = check_lengths(on.state, all, in, change);
-  if (!fits)
-    return std::unexpected(std::move(fits.error()));
+  MUSTER_TRY(fits);
   auto told = write(on, in.id(), std::move(change));
   if (locks) {
     in.set_locked_by(is_modified(on.state, in) ? on.by.user() : std::string());

@@ -135,16 +135,14 @@ result<std::uint64_t> try_plan(const work& on, const cx::Plan& plan,
                                        + " has no version "
                                        + to_string(version));
   const auto brought = follow(plan, on.time_ms, config);
-  if (auto fine = check_rules(config.rules()); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(check_rules(config.rules()));
   return brought;
 }
 
 /// Watchers are not notified if the rules stay the same.
 result<void> carry_out(work& on, edit& it, const cx::Plan& plan) {
   const auto brought = try_plan(on, plan, it.config);
-  if (!brought)
-    return std::unexpected(brought.error());
+  MUSTER_TRY(brought);
   const auto& before = it.was->rules();
   const auto& after = it.config.rules();
   if (!std::equal(before.begin(), before.end(), after.begin(), after.end(),
@@ -187,8 +185,7 @@ result<void> create(work& on, const cx::Change::Create& what) {
   const auto& given = what.config();
   const auto& name = given.name();
   auto tenant = active_tenant(on, name.tenant());
-  if (!tenant)
-    return std::unexpected(tenant.error());
+  MUSTER_TRY(tenant);
   if (on.state.get(configs::id, key_of(name)))
     return fail(errc::already_exists, "config " + name.tenant() + "/"
                                           + name.app() + "/" + name.env() + "/"
@@ -221,8 +218,7 @@ result<void> create(work& on, const cx::Change::Create& what) {
 
 result<void> add_version(work& on, const cx::Change::AddVersion& what) {
   auto it = open(on, what.config());
-  if (!it)
-    return std::unexpected(it.error());
+  MUSTER_TRY(it);
   if (auto stored = store_version(on, *it, what.version()); !stored)
     return stored;
   save(on, *it);
@@ -231,8 +227,7 @@ result<void> add_version(work& on, const cx::Change::AddVersion& what) {
 
 result<void> act(work& on, const cx::Change::Act& what) {
   auto it = open(on, what.config());
-  if (!it)
-    return std::unexpected(it.error());
+  MUSTER_TRY(it);
   if (what.has_if_revision()
       && what.if_revision() != it->config.release_revision())
     return fail(errc::aborted,
@@ -250,8 +245,7 @@ result<void> act(work& on, const cx::Change::Act& what) {
   if (!it->config.approval().is_required())
     return carry_out(on, *it, plan);
   auto trial = it->config;
-  if (const auto fine = try_plan(on, plan, trial); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(try_plan(on, plan, trial));
   auto proposed = propose(on, it->config, std::move(plan));
   save(on, *it);
   return proposed;
@@ -259,8 +253,7 @@ result<void> act(work& on, const cx::Change::Act& what) {
 
 result<void> execute(work& on, const cx::Proposal& approved) {
   auto it = open(on, approved.config());
-  if (!it)
-    return std::unexpected(it.error());
+  MUSTER_TRY(it);
   if (it->config.release_revision() != approved.base_revision())
     return fail(errc::aborted, "the rules have changed since the proposal");
   work as_proposer{on.state, on.time_ms, on.index, approved.proposer()};
@@ -271,8 +264,7 @@ result<void> execute(work& on, const cx::Proposal& approved) {
 
 result<void> configure(work& on, const cx::Change::Configure& what) {
   auto it = open(on, what.config());
-  if (!it)
-    return std::unexpected(it.error());
+  MUSTER_TRY(it);
   if (what.has_schema())
     it->config.set_schema(what.schema());
   if (what.has_retention())
@@ -289,8 +281,7 @@ result<void> configure(work& on, const cx::Change::Configure& what) {
 
 result<void> remove(work& on, std::uint64_t id) {
   auto it = open(on, id);
-  if (!it)
-    return std::unexpected(it.error());
+  MUSTER_TRY(it);
   // Deleting and recreating the config would release without approval.
   if (it->config.approval().is_required())
     return fail(
@@ -313,8 +304,7 @@ result<void> remove(work& on, std::uint64_t id) {
 
 result<void> promote(work& on, std::uint64_t id) {
   auto it = open_any(on, id);
-  if (!it)
-    return std::unexpected(it.error());
+  MUSTER_TRY(it);
   auto& config = it->config;
   const auto version = config.promoted_version();
   if (version == 0 || on.time_ms < config.promote_at_ms())
@@ -333,8 +323,7 @@ result<void> promote(work& on, std::uint64_t id) {
 
 result<void> prune(work& on, std::uint64_t id) {
   auto it = open_any(on, id);
-  if (!it)
-    return std::unexpected(it.error());
+  MUSTER_TRY(it);
   std::vector<cx::Version> old;
   judge_versions(on.state, it->config, on.time_ms,
                  [&old](const cx::Version& row, std::string_view kept_for) {

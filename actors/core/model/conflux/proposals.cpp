@@ -88,8 +88,7 @@ result<void> check_decision(const work& on, const Proposal& row,
                     + ", not " + Proposal::Status_Name(from));
   if (to == Proposal::EXECUTED)
     return {};
-  if (const auto tenant = active_tenant(on, row.name().tenant()); !tenant)
-    return std::unexpected(tenant.error());
+  MUSTER_TRY(active_tenant(on, row.name().tenant()));
   if (on.actor.empty())
     return {};
   const bool is_proposer = on.actor == row.proposer();
@@ -172,8 +171,7 @@ void end_proposals(work& on, std::uint64_t config) {
 }
 
 result<void> add_webhook(work& on, cx::Webhook hook) {
-  if (const auto tenant = active_tenant(on, hook.tenant()); !tenant)
-    return std::unexpected(tenant.error());
+  MUSTER_TRY(active_tenant(on, hook.tenant()));
   if (keys_below(on.state, webhooks_by_tenant::id, encode(hook.tenant())).size()
       >= limits::webhooks_max)
     return fail(errc::resource_exhausted,

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/support/accounts/ldap/text.hpp"
 #include "actors/core/base/host_port.hpp"
+#include "actors/support/accounts/ldap/text.hpp"
 
 namespace muster::ldap {
 
@@ -129,8 +129,7 @@ result<configuration> check(ldap_settings values) {
   configuration out;
   out.values = std::move(values);
   const auto& v = out.values;
-  if (auto fine = read_servers(out); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(read_servers(out));
   if (!normal_dn(v.base))
     return wrong("basedc", "expected a DN such as dc=example,dc=org");
   if (v.account.empty())
@@ -148,8 +147,7 @@ result<configuration> check(ldap_settings values) {
   if (!v.ca.empty() && !has_certificate(v.ca))
     return wrong("ca",
                  "the file cannot be read or contains no PEM certificate");
-  if (auto fine = read_roles(out); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(read_roles(out));
   return out;
 }
 

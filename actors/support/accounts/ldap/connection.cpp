@@ -119,8 +119,7 @@ result<bool> connection::bind(const std::string& dn,
       sent != LDAP_SUCCESS)
     return failed("bind", {sent, {}});
   const auto message = receive(request);
-  if (!message)
-    return std::unexpected(message.error());
+  MUSTER_TRY(message);
   const auto said = read_answer(*message);
   if (said.code == LDAP_SUCCESS)
     return true;
@@ -148,8 +147,7 @@ result<std::vector<entry>> connection::find(std::string_view name) {
   bool refers = false;
   for (;;) {
     const auto message = receive(request);
-    if (!message)
-      return std::unexpected(message.error());
+    MUSTER_TRY(message);
     const auto kind = ldap_msgtype(*message);
     if (kind == LDAP_RES_SEARCH_RESULT) {
       const auto said = read_answer(*message);
@@ -220,8 +218,7 @@ result<void> connection::start_tls() {
       sent != LDAP_SUCCESS)
     return failed("StartTLS", {sent, {}});
   const auto message = receive(request);
-  if (!message)
-    return std::unexpected(message.error());
+  MUSTER_TRY(message);
   if (const auto said = read_answer(*message); said.code != LDAP_SUCCESS)
     return failed("StartTLS", said);
   return secure();

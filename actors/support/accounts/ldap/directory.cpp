@@ -39,8 +39,7 @@ result<identity> directory::log_in(const std::string& name,
                                    const std::stop_token& stop) {
   if (!can_be_asked(name, password))
     return refused();
-  if (const auto admitted = breaker_.admit(); !admitted)
-    return std::unexpected(admitted.error());
+  MUSTER_TRY(breaker_.admit());
   // It is decided before the name and the password are sent, so that no input
   // can open the breaker.
   bool is_reached = false;
@@ -75,19 +74,16 @@ result<identity> directory::ask(const server_address& server,
                                 bool& is_reached) const {
   const auto& v = from_.values;
   connection to(from_, stop);
-  if (auto open = to.open(server); !open)
-    return std::unexpected(std::move(open.error()));
+  MUSTER_TRY(to.open(server));
   const auto may_search = to.bind(v.account, v.password.text);
-  if (!may_search)
-    return std::unexpected(may_search.error());
+  MUSTER_TRY(may_search);
   is_reached = true;
   if (!*may_search)
     return fail(
         errc::unavailable,
         "the server rejected core.auth.ldap.userDn or core.auth.ldap.password");
   const auto found = to.find(name);
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   const bool is_one = found->size() == 1 && !found->front().dn.empty();
   if (!is_one) {
     // Bind anyway and ignore the result, to take as long as a wrong password.
@@ -95,8 +91,7 @@ result<identity> directory::ask(const server_address& server,
     return refused();
   }
   const auto fits = to.bind(found->front().dn, password);
-  if (!fits)
-    return std::unexpected(fits.error());
+  MUSTER_TRY(fits);
   if (!*fits)
     return refused();
   return identity_of(found->front(), name);

@@ -17,8 +17,7 @@ namespace muster::ldap {
 
 result<void> socket::connect(const std::string& host, std::uint16_t port) {
   const auto found = name_look_up(host).wait_until(latest_);
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   int problem = ETIMEDOUT;
   auto untried = std::ssize(*found);
   for (const auto& address : *found) {

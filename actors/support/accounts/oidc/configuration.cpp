@@ -132,8 +132,7 @@ result<configuration> check(oidc_settings values) {
   const auto& v = out.values;
   if (!is_name(v.name))
     return invalid_setting("name", "expected 1 to 32 letters, digits and '-'");
-  if (auto fine = read_issuer(out); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(read_issuer(out));
   if (v.client_id.empty())
     return invalid_setting(
         "client-id",
@@ -142,16 +141,14 @@ result<configuration> check(oidc_settings values) {
     return invalid_setting(
         "client-secret",
         "is missing; set it to the client secret that the provider issued");
-  if (auto fine = read_redirect(out); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(read_redirect(out));
   if (const auto scopes = parts_of(v.scope, ' ');
       std::ranges::find(scopes, "openid") == scopes.end())
     return invalid_setting(
         "scope", "expected scopes separated by spaces, including openid");
   if (v.username_claim.empty())
     return invalid_setting("username-claim", "is missing");
-  if (auto fine = read_roles(out); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(read_roles(out));
   return out;
 }
 

@@ -128,18 +128,15 @@ result<json::object> check_id_token(std::string_view token, const key_set& keys,
   if (token.size() > token_bytes_max || std::ranges::count(token, '.') != 2)
     return refuse("is too large or is not a signed JWT (encrypted tokens are "
                   "not supported)");
-  if (auto fine = check_signature(token, keys); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(check_signature(token, keys));
   const auto first = token.find('.') + 1;
   auto claims = read_part(token.substr(first, token.rfind('.') - first));
   if (!claims)
     return refuse("is malformed");
   if (claim_text(*claims, "iss") != of.values.issuer)
     return refuse("is from another issuer (iss)");
-  if (auto fine = check_audience(*claims, of.values.client_id); !fine)
-    return std::unexpected(std::move(fine.error()));
-  if (auto fine = check_times(*claims, what, now); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(check_audience(*claims, of.values.client_id));
+  MUSTER_TRY(check_times(*claims, what, now));
   if (!is_same(claim_text(*claims, "nonce"), what.nonce))
     return refuse("is for another login (nonce)");
   return std::move(*claims);

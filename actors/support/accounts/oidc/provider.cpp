@@ -106,8 +106,7 @@ void login_step::get(wanted what, const http_url& from) {
 result<void> login_step::accept(const http_answer& response) {
   if (wanted_ == wanted::token) {
     auto token = read_token_answer(response);
-    if (!token)
-      return std::unexpected(std::move(token.error()));
+    MUSTER_TRY(token);
     token_ = std::move(*token);
     return {};
   }
@@ -118,16 +117,14 @@ result<void> login_step::accept(const http_answer& response) {
   const auto until = at_.time_.steady() + at_.from_.values.keys_kept;
   if (wanted_ == wanted::metadata) {
     auto read = read_metadata(response.body, at_.from_);
-    if (!read)
-      return std::unexpected(std::move(read.error()));
+    MUSTER_TRY(read);
     metadata_ = std::make_shared<const provider_metadata>(std::move(*read));
     const std::lock_guard lock(at_.mutex_);
     at_.metadata_ = {metadata_, until};
     return {};
   }
   auto read = key_set::read(response.body);
-  if (!read)
-    return std::unexpected(std::move(read.error()));
+  MUSTER_TRY(read);
   keys_ = std::make_shared<const key_set>(std::move(*read));
   const std::lock_guard lock(at_.mutex_);
   at_.keys_ = {keys_, until};

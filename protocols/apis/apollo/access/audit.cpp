@@ -51,8 +51,7 @@ awaitable<step> look_up(call& in, search look) {
     });
   };
   const auto found = co_await common::wait_for<json::array>(std::move(start));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   co_return ok(*found);
 }
 
@@ -90,8 +89,7 @@ step page_of(call& in, const record_test& fits) {
       }
       return out.size() < window.size && ++seen < seen_max;
     });
-    if (!done)
-      return std::unexpected(done.error());
+    MUSTER_TRY(done);
     if (seen == seen_max)
       return fail(errc::invalid_argument,
                   "searched 100000 audit records without filling this page; "
@@ -132,8 +130,7 @@ step show_trace(call& in) {
     if (!id)
       return out;
     const auto found = log.find(*id);
-    if (!found)
-      return std::unexpected(found.error());
+    MUSTER_TRY(found);
     if (const auto& one = *found; one && is_shown(*one))
       out.push_back(json::object{{"logDTO", entry_of(*one)}});
     return out;

@@ -3,19 +3,19 @@
 #include <optional>
 #include <utility>
 
-#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/access.hpp"
 #include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/permissions/apollo.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
 #include "protocols/apis/apollo/answers.hpp"
-#include "protocols/frontend/auth/audit_record.hpp"
-#include "protocols/base/limits/rate_limiter.hpp"
 #include "protocols/base/http/origin.hpp"
+#include "protocols/base/limits/rate_limiter.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/frontend/auth/audit_record.hpp"
 
 namespace muster::apollo {
 
@@ -140,8 +140,7 @@ awaitable<result<acc::Standing>> load_standing(const common::context& request,
   *what.mutable_who()->mutable_about() = place_in(request.request);
   auto found = co_await read<standing_domain>(
       request.node, request.request.meta, what, consistency::linearizable);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   if (!found->has_standing() || !counts(request, found->standing()))
     co_return unknown();
   co_return std::move(*found->mutable_standing());
@@ -181,8 +180,7 @@ awaitable<result<guarded_apps>> load_guarded(const common::context& request) {
       co_return out;
   }
   const auto keys = co_await read_structure(request, question::KEYS, out.app);
-  if (!keys)
-    co_return std::unexpected(keys.error());
+  MUSTER_CO_TRY(keys);
   for (const auto& key : keys->keys())
     if (key.is_enabled() && !key.only_observes())
       out.keys.emplace(lower(key.place().app()), lower(key.place().env()));
@@ -190,8 +188,7 @@ awaitable<result<guarded_apps>> load_guarded(const common::context& request) {
     co_return out;
   const auto names =
       co_await read_structure(request, question::DEFINITIONS, out.app);
-  if (!names)
-    co_return std::unexpected(names.error());
+  MUSTER_CO_TRY(names);
   for (const auto& one : names->definitions())
     if (one.is_public())
       out.public_names.emplace(lower(one.app()), lower(one.name()));

@@ -11,8 +11,8 @@
 #include "protocols/apis/apollo/access/secrets.hpp"
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 namespace muster::apollo {
 
@@ -251,8 +251,7 @@ awaitable<step> put_user(call& in, access_domain::change what,
                          std::string password) {
   if (!password.empty()) {
     auto hash = co_await in.shared.authn->hash(std::move(password));
-    if (!hash)
-      co_return std::unexpected(std::move(hash.error()));
+    MUSTER_CO_TRY(hash);
     what.mutable_put_user()->set_password_hash(std::move(*hash));
   }
   auto command = std::make_shared<pb::Command>();
@@ -261,8 +260,7 @@ awaitable<step> put_user(call& in, access_domain::change what,
   api::change_accounts message{in.request.meta, std::move(command)};
   const auto done =
       co_await common::ask(in.node.account_cache(), std::move(message));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (done->code != errc::ok)
     co_return std::unexpected(done->to_error());
   co_return ok();

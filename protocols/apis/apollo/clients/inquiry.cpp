@@ -93,8 +93,7 @@ unless_refused<inquiry> inquire(const common::context& c,
                                 std::string_view app,
                                 std::string_view cluster) {
   auto env = env_of(c);
-  if (!env)
-    return std::unexpected(std::move(env.error()));
+  MUSTER_TRY(env);
   if (!model::apollo::is_name(app))
     return std::unexpected(framework_error(400, "InvalidAppId", c.request));
   inquiry out{std::move(*env), {}};

@@ -85,8 +85,7 @@ enter(const common::context& c, version asked_by, cl::Read& what) {
   if (const auto taken = query.parse(c.request.query); !taken)
     return std::unexpected(respond(taken.error()));
   auto who = inquire(c, query, query.get("appId"), query.get("cluster"));
-  if (!who)
-    return std::unexpected(std::move(who.error()));
+  MUSTER_TRY(who);
   if (!query.find("cluster"))
     return std::unexpected(
         respond({errc::invalid_argument, "cluster is required"}));

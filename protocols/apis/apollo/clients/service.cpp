@@ -112,8 +112,7 @@ private:
 result<void> config_service::start(api::node& node, const settings& chosen,
                                    api_context& shared) {
   auto urls = urls_in(chosen.urls);
-  if (!urls)
-    return std::unexpected(urls.error());
+  MUSTER_TRY(urls);
   shared.service_urls = std::move(*urls);
   const bool takes_any =
       chosen.address.find_first_not_of("0.:[]") == std::string::npos;

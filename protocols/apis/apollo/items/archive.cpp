@@ -113,8 +113,7 @@ result<Piece> read_metadata(const path& name, std::string_view content) {
   if (content.size() > bytes_max)
     return refuse("the metadata file is larger than 64 KiB");
   const auto document = parse(content);
-  if (!document)
-    return std::unexpected(document.error());
+  MUSTER_TRY(document);
   const auto text = [&](std::string_view member) {
     const auto* value = (*document)->find(member);
     return value == nullptr ? std::string() : std::string(value->text());
@@ -174,8 +173,7 @@ bool is_litter(const path& name) {
 template <class Take>
 result<archive> read_files(std::string_view zip, Take take) {
   auto files = common::read_zip(zip);
-  if (!files)
-    return std::unexpected(std::move(files.error()));
+  MUSTER_TRY(files);
   constexpr std::size_t items_max = 1'000'000;
   std::size_t items = 0;
   archive out;
@@ -234,13 +232,10 @@ result<Piece> read_items_file(const ap::Place& place, std::string_view text) {
   if (common::blank(common::without_byte_order_mark(text)))
     return out;
   const auto document = parse(text);
-  if (!document)
-    return std::unexpected(document.error());
+  MUSTER_TRY(document);
   auto items = items_of_list(**document);
-  if (!items)
-    return std::unexpected(std::move(items.error()));
-  if (auto good = check_contents(format_of(place.name()), *items); !good)
-    return std::unexpected(std::move(good.error()));
+  MUSTER_TRY(items);
+  MUSTER_TRY(check_contents(format_of(place.name()), *items));
   *out.mutable_filled()->mutable_items() = std::move(*items);
   return out;
 }

@@ -74,8 +74,7 @@ step if_well_formed(call& in, item_list items, step next) {
     return next;
   return worker_step<bool>(
       [format, all = std::move(items)]() -> result<bool> {
-        if (auto good = check_contents(format, all); !good)
-          return std::unexpected(std::move(good.error()));
+        MUSTER_TRY(check_contents(format, all));
         return true;
       },
       [then = std::move(next)](call&, bool&) mutable {

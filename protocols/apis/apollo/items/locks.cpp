@@ -7,9 +7,9 @@
 
 #include "actors/core/model/lock/domain.hpp"
 #include "protocols/apis/apollo/items/steps.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/base/text/words.hpp"
 #include "protocols/frontend/store/locks.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 namespace muster::apollo::namespace_locks {
 
@@ -85,8 +85,7 @@ awaitable<step> read_advisory(call& in, Found found) {
   const common::asker by{in.node, in.request.meta};
   const auto locks =
       co_await frontend::read_locks(by, what, frontend::consistency::local);
-  if (!locks)
-    co_return std::unexpected(locks.error());
+  MUSTER_CO_TRY(locks);
   const bool is_held = !locks->rows().empty() && !locks->rows(0).is_expired();
   co_return ok(lock_view(found, is_held ? &locks->rows(0) : nullptr));
 }
@@ -99,8 +98,7 @@ awaitable<step> acquire_advisory(call& in, Found found, pb::LockChange what) {
     what.set_kind(pb::LockChange::RENEW);
     done = co_await frontend::change_lock(by, what);
   }
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (!done->holder)
     co_return fail(errc::unavailable,
                    "the lock expired while it was being renewed; retry");
@@ -112,8 +110,7 @@ awaitable<step> acquire_advisory(call& in, Found found, pb::LockChange what) {
 awaitable<step> release_advisory(call& in, pb::LockChange what) {
   const common::asker by{in.node, in.request.meta};
   const auto done = co_await frontend::change_lock(by, std::move(what));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (!done->is_done && done->holder)
     co_return held_by(in, 403, done->holder->owner());
   const json::object success{{"success", true}};

@@ -32,8 +32,7 @@ template <class Value>
 awaitable<step> await_worker(call& in, std::function<result<Value>()> job,
                              std::function<step(call&, Value&)> then) {
   auto made = co_await common::run_on_worker(std::move(job));
-  if (!made)
-    co_return std::unexpected(std::move(made.error()));
+  MUSTER_CO_TRY(made);
   co_return then(in, *made);
 }
 

@@ -129,8 +129,7 @@ result<item_list> items_of_text(std::string_view format, std::string_view text,
   auto good = check_repeats(*out, stored);
   if (good)
     good = check_contents(format, *out);
-  if (!good)
-    return std::unexpected(std::move(good.error()));
+  MUSTER_TRY(good);
   return out;
 }
 

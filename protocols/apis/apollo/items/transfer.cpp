@@ -133,8 +133,7 @@ struct importing {
 /// Splits the import into steps of about 1 MiB, because each blocks the
 /// partition.
 result<importing> steps_of(result<archive> read, const Import& rules) {
-  if (!read)
-    return std::unexpected(std::move(read.error()));
+  MUSTER_TRY(read);
   constexpr std::size_t step_bytes = std::size_t{1} << 20U;
   constexpr std::size_t item_bytes = 128;
   importing out;

@@ -57,8 +57,7 @@ awaitable<result<bool>> has_configs(api::node& node, std::string space) {
   muster::pb::Query what;
   what.set_config_counts(true);
   const auto all = co_await common::ask_partitions(by, std::move(what));
-  if (!all)
-    co_return std::unexpected(all.error());
+  MUSTER_CO_TRY(all);
   for (const auto& answer : *all)
     for (const auto& row : answer.what->config_counts().rows())
       if (row.space() == space)
@@ -222,8 +221,7 @@ start_nacos_sync(frontend::job_context context, const api_context& shared,
                  const std::string& mirror_space,
                  common::metrics_registry& metrics) {
   auto rules = rules_of(shared, mirror_space);
-  if (!rules)
-    return std::unexpected(std::move(rules.error()));
+  MUSTER_TRY(rules);
   auto out = std::make_shared<nacos_sync>(context, std::move(*rules));
   out->start();
   metrics.add_warnings(

@@ -113,19 +113,16 @@ awaitable<step> link_present(call& in, nx::Change what) {
   nx::Read::Versions present;
   *present.mutable_config() = link.config();
   auto found = co_await read_versions(in.node, std::move(present));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   if (found->versions().empty())
     co_return fail(errc::not_found,
                    "Nacos has no config " + link.config().data_id()
                        + " in the group " + link.config().group()
                        + " of the namespace " + link.config().namespace_id());
-  if (const auto fits = check_format(link, found->versions(0)); !fits)
-    co_return std::unexpected(fits.error());
+  MUSTER_CO_TRY(check_format(link, found->versions(0)));
   auto first = co_await as_release(std::move(*found->mutable_versions(0)),
                                    link.place().name());
-  if (!first)
-    co_return std::unexpected(first.error());
+  MUSTER_CO_TRY(first);
   if (!first->problem().empty())
     co_return fail(errc::invalid_argument, first->problem());
   *link.mutable_first() = std::move(*first);

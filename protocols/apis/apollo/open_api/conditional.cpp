@@ -7,9 +7,9 @@
 
 #include "actors/core/base/hash.hpp"
 #include "protocols/apis/apollo/structure/asking.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/base/http/request_id.hpp"
 #include "protocols/frontend/store/locks.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 namespace muster::apollo {
 
@@ -48,8 +48,7 @@ awaitable<step> check_and_write(call& in, step write, conditions expected) {
     *query.mutable_place() = condition.place;
     const auto found = co_await read<structure::domain>(
         in.node, in.request.meta, query, consistency::linearizable);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     if (found->shown().empty()
         || revision_of(found->shown(0)) != condition.revision)
       co_return conflict(in, condition.place, "has changed since it was read");
@@ -65,8 +64,7 @@ awaitable<step> write_under_lock(call& in, step write, conditions expected) {
   const common::asker caller{in.node, in.request.meta};
   auto lock = lock_for(in.place);
   const auto acquired = co_await frontend::change_lock(caller, lock);
-  if (!acquired)
-    co_return std::unexpected(acquired.error());
+  MUSTER_CO_TRY(acquired);
   if (!acquired->is_done)
     co_return conflict(in, in.place, "is being changed by someone else");
   auto response =

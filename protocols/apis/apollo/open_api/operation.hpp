@@ -123,8 +123,7 @@ sequel sequel_of(Then then) {
   return [go_on = std::move(then)](call& in,
                                    const result<std::string>& bytes) -> step {
     const auto answer = parsed<Answer>(bytes);
-    if (!answer)
-      return std::unexpected(answer.error());
+    MUSTER_TRY(answer);
     return go_on(in, *answer);
   };
 }

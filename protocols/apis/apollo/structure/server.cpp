@@ -64,8 +64,7 @@ step put_setting(call& in) {
   in.require(!common::blank(written), "ServerConfig.Value cannot be blank");
   require_default(in, in.text(in.body(), "cluster"));
   const auto value = checked_setting(in.place.env().empty(), name, written);
-  if (!value)
-    return std::unexpected(value.error());
+  MUSTER_TRY(value);
   auto asked = change_by(in);
   auto& wanted = *asked.mutable_put_setting();
   wanted.set_env(in.place.env());

@@ -82,8 +82,7 @@ result<void> admit(const call& by, act wants, const pb::Name& what,
 
 awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
                                       pb::Change what) {
-  if (const auto checked = by.require_checked(name_of(does)); !checked)
-    co_return std::unexpected(checked.error());
+  MUSTER_CO_TRY(by.require_checked(name_of(does)));
   auto detail = by.shared.audit ? detail_of(what) : std::string();
   auto done = co_await change(by.node, by.meta, std::move(what));
   if (done && done->version() != 0)

@@ -22,8 +22,7 @@ constexpr std::chrono::hours refresh_ttl{7 * 24};
 awaitable<result<accounts::tokens>> refresh_tokens(const api_context& shared) {
   std::string purpose = "refresh tokens of Conflux";
   const auto keys = co_await shared.authn->derive_keys(std::move(purpose));
-  if (!keys)
-    co_return std::unexpected(keys.error());
+  MUSTER_CO_TRY(keys);
   const auto now =
       accounts::signing_key::read({}, encode(base64::plain, keys->front()));
   const auto before =
@@ -39,8 +38,7 @@ result<json::object> body_of(const http::request& request) {
   if (request.body.empty())
     return json::object{};
   auto body = read_json(request.body);
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   if (!body->is_object())
     return fail(errc::invalid_argument, "the body must be a JSON object");
   return std::move(body->get_object());
@@ -103,8 +101,7 @@ result<identity> owner_of(const common::context& c,
                           const accounts::tokens& with,
                           std::string_view token) {
   const auto said = with.read(token, c.node.time().wall());
-  if (!said)
-    return std::unexpected(said.error());
+  MUSTER_TRY(said);
   const auto known = c.node.accounts();
   const identity who{.who = known ? known->find((*said)->user) : nullptr,
                      .by = access::credential::token,

@@ -7,8 +7,8 @@
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "muster/command.pb.h"
-#include "protocols/base/async/ask.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
+#include "protocols/base/async/ask.hpp"
 
 /// The users, roles and permissions of tenants, stored as Muster accounts.
 namespace muster::conflux {
@@ -36,15 +36,13 @@ result<accounts::table_snapshot_ptr> snapshot_for(const call& by) {
 
 /// Returns whether the command's target already existed.
 awaitable<result<bool>> propose(const call& by, Command command) {
-  if (const auto checked = by.require_checked("account change"); !checked)
-    co_return std::unexpected(checked.error());
+  MUSTER_CO_TRY(by.require_checked("account change"));
   command.set_time_ms(to_unix_ms(by.node.time().wall()));
   api::change_accounts message{
       by.meta, std::make_shared<const Command>(std::move(command))};
   const auto done =
       co_await common::ask(by.node.account_cache(), std::move(message));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (done->code != errc::ok)
     co_return std::unexpected(done->to_error());
   co_return done->existed;
@@ -73,15 +71,13 @@ answer one_list(std::string_view name, json::array all) {
 result<std::string> role_to_give(const call& by, std::string_view tenant,
                                  std::string_view role) {
   if (is_global_role(role))
-    if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
-      return std::unexpected(authorized.error());
+    MUSTER_TRY(admit(by, act::admin, {}, nullptr));
   return role_name(tenant, role);
 }
 
 result<void> check_assignments(const call& by, const std::string& tenant) {
   const auto table_snapshot = snapshot_for(by);
-  if (!table_snapshot)
-    return std::unexpected(table_snapshot.error());
+  MUSTER_TRY(table_snapshot);
   const auto front = roles_front(tenant);
   std::size_t count = 0;
   (*table_snapshot)
@@ -187,8 +183,7 @@ awaitable<result<grant>> grant_of(const call& by, json::object given) {
   if (name.empty())
     co_return fail(errc::invalid_argument, "tenant is missing");
   const auto tenant = co_await enter(by, act::admin, std::move(name));
-  if (!tenant)
-    co_return std::unexpected(tenant.error());
+  MUSTER_CO_TRY(tenant);
   const auto word = text_in(given, "role");
   if (is_global_role(word))
     co_return fail(errc::invalid_argument,
@@ -199,15 +194,13 @@ awaitable<result<grant>> grant_of(const call& by, json::object given) {
   if (!role || !does)
     co_return std::unexpected(role ? does.error() : role.error());
   auto what = permission_of(tenant->name(), text_in(given, "resource"), *does);
-  if (!what)
-    co_return std::unexpected(what.error());
+  MUSTER_CO_TRY(what);
   co_return grant{tenant->name(), std::move(*role), std::move(*what)};
 }
 
 result<void> check_room(const call& by, const std::string& tenant) {
   const auto table_snapshot = snapshot_for(by);
-  if (!table_snapshot)
-    return std::unexpected(table_snapshot.error());
+  MUSTER_TRY(table_snapshot);
   std::size_t count = 0;
   visit_roles(
       **table_snapshot, roles_front(tenant),
@@ -238,8 +231,7 @@ awaitable<result<void>> may_ask_about(const call& by, std::string user,
     co_return result<void>{};
   }
   const auto found = co_await enter(by, act::admin, std::move(tenant));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   co_return result<void>{};
 }
 
@@ -275,8 +267,7 @@ json::array roles_of(const api::node& node, std::string_view user,
 
 awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
   const auto table_snapshot = snapshot_for(by);
-  if (!table_snapshot)
-    co_return std::unexpected(table_snapshot.error());
+  MUSTER_CO_TRY(table_snapshot);
   newcomer out{text_in(given, "username")};
   if (out.name.empty())
     out.name = text_in(given, "name");
@@ -289,8 +280,7 @@ awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
                            "role to the existing user");
     co_return out;
   }
-  if (const auto fine = check_new_name(out.name); !fine)
-    co_return std::unexpected(fine.error());
+  MUSTER_CO_TRY(check_new_name(out.name));
   if (!by.shared.authn)
     co_return fail(errc::failed_precondition,
                    "accounts are not enabled on this node");
@@ -298,8 +288,7 @@ awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
     out.drawn = common::authenticator::draw_password();
   auto password = has_password ? text_in(given, "password") : out.drawn;
   auto hash = co_await by.shared.authn->hash(std::move(password));
-  if (!hash)
-    co_return std::unexpected(hash.error());
+  MUSTER_CO_TRY(hash);
   out.hash = std::move(*hash);
   co_return out;
 }
@@ -307,10 +296,8 @@ awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
 awaitable<result<json::object>> welcome(const call& by, newcomer who,
                                         std::string tenant, std::string role) {
   auto full_name = role_to_give(by, tenant, role);
-  if (!full_name)
-    co_return std::unexpected(full_name.error());
-  if (const auto room = check_assignments(by, tenant); !room)
-    co_return std::unexpected(room.error());
+  MUSTER_CO_TRY(full_name);
+  MUSTER_CO_TRY(check_assignments(by, tenant));
   if (!who.hash.empty()) {
     Command command;
     auto& put = *command.mutable_user_put();
@@ -319,12 +306,10 @@ awaitable<result<json::object>> welcome(const call& by, newcomer who,
     put.set_password_hash(who.hash);
     const auto made =
         co_await propose(by, std::move(command), tenant, "make " + who.name);
-    if (!made)
-      co_return std::unexpected(made.error());
+    MUSTER_CO_TRY(made);
   }
   const auto bound = co_await bind(by, tenant, who.name, std::move(*full_name));
-  if (!bound)
-    co_return std::unexpected(bound.error());
+  MUSTER_CO_TRY(bound);
   json::object view;
   view["username"] = who.name;
   view["created"] = !who.hash.empty();
@@ -336,8 +321,7 @@ awaitable<result<json::object>> welcome(const call& by, newcomer who,
 
 awaitable<result<answer>> add_user(const call& by, json::object given) {
   const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
-  if (!tenant)
-    co_return std::unexpected(tenant.error());
+  MUSTER_CO_TRY(tenant);
   if (given.contains("roles"))
     co_return fail(
         errc::invalid_argument,
@@ -345,13 +329,11 @@ awaitable<result<answer>> add_user(const call& by, json::object given) {
   auto role =
       given["role"].is_null() ? std::string("viewer") : text_in(given, "role");
   auto who = co_await check_newcomer(by, std::move(given));
-  if (!who)
-    co_return std::unexpected(who.error());
+  MUSTER_CO_TRY(who);
   const unsigned status = who->hash.empty() ? 200 : 201;
   auto view =
       co_await welcome(by, std::move(*who), tenant->name(), std::move(role));
-  if (!view)
-    co_return std::unexpected(view.error());
+  MUSTER_CO_TRY(view);
   co_return answer{status, std::move(*view)};
 }
 
@@ -391,9 +373,7 @@ awaitable<result<answer>> list_roles(const call& by, json::object given) {
 awaitable<result<answer>> user_roles(const call& by, json::object given) {
   const auto user = text_in(given, "user");
   const auto tenant = text_in(given, "tenant");
-  const auto authorized = co_await may_ask_about(by, user, tenant);
-  if (!authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(co_await may_ask_about(by, user, tenant));
   auto all = roles_of(by.node, user, roles_front(tenant));
   if (user == by.caller.who->name || may(by.caller, act::admin, {}))
     for (const auto& one : roles_of(by.node, user, roles_front({})))
@@ -404,28 +384,22 @@ awaitable<result<answer>> user_roles(const call& by, json::object given) {
 
 awaitable<result<answer>> give_role(const call& by, json::object given) {
   const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
-  if (!tenant)
-    co_return std::unexpected(tenant.error());
+  MUSTER_CO_TRY(tenant);
   auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
-  if (!role)
-    co_return std::unexpected(role.error());
-  if (const auto room = check_assignments(by, tenant->name()); !room)
-    co_return std::unexpected(room.error());
+  MUSTER_CO_TRY(role);
+  MUSTER_CO_TRY(check_assignments(by, tenant->name()));
   const auto is_new = co_await bind(by, tenant->name(), text_in(given, "user"),
                                     std::move(*role));
-  if (!is_new)
-    co_return std::unexpected(is_new.error());
+  MUSTER_CO_TRY(is_new);
   co_return verdict(*is_new, "the role was assigned",
                     "that assignment already exists");
 }
 
 awaitable<result<answer>> take_role(const call& by, json::object given) {
   const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
-  if (!tenant)
-    co_return std::unexpected(tenant.error());
+  MUSTER_CO_TRY(tenant);
   const auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
-  if (!role)
-    co_return std::unexpected(role.error());
+  MUSTER_CO_TRY(role);
   // A path segment is never empty, which would select all users.
   const auto user = text_in(given, "user");
   Command command;
@@ -434,8 +408,7 @@ awaitable<result<answer>> take_role(const call& by, json::object given) {
   auto detail = "take " + *role + " from " + user;
   const auto existed = co_await propose(by, std::move(command), tenant->name(),
                                         std::move(detail));
-  if (!existed)
-    co_return std::unexpected(existed.error());
+  MUSTER_CO_TRY(existed);
   co_return verdict(*existed, "the role was revoked",
                     "the user does not have that role");
 }
@@ -446,8 +419,7 @@ awaitable<result<answer>> list_permissions(const call& by, json::object given) {
   if (!tenant || !table_snapshot)
     co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
   const auto name = role_name(tenant->name(), text_in(given, "role"));
-  if (!name)
-    co_return std::unexpected(name.error());
+  MUSTER_CO_TRY(name);
   json::array all;
   const auto role = (*table_snapshot)->roles().find(*name);
   if (role && name->starts_with(roles_front(tenant->name())))
@@ -462,19 +434,15 @@ awaitable<result<answer>> list_permissions(const call& by, json::object given) {
 
 awaitable<result<answer>> add_permission(const call& by, json::object given) {
   const auto wanted = co_await grant_of(by, std::move(given));
-  if (!wanted)
-    co_return std::unexpected(wanted.error());
-  if (const auto room = check_room(by, wanted->tenant); !room)
-    co_return std::unexpected(room.error());
+  MUSTER_CO_TRY(wanted);
+  MUSTER_CO_TRY(check_room(by, wanted->tenant));
   const auto held = co_await propose(by, hold(wanted->role));
-  if (!held)
-    co_return std::unexpected(held.error());
+  MUSTER_CO_TRY(held);
   Command command;
   wanted->write(*command.mutable_permission_put());
   const auto existed = co_await propose(by, std::move(command), wanted->tenant,
                                         wanted->told("permit"));
-  if (!existed)
-    co_return std::unexpected(existed.error());
+  MUSTER_CO_TRY(existed);
   co_return verdict(!*existed, "the permission was added",
                     "that permission already exists");
 }
@@ -482,14 +450,12 @@ awaitable<result<answer>> add_permission(const call& by, json::object given) {
 awaitable<result<answer>> remove_permission(const call& by,
                                             json::object given) {
   const auto wanted = co_await grant_of(by, std::move(given));
-  if (!wanted)
-    co_return std::unexpected(wanted.error());
+  MUSTER_CO_TRY(wanted);
   Command command;
   wanted->write(*command.mutable_permission_remove());
   const auto existed = co_await propose(by, std::move(command), wanted->tenant,
                                         wanted->told("revoke"));
-  if (!existed)
-    co_return std::unexpected(existed.error());
+  MUSTER_CO_TRY(existed);
   co_return verdict(*existed, "the permission was removed",
                     "the role does not have that permission");
 }
@@ -508,8 +474,7 @@ awaitable<result<answer>> check_permission(const call& by, json::object given) {
   access::caller asked;
   asked.who = (*table_snapshot)->directory()->find(user);
   const auto allowed = is_allowed(asked, tenant, given);
-  if (!allowed)
-    co_return std::unexpected(allowed.error());
+  MUSTER_CO_TRY(allowed);
   json::object body;
   body["allowed"] = *allowed;
   body["user_id"] = user;
@@ -521,12 +486,9 @@ awaitable<result<answer>> check_permission(const call& by, json::object given) {
 
 awaitable<result<answer>> reload_permissions(const call& by,
                                              json::object /*given*/) {
-  if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit(by, act::admin, {}, nullptr));
   const frontend::store client(by.node, by.meta, model::releases::home);
-  const auto caught_up = co_await client.barrier();
-  if (!caught_up)
-    co_return std::unexpected(caught_up.error());
+  MUSTER_CO_TRY(co_await client.barrier());
   co_return verdict(true,
                     "this node is up to date; all nodes apply permission "
                     "changes automatically",

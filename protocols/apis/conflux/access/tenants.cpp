@@ -5,10 +5,10 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/base/async/wait_for.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
 #include "protocols/apis/conflux/operations/given.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
+#include "protocols/base/async/wait_for.hpp"
 
 /// Tenants: their quotas, applications and part of the audit log.
 namespace muster::conflux {
@@ -116,8 +116,7 @@ awaitable<result<pb::Tenant>> find_tenant(const call& by, std::string name) {
   what.set_tenant(name);
   auto found = co_await read(by.node, by.meta, std::move(what),
                              consistency::linearizable);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   if (found->tenants().empty())
     co_return fail(errc::not_found, "there is no tenant " + name);
   co_return std::move(*found->mutable_tenants(0));
@@ -130,21 +129,17 @@ awaitable<result<pb::Tenant>> put_tenant(const call& by,
   what.set_actor(by.caller.who->name);
   *what.mutable_put_tenant() = std::move(put);
   auto done = co_await change(by, act::admin, std::move(of), std::move(what));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   co_return std::move(*done->mutable_tenant());
 }
 
 awaitable<result<answer>> alter_tenant(const call& by, std::string name,
                                        result<pb::Change::PutTenant> put) {
-  if (const auto authorized = admit_to_api(by); !authorized)
-    co_return std::unexpected(authorized.error());
-  if (!put)
-    co_return std::unexpected(put.error());
+  MUSTER_CO_TRY(admit_to_api(by));
+  MUSTER_CO_TRY(put);
   put->set_name(std::move(name));
   const auto done = co_await put_tenant(by, std::move(*put));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   co_return answer{200, tenant_view(by, *done)};
 }
 
@@ -158,11 +153,9 @@ result<pb::Change::PutTenant> new_tenant(json::object& given) {
   pb::Change::PutTenant out;
   out.set_name(text_in(given, "name"));
   out.set_is_new(true);
-  if (const auto fine = check_name(out.name()); !fine)
-    return std::unexpected(fine.error());
+  MUSTER_TRY(check_name(out.name()));
   auto limits = quotas_of(given["quotas"]);
-  if (!limits)
-    return std::unexpected(limits.error());
+  MUSTER_TRY(limits);
   *out.mutable_quotas() = std::move(*limits);
   return out;
 }
@@ -213,8 +206,7 @@ result<json::object> search(audit::table& in, const audit_question& asked) {
     next = std::to_string(one.id());
     return false;
   });
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return json::object{{"records", std::move(records)},
                       {"pagination", json::object{{"next_cursor", next}}}};
 }
@@ -254,26 +246,20 @@ awaitable<result<pb::Tenant>> enter(const call& by, act wants,
   const auto what = whole(tenant);
   auto found = co_await find_tenant(by, std::move(tenant));
   const bool counts = found && !may(by.caller, act::admin, {});
-  if (auto authorized = admit(by, wants, what, counts ? &*found : nullptr);
-      !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit(by, wants, what, counts ? &*found : nullptr));
   co_return found;
 }
 
 awaitable<result<answer>> create_tenant(const call& by, json::object given) {
-  if (const auto authorized = admit_to_api(by); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit_to_api(by));
   auto put = new_tenant(given);
-  if (!put)
-    co_return std::unexpected(put.error());
+  MUSTER_CO_TRY(put);
   result<newcomer> admin;
   if (!given["admin_user"].is_null())
     admin = co_await check_newcomer(by, as_user(given["admin_user"]));
-  if (!admin)
-    co_return std::unexpected(admin.error());
+  MUSTER_CO_TRY(admin);
   const auto made = co_await put_tenant(by, std::move(*put));
-  if (!made)
-    co_return std::unexpected(made.error());
+  MUSTER_CO_TRY(made);
   auto view = tenant_view(by, *made);
   if (!admin->name.empty()) {
     std::string role = "admin";
@@ -290,11 +276,9 @@ awaitable<result<answer>> create_tenant(const call& by, json::object given) {
 }
 
 awaitable<result<answer>> list_tenants(const call& by, json::object given) {
-  if (const auto authorized = admit_to_api(by); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit_to_api(by));
   const auto size = count_or(given, "limit", page_size_max, page_size_max);
-  if (!size)
-    co_return std::unexpected(size.error());
+  MUSTER_CO_TRY(size);
   auto from = decode(base64::url, text_in(given, "cursor"));
   if (!from)
     co_return fail(errc::invalid_argument,
@@ -305,8 +289,7 @@ awaitable<result<answer>> list_tenants(const call& by, json::object given) {
   what.set_from(std::move(*from));
   const auto found = co_await read(by.node, by.meta, std::move(what),
                                    consistency::linearizable);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   json::array all;
   for (const auto& one : found->tenants())
     all.push_back(tenant_view(by, one));
@@ -320,11 +303,9 @@ awaitable<result<answer>> list_tenants(const call& by, json::object given) {
 }
 
 awaitable<result<answer>> get_tenant(const call& by, json::object given) {
-  if (const auto authorized = admit_to_api(by); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit_to_api(by));
   const auto found = co_await find_tenant(by, text_in(given, "tenant"));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   co_return answer{200, tenant_view(by, *found)};
 }
 
@@ -352,26 +333,21 @@ awaitable<result<answer>> resume_tenant(const call& by, json::object given) {
 /// This works while the tenant's other requests are rejected, and explains why.
 awaitable<result<answer>> tenant_status(const call& by, json::object given) {
   const auto what = whole(text_in(given, "tenant"));
-  if (const auto authorized = admit(by, act::list, what, nullptr); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit(by, act::list, what, nullptr));
   const auto found = co_await find_tenant(by, what.tenant());
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   co_return answer{200, tenant_view(by, *found)};
 }
 
 awaitable<result<answer>> add_application(const call& by, json::object given) {
   const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
-  if (!tenant)
-    co_return std::unexpected(tenant.error());
+  MUSTER_CO_TRY(tenant);
   pb::Change::PutTenant put;
   put.set_name(tenant->name());
   put.set_application(text_in(given, "name"));
-  if (const auto fine = check_name(put.application()); !fine)
-    co_return std::unexpected(fine.error());
+  MUSTER_CO_TRY(check_name(put.application()));
   const auto done = co_await put_tenant(by, std::move(put));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   auto view = applications_view(*done);
   view["name"] = given["name"];
   co_return answer{201, std::move(view)};
@@ -380,16 +356,14 @@ awaitable<result<answer>> add_application(const call& by, json::object given) {
 awaitable<result<answer>> list_applications(const call& by,
                                             json::object given) {
   const auto tenant = co_await enter(by, act::list, text_in(given, "tenant"));
-  if (!tenant)
-    co_return std::unexpected(tenant.error());
+  MUSTER_CO_TRY(tenant);
   co_return answer{200, applications_view(*tenant)};
 }
 
 awaitable<result<answer>> read_audit(const call& by, json::object given) {
   constexpr std::uint64_t id_max = std::uint64_t{1} << 53;
   const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
-  if (!tenant)
-    co_return std::unexpected(tenant.error());
+  MUSTER_CO_TRY(tenant);
   if (!by.shared.audit)
     co_return fail(
         errc::failed_precondition,
@@ -401,8 +375,7 @@ awaitable<result<answer>> read_audit(const call& by, json::object given) {
   audit_question asked{"conflux/tenants/" + tenant->name() + "/", *before,
                        *size};
   auto found = co_await look_up(by.shared.audit, std::move(asked));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   (*found)["tenant_id"] = tenant->name();
   co_return answer{200, std::move(*found)};
 }

@@ -7,12 +7,12 @@
 #include "actors/core/cluster/member_address.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/base/async/ask.hpp"
-#include "protocols/frontend/store/leadership.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
 #include "protocols/apis/conflux/http/answers.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
+#include "protocols/base/async/ask.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
+#include "protocols/frontend/store/leadership.hpp"
 
 /// Conflux has one Raft group, which maps to the partition that holds its data.
 namespace muster::conflux {
@@ -107,14 +107,12 @@ result<answer> leader_answer(const api::node& node) {
 }
 
 awaitable<result<answer>> leader(const call& by, json::object /*given*/) {
-  if (const auto authorized = admit(by, cluster_act::view_metrics); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit(by, cluster_act::view_metrics));
   co_return leader_answer(by.node);
 }
 
 awaitable<result<answer>> list_nodes(const call& by, json::object /*given*/) {
-  if (const auto authorized = admit(by, cluster_act::view_metrics); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit(by, cluster_act::view_metrics));
   const auto members = by.node.members();
   json::object body;
   auto& all = body["nodes"].emplace_array();
@@ -167,13 +165,11 @@ result<void> admit_change(const call& by, cluster_act wants) {
 
 awaitable<result<answer>> change_member(const call& by, kind what,
                                         result<api::member> who) {
-  if (!who)
-    co_return std::unexpected(who.error());
+  MUSTER_CO_TRY(who);
   api::change_member message{by.meta, what, *who};
   const auto done =
       co_await common::ask(by.node.placement(), std::move(message));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (done->code != errc::ok)
     co_return std::unexpected(done->to_error());
   json::object body;
@@ -184,16 +180,12 @@ awaitable<result<answer>> change_member(const call& by, kind what,
 }
 
 awaitable<result<answer>> add_node(const call& by, json::object given) {
-  if (const auto authorized = admit_change(by, cluster_act::add_node);
-      !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit_change(by, cluster_act::add_node));
   co_return co_await change_member(by, kind::add, newcomer_of(by.node, given));
 }
 
 awaitable<result<answer>> remove_node(const call& by, json::object given) {
-  if (const auto authorized = admit_change(by, cluster_act::remove_node);
-      !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit_change(by, cluster_act::remove_node));
   co_return co_await change_member(by, kind::remove,
                                    member_named(by.node, given["node_id"]));
 }
@@ -217,12 +209,9 @@ result<api::member> successor(const api::node& node, const json::value& name) {
 }
 
 awaitable<result<answer>> transfer(const call& by, json::object given) {
-  if (const auto authorized = admit_change(by, cluster_act::change_config);
-      !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit_change(by, cluster_act::change_config));
   const auto next = successor(by.node, given["target_node_id"]);
-  if (!next)
-    co_return std::unexpected(next.error());
+  MUSTER_CO_TRY(next);
   const common::asker caller{by.node, by.meta};
   common::leadership_transfer wanted{
       {*next},
@@ -231,14 +220,12 @@ awaitable<result<answer>> transfer(const call& by, json::object given) {
        "the leadership transfer was requested but has not completed yet"}};
   const auto led =
       co_await common::transfer_leadership(caller, std::move(wanted));
-  if (!led)
-    co_return std::unexpected(led.error());
+  MUSTER_CO_TRY(led);
   co_return leader_answer(by.node);
 }
 
 awaitable<result<answer>> done_otherwise(const call& by, const char* how) {
-  if (const auto authorized = admit(by, cluster_act::admin); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit(by, cluster_act::admin));
   co_return fail(errc::unimplemented, how);
 }
 

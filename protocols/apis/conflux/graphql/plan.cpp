@@ -475,15 +475,13 @@ std::expected<plan, fault> make_plan(std::string_view query,
                                      std::string_view operation_name,
                                      const json::object& variables) {
   const auto parsed = parse_request(query);
-  if (!parsed)
-    return std::unexpected(parsed.error());
+  MUSTER_TRY(parsed);
   planner walk(*parsed);
   walk.validate();
   if (const auto& failure = walk.failure())
     return std::unexpected(*failure);
   const auto chosen = choose(*parsed, operation_name);
-  if (!chosen)
-    return std::unexpected(chosen.error());
+  MUSTER_TRY(chosen);
   auto out = walk.run(**chosen, variables);
   if (const auto& failure = walk.failure())
     return std::unexpected(*failure);

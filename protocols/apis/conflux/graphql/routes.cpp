@@ -10,13 +10,13 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/graphql/plan.hpp"
 #include "protocols/apis/conflux/http/answers.hpp"
 #include "protocols/apis/conflux/operations/given.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 #include "protocols/apis/conflux/watch/subscription.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/words.hpp"
 
 /// Source: https://graphql.github.io/graphql-over-http/draft/
 namespace muster::conflux {
@@ -38,8 +38,7 @@ awaitable<result<answer>> fetch_content(const call& by, json::object all) {
   if (!name || !labels)
     co_return std::unexpected(name ? labels.error() : name.error());
   const auto got = co_await fetch(by, std::move(*name), std::move(*labels));
-  if (!got)
-    co_return std::unexpected(got.error());
+  MUSTER_CO_TRY(got);
   auto out = view_of(got->version, got->config.id());
   out["version_id"] = got->version.id();
   out["rule"] = view_of(got->rule);
@@ -85,8 +84,7 @@ result<void> split_key(json::object& given) {
   if (has("id"))
     return fail(errc::invalid_argument, "specify either id or key, not both");
   const auto name = name_of_key(text_of(given["key"]));
-  if (!name)
-    return std::unexpected(name.error());
+  MUSTER_TRY(name);
   given.erase("key");
   given["tenant"] = name->tenant();
   given["app"] = name->app();

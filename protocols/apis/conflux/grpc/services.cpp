@@ -11,11 +11,11 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "doors/conflux_v1.pb.h"
-#include "protocols/base/async/io_pool.hpp"
-#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/conflux/http/answers.hpp"
 #include "protocols/apis/conflux/operations/given.hpp"
 #include "protocols/apis/conflux/watch/subscription.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/async/offload.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
 
 namespace muster::conflux {
@@ -68,19 +68,16 @@ result<std::vector<pb::Label>> labels_of(const v1::FetchConfigRequest& wanted,
 awaitable<result<std::string>> fetch_config(const call& by,
                                             const rpc::unary_call& asked) {
   const auto wanted = parse<v1::FetchConfigRequest>(asked.request());
-  if (!wanted)
-    co_return std::unexpected(wanted.error());
+  MUSTER_CO_TRY(wanted);
   pb::Name name;
   name.set_tenant(wanted->identifier().tenant());
   name.set_app(wanted->identifier().app());
   name.set_env(wanted->identifier().env());
   name.set_name(wanted->identifier().config_name());
   auto labels = labels_of(*wanted, asked);
-  if (!labels)
-    co_return std::unexpected(std::move(labels.error()));
+  MUSTER_CO_TRY(labels);
   auto got = co_await fetch(by, std::move(name), std::move(*labels));
-  if (!got)
-    co_return std::unexpected(std::move(got.error()));
+  MUSTER_CO_TRY(got);
   v1::FetchConfigResponse out;
   out.set_content(std::move(*got->version.mutable_content()));
   out.set_format(got->version.format());
@@ -135,12 +132,10 @@ template <class Request, operation& What>
 awaitable<result<std::string>> release(const call& by,
                                        const rpc::unary_call& asked) {
   const auto wanted = parse<Request>(asked.request());
-  if (!wanted)
-    co_return std::unexpected(wanted.error());
+  MUSTER_CO_TRY(wanted);
   auto given = arguments_of(*wanted);
   const auto done = co_await What(by, std::move(given));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   const json::object& body = done->body.as_object();
   v1::ReleaseResponse out;
   if (const auto* proposal = body.if_contains("proposal_id"))

@@ -7,11 +7,11 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/base/formats/syntax.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/guards/documents.hpp"
 #include "protocols/apis/conflux/guards/schema.hpp"
 #include "protocols/base/fields/yaml_values.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::conflux {
 
@@ -53,8 +53,7 @@ result<json::value> read_schema(std::string_view text) {
 }
 
 result<std::vector<json::value>> only(result<json::value> document) {
-  if (!document)
-    return std::unexpected(document.error());
+  MUSTER_TRY(document);
   std::vector<json::value> out;
   out.push_back(std::move(*document));
   return out;
@@ -123,22 +122,19 @@ result<void> check_schema(std::string_view schema) {
   if (common::blank(schema))
     return {};
   auto rules = read_schema(schema);
-  if (!rules)
-    return std::unexpected(rules.error());
+  MUSTER_TRY(rules);
   return fit_schema(*rules, {});
 }
 
 result<void> check_content(std::string_view format, std::string_view content,
                            std::string_view schema) {
   const auto name = format_named(format);
-  if (!name)
-    return std::unexpected(name.error());
+  MUSTER_TRY(name);
   if (auto formed = check_form(*name, content);
       !formed || common::blank(schema))
     return formed;
   auto rules = read_schema(schema);
-  if (!rules)
-    return std::unexpected(rules.error());
+  MUSTER_TRY(rules);
   auto documents =
       documents_of(*name, common::without_byte_order_mark(content));
   if (!documents)

@@ -101,8 +101,7 @@ awaitable<result<outbound::response>> post_to_kms(const transit_engine& engine,
 
 result<key_file> key_file::open(std::string path) {
   auto keys = read_keys(path);
-  if (!keys)
-    return std::unexpected(keys.error());
+  MUSTER_TRY(keys);
   key_file out;
   out.path_ = std::move(path);
   out.keys_ = std::move(*keys);

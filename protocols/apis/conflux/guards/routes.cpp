@@ -50,26 +50,20 @@ struct order {
 };
 
 result<order> order_of(const json::object& all) {
-  if (const auto known =
-          given::check_words(all, " kek_id from_kek_id cursor limit ");
-      !known)
-    return std::unexpected(known.error());
+  MUSTER_TRY(given::check_words(all, " kek_id from_kek_id cursor limit "));
   if (all.contains("id"))
     return fail(errc::invalid_argument, "\"id\" is not supported here; select "
                                         "configs by tenant, app, env and name");
   auto below = given::name_parts(all);
-  if (!below)
-    return std::unexpected(below.error());
+  MUSTER_TRY(below);
   pb::Read page;
-  if (const auto paged = given::page(all, page); !paged)
-    return std::unexpected(paged.error());
+  MUSTER_TRY(given::page(all, page));
   const auto to = given::text(all, "kek_id");
   const auto from = given::text(all, "from_kek_id");
   if (!to || !from)
     return std::unexpected((to ? from : to).error());
   auto at = mark::of(given::text(all, "cursor").value_or(""));
-  if (!at)
-    return std::unexpected(at.error());
+  MUSTER_TRY(at);
   return order{std::move(*below), *to, *from,
                all.contains("limit") ? page.limit() : 1'000, std::move(*at)};
 }
@@ -92,12 +86,10 @@ public:
       const auto asks = meta();
       const auto page = co_await read(by_.node, asks, std::move(list),
                                       consistency::linearizable);
-      if (!page)
-        co_return std::unexpected(page.error());
+      MUSTER_CO_TRY(page);
       if (!page->configs().empty()) {
         const auto is_through = co_await visit(page->configs(0));
-        if (!is_through)
-          co_return std::unexpected(is_through.error());
+        MUSTER_CO_TRY(is_through);
         if (!*is_through)
           break;
       }
@@ -154,8 +146,7 @@ private:
     do {
       const auto asks = meta();
       const auto page = co_await read(by_.node, asks, list);
-      if (!page)
-        co_return std::unexpected(page.error());
+      MUSTER_CO_TRY(page);
       for (const auto& version : page->versions()) {
         if (!is_meant(version))
           continue;
@@ -176,8 +167,7 @@ private:
                                 const pb::Version& version) {
     auto fresh =
         co_await rewrap(*by_.shared.seals, version.envelope(), what_.to_kek);
-    if (!fresh)
-      co_return std::unexpected(fresh.error());
+    MUSTER_CO_TRY(fresh);
     if (!*fresh)
       co_return false;
     pb::Change asked;
@@ -214,18 +204,15 @@ private:
 
 awaitable<result<answer>> rewrap_all(const call& by, json::object all) {
   auto what = order_of(all);
-  if (!what)
-    co_return std::unexpected(what.error());
+  MUSTER_CO_TRY(what);
   const auto below = what->below;
   // This also works for a suspended tenant, so that an old key can be retired.
-  if (const auto let = admit(by, act::admin, below, nullptr); !let)
-    co_return std::unexpected(let.error());
+  MUSTER_CO_TRY(admit(by, act::admin, below, nullptr));
   rewrapping work(by, std::move(*what));
   const auto ended = co_await work.run();
   tell_audit(by, act::admin, below, ended ? nullptr : &ended.error(),
              "rewrap versions=" + std::to_string(work.rewrapped()));
-  if (!ended)
-    co_return std::unexpected(ended.error());
+  MUSTER_CO_TRY(ended);
   co_return work.outcome();
 }
 

@@ -14,11 +14,11 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "actors/core/base/base64.hpp"
 #include "actors/support/accounts/sha256.hpp"
 #include "actors/support/breakers/breaker.hpp"
-#include "actors/core/base/base64.hpp"
-#include "protocols/base/async/wait_for.hpp"
 #include "protocols/apis/conflux/guards/key_holders.hpp"
+#include "protocols/base/async/wait_for.hpp"
 
 namespace muster::conflux {
 
@@ -103,8 +103,7 @@ public:
   result<void> take(const key_sources& from) {
     if (!from.key_file.empty()) {
       auto opened = key_file::open(from.key_file);
-      if (!opened)
-        return std::unexpected(opened.error());
+      MUSTER_TRY(opened);
       file_ = std::move(*opened);
     }
     if (!from.kms_url.empty())
@@ -219,8 +218,7 @@ private:
          .breaker = std::make_shared<breakers::breaker>("kms")}};
     if (where->is_secure) {
       auto cas = outbound::trust_store::read("conflux.kms.ca", from.kms_ca);
-      if (!cas)
-        return std::unexpected(cas.error());
+      MUSTER_TRY(cas);
       engine.options.tls.trusted = std::move(*cas);
     }
     kms_ = std::move(engine);
@@ -285,8 +283,7 @@ private:
     } else if (kms_) {
       wrapped = co_await kms_->wrap(name_in(kek), data_key);
     }
-    if (!wrapped)
-      co_return std::unexpected(wrapped.error());
+    MUSTER_CO_TRY(wrapped);
     pb::Envelope out;
     out.set_kek(std::move(kek));
     out.set_wrapped_dek(std::move(*wrapped));
@@ -361,8 +358,7 @@ awaitable<result<std::string>> unwrap(sealer& with,
     co_return recent.entry.key;
   const auto start = [&](auto done) { with.unwrap(id, stored, done); };
   const auto entry = co_await common::wait_for<data_key_entry>(start);
-  if (!entry)
-    co_return std::unexpected(entry.error());
+  MUSTER_CO_TRY(entry);
   recent_slot(id) = {with.serial(), id, *entry};
   co_return entry->key;
 }
@@ -371,20 +367,17 @@ awaitable<result<std::string>> unwrap(sealer& with,
 
 result<std::shared_ptr<sealer>> make_sealer(const key_sources& from) {
   auto out = std::make_shared<sealer>();
-  if (const auto taken = out->take(from); !taken)
-    return std::unexpected(taken.error());
+  MUSTER_TRY(out->take(from));
   return out;
 }
 
 awaitable<result<pb::Version>> seal(sealer& with, pb::Name of,
                                     pb::Version clear, std::string kek) {
   const auto named = with.kek_named(kek);
-  if (!named)
-    co_return std::unexpected(named.error());
+  MUSTER_CO_TRY(named);
   const auto data_key = sealing::draw_salt() + sealing::draw_salt();
   auto envelope = co_await wrap(with, *named, data_key);
-  if (!envelope)
-    co_return std::unexpected(envelope.error());
+  MUSTER_CO_TRY(envelope);
   std::string sealed;
   cipher_of(data_key).seal(sealed, place_of(of), clear.content());
   clear.set_size(clear.content().size());
@@ -399,8 +392,7 @@ awaitable<result<pb::Version>> unseal(sealer& with, pb::Name of,
   if (!stored.has_envelope())
     co_return stored;
   auto data_key = co_await unwrap(with, stored.envelope());
-  if (!data_key)
-    co_return std::unexpected(data_key.error());
+  MUSTER_CO_TRY(data_key);
   std::string clear;
   if (!cipher_of(std::move(*data_key))
            .open(clear, place_of(of), stored.content()))
@@ -417,14 +409,11 @@ rewrap(sealer& with, pb::Envelope stored, std::string kek) {
     named = with.kek_named(kek);
   else if (stored.kek().starts_with(of_file))
     named = std::string(of_file);
-  if (!named)
-    co_return std::unexpected(named.error());
+  MUSTER_CO_TRY(named);
   const auto data_key = co_await unwrap(with, stored);
-  if (!data_key)
-    co_return std::unexpected(data_key.error());
+  MUSTER_CO_TRY(data_key);
   auto fresh = co_await wrap(with, *named, *data_key);
-  if (!fresh)
-    co_return std::unexpected(fresh.error());
+  MUSTER_CO_TRY(fresh);
   if (is_same_key(*fresh, stored))
     co_return std::nullopt;
   co_return std::move(*fresh);

@@ -11,12 +11,12 @@
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/apis/conflux/access/authorization.hpp"
+#include "protocols/apis/conflux/http/query.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/http/error_status.hpp"
 #include "protocols/base/text/words.hpp"
-#include "protocols/apis/conflux/access/authorization.hpp"
-#include "protocols/apis/conflux/http/query.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::conflux {
@@ -204,8 +204,7 @@ result<json::object> given_of(const http::request& request) {
   json::object given;
   if (!common::blank(request.body)) {
     auto body = read_json(request.body);
-    if (!body)
-      return std::unexpected(body.error());
+    MUSTER_TRY(body);
     if (!body->is_object())
       return fail(errc::invalid_argument, "the body must be a JSON object");
     given = std::move(body->get_object());

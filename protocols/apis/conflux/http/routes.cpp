@@ -8,14 +8,14 @@
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/formats/syntax.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/http/answers.hpp"
 #include "protocols/apis/conflux/http/query.hpp"
 #include "protocols/apis/conflux/operations/given.hpp"
 #include "protocols/apis/conflux/webhooks/routes.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::conflux {
 
@@ -260,8 +260,7 @@ awaitable<http::response> with_content(context& request) {
 
 result<json::object> rules_in(const http::request& request) {
   auto body = read_json(request.body);
-  if (!body)
-    return std::unexpected(body.error());
+  MUSTER_TRY(body);
   json::object asked;
   if (body->is_object())
     asked = std::move(body->get_object());

@@ -6,10 +6,10 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/model/config/managed_write.hpp"
-#include "actors/core/model/federation/tables.hpp"
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/mirror.hpp"
 #include "actors/core/model/conflux/rules.hpp"
+#include "actors/core/model/federation/tables.hpp"
 #include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/frontend/store/store.hpp"
 
@@ -248,8 +248,7 @@ awaitable<result<void>> collect_all(const job_round& round,
   do {
     const auto page =
         co_await read_now(round.node(), what, consistency::linearizable);
-    if (!page)
-      co_return std::unexpected(page.error());
+    MUSTER_CO_TRY(page);
     for (const auto& config : page->configs()) {
       if (round.is_superseded())
         co_return fail(errc::cancelled, "the node was stopped");

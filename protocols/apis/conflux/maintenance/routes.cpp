@@ -78,34 +78,28 @@ awaitable<result<pb::Found>> read_config(const call& by, pb::Read what) {
     co_return found;
   if (found->configs().empty())
     co_return fail(errc::not_found, "there is no such config");
-  if (const auto authorized =
-          admit(by, act::read, found->configs(0).name(), &found->tenants(0));
-      !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(
+      admit(by, act::read, found->configs(0).name(), &found->tenants(0)));
   co_return found;
 }
 
 awaitable<result<answer>> collect(const call& by, json::object all) {
-  if (const auto fine = given::check_words(all, ""); !fine)
-    co_return std::unexpected(fine.error());
-  if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(given::check_words(all, ""));
+  MUSTER_CO_TRY(admit(by, act::admin, {}, nullptr));
   by.shared.background_jobs->collect_soon();
   answer out{202, json::object{{"service_status", "RUNNING"}}};
   co_return out;
 }
 
 awaitable<result<answer>> status(const call& by, json::object /*all*/) {
-  if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
-    co_return std::unexpected(authorized.error());
+  MUSTER_CO_TRY(admit(by, act::admin, {}, nullptr));
   // Read this first, so that IDLE is never reported with an outdated last run.
   const bool is_running = by.shared.background_jobs->is_collecting();
   pb::Read what;
   what.set_collected(true);
   const auto found = co_await read(by.node, by.meta, std::move(what),
                                    consistency::linearizable);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   const auto next_ms = by.shared.background_jobs->next_collection_ms(
       found->collected().time_ms());
   answer out;
@@ -117,28 +111,23 @@ awaitable<result<answer>> status(const call& by, json::object /*all*/) {
 
 awaitable<result<answer>> preview(const call& by, json::object all) {
   auto what = given::config_named(all);
-  if (!what)
-    co_return std::unexpected(what.error());
-  if (const auto fine = given::page(all, *what); !fine)
-    co_return std::unexpected(fine.error());
+  MUSTER_CO_TRY(what);
+  MUSTER_CO_TRY(given::page(all, *what));
   if (!all.contains("limit"))
     what->set_limit(verdicts_default);
   what->set_retention_at(true);
   what->set_now_ms(to_unix_ms(by.node.time().wall()));
   const auto found = co_await read_config(by, std::move(*what));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   answer out{200, preview_of(*found)};
   co_return out;
 }
 
 awaitable<result<answer>> in_nacos(const call& by, json::object all) {
   auto what = given::config_named(all);
-  if (!what)
-    co_return std::unexpected(what.error());
+  MUSTER_CO_TRY(what);
   const auto found = co_await read_config(by, std::move(*what));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   answer out{200, nacos_view(found->configs(0))};
   co_return out;
 }

@@ -14,8 +14,8 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::conflux::given {
 
@@ -397,10 +397,8 @@ result<pb::Read> config_named(const json::object& all) {
     return in.finish(std::move(out));
   }
   auto name = name_parts(all);
-  if (!name)
-    return std::unexpected(name.error());
-  if (auto good = check_name(*name); !good)
-    return std::unexpected(good.error());
+  MUSTER_TRY(name);
+  MUSTER_TRY(check_name(*name));
   *out.mutable_name() = std::move(*name);
   return out;
 }
@@ -425,8 +423,7 @@ result<void> page(const json::object& all, pb::Read& into) {
   into.set_from(std::move(from).value_or(""));
   into.set_limit(static_cast<std::uint32_t>(
       in.number(all, "limit", 1, 1000).value_or(100)));
-  if (const auto good = in.finish(true); !good)
-    return std::unexpected(good.error());
+  MUSTER_TRY(in.finish(true));
   return {};
 }
 

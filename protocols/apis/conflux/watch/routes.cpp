@@ -5,13 +5,13 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/apis/conflux/http/answers.hpp"
+#include "protocols/apis/conflux/operations/views.hpp"
+#include "protocols/apis/conflux/watch/subscription.hpp"
 #include "protocols/base/http/origin.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/words.hpp"
-#include "protocols/apis/conflux/http/answers.hpp"
-#include "protocols/apis/conflux/operations/views.hpp"
-#include "protocols/apis/conflux/watch/subscription.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
 
@@ -88,8 +88,7 @@ result<order> order_of(std::string_view text) {
   using common::json_kind;
   const auto said =
       common::parse_json(text, {.memory_bytes_max = 4 * order_bytes_max});
-  if (!said)
-    return std::unexpected(said.error());
+  MUSTER_TRY(said);
   const auto type = (**said)["type"].text();
   const auto& keys = (**said)["keys"];
   const bool subscribes = common::same_letters(type, "subscribe");
@@ -100,8 +99,7 @@ result<order> order_of(std::string_view text) {
                 R"(and a list of "keys")");
   order out{subscribes, {}};
   for (const auto& key : keys.items()) {
-    if (const auto name = name_of_key(key.text()); !name)
-      return std::unexpected(name.error());
+    MUSTER_TRY(name_of_key(key.text()));
     out.keys.emplace_back(key.text());
   }
   return out;

@@ -9,9 +9,9 @@
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/base/async/actor_bridge.hpp"
 #include "protocols/apis/conflux/access/authorization.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
+#include "protocols/base/async/actor_bridge.hpp"
 
 namespace muster::conflux {
 
@@ -59,8 +59,7 @@ result<pb::Name> name_of_key(std::string_view key) {
   for (auto* part : {out.mutable_tenant(), out.mutable_app(), out.mutable_env(),
                      out.mutable_name()})
     *part = take_until(key, '/');
-  if (auto checked = model::releases::check_name(out); !checked)
-    return std::unexpected(std::move(checked.error()));
+  MUSTER_TRY(model::releases::check_name(out));
   return out;
 }
 
@@ -86,8 +85,7 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
   std::set<std::string> tenants;
   for (const auto& key : keys) {
     const auto name = name_of_key(key);
-    if (!name)
-      co_return std::unexpected(name.error());
+    MUSTER_CO_TRY(name);
     // This counts as one request per tenant, however many keys it names.
     if (!tenants.insert(name->tenant()).second && may(caller, act::read, *name))
       continue;

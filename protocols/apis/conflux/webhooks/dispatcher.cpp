@@ -13,11 +13,11 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
-#include "protocols/base/async/io_pool.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "protocols/apis/conflux/webhooks/messages.hpp"
+#include "protocols/base/async/io_pool.hpp"
 #include "protocols/outbound/client.hpp"
 #include "protocols/outbound/probing/networks.hpp"
 
@@ -69,8 +69,7 @@ struct reach {
     };
     auto what = request_for(*to, hook, delivery);
     const auto got = co_await outbound::fetch(std::move(what), std::move(how));
-    if (!got)
-      co_return std::unexpected(got.error());
+    MUSTER_CO_TRY(got);
     if (got->status / 100 != 2)
       co_return fail(errc::unavailable, to->host + " returned HTTP "
                                             + std::to_string(got->status));

@@ -98,18 +98,15 @@ result<void> take_retries(const json::value* policy, pb::Webhook& into) {
 
 result<pb::Webhook> webhook_of(const json::object& all,
                                const api_context& shared) {
-  if (const auto known = given::check_words(
-          all, " target_url event_types secret_token retry_policy ");
-      !known)
-    return std::unexpected(known.error());
+  MUSTER_TRY(given::check_words(
+      all, " target_url event_types secret_token retry_policy "));
   pb::Webhook out;
   for (const auto& [word, into] : {std::pair{"tenant", out.mutable_tenant()},
                                    {"name", out.mutable_name()},
                                    {"target_url", out.mutable_url()},
                                    {"secret_token", out.mutable_secret()}}) {
     auto said = given::text(all, word);
-    if (!said)
-      return std::unexpected(said.error());
+    MUSTER_TRY(said);
     *into = std::move(*said);
   }
   if (std::ranges::any_of(
@@ -122,23 +119,19 @@ result<pb::Webhook> webhook_of(const json::object& all,
                            check_target(*shared.webhooks, out.url()),
                            take_events(all.if_contains("event_types"), out),
                            take_retries(all.if_contains("retry_policy"), out)})
-    if (!step)
-      return std::unexpected(step.error());
+    MUSTER_TRY(step);
   return out;
 }
 
 awaitable<result<answer>> add_webhook(const call& by, json::object all) {
   auto hook = webhook_of(all, by.shared);
-  if (!hook)
-    co_return std::unexpected(hook.error());
+  MUSTER_CO_TRY(hook);
   const auto of = tenant_named(hook->tenant());
   pb::Read what;
   what.set_tenant(of.tenant());
   const auto found = co_await read(by.node, by.meta, std::move(what));
-  if (!found)
-    co_return std::unexpected(found.error());
-  if (const auto let = admit(by, act::admin, of, tenant_in(*found)); !let)
-    co_return std::unexpected(let.error());
+  MUSTER_CO_TRY(found);
+  MUSTER_CO_TRY(admit(by, act::admin, of, tenant_in(*found)));
   const bool is_drawn = hook->secret().empty();
   if (is_drawn)
     hook->set_secret(
@@ -146,8 +139,7 @@ awaitable<result<answer>> add_webhook(const call& by, json::object all) {
   auto asked = change_by(by, "add_webhook", all);
   *asked.mutable_add_webhook() = std::move(*hook);
   const auto done = co_await change(by, act::admin, of, std::move(asked));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   auto view = webhook_view(done->webhook());
   if (is_drawn)
     view["secret_token"] = done->webhook().secret();
@@ -168,44 +160,35 @@ answer visible(const call& by, const pb::Found& found,
 awaitable<result<answer>> list_webhooks(const call& by, json::object all) {
   pb::Read what;
   what.set_webhooks(true);
-  if (const auto paged = given::page(all, what); !paged)
-    co_return std::unexpected(paged.error());
+  MUSTER_CO_TRY(given::page(all, what));
   if (!all.contains("limit"))
     what.set_limit(1'000);
   const auto tenant = given::text(all, "tenant");
-  if (!tenant)
-    co_return std::unexpected(tenant.error());
+  MUSTER_CO_TRY(tenant);
   if (!tenant->empty())
-    if (auto let = admit(by, act::admin, tenant_named(*tenant), nullptr); !let)
-      co_return std::unexpected(let.error());
+    MUSTER_CO_TRY(admit(by, act::admin, tenant_named(*tenant), nullptr));
   const auto found = co_await read(by.node, by.meta, std::move(what),
                                    consistency::linearizable);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   co_return visible(by, *found, *tenant);
 }
 
 awaitable<result<answer>> remove_webhook(const call& by, json::object all) {
   const auto id = given::number(all, "id");
-  if (!id)
-    co_return std::unexpected(id.error());
+  MUSTER_CO_TRY(id);
   pb::Read what;
   what.set_webhook(*id);
   const auto found = co_await read(by.node, by.meta, std::move(what),
                                    consistency::linearizable);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   if (found->webhooks().empty())
     co_return fail(errc::not_found,
                    "there is no webhook " + std::to_string(*id));
   const auto of = tenant_named(found->webhooks(0).tenant());
-  if (const auto let = admit(by, act::admin, of, tenant_in(*found)); !let)
-    co_return std::unexpected(let.error());
+  MUSTER_CO_TRY(admit(by, act::admin, of, tenant_in(*found)));
   auto asked = change_by(by, "remove_webhook", all);
   asked.set_remove_webhook(*id);
-  const auto done = co_await change(by, act::admin, of, std::move(asked));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await change(by, act::admin, of, std::move(asked)));
   json::object out;
   out["success"] = true;
   out["message"] = "the webhook was deleted";
@@ -257,8 +240,7 @@ awaitable<result<std::uint64_t>> signer_of(const call& by,
     what.set_webhooks(true);
   do {
     const auto page = co_await read(by.node, by.meta, what);
-    if (!page)
-      co_return std::unexpected(page.error());
+    MUSTER_CO_TRY(page);
     for (const auto& hook : page->webhooks())
       if (was_asked(hook, about)
           && webhooks::is_signed(hook.secret(), request.body, shown))
@@ -303,12 +285,10 @@ awaitable<result<answer>> decide_signed(const call& by,
                                         const pb::Proposal& about,
                                         bool approves) {
   const auto signer = co_await signer_of(by, request, about);
-  if (!signer)
-    co_return std::unexpected(signer.error());
+  MUSTER_CO_TRY(signer);
   by.mark_checked();
   auto asked = signed_decision(request.body, *signer, about, approves);
-  if (!asked)
-    co_return std::unexpected(asked.error());
+  MUSTER_CO_TRY(asked);
   asked->set_idempotency_key(by.idempotency_key);
   asked->set_request_hash(given::sha256_hex(request.body));
   // This principal is only for the audit log and has no permissions.
@@ -319,8 +299,7 @@ awaitable<result<answer>> decide_signed(const call& by,
   const call as{by.node, by.shared, by.meta, caller, {}, by.is_checked};
   const auto done =
       co_await change(as, act::publish, about.name(), std::move(*asked));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   co_return answer{200, view_of(done->proposal())};
 }
 

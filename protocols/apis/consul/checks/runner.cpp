@@ -186,8 +186,7 @@ leadership leadership_of(const api::node& node) {
 result<std::shared_ptr<frontend::check_runner>>
 start_runner(runner_dependencies with) {
   auto allowed = probing::networks::parse(with.networks);
-  if (!allowed)
-    return std::unexpected(allowed.error());
+  MUSTER_TRY(allowed);
   // Reads the CAs from disk here, so that no probe does it on an I/O thread.
   (void)outbound::trust_store::of_system();
   auto out = std::make_shared<catalog_check_runner>(std::move(with),

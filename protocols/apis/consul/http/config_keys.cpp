@@ -6,11 +6,11 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/type_of_name.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
-#include "protocols/base/text/digest.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 #include "protocols/apis/consul/v1/keys/kv.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/words.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::consul {
@@ -303,8 +303,7 @@ propose_config_write(const effects& by,
       key.namespace_id(), key.group(), by.node.facts().partitions);
   const auto done =
       co_await store_of(by, partition).propose(std::move(command));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (done->code != errc::ok)
     co_return fail(errc::internal, done->message);
   co_return result<void>{};

@@ -55,8 +55,7 @@ boost::asio::awaitable<result<forwarded_message>> serve(http_url own,
                              .proxies = nullptr,
                              .stop = std::move(stop)};
   auto response = co_await outbound::fetch(std::move(request), std::move(how));
-  if (!response)
-    co_return std::unexpected(response.error());
+  MUSTER_CO_TRY(response);
   forwarded_message out{.status = response->status,
                         .headers = std::move(response->headers),
                         .body = std::move(response->body)};

@@ -5,13 +5,13 @@
 #include <optional>
 #include <utility>
 
-#include "actors/support/accounts/random.hpp"
-#include "actors/support/accounts/sha256.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/federation/peers.hpp"
 #include "actors/core/federation/removal_guard.hpp"
 #include "actors/core/model/federation/domain.hpp"
+#include "actors/support/accounts/random.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "protocols/apis/federation/link/client.hpp"
 
 namespace muster::federation {
@@ -30,12 +30,10 @@ async<wire::State> state_with_site(site& here, const records& stored) {
   if (!state || state->site().name() == here.name)
     co_return state;
   auto made = make_site(here.name, here.node().time().wall());
-  if (!made)
-    co_return std::unexpected(made.error());
+  MUSTER_CO_TRY(made);
   wire::Change change;
   *change.mutable_create_site() = std::move(*made);
-  if (const auto done = co_await stored.write(change); !done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await stored.write(change));
   co_return co_await stored.identified_state();
 }
 
@@ -109,8 +107,7 @@ result<void> check_export(const wire::State& state,
 
 async<void> mark_now(const records& stored, const std::string& space) {
   const auto state = co_await stored.state();
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   std::vector<wire::Home> due;
   if (const auto* home = find_home(*state, space); home && !home->is_marked())
     due.push_back(*home);
@@ -158,8 +155,7 @@ async<wire::Peer> wait_for_newcomer(site& here, const records& stored,
       partition_id{0}, model::federated::link_table_id, name));
   while (here.now() < until && !here.stopping.stop_requested()) {
     const auto state = co_await stored.state();
-    if (!state)
-      co_return std::unexpected(state.error());
+    MUSTER_CO_TRY(state);
     const auto* link = find_link(*state, name);
     if (const auto* noted =
             link != nullptr ? recent_newcomer(*link, here.now_ms()) : nullptr) {
@@ -184,8 +180,7 @@ async<wire::Peer> wait_for_newcomer(site& here, const records& stored,
 async<std::string> make_token(site& here) {
   const records stored(here.node());
   const auto state = co_await operating::state_with_site(here, stored);
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   std::array<unsigned char, 32> secret{};
   accounts::fill_with_chance(secret);
   wire::Token token;
@@ -199,8 +194,7 @@ async<std::string> make_token(site& here) {
   change.mutable_invite()->set_hash(accounts::sha256(token.secret()));
   change.mutable_invite()->set_expires_ms(here.now_ms()
                                           + operating::token_life_ms);
-  if (const auto done = co_await stored.write(change); !done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await stored.write(change));
   co_return std::string(operating::token_prefix)
       + encode(base64::url, token.SerializeAsString());
 }
@@ -208,36 +202,29 @@ async<std::string> make_token(site& here) {
 async<std::string> add_link(site& here, std::string_view token) {
   wire::Hello hello;
   auto change = operating::link_in(token, *hello.mutable_invitation());
-  if (!change)
-    co_return std::unexpected(change.error());
+  MUSTER_CO_TRY(change);
   const auto& link = change->add_link().link();
   const records stored(here.node());
   const auto state = co_await operating::state_with_site(here, stored);
-  if (!state)
-    co_return std::unexpected(state.error());
-  if (const auto fits = operating::check_new_link(*state, link); !fits)
-    co_return std::unexpected(fits.error());
+  MUSTER_CO_TRY(state);
+  MUSTER_CO_TRY(operating::check_new_link(*state, link));
   if (state->identity() == 0)
     change->mutable_add_link()->mutable_link()->clear_identity();
   const auto opened = co_await call(here, *state, link, std::move(hello),
                                     here.stopping.get_token());
-  if (!opened)
-    co_return std::unexpected(opened.error());
-  if (const auto done = co_await stored.write(*change); !done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(opened);
+  MUSTER_CO_TRY(co_await stored.write(*change));
   co_return link.name();
 }
 
 async<std::string> confirm_peer(site& here, const std::string& datacenter) {
   const records stored(here.node());
   const auto state = co_await stored.identified_state();
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   const auto* link = find_link(*state, datacenter);
   if (link == nullptr)
     co_return fail(errc::not_found, "there is no link to " + datacenter);
-  if (const auto can = require_identity(*state, "confirming a cluster"); !can)
-    co_return std::unexpected(can.error());
+  MUSTER_CO_TRY(require_identity(*state, "confirming a cluster"));
   std::optional<wire::Peer> in_place;
   const auto original =
       co_await operating::probe(here, *state, *link, &in_place);
@@ -253,12 +240,9 @@ async<std::string> confirm_peer(site& here, const std::string& datacenter) {
   else
     found = co_await operating::wait_for_newcomer(here, stored, datacenter,
                                                   original.error());
-  if (!found)
-    co_return std::unexpected(found.error());
-  const auto done = co_await stored.change_peer(
-      *state, wire::PeerChange::CONFIRM, datacenter, *found);
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(found);
+  MUSTER_CO_TRY(co_await stored.change_peer(*state, wire::PeerChange::CONFIRM,
+                                            datacenter, *found));
   co_return address_list(found->addresses());
 }
 
@@ -272,14 +256,12 @@ async<void> change_home_now(site& here, const wire::HomeChange& change) {
 async<void> change_exports(site& here, const std::vector<wire::Change>& all) {
   const records stored(here.node());
   const auto state = co_await operating::state_with_site(here, stored);
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   for (const auto& change : all)
     if (auto valid = operating::check_export(*state, change); !valid)
       co_return valid;
   for (const auto& change : all) {
-    if (const auto done = co_await stored.write(change); !done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await stored.write(change));
     if (auto done = co_await operating::mark_now(stored, change.home().space());
         !done)
       co_return done;
@@ -291,16 +273,14 @@ async<std::vector<std::string>>
 unknown_namespaces(site& here, const std::vector<std::string>& spaces) {
   const records stored(here.node());
   const auto state = co_await stored.state(consistency::local);
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   std::vector<std::string> out;
   for (const auto& space : spaces) {
     const auto* home = find_home(*state, space);
     if (space == public_namespace || home == nullptr || !home->title().empty())
       continue;
     const auto is_used = co_await stored.has_configs(space);
-    if (!is_used)
-      co_return std::unexpected(is_used.error());
+    MUSTER_CO_TRY(is_used);
     if (!*is_used)
       out.push_back(space);
   }
@@ -311,8 +291,7 @@ async<void> follow_home(site& here, const std::string& space,
                         const std::string& datacenter) {
   const records stored(here.node());
   const auto state = co_await stored.identified_state();
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   // This must also work during an outage, when nothing is known of the peer.
   if (const auto* link = find_link(*state, datacenter);
       link != nullptr && link->progress().error().empty()) {
@@ -330,8 +309,7 @@ async<void> follow_home(site& here, const std::string& space,
 async<void> release_copy(site& here, const std::string& space) {
   const records stored(here.node());
   const auto state = co_await stored.identified_state();
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   // Without a record, the command fails with the better message.
   if (find_home(*state, space) != nullptr)
     if (auto can = require_identity(*state, "unfollow"); !can)
@@ -343,8 +321,7 @@ async<void> release_copy(site& here, const std::string& space) {
 async<void> apply_at_home(site& here, const wire::Conflict& kept) {
   const records stored(here.node());
   const auto state = co_await stored.identified_state();
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   const auto& space = kept.key().namespace_id();
   const auto* home = find_home(*state, space);
   if (home == nullptr || home->datacenter().empty())
@@ -369,8 +346,7 @@ async<void> apply_at_home(site& here, const wire::Conflict& kept) {
 async<void> take_over(site& here, const std::string& space) {
   const records stored(here.node());
   const auto state = co_await stored.identified_state();
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   const auto* home = find_home(*state, space);
   if (home == nullptr)
     co_return fail(errc::not_found, "the configs of that namespace are neither "

@@ -7,11 +7,11 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/table.hpp"
+#include "protocols/apis/federation/api/operations.hpp"
+#include "protocols/apis/federation/api/status.hpp"
 #include "protocols/base/http/error_status.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/words.hpp"
-#include "protocols/apis/federation/api/operations.hpp"
-#include "protocols/apis/federation/api/status.hpp"
 
 namespace muster::federation {
 
@@ -34,8 +34,7 @@ std::string with_text(std::string_view name, std::string_view text) {
 
 template <class T>
 result<std::string> saying(const result<T>& done, const std::string& message) {
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return with_text("message", message);
 }
 
@@ -76,8 +75,7 @@ boost::asio::awaitable<http::response> serve(common::context& c) {
 async<std::string> status(site& here, const params& /*given*/) {
   const records stored(here.node());
   const auto state = co_await stored.state(consistency::local);
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   const std::string everywhere;
   const auto found =
       co_await stored.conflicts(everywhere, listed_conflicts_max);
@@ -262,8 +260,7 @@ async<wire::Conflict> with_content(const records& stored,
   what.mutable_conflicts()->set_prefix(key_codec::encode(
       key.namespace_id(), key.group(), key.data_id(), listed.id()));
   auto whole = co_await stored.read(what, partition_of(stored, listed));
-  if (!whole)
-    co_return std::unexpected(whole.error());
+  MUSTER_CO_TRY(whole);
   if (whole->conflicts().empty())
     co_return fail(errc::not_found, "the conflict has been discarded");
   co_return std::move(*whole->mutable_conflicts(0));
@@ -272,12 +269,10 @@ async<wire::Conflict> with_content(const records& stored,
 async<std::string> conflicts(site& here, const params& given) {
   const records stored(here.node());
   auto found = co_await select(stored, given);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   if (given.find("id")) {
     auto whole = co_await with_content(stored, found->front());
-    if (!whole)
-      co_return std::unexpected(whole.error());
+    MUSTER_CO_TRY(whole);
     found->front() = std::move(*whole);
   }
   std::string json;
@@ -300,20 +295,16 @@ async<std::vector<wire::Conflict>> select_to_change(const records& stored,
 async<void> discard_one(const records& stored, const wire::Conflict& listed) {
   wire::Change change;
   *change.mutable_discard() = listed;
-  const auto done = co_await stored.write(change, partition_of(stored, listed));
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await stored.write(change, partition_of(stored, listed)));
   co_return result<void>{};
 }
 
 async<std::string> discard(site& here, const params& given) {
   const records stored(here.node());
   const auto found = co_await select_to_change(stored, given);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   for (const auto& one : *found)
-    if (const auto done = co_await discard_one(stored, one); !done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await discard_one(stored, one));
   co_return saying(found,
                    "conflicts discarded: " + std::to_string(found->size()));
 }
@@ -321,8 +312,7 @@ async<std::string> discard(site& here, const params& given) {
 async<void> apply_one(site& here, const records& stored,
                       const wire::Conflict& listed) {
   const auto whole = co_await with_content(stored, listed);
-  if (!whole)
-    co_return std::unexpected(whole.error());
+  MUSTER_CO_TRY(whole);
   if (auto done = co_await apply_at_home(here, *whole); !done)
     co_return done;
   co_return co_await discard_one(stored, listed);
@@ -338,16 +328,14 @@ std::uint64_t last_change_ms(const wire::Config& of) {
 /// Whether the config has been written after the conflict's version.
 async<bool> is_superseded(const records& stored, const wire::Conflict& listed) {
   const auto kept = co_await with_content(stored, listed);
-  if (!kept)
-    co_return std::unexpected(kept.error());
+  MUSTER_CO_TRY(kept);
   const auto& key = listed.key();
   wire::Read what;
   what.mutable_configs()->set_with_bodies(true);
   what.mutable_configs()->add_keys(
       key_codec::encode(key.namespace_id(), key.group(), key.data_id()));
   const auto found = co_await stored.read(what, partition_of(stored, listed));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   wire::Config current;
   if (found->configs().empty()
       || !current.ParseFromString(found->configs(0).body()))
@@ -364,8 +352,7 @@ async<std::size_t> leave_out_superseded(const records& stored,
   std::vector<wire::Conflict> rest;
   for (const auto& one : all) {
     const auto is_old = co_await is_superseded(stored, one);
-    if (!is_old)
-      co_return std::unexpected(is_old.error());
+    MUSTER_CO_TRY(is_old);
     if (!*is_old)
       rest.push_back(one);
   }
@@ -379,13 +366,11 @@ async<std::size_t> leave_out_superseded(const records& stored,
 async<std::string> apply_conflicts(site& here, const params& given) {
   const records stored(here.node());
   auto found = co_await select_to_change(stored, given);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   result<std::size_t> superseded = 0;
   if (!given.find("id"))
     superseded = co_await leave_out_superseded(stored, *found);
-  if (!superseded)
-    co_return std::unexpected(superseded.error());
+  MUSTER_CO_TRY(superseded);
   std::size_t count = 0;
   std::optional<error> failure;
   for (const auto& one : *found) {

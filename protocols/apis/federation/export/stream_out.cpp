@@ -10,8 +10,8 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/node.hpp"
-#include "protocols/base/async/run_all.hpp"
 #include "protocols/apis/federation/records.hpp"
+#include "protocols/base/async/run_all.hpp"
 
 namespace muster::federation {
 
@@ -102,8 +102,7 @@ private:
     for (const auto& space : spaces_)
       for (scan_position position; !position.is_done;) {
         const auto page = co_await stored_.configs(space, position);
-        if (!page)
-          co_return std::unexpected(page.error());
+        MUSTER_CO_TRY(page);
         for (const auto& row : page->configs())
           own.emplace(entry_key(entry_kind::config, row.key()), row.digest());
         if (here_.now() < sent_at_ + heartbeat_interval)
@@ -168,8 +167,7 @@ private:
     const common::numbered_step read = [&](std::size_t i) -> async<void> {
       const auto partition = pages[i].first;
       auto found = co_await stored_.read(reads.at(partition), partition);
-      if (!found)
-        co_return std::unexpected(found.error());
+      MUSTER_CO_TRY(found);
       pages[i].second = std::move(*found);
       co_return result<void>{};
     };

@@ -30,8 +30,7 @@ async<void> adopt(const records& stored, const wire::State& state,
                   const wire::HomeChange& change, const wire::Home& claim) {
   if (find_home(state, change.space()) == nullptr) {
     const auto is_taken = co_await stored.has_configs(change.space());
-    if (!is_taken)
-      co_return std::unexpected(is_taken.error());
+    MUSTER_CO_TRY(is_taken);
     if (*is_taken)
       co_return result<void>{};
   }
@@ -46,8 +45,7 @@ async<void> adopt(const records& stored, const wire::State& state,
 async<void> release_if_empty(const records& stored,
                              const wire::HomeChange& change) {
   const auto is_used = co_await stored.has_configs(change.space());
-  if (!is_used)
-    co_return std::unexpected(is_used.error());
+  MUSTER_CO_TRY(is_used);
   if (*is_used)
     co_return result<void>{};
   co_return co_await stored.change_home(change);
@@ -65,23 +63,18 @@ async<wire::State> adopt_claims(const records& stored, const std::string& peer,
   for (const auto& change : changes) {
     const auto claim =
         std::ranges::find(from.claims(), change.space(), &wire::Home::space);
-    const auto done = co_await adopting::adopt(stored, *state, change, *claim);
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await adopting::adopt(stored, *state, change, *claim));
   }
   const auto unexported = releases(*state, peer, from);
   for (const auto& change : unexported)
-    if (const auto done = co_await adopting::release_if_empty(stored, change);
-        !done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await adopting::release_if_empty(stored, change));
   if (!changes.empty() || !unexported.empty())
     state = co_await stored.state();
   if (!state)
     co_return state;
   auto unmarked = followed(*state, peer, from);
   std::erase_if(unmarked, [](const auto& home) { return home.is_marked(); });
-  if (const auto done = co_await stored.mark(unmarked); !done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await stored.mark(unmarked));
   co_return state;
 }
 

@@ -38,8 +38,7 @@ async<void> remote_catalogs::update(const std::string& datacenter, copy& one) {
   auto snapshot = one.snapshot ? *one.snapshot : catalog::table_snapshot();
   if (std::exchange(one.must_load, false)) {
     const auto all = co_await stored.catalog(datacenter, consistency::local);
-    if (!all)
-      co_return std::unexpected(all.error());
+    MUSTER_CO_TRY(all);
     for (const auto& [name, digest] : *all)
       names.insert(name);
     snapshot.services().visit({}, [&names](const catalog::service& known) {
@@ -56,8 +55,7 @@ async<void> remote_catalogs::update(const std::string& datacenter, copy& one) {
          at != names.end() && rows.keys_size() < page_max; ++at)
       rows.add_keys(*at);
     const auto found = co_await stored.read(what, 0, consistency::local);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     const std::vector services(found->services().begin(),
                                found->services().end());
     for (const auto& each : services)

@@ -42,8 +42,7 @@ async<listing> copies::list(const std::vector<wire::Home>& homes,
   do {
     const auto found = co_await stored_.at(0).read<model::sync_domain>(
         what, consistency::linearizable);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     for (const auto& one : found->entries())
       out.emplace(entry_key(entry_kind::service, one.id()), one.digest());
     what.set_from(found->next());
@@ -51,16 +50,14 @@ async<listing> copies::list(const std::vector<wire::Home>& homes,
 
   const auto names =
       co_await stored_.catalog(datacenter_, consistency::linearizable);
-  if (!names)
-    co_return std::unexpected(names.error());
+  MUSTER_CO_TRY(names);
   for (const auto& [name, digest] : *names)
     out.emplace(entry_key(entry_kind::catalog, name), digest);
 
   for (const auto& home : homes)
     for (scan_position position; !position.is_done;) {
       const auto page = co_await stored_.configs(home.space(), position);
-      if (!page)
-        co_return std::unexpected(page.error());
+      MUSTER_CO_TRY(page);
       for (const auto& row : page->configs()) {
         guard.count(home, row, source_);
         out.emplace(entry_key(entry_kind::config, row.key()),
@@ -117,9 +114,7 @@ copies::store_instances(std::vector<pb::SyncChange::Instances> all) const {
       room -= all[at].instances_size();
       *change.add_instances() = std::move(all[at]);
     }
-    const auto done = co_await stored_.at(0).write<model::sync_domain>(change);
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await stored_.at(0).write<model::sync_domain>(change));
   }
   co_return result<void>{};
 }
@@ -130,8 +125,7 @@ async<void> copies::store_catalog(std::vector<wire::CatalogCopy> all) const {
     change.mutable_catalog()->set_datacenter(datacenter_);
     for (const auto end = end_of_wave(all, at); at < end; ++at)
       *change.mutable_catalog()->add_services() = std::move(all[at]);
-    if (const auto done = co_await stored_.write(change); !done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await stored_.write(change));
   }
   co_return result<void>{};
 }
@@ -160,8 +154,7 @@ async<void> copies::mark_stale(bool is_stale) const {
   page.set_is_stale(is_stale);
   do {
     const auto done = co_await stored_.write(change);
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(done);
     page.set_from(done->data);
   } while (!page.from().empty());
   co_return result<void>{};
@@ -171,8 +164,7 @@ async<void> copies::remove_services() const {
   const std::vector<wire::Home> none;
   removal_guard unused;
   const auto all = co_await list(none, unused);
-  if (!all)
-    co_return std::unexpected(all.error());
+  MUSTER_CO_TRY(all);
   receiver::work removals;
   for (const auto& [key, digest] : *all)
     removals.entries[key].set_key(key);

@@ -7,9 +7,9 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/federation/peers.hpp"
-#include "protocols/base/async/run_all.hpp"
 #include "protocols/apis/federation/follow/adoption.hpp"
 #include "protocols/apis/federation/link/client.hpp"
+#include "protocols/base/async/run_all.hpp"
 
 namespace muster::federation {
 
@@ -69,8 +69,7 @@ public:
 private:
   async<void> ask() {
     const auto state = co_await adopt_claims(stored_, of_.peer_, welcome_);
-    if (!state)
-      co_return std::unexpected(state.error());
+    MUSTER_CO_TRY(state);
     revision_ = state->site().revision();
     copies_.set_source(following::source_in(*state, of_.peer_, welcome_),
                        state->identity());
@@ -94,8 +93,7 @@ private:
       *request.mutable_cursor() = progress.cursor();
     } else {
       auto all = co_await copies_.list(homes_, guard_);
-      if (!all)
-        co_return std::unexpected(all.error());
+      MUSTER_CO_TRY(all);
       incoming_.compare(std::move(*all), request);
       known_.of_entries.clear();
       known_.must_compare = true;
@@ -267,8 +265,7 @@ boost::asio::awaitable<bool> follower::run(frontend::job_round& round) {
 async<void> follower::attempt(const records& stored,
                               const std::stop_token& term) {
   const auto state = co_await stored.identified_state();
-  if (!state)
-    co_return std::unexpected(state.error());
+  MUSTER_CO_TRY(state);
   const auto* link = find_link(*state, peer_);
   if (link == nullptr) {
     known_.reset();
@@ -291,8 +288,7 @@ async<void> follower::attempt(const records& stored,
             *state, wire::PeerChange::NOTE_NEWCOMER, peer_, *newcomer);
         !done)
       co_return done;
-  if (!opened)
-    co_return std::unexpected(opened.error());
+  MUSTER_CO_TRY(opened);
   if (auto done = co_await update_link(stored, *state, *link, opened->welcome);
       !done)
     co_return done;
@@ -317,8 +313,7 @@ async<void> follower::update_link(const records& stored,
   wire::Change change;
   change.mutable_update_link()->set_name(peer_);
   *change.mutable_update_link()->mutable_addresses() = from.addresses();
-  if (const auto done = co_await stored.write(change); !done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await stored.write(change));
   co_return result<void>{};
 }
 
@@ -328,8 +323,7 @@ async<void> follower::remove_link(const records& stored) const {
     co_return done;
   wire::Change change;
   change.set_erase_link(peer_);
-  if (const auto done = co_await stored.write(change); !done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await stored.write(change));
   co_return result<void>{};
 }
 
@@ -391,8 +385,7 @@ async<void> follower::note_progress(const records& stored) {
   std::ranges::for_each(known.of_homes, add);
   for (const auto& [key, text] : known.of_entries)
     add(text);
-  if (const auto done = co_await stored.write(change); !done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await stored.write(change));
   co_return result<void>{};
 }
 

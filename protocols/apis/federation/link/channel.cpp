@@ -34,8 +34,7 @@ result<outbound::trust_store_ptr> context_of(const wire::Site& own) {
   if (kept.second && kept.first == own.certificate())
     return kept.second;
   const auto identity = tls::identity_from_pem(own.certificate(), own.key());
-  if (!identity)
-    return std::unexpected(identity.error());
+  MUSTER_TRY(identity);
   auto context = std::make_shared<ssl::context>(ssl::context::tls);
   auto* native = context->native_handle();
   if (SSL_CTX_set_min_proto_version(native, TLS1_3_VERSION) != 1
@@ -69,8 +68,7 @@ result<void> channel::note_peer() {
   if (shown == nullptr)
     return fail(errc::unauthenticated, "the other side has no certificate");
   auto text = tls::to_pem(*shown);
-  if (!text)
-    return std::unexpected(text.error());
+  MUSTER_TRY(text);
   peer_ = std::move(*text);
   return {};
 }
@@ -133,8 +131,7 @@ async<void> channel::receive(google::protobuf::MessageLite& into,
   for (;;) {
     const auto is_taken = take_frame(
         input_, is_trusted_ ? message_bytes_max : stranger_bytes_max, into);
-    if (!is_taken)
-      co_return std::unexpected(is_taken.error());
+    MUSTER_CO_TRY(is_taken);
     if (*is_taken)
       break;
     allow(silence);
@@ -152,8 +149,7 @@ result<wire::Site> make_site(const std::string& name, wall_time now) {
   // The other side ignores the dates, because it compares the certificate.
   const auto until = now + std::chrono::days{36'500};
   const auto made = tls::issue({name}, {now, until}, nullptr);
-  if (!made)
-    return std::unexpected(made.error());
+  MUSTER_TRY(made);
   const auto certificate = tls::to_pem(*made->certificate);
   const auto key = tls::to_pem(*made->key);
   if (!certificate || !key)

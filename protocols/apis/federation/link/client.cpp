@@ -97,8 +97,7 @@ forward_request(site_ptr here, std::string datacenter,
   *hello.mutable_request() = to_wire(std::move(request));
   const auto opened =
       co_await call(*here, *state, *link, std::move(hello), std::move(stop));
-  if (!opened)
-    co_return std::unexpected(opened.error());
+  MUSTER_CO_TRY(opened);
   co_return from_wire(opened->welcome.response());
 }
 

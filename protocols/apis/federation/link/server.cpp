@@ -6,10 +6,10 @@
 #include <boost/asio/this_coro.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/support/accounts/sha256.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/federation/peers.hpp"
 #include "actors/core/federation/stream.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "protocols/apis/federation/export/stream_out.hpp"
 #include "protocols/apis/federation/link/client.hpp"
 #include "protocols/apis/federation/records.hpp"
@@ -159,8 +159,7 @@ private:
     wire::Read what;
     what.set_invitation(accounts::sha256(hello_.invitation()));
     const auto found = co_await stored_.read(what);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     if (!is_linked && found->invitation_expires_ms() <= here_.now_ms())
       co_return fail(errc::permission_denied,
                      "the token has expired or has been used");
@@ -172,9 +171,7 @@ private:
     *link.mutable_addresses() = hello_.addresses();
     if (state_.identity() != 0)
       link.set_identity(hello_.identity());
-    const auto done = co_await stored_.write(change);
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await stored_.write(change));
     spdlog::info("the datacenter {} has linked itself with a token",
                  link.name());
     co_return result<void>{};
@@ -207,9 +204,7 @@ private:
     wire::Change change;
     change.mutable_update_link()->set_name(link.name());
     *change.mutable_update_link()->mutable_addresses() = hello_.addresses();
-    const auto done = co_await stored_.write(change);
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await stored_.write(change));
     co_return result<void>{};
   }
 
@@ -268,8 +263,7 @@ open_port(site_ptr here, std::shared_ptr<directory> parts) {
       net::listener::open(here->jobs.pool, at.address, at.port,
                           std::make_shared<net::admission>(
                               connections_max, connections_per_address_max));
-  if (!opened)
-    return std::unexpected(opened.error());
+  MUSTER_TRY(opened);
   const auto port = std::make_shared<port_parts>();
   port->here = std::move(here);
   port->parts = std::move(parts);

@@ -43,10 +43,8 @@ api_client::prepare(api_request what, std::stop_token stop) {
   if (!known_ || time_.steady() - read_at_ >= credentials_lifetime) {
     result<credentials> read;
     std::function<void()> job = [&] { read = load_credentials(source_); };
-    if (auto ran = co_await offload(std::move(job)); !ran)
-      co_return std::unexpected(std::move(ran.error()));
-    if (!read)
-      co_return std::unexpected(std::move(read.error()));
+    MUSTER_CO_TRY(co_await offload(std::move(job)));
+    MUSTER_CO_TRY(read);
     server_ = read->server.host + ':' + std::to_string(read->server.port);
     known_ = std::move(*read);
     read_at_ = time_.steady();
@@ -73,8 +71,7 @@ api_client::prepare(api_request what, std::stop_token stop) {
 awaitable<result<outbound::response>> api_client::send(api_request what,
                                                        std::stop_token stop) {
   auto call = co_await prepare(std::move(what), std::move(stop));
-  if (!call)
-    co_return std::unexpected(std::move(call.error()));
+  MUSTER_CO_TRY(call);
   auto response = co_await outbound::fetch(std::move(call->request),
                                            std::move(call->options));
   if (response && response->status == 401)

@@ -10,8 +10,8 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/type_of_name.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/k8s/rules/exports.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::k8s {
 
@@ -55,13 +55,11 @@ result<imported_configs> configs_of(const sync_rules& rules,
                                     const config_map_object& from) {
   imported_configs out;
   const auto selected = flag_from(from.annotations, sync_annotation, false);
-  if (!selected)
-    return std::unexpected(selected.error());
+  MUSTER_TRY(selected);
   if (!*selected)
     return out;
   const auto target = config_target(rules, namespace_in(id), from.annotations);
-  if (!target)
-    return std::unexpected(target.error());
+  MUSTER_TRY(target);
   for (const auto& [key, content] : from.data) {
     auto& one = out.configs.emplace_back();
     one.mutable_key()->set_namespace_id(target->space);
@@ -87,8 +85,7 @@ result<projection> projection_of(const sync_rules& rules,
   const auto annotations = texts_at(object, {"metadata", "annotations"});
   const auto target = config_target(
       rules, text_at(object, {"metadata", "namespace"}), annotations);
-  if (!target)
-    return std::unexpected(target.error());
+  MUSTER_TRY(target);
   const auto invalid = [](std::string_view why) {
     return fail(errc::invalid_argument, "the annotation "
                                             + std::string(configs_annotation)

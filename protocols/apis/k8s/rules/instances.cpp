@@ -453,13 +453,11 @@ result<pb::SyncChange::Instances> instances_of(const sync_rules& rules,
                                                const pod_lookup& pod_labels) {
   const auto selected =
       importing::is_selected(rules, space, slice.service, service);
-  if (!selected)
-    return std::unexpected(selected.error());
+  MUSTER_TRY(selected);
   if (!*selected)
     return pb::SyncChange::Instances{};
   const auto plan = importing::plan_for(rules, space, slice.service, service);
-  if (!plan)
-    return std::unexpected(plan.error());
+  MUSTER_TRY(plan);
   importing::instance_map found;
   const auto of_service = importing::with_metadata({}, service.labels);
   for (const auto& [ports, endpoints] : slice.subsets)

@@ -130,8 +130,7 @@ result<service_key> service_target(const sync_rules& rules,
                                    const label_map& annotations) {
   const auto found = choose_target(rules.namespace_map,
                                    "k8s.sync.namespace-map", from, annotations);
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   return service_key{found->space, found->group, {}};
 }
 

@@ -3,10 +3,10 @@
 
 #include "actors/api/memory_rows.hpp"
 #include "actors/api/node.hpp"
-#include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/k8s/rules/configs.hpp"
 #include "protocols/apis/k8s/rules/exports.hpp"
 #include "protocols/apis/k8s/sync/export_task.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::k8s {
 
@@ -95,8 +95,7 @@ awaitable<result<label_map>> config_export::read(frontend::job_round& round,
   watch_rows(api::memory_rows::config_group(partition, first.group));
   readers_[{first.space, first.group}].insert(id);
   const frontend::store configs(round, partition);
-  if (const auto current = co_await configs.barrier(); !current)
-    co_return std::unexpected(current.error());
+  MUSTER_CO_TRY(co_await configs.barrier());
   std::size_t bytes = 0;
   for (const auto& [key, name] : wanted) {
     pb::Query query;
@@ -106,8 +105,7 @@ awaitable<result<label_map>> config_export::read(frontend::job_round& round,
     asked.mutable_name()->set_data_id(name.data_id);
     asked.set_with_content(true);
     const auto found = co_await configs.read_local(std::move(query));
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     const auto& values = found->what->config_values();
     if (!values.rows().empty())
       bytes += (out[key] = values.rows(0).content()).size();

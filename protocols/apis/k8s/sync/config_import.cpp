@@ -178,8 +178,7 @@ awaitable<result<void>> config_import::settle(frontend::job_round& round,
 
 awaitable<result<void>> config_import::reconcile(frontend::job_round& round) {
   const auto loaded = co_await load(round);
-  if (!loaded)
-    co_return std::unexpected(loaded.error());
+  MUSTER_CO_TRY(loaded);
   const auto compared = lists();
   std::map<std::string, bool> changed;
   for (const auto& [space, maps] : maps_)

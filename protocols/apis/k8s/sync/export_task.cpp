@@ -53,8 +53,7 @@ export_task::send(frontend::job_round& round, const std::string& id,
                   const api_request& request) {
   auto& client = *parts().client;
   const auto response = co_await client.send(request, round.stop_token());
-  if (!response)
-    co_return std::unexpected(response.error());
+  MUSTER_CO_TRY(response);
   const auto status = response->status;
   if (status / 100 == 2) {
     ++parts().counters->writes;
@@ -78,8 +77,7 @@ export_task::send(frontend::job_round& round, const std::string& id,
   const std::string name(text_at(sent, {"metadata", "name"}));
   const api_request look{.path = request.path + '/' + name};
   const auto there = co_await client.send(look, round.stop_token());
-  if (!there)
-    co_return std::unexpected(there.error());
+  MUSTER_CO_TRY(there);
   const auto other = json::parse(there->body, ignored);
   if (there->status != 200
       || text_at(other, {"metadata", "labels", owner_label}) == rules().owner)
@@ -92,13 +90,11 @@ export_task::send(frontend::job_round& round, const std::string& id,
 awaitable<result<void>> export_task::settle(frontend::job_round& round,
                                             const std::string& id) {
   auto wanted = co_await plan(round, id);
-  if (!wanted)
-    co_return std::unexpected(std::move(wanted.error()));
+  MUSTER_CO_TRY(wanted);
   std::optional<std::string> refusal;
   for (const auto& request : wanted->requests) {
     auto sent = co_await send(round, id, request);
-    if (!sent)
-      co_return std::unexpected(std::move(sent.error()));
+    MUSTER_CO_TRY(sent);
     if (refusal = std::move(*sent); refusal)
       break;
   }

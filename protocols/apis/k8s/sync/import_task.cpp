@@ -43,8 +43,7 @@ read_entries(api::node& node, std::string source, bool of_configs) {
   const auto last = of_configs ? node.facts().partitions : 0;
   for (std::uint64_t partition = of_configs ? 1 : 0; partition <= last;) {
     auto found = co_await read_synced(node, partition, what);
-    if (!found)
-      co_return std::unexpected(std::move(found.error()));
+    MUSTER_CO_TRY(found);
     for (auto& one : *found->mutable_entries())
       out.push_back(std::move(one));
     what.set_from(found->next());
@@ -61,8 +60,7 @@ awaitable<result<std::set<std::string>>> read_sources(api::node& node) {
     const frontend::store from(node, {}, partition_id{i});
     const auto found = co_await from.read<model::sync_domain>(
         all, frontend::consistency::local);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     out.insert(found->sources().begin(), found->sources().end());
   }
   co_return out;
@@ -71,8 +69,7 @@ awaitable<result<std::set<std::string>>> read_sources(api::node& node) {
 awaitable<result<void>> remove_entries(api::node& node, std::string source,
                                        bool of_configs) {
   const auto found = co_await read_entries(node, source, of_configs);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   pb::SyncChange change;
   for (const auto& one : *found) {
     if (of_configs) {
@@ -88,9 +85,7 @@ awaitable<result<void>> remove_entries(api::node& node, std::string source,
     const frontend::store to(node, {},
                              of_configs ? partition_of(node, one.config())
                                         : partition_id{0});
-    const auto done = co_await to.write<model::sync_domain>(change);
-    if (!done)
-      co_return std::unexpected(done.error());
+    MUSTER_CO_TRY(co_await to.write<model::sync_domain>(change));
     change.Clear();
   }
   co_return result<void>{};
@@ -108,8 +103,7 @@ awaitable<result<bool>> import_task::load(frontend::job_round& round) {
   auto source = rules().source();
   const auto found =
       co_await read_entries(round.node(), std::move(source), of_configs_);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   ledger::entry_map entries;
   for (const auto& one : *found)
     if (of_configs_)

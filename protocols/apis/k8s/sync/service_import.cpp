@@ -312,8 +312,7 @@ service_import::flush(frontend::job_round& round,
 
 awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
   const auto loaded = co_await load(round);
-  if (!loaded)
-    co_return std::unexpected(loaded.error());
+  MUSTER_CO_TRY(loaded);
   if (rules().watched_namespaces.empty() ? !has_all_lists()
                                          : nodes_ && nodes_->lists() == 0)
     co_return result<void>{};

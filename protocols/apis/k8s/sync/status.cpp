@@ -3,12 +3,12 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
+#include "protocols/apis/k8s/sync/clusters.hpp"
+#include "protocols/apis/k8s/sync/import_task.hpp"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/text/json_out.hpp"
-#include "protocols/apis/k8s/sync/clusters.hpp"
-#include "protocols/apis/k8s/sync/import_task.hpp"
 
 namespace muster::k8s {
 
@@ -43,8 +43,7 @@ awaitable<result<std::string>> ask_leader(common::context& c, question what,
   api::ask_front_ends message{c.request.meta,
                               common::question_about(what.topic, body)};
   auto others = co_await common::ask(shared.balancer(), std::move(message));
-  if (!others)
-    co_return std::unexpected(std::move(others.error()));
+  MUSTER_CO_TRY(others);
   for (auto& one : others->answers)
     if (!one.empty())
       co_return std::move(one);

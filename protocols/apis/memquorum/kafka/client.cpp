@@ -92,8 +92,7 @@ result<rd_kafka_t*> make_handle(std::initializer_list<const properties*> layers,
   conf_ptr conf(rd_kafka_conf_new());
   for (const auto* layer : layers)
     for (const auto& [name, value] : *layer)
-      if (auto done = set(conf.get(), name, value); !done)
-        return std::unexpected(done.error());
+      MUSTER_TRY(set(conf.get(), name, value));
   rd_kafka_conf_set_opaque(conf.get(), told);
   rd_kafka_conf_set_log_cb(conf.get(), log_line);
   if (told != nullptr)
@@ -262,14 +261,12 @@ result<std::unique_ptr<consumer>>
 consumer::join(const properties& given, const std::string& topic,
                std::shared_ptr<complaints> told) {
   const auto handle = make_handle({&defaults(), &given, &fixed()}, told.get());
-  if (!handle)
-    return std::unexpected(handle.error());
+  MUSTER_TRY(handle);
   rd_kafka_poll_set_consumer(*handle);
   std::unique_ptr<consumer> made(new consumer(*handle, topic, std::move(told)));
   const auto wanted =
       list_of(topic, {{RD_KAFKA_PARTITION_UA, RD_KAFKA_OFFSET_INVALID}});
-  if (auto done = checked(rd_kafka_subscribe(*handle, wanted.get())); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(checked(rd_kafka_subscribe(*handle, wanted.get())));
   return made;
 }
 
@@ -401,8 +398,7 @@ result<std::unique_ptr<prober>> prober::open(const properties& given,
                        {"queued.min.messages", "100000"}};
   const auto handle =
       make_handle({&defaults(), &outside, &fixed(), &own}, nullptr);
-  if (!handle)
-    return std::unexpected(handle.error());
+  MUSTER_TRY(handle);
   auto* its = rd_kafka_topic_new(*handle, topic.c_str(), nullptr);
   if (its == nullptr) {
     const auto why = checked(rd_kafka_last_error());

@@ -13,11 +13,11 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/kafka/progress.hpp"
+#include "protocols/apis/memquorum/kafka/client.hpp"
+#include "protocols/apis/memquorum/shards.hpp"
 #include "protocols/base/async/batch_queue.hpp"
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/base/metrics/metrics.hpp"
-#include "protocols/apis/memquorum/kafka/client.hpp"
-#include "protocols/apis/memquorum/shards.hpp"
 
 namespace muster::memquorum::kafka {
 
@@ -135,8 +135,7 @@ struct shard_access {
         return change_shard(by, one->shard, one->what);
       });
     const auto outcomes = call_all(calls);
-    if (!outcomes)
-      return std::unexpected(outcomes.error());
+    MUSTER_TRY(outcomes);
     std::uint64_t records = 0;
     for (const auto& outcome : *outcomes)
       records += outcome.id;
@@ -195,8 +194,7 @@ private:
 
   result<void> load(const std::vector<std::int32_t>& share) {
     const auto stored = shards_.positions(topic_);
-    if (!stored)
-      return std::unexpected(stored.error());
+    MUSTER_TRY(stored);
     for (const auto partition : share)
       mine_.try_emplace(partition, topic_, partition, *stored);
     return {};
@@ -222,8 +220,7 @@ private:
       const auto& run = its_runs.front();
       const auto was_reset =
           its.doubts(run.front().offset, came) ? check(its) : false;
-      if (!was_reset)
-        return std::unexpected(was_reset.error());
+      MUSTER_TRY(was_reset);
       if (*was_reset)
         continue;
       if (its_runs.size() > 1)
@@ -239,8 +236,7 @@ private:
     for (const auto& [its, plan] : all)
       changes.insert(changes.end(), plan.changes.begin(), plan.changes.end());
     const auto count = shards_.apply(std::move(changes));
-    if (!count)
-      return std::unexpected(count.error());
+    MUSTER_TRY(count);
     shared_.applied += *count;
     for (const auto& [its, plan] : all) {
       its->applied(plan);
@@ -433,8 +429,7 @@ result<std::shared_ptr<const void>>
 start_input(const input_settings& wanted, frontend::job_context context,
             common::metrics_registry& metrics) {
   auto given = properties_of(wanted);
-  if (!given)
-    return std::unexpected(given.error());
+  MUSTER_TRY(given);
   // Here librdkafka reads the certificates and detects conflicting settings.
   auto looks = prober::open(*given, wanted.topic);
   if (!looks)

@@ -10,15 +10,15 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "protocols/base/async/ask_each.hpp"
-#include "protocols/base/async/wait_for.hpp"
-#include "protocols/base/async/worker_loop.hpp"
 #include "protocols/apis/nacos/codec/client_caches.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
 #include "protocols/apis/nacos/http/topology.hpp"
 #include "protocols/apis/nacos/http/watchers.hpp"
 #include "protocols/apis/nacos/udp/pusher.hpp"
+#include "protocols/base/async/ask_each.hpp"
+#include "protocols/base/async/wait_for.hpp"
+#include "protocols/base/async/worker_loop.hpp"
 
 namespace muster::nacos::clients {
 
@@ -234,8 +234,7 @@ awaitable<result<pb::Watchers>> survey_here(const http_parts& parts,
   } else if (auto* caches = dynamic_cast<client_caches*>(streams.get())) {
     done = co_await add_caches(*caches, std::move(rows), found);
   }
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (asked.has_config())
     add_polls(*parts.watching, found);
   else if (parts.pushes && !asked.has_cached())
@@ -248,8 +247,7 @@ awaitable<result<void>> add_others(context& c, const pb::WatchersAsked& asked,
   api::ask_front_ends message{c.request.meta, asked.SerializeAsString()};
   const auto balancer = parts_of(c).watching->topology().balancer();
   const auto others = co_await common::ask(balancer, std::move(message));
-  if (!others)
-    co_return std::unexpected(others.error());
+  MUSTER_CO_TRY(others);
   if (!others->silent.empty())
     co_return fail(errc::unavailable,
                    "member " + others->silent.front()

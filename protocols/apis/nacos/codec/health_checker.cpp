@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "actors/core/base/split.hpp"
+#include "protocols/apis/nacos/codec/json_fields.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/words.hpp"
-#include "protocols/apis/nacos/codec/json_fields.hpp"
 
 namespace muster::nacos {
 
@@ -66,8 +66,7 @@ result<naming::health_checker> parse_checker(std::string_view text) {
     return invalid_checker("type must be TCP, HTTP, MYSQL or NONE");
   out.kind = static_cast<check_kind>(named - type_names.begin());
   if (out.kind == check_kind::http) {
-    if (const auto fine = read_http(in, out); !fine)
-      return std::unexpected(fine.error());
+    MUSTER_TRY(read_http(in, out));
   } else if (out.kind == check_kind::mysql) {
     out.user = in.text_or("user");
     out.password = in.text_or("pwd");

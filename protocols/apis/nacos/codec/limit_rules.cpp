@@ -74,22 +74,18 @@ read_point_rule(std::string_view text) {
   if (common::blank(text))
     return std::nullopt;
   const auto file = parse(text);
-  if (!file)
-    return std::unexpected(file.error());
+  MUSTER_TRY(file);
   const auto& rule = (**file)["pointRule"];
   if (rule.is(json_kind::null))
     return std::nullopt;
   if (!rule.is(json_kind::object))
     return invalid_rule("pointRule", "not a JSON object");
   const auto count = number(rule, "maxCount");
-  if (!count)
-    return std::unexpected(count.error());
+  MUSTER_TRY(count);
   const auto per = period(rule);
-  if (!per)
-    return std::unexpected(per.error());
+  MUSTER_TRY(per);
   const auto only_counts = monitors(rule);
-  if (!only_counts)
-    return std::unexpected(only_counts.error());
+  MUSTER_TRY(only_counts);
   if (*count < 0)
     return std::nullopt;
   constexpr std::int64_t most = std::numeric_limits<std::uint32_t>::max();
@@ -102,11 +98,9 @@ result<connection_rule> read_connection_rule(std::string_view text) {
   if (common::blank(text))
     return out;
   const auto file = parse(text);
-  if (!file)
-    return std::unexpected(file.error());
+  MUSTER_TRY(file);
   const auto count = number(**file, "countLimit");
-  if (!count)
-    return std::unexpected(count.error());
+  MUSTER_TRY(count);
   if (*count >= 0)
     out.clients_max = static_cast<std::size_t>(*count);
   const auto& watched = (**file)["monitorIpList"];

@@ -39,8 +39,7 @@ awaitable<result<bound>> read_bound(common::asker by, bool is_namespace,
   what.set_kind(question::CAPACITY);
   *what.mutable_capacity() = out.of;
   const auto found = co_await inquire(by, what);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   if (!found->rows().empty())
     out.limits = found->rows(0).group_capacity();
   co_return out;
@@ -75,8 +74,7 @@ awaitable<result<std::vector<bound>>> bounds_of(common::asker by, key_view key,
   auto wider = rules;
   for (const auto& name : names) {
     auto one = co_await read_bound(by, name.first, name.second);
-    if (!one)
-      co_return std::unexpected(one.error());
+    MUSTER_CO_TRY(one);
     add_defaults(*one, wider);
     const auto& limits = one->limits;
     if (out.empty())
@@ -113,8 +111,7 @@ awaitable<result<pb::QuotaUsage>> query_usage(common::asker by, key_view key,
     const auto answers = co_await common::ask_each(tables, make);
     pb::QuotaUsage sum;
     for (const auto& one : answers) {
-      if (!one)
-        co_return std::unexpected(one.error());
+      MUSTER_CO_TRY(one);
       const auto part = model::unpack<pb::QuotaUsage>(quota_number, *one->what);
       if (!part)
         co_return fail(errc::internal, "cannot parse the usage of a quota");
@@ -122,8 +119,7 @@ awaitable<result<pb::QuotaUsage>> query_usage(common::asker by, key_view key,
     }
     if (!sum.is_unfinished())
       co_return sum;
-    if (const auto fine = check_time(by); !fine)
-      co_return std::unexpected(fine.error());
+    MUSTER_CO_TRY(check_time(by));
   }
 }
 
@@ -132,8 +128,7 @@ awaitable<result<pb::QuotaUsage>> usage_of(common::asker by, key_view key) {
   if (has_quota_domain(by.node))
     co_return co_await query_usage(by, key, 1);
   const auto counts = co_await common::count_configs(by);
-  if (!counts)
-    co_return std::unexpected(counts.error());
+  MUSTER_CO_TRY(counts);
   pb::QuotaUsage out;
   for (const auto& [space, count] : *counts) {
     out.set_in_cluster(out.in_cluster() + count);
@@ -163,8 +158,7 @@ awaitable<result<pb::QuotaUsage>> current_usage(common::asker by,
   const auto make = [&](std::size_t) { return api::read_barrier{by.meta}; };
   const auto reached = co_await common::ask_each(std::move(replicas), make);
   for (const auto& one : reached)
-    if (!one)
-      co_return std::unexpected(one.error());
+    MUSTER_CO_TRY(one);
   co_return co_await query_usage(by, key, 1);
 }
 
@@ -209,8 +203,7 @@ awaitable<result<void>> acquire_slot(common::asker by, key_view key,
     if (const auto fine = check_time(by); !fine)
       co_return fine;
     const auto usage = co_await current_usage(by, key);
-    if (!usage)
-      co_return std::unexpected(usage.error());
+    MUSTER_CO_TRY(usage);
     if (usage->exists()) {
       // The quotas were not checked, so the write must not be able to create.
       if (write.ticket() != 0)
@@ -227,17 +220,14 @@ awaitable<result<void>> acquire_slot(common::asker by, key_view key,
       *reserve.mutable_key() = write.key();
       reserve.set_reserve(true);
       const auto reserved = co_await propose_quota(by, reserve);
-      if (!reserved)
-        co_return std::unexpected(reserved.error());
+      MUSTER_CO_TRY(reserved);
       write.set_ticket(reserved->id);
       continue;
     }
     if (next.to_release.empty())
       co_return result<void>{};
     for (const auto& one : next.to_release) {
-      const auto done = co_await release_ticket(by, one.key(), one.ticket());
-      if (!done)
-        co_return std::unexpected(done.error());
+      MUSTER_CO_TRY(co_await release_ticket(by, one.key(), one.ticket()));
     }
   }
 }
@@ -267,8 +257,7 @@ write_reserved(common::asker by, key_view key,
 
 awaitable<result<bool>> has_formal(common::asker by, key_view key) {
   const auto known = co_await common::load_config(by, key);
-  if (!known)
-    co_return std::unexpected(known.error());
+  MUSTER_CO_TRY(known);
   co_return *known != nullptr && (*known)->formal;
 }
 
@@ -277,14 +266,12 @@ awaitable<result<model::outcome>>
 write_within_quotas(common::asker by, key_view key,
                     const std::vector<bound>& bounds, pb::QuotaChange write,
                     std::shared_ptr<const pb::Command> plain) {
-  if (const auto fine = model::check_command(*plain); !fine)
-    co_return std::unexpected(fine.error());
+  MUSTER_CO_TRY(model::check_command(*plain));
   model::quota::limits quotas;
   for (const auto& each : bounds)
     quotas.push_back(each.limits.quota());
   auto exists = co_await has_formal(by, key);
-  if (!exists)
-    co_return std::unexpected(exists.error());
+  MUSTER_CO_TRY(exists);
   set_key(*write.mutable_key(), key);
   const auto name = write.key();
   if (has_quota_domain(by.node)) {
@@ -296,8 +283,7 @@ write_within_quotas(common::asker by, key_view key,
   // Without a reservation, simultaneous writers do not see each other.
   if (!*exists) {
     const auto usage = co_await usage_of(by, key);
-    if (!usage)
-      co_return std::unexpected(usage.error());
+    MUSTER_CO_TRY(usage);
     const auto next = model::quota::decide(quotas, *usage, name,
                                            to_unix_ms(by.node.time().wall()));
     // Another writer of this config may have taken the last slot.
@@ -319,11 +305,9 @@ awaitable<result<pb::CapacityRecord>> capacity_of(common::asker by,
   else if (!is_cluster(of))
     example.group = of.name();
   const auto bounds = co_await bounds_of(by, example, rules);
-  if (!bounds)
-    co_return std::unexpected(bounds.error());
+  MUSTER_CO_TRY(bounds);
   const auto usage = co_await usage_of(by, example);
-  if (!usage)
-    co_return std::unexpected(usage.error());
+  MUSTER_CO_TRY(usage);
   auto out = std::ranges::find_if(*bounds, [&of](const bound& each) {
                return each.of.is_namespace() == of.is_namespace()
                       && each.of.name() == of.name();
@@ -342,8 +326,7 @@ publish_within_capacity(common::asker by, key_view key,
   if (!is_enforced(rules))
     co_return co_await common::change_config(by, key, std::move(command));
   const auto bounds = co_await bounds_of(by, key, rules);
-  if (!bounds)
-    co_return std::unexpected(bounds.error());
+  MUSTER_CO_TRY(bounds);
   const bool is_gray = command->has_gray_publish();
   const auto bytes = is_gray ? command->gray_publish().content().size()
                              : command->config_publish().content().size();
@@ -366,8 +349,7 @@ change_part_within_capacity(common::asker by, key_view key,
   if (!is_enforced(rules) || !part.has_content())
     co_return co_await change(by, what);
   const auto bounds = co_await bounds_of(by, key, rules);
-  if (!bounds)
-    co_return std::unexpected(bounds.error());
+  MUSTER_CO_TRY(bounds);
   const auto& nearest = bounds->back().limits;
   if (part.content().size() > nearest.max_aggr_size())
     co_return over(over_size, nearest.max_aggr_size());
@@ -387,8 +369,7 @@ awaitable<result<namespace_summary>> summary_of(common::asker by,
     co_return fail(errc::unimplemented, "a member runs an older version");
   const key_view whole{space, {}, {}};
   const auto usage = co_await query_usage(by, whole, 0);
-  if (!usage)
-    co_return std::unexpected(usage.error());
+  MUSTER_CO_TRY(usage);
   namespace_summary out{std::nullopt, usage->in_namespace()};
   if (usage->has_space())
     out.record = usage->space();

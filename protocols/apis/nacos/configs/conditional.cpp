@@ -1,8 +1,8 @@
 #include "protocols/apis/nacos/configs/conditional.hpp"
 
-#include "protocols/base/text/digest.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
 #include "protocols/apis/nacos/configs/questions.hpp"
+#include "protocols/base/text/digest.hpp"
 
 namespace muster::nacos::configs {
 
@@ -47,8 +47,7 @@ publish_if_revision(common::asker by, config_form form,
     co_return done;
   }
   const auto found = co_await find(by, form.key);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   const auto& stored = *found;
   if (!stored || stored->record.revision() != revision
       || (!form.cas_md5.empty() && form.cas_md5 != stored->record.md5()))

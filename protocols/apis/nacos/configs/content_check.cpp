@@ -1,7 +1,7 @@
 #include "protocols/apis/nacos/configs/content_check.hpp"
 
-#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
+#include "protocols/base/async/offload.hpp"
 
 namespace muster::nacos::configs {
 
@@ -40,8 +40,7 @@ awaitable<result<void>> check_content(const config_form& form,
   if (!of)
     co_return result<void>{};
   const auto fault = co_await find_fault(*of, form.content);
-  if (!fault)
-    co_return std::unexpected(fault.error());
+  MUSTER_CO_TRY(fault);
   if (*fault)
     co_return fail(errc::invalid_argument,
                    "invalid content, " + (*fault)->text());

@@ -5,9 +5,9 @@
 #include <unordered_map>
 
 #include "actors/core/model/config/admin.hpp"
-#include "protocols/base/async/ask_each.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
 #include "protocols/apis/nacos/configs/questions.hpp"
+#include "protocols/base/async/ask_each.hpp"
 
 namespace muster::nacos::configs {
 
@@ -35,8 +35,7 @@ partition_id home_of(const common::asker& by, const Message& what) {
 }
 
 result<findings> findings_in(const result<api::answer>& answer) {
-  if (!answer)
-    return std::unexpected(answer.error());
+  MUSTER_TRY(answer);
   auto found = model::unpack<findings>(domain, *answer->what);
   if (!found)
     return fail(errc::internal, "cannot parse the result of a config query");
@@ -61,8 +60,7 @@ awaitable<result<findings>> inquire_all(common::asker by, questions open) {
   findings sum;
   std::size_t bytes = 0;
   while (!open.empty()) {
-    if (const auto fine = check_time(by); !fine)
-      co_return std::unexpected(fine.error());
+    MUSTER_CO_TRY(check_time(by));
     std::vector<api::state_actor> tables;
     std::vector<partition_id> asked;
     for (const auto& each : open) {
@@ -205,8 +203,7 @@ awaitable<result<std::optional<stored_config>>> find(common::asker by,
                                                      key_view key) {
   const auto what = question_about(question::CONFIG, key);
   auto found = co_await inquire(by, what);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   if (found->rows().empty())
     co_return std::nullopt;
   co_return take_config(*found->mutable_rows(0));
@@ -229,8 +226,7 @@ find_by_ids(common::asker by, const std::vector<std::uint64_t>& ids,
       what.add_ids(id);
     }
   auto found = co_await inquire_all(by, std::move(open));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   for (auto& row : *found->mutable_rows())
     rows[row.config().id()] = &row;
   std::vector<stored_config> out;
@@ -243,8 +239,7 @@ find_by_ids(common::asker by, const std::vector<std::uint64_t>& ids,
 awaitable<result<search_page>> search(common::asker by,
                                       const search_request& wanted) {
   auto what = question_for(wanted);
-  if (!what)
-    co_return std::unexpected(what.error());
+  MUSTER_CO_TRY(what);
   questions open;
   if (wanted.group.empty() || wanted.group.contains('*')) {
     what->set_limit(wanted.offset + wanted.limit);
@@ -256,13 +251,11 @@ awaitable<result<search_page>> search(common::asker by,
     open.emplace(home_of(by, wanted.space, wanted.group), *what);
   }
   const auto found = co_await inquire_all(by, std::move(open));
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   const auto ids =
       merged_page(*found, wanted.offset - what->offset(), wanted.limit);
   auto rows = co_await find_by_ids(by, ids, wanted.with_content);
-  if (!rows)
-    co_return std::unexpected(rows.error());
+  MUSTER_CO_TRY(rows);
   search_page out{found->total(), std::move(*rows)};
   co_return out;
 }
@@ -302,8 +295,7 @@ awaitable<result<void>> remove_all(common::asker by,
     };
     const auto outcomes = co_await common::ask_each(std::move(replicas), make);
     for (const auto& each : outcomes) {
-      if (!each)
-        co_return std::unexpected(each.error());
+      MUSTER_CO_TRY(each);
       if (each->code != errc::ok)
         co_return std::unexpected(each->to_error());
     }

@@ -2,9 +2,9 @@
 #include <array>
 
 #include "actors/core/base/host_port.hpp"
-#include "protocols/frontend/store/leadership.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/core/handlers.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/store/leadership.hpp"
 
 /// Nacos' cluster operations, where Muster has an equivalent.
 namespace muster::nacos {
@@ -93,8 +93,7 @@ awaitable<result<void>> carry_out(context& c, api::change_member order) {
     co_return led ? result<void>{} : std::unexpected(led.error());
   }
   const auto done = co_await common::ask(c.node.placement(), order);
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   if (done->code != errc::ok)
     co_return std::unexpected(done->to_error());
   co_return result<void>{};

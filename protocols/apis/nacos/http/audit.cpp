@@ -8,15 +8,15 @@
 #include <utility>
 
 #include "actors/core/audit/search.hpp"
-#include "protocols/base/async/wait_for.hpp"
-#include "protocols/base/text/json_out.hpp"
-#include "protocols/base/text/times.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/audit_members.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
+#include "protocols/base/async/wait_for.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/times.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::nacos {
 
@@ -318,11 +318,9 @@ awaitable<response> audit_stats(context& c) {
       std::chrono::floor<std::chrono::days>(c.node.time().wall());
   auto look = [today](audit::table& in) -> result<counts> {
     auto all = in.count({});
-    if (!all)
-      return std::unexpected(std::move(all.error()));
+    MUSTER_TRY(all);
     auto since = in.count(today);
-    if (!since)
-      return std::unexpected(std::move(since.error()));
+    MUSTER_TRY(since);
     return counts{std::move(*all), std::move(*since)};
   };
   const auto found = co_await look_up<counts>(c, std::move(look));

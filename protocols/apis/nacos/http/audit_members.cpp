@@ -9,10 +9,10 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/base/async/ask.hpp"
-#include "protocols/frontend/store/questions.hpp"
 #include "protocols/base/async/run_all.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster::nacos {
 
@@ -83,8 +83,7 @@ result<std::string> list_matches(audit::table& table, const json_value& query) {
     }
     return true;
   };
-  if (const auto done = table.visit(filter.first, filter.last, take); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(table.visit(filter.first, filter.last, take));
   out.end().member("total", total).member("oldest", oldest);
   out.member("stoppedAt", stopped_at).end();
   return response;
@@ -97,8 +96,7 @@ result<std::string> read_records(audit::table& table, const json_value& ids) {
   out.object().key("records").array();
   for (const auto& id : ids.items()) {
     const auto found = table.find(number_of(id));
-    if (!found)
-      return std::unexpected(found.error());
+    MUSTER_TRY(found);
     out.value(encode(base64::url,
                      found->value_or(pb::AuditRecord{}).SerializeAsString()));
     if (response.size() >= records_bytes_max)
@@ -191,8 +189,7 @@ private:
         meta, common::question_about(audit_topic, query), member};
     const auto balancer = parts_.balancer();
     auto responses = co_await common::ask(balancer, std::move(message));
-    if (!responses)
-      co_return std::unexpected(responses.error());
+    MUSTER_CO_TRY(responses);
     if (!responses->answers.empty())
       co_return std::move(responses->answers.front());
     if (responses->silent.empty())
@@ -205,11 +202,9 @@ private:
   awaitable<result<void>> query_member(source& from, std::string query,
                                        const response_reader& read) {
     const auto text = co_await exchange(from.id, std::move(query));
-    if (!text)
-      co_return std::unexpected(text.error());
+    MUSTER_CO_TRY(text);
     const auto response = common::parse_json(*text);
-    if (!response)
-      co_return std::unexpected(response.error());
+    MUSTER_CO_TRY(response);
     if (const auto* reason = (*response)->find("reason"))
       from.give_up(reason->text(), (**response)["message"].text());
     else

@@ -13,16 +13,16 @@
 
 #include "actors/core/distro/ring_of.hpp"
 #include "actors/core/model/naming/tables.hpp"
-#include "protocols/frontend/store/instance_calls.hpp"
-#include "protocols/base/async/io_pool.hpp"
-#include "protocols/frontend/store/naming_command.hpp"
-#include "protocols/base/metrics/metric_list.hpp"
-#include "protocols/frontend/checks/check_runner.hpp"
-#include "protocols/frontend/store/store.hpp"
-#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/apis/nacos/checks/probe.hpp"
 #include "protocols/apis/nacos/codec/health_checker.hpp"
 #include "protocols/apis/nacos/naming/stored.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/frontend/checks/check_runner.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
+#include "protocols/frontend/store/naming_command.hpp"
+#include "protocols/frontend/store/store.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::nacos {
 
@@ -417,8 +417,7 @@ instance_checks::start(frontend::job_context jobs, api::row_watches& watches,
                        std::shared_ptr<naming_switches> switches,
                        const settings& with) {
   auto allowed = probing::networks::parse(with.networks);
-  if (!allowed)
-    return std::unexpected(allowed.error());
+  MUSTER_TRY(allowed);
   auto out = std::make_shared<instance_check_runner>(
       jobs, watches, std::move(switches), with.probes, std::move(*allowed));
   out->begin();

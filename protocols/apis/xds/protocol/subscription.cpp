@@ -61,8 +61,7 @@ result<reply_kind> subscription::on_request(const request& from,
     done = edit_names(from, pool);
   else if (!is_stale)
     done = replace_names(from, pool);
-  if (!done)
-    return std::unexpected(std::move(done.error()));
+  MUSTER_TRY(done);
   return kind;
 }
 
@@ -88,8 +87,7 @@ result<void> subscription::replace_names(const request& from, name_pool& pool) {
   // The set keeps "*", so that a repeated list is recognized.
   if (!before || !(from.repeats_names || has_names(from.names))) {
     auto interned = pool.intern(from.names);
-    if (!interned)
-      return std::unexpected(std::move(interned.error()));
+    MUSTER_TRY(interned);
     names_ = std::move(*interned);
   }
   has_named_ = has_named_ || !from.names.empty();
@@ -115,8 +113,7 @@ result<void> subscription::edit_names(const request& from, name_pool& pool) {
   const bool is_first = !is_active();
   if (is_first) {
     auto none = pool.intern({});
-    if (!none)
-      return std::unexpected(std::move(none.error()));
+    MUSTER_TRY(none);
     names_ = std::move(*none);
     is_wildcard_ = has_wildcard(type_) && from.names.empty();
     // If the forced names were too many to keep, everything is sent.
@@ -161,8 +158,7 @@ result<void> subscription::apply_edits(name_pool& pool) {
   }
   merged.insert(merged.end(), old, end);
   auto interned = pool.intern(std::move(merged));
-  if (!interned)
-    return std::unexpected(std::move(interned.error()));
+  MUSTER_TRY(interned);
   names_ = std::move(*interned);
   edits_.clear();
   return {};

@@ -7,13 +7,13 @@
 #include <vector>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/base/formats/syntax.hpp"
-#include "protocols/base/text/words.hpp"
-#include "protocols/base/fields/yaml_values.hpp"
-#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/rules/istio_kinds.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/rules/rule_size.hpp"
+#include "protocols/base/fields/yaml_values.hpp"
+#include "protocols/base/filter/literals.hpp"
+#include "protocols/base/formats/syntax.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::xds {
 
@@ -142,8 +142,7 @@ result<rule_document> read_istio_rules(std::string_view content,
   if (const auto fault = common::check_syntax(common::syntax::yaml, text))
     return fail(errc::invalid_argument, "invalid YAML: " + fault->text());
   const auto documents = frontend::yaml_as_values(text);
-  if (!documents)
-    return std::unexpected(documents.error());
+  MUSTER_TRY(documents);
   if (documents->size() > rule_items_max)
     return fail(errc::invalid_argument,
                 "the config has more than 256 documents; split it");

@@ -12,9 +12,9 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/base/text/words.hpp"
 #include "protocols/transport/grpc/wire_fields.hpp"
-#include "protocols/apis/xds/rules/names.hpp"
 #include "xds/discovery.pb.h"
 
 namespace muster::xds {
@@ -313,8 +313,7 @@ result<client_info> parse_node(std::string_view bytes) {
   if (const auto& port = metadata("LISTENER_PORT");
       done && port.ByteSizeLong() != 0)
     done = read_listener_port(port, out.scope);
-  if (!done)
-    return std::unexpected(std::move(done.error()));
+  MUSTER_TRY(done);
   return out;
 }
 

@@ -13,13 +13,13 @@
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/table_snapshot.hpp"
-#include "protocols/base/async/io_pool.hpp"
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/mapping/service_entry.hpp"
 #include "protocols/apis/xds/rules/consul_rules.hpp"
 #include "protocols/apis/xds/rules/istio_rules.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/filter/literals.hpp"
 
 namespace muster::xds {
 
@@ -202,8 +202,7 @@ awaitable<result<void>> feed::load_namespace(std::string space) {
   auto read = co_await read_rule_configs(context_.node, space,
                                          namespace_named(space).revisions,
                                          next_.settings->domain_suffix);
-  if (!read)
-    co_return std::unexpected(std::move(read.error()));
+  MUSTER_CO_TRY(read);
   apply(space, std::move(*read));
   auto done = co_await replay_history(space);
   auto& state = namespace_named(space);
@@ -307,8 +306,7 @@ awaitable<result<void>> feed::replay_history(std::string space) {
     co_return result<void>{};
   auto versions = co_await read_rule_histories(context_.node, space, data_ids,
                                                next_.settings->domain_suffix);
-  if (!versions)
-    co_return std::unexpected(std::move(versions.error()));
+  MUSTER_CO_TRY(versions);
   routing_map replayed;
   std::function<void()> work = [&] {
     replayed = rules.replay(sources, std::move(*versions), known);

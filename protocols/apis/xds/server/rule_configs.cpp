@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "protocols/base/async/offload.hpp"
-#include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/xds/mapping/registry.hpp"
 #include "protocols/apis/xds/rules/istio_rules.hpp"
 #include "protocols/apis/xds/rules/rule_size.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::xds {
 
@@ -63,8 +63,7 @@ struct config_reader {
                                        std::vector<past_version>& to,
                                        std::size_t& size) const {
     const auto found = co_await read_history(data_id);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     // Each row says when the version before it in this loop was published.
     to.push_back({0, config_source_name(space, data_id), nullptr});
     bool is_dated = false;
@@ -92,8 +91,7 @@ struct config_reader {
   awaitable<result<void>> find_last_valid(changed_config& of,
                                           std::uint64_t revision) const {
     const auto found = co_await read_history(of.data_id);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     for (const auto& row : found->what->history().rows()) {
       if (row.publish_type() == "gray")
         continue;
@@ -114,8 +112,7 @@ struct config_reader {
   awaitable<result<void>> read_one(std::string data_id,
                                    rule_configs& to) const {
     const auto found = co_await read_values(data_id);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     const auto& values = found->what->config_values();
     changed_config made{data_id,
                         fail(errc::invalid_argument,
@@ -177,8 +174,7 @@ awaitable<result<rule_configs>> read_rule_configs(api::node& node,
       reader_for(node, std::move(space), std::move(domain_suffix));
   const std::string all;
   const auto listed = co_await reader.read_values(all);
-  if (!listed)
-    co_return std::unexpected(listed.error());
+  MUSTER_CO_TRY(listed);
   rule_configs out;
   // An error would keep a starting node from serving any namespace.
   out.are_too_many = listed->what->config_values().is_too_much();
@@ -188,8 +184,7 @@ awaitable<result<rule_configs>> read_rule_configs(api::node& node,
     out.revisions[row.data_id()] = row.revision();
     if (known[row.data_id()] == row.revision())
       continue;
-    if (auto done = co_await reader.read_one(row.data_id(), out); !done)
-      co_return std::unexpected(std::move(done.error()));
+    MUSTER_CO_TRY(co_await reader.read_one(row.data_id(), out));
   }
   co_return out;
 }
@@ -203,8 +198,7 @@ read_rule_histories(api::node& node, std::string space,
   std::vector<past_version> out;
   std::size_t size = 0;
   for (const auto& data_id : data_ids)
-    if (auto done = co_await reader.add_versions(data_id, out, size); !done)
-      co_return std::unexpected(std::move(done.error()));
+    MUSTER_CO_TRY(co_await reader.add_versions(data_id, out, size));
   co_return out;
 }
 

@@ -33,8 +33,7 @@ result<pipeline::decoded_request> decode(std::string_view bytes) {
   const auto parsed = parse_request(Mode, bytes);
   auto client =
       parsed ? parse_node(parsed->node) : std::unexpected(parsed.error());
-  if (!client)
-    return std::unexpected(std::move(client.error()));
+  MUSTER_TRY(client);
   auto authorization = std::exchange(client->authorization, {});
   return pipeline::decoded_request{
       std::make_shared<client_info>(std::move(*client)),
@@ -64,8 +63,7 @@ result<std::string> fetch_now(const pipeline::grpc_call& call,
   auto asked = parse_request(state_of_the_world, bytes).value().fields;
   asked.type = type;
   stream_state state(state_of_the_world, loop.names, fetch_bytes_max);
-  if (const auto done = state.on_request(asked, {}); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(state.on_request(asked, {}));
   state.set_view(view);
   const auto encode = [&](const response& what) {
     return loop.encoder.encode(state_of_the_world, type_url_of(type), what);
@@ -73,8 +71,7 @@ result<std::string> fetch_now(const pipeline::grpc_call& call,
   auto out = encode({.type = type});
   const auto done =
       state.advance({}, [&](const response& what) { out = encode(what); });
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   if (state.of(type).has_backlog())
     return fail(errc::resource_exhausted,
                 "the response is larger than 16 MiB; use a stream");

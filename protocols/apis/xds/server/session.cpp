@@ -5,8 +5,8 @@
 
 #include <spdlog/spdlog.h>
 
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/base/filter/literals.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
 
 namespace muster::xds {
@@ -112,8 +112,7 @@ result<void> session::handle(std::string_view message) {
   if (parsed && parsed->fields.repeats_names
       && parsed->type_url != type_url_of(resource_type::endpoints))
     parsed = parse_request(mode_, message);
-  if (!parsed)
-    return std::unexpected(std::move(parsed.error()));
+  MUSTER_TRY(parsed);
   const auto url = parsed->type_url;
   const auto type = url.empty() ? only_ : type_named(url);
   if (url.size() > type_url_bytes_max || (!type && url.empty())
@@ -131,8 +130,7 @@ result<void> session::handle(std::string_view message) {
   parsed->fields.type = *type;
   const auto kind =
       state_.on_request(parsed->fields, call_->node().time().steady());
-  if (!kind)
-    return std::unexpected(kind.error());
+  MUSTER_TRY(kind);
   // The names of a stale request are ignored.
   if (type == resource_type::endpoints && !parsed->fields.repeats_names)
     endpoint_names_ = state_.of(*type).has_names(parsed->fields.names)

@@ -45,8 +45,7 @@ result<std::unique_ptr<server>> server::open(const api::node& node,
       wanted.connections_max, wanted.connections_per_address);
   auto listener =
       net::listener::open(pool, wanted.address, wanted.port, guests);
-  if (!listener)
-    return std::unexpected(listener.error());
+  MUSTER_TRY(listener);
   const asio::ip::udp::endpoint at(asio::ip::make_address(wanted.address),
                                    (*listener)->port());
   auto counted = std::make_shared<counts>(products_of(zones), pool.size());
@@ -56,8 +55,7 @@ result<std::unique_ptr<server>> server::open(const api::node& node,
   std::vector<std::shared_ptr<worker>> workers;
   for (std::size_t i = 0; i < pool.size(); ++i) {
     auto socket = open_datagrams(pool.io(i), at, i == 0);
-    if (!socket)
-      return std::unexpected(socket.error());
+    MUSTER_TRY(socket);
     workers.push_back(std::make_shared<worker>(core, i, zones, wanted.seed + i,
                                                std::move(*socket)));
   }

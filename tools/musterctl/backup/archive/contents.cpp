@@ -62,8 +62,7 @@ result<void> write_partition(frame_writer& to, partition_id partition,
                              const part_source& parts, importer& rows) {
   for (raft::snapshot_sink sink; !sink.complete();) {
     const auto part = parts(partition, sink.next());
-    if (!part)
-      return std::unexpected(part.error());
+    MUSTER_TRY(part);
     if (!sink.take(*part) || !sink.fill(rows))
       return fail(errc::data_loss, "rows of partition "
                                        + std::to_string(partition.value)
@@ -78,8 +77,7 @@ result<void> read_partition(frame_reader& from, const raft::log_position& at,
                             importer& rows) {
   for (raft::snapshot_sink sink; !sink.complete();) {
     const auto part = from.next();
-    if (!part)
-      return std::unexpected(part.error());
+    MUSTER_TRY(part);
     if (part->empty() || !sink.take(*part))
       return from.damaged("rows are missing or cannot be read");
     if (auto filled = sink.fill(rows); !filled)
@@ -99,19 +97,16 @@ result<summary> write(frame_writer& to, const manifest& about,
     done = write_partition(to, partition_id{each}, parts, rows);
   if (done)
     done = to.finish();
-  if (!done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(done);
   return out;
 }
 
 result<summary> read(const std::filesystem::path& file,
                      const importer_source& into) {
   auto from = frame_reader::open(file);
-  if (!from)
-    return std::unexpected(from.error());
+  MUSTER_TRY(from);
   const auto first = from->next();
-  if (!first)
-    return std::unexpected(first.error());
+  MUSTER_TRY(first);
   const auto about = manifest_in(*first);
   if (!about)
     return from->damaged("its manifest cannot be read");
@@ -123,12 +118,9 @@ result<summary> read(const std::filesystem::path& file,
   summary out{*about};
   for (std::size_t each = 0; each < about->positions.size(); ++each) {
     counting_importer rows(out, into ? into(partition_id{each}) : nullptr);
-    if (const auto done = read_partition(*from, about->positions[each], rows);
-        !done)
-      return std::unexpected(done.error());
+    MUSTER_TRY(read_partition(*from, about->positions[each], rows));
   }
-  if (const auto done = from->finish(); !done)
-    return std::unexpected(done.error());
+  MUSTER_TRY(from->finish());
   return out;
 }
 

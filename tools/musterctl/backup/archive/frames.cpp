@@ -68,8 +68,7 @@ result<frame_writer> frame_writer::create(const fs::path& path) {
   if (!path.has_filename())
     return fail(errc::invalid_argument,
                 "'" + path.string() + "' is not a file name");
-  if (const auto is_free = check_free(path); !is_free)
-    return std::unexpected(is_free.error());
+  MUSTER_TRY(check_free(path));
   frame_writer out;
   out.path_ = path;
   out.temporary_ = path.string() + ".partial-XXXXXX";
@@ -178,8 +177,7 @@ result<std::string_view> frame_reader::next() {
 
 result<void> frame_reader::finish() {
   const auto mark = next();
-  if (!mark)
-    return std::unexpected(mark.error());
+  MUSTER_TRY(mark);
   if (!mark->empty() || offset_ != size_)
     return damaged("there is data after its end");
   return {};

@@ -102,13 +102,11 @@ result<void> fill(const fs::path& directory, const fs::path& file,
       node_id{any(device)}, "muster-" + std::to_string(any(device)),
       static_cast<std::uint32_t>(checked.positions.size() - 1)};
   const auto stores = storage::engine::open(options);
-  if (!stores)
-    return std::unexpected(stores.error());
+  MUSTER_TRY(stores);
   const auto found = read(file, [&stores, original](partition_id partition) {
     return std::make_unique<group_importer>(**stores, partition, original);
   });
-  if (!found)
-    return std::unexpected(found.error());
+  MUSTER_TRY(found);
   if (found->about.positions != checked.positions)
     return fail(errc::aborted, file.string() + " changed during the restore");
   return {};
@@ -132,8 +130,7 @@ result<void> move_up(const fs::path& directory) {
 
 result<summary> restore(const fs::path& file, const fs::path& directory,
                         original_cluster original) {
-  if (const auto empty = check_empty(directory); !empty)
-    return std::unexpected(empty.error());
+  MUSTER_TRY(check_empty(directory));
   auto checked = read(file);
   if (!checked)
     return checked;

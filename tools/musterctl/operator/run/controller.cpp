@@ -196,8 +196,7 @@ private:
     const auto& space = options_.settings.space;
     const auto path = api_path(space, "leases", operator_name);
     const auto stored = kube.find(path);
-    if (!stored)
-      return std::unexpected(stored.error());
+    MUSTER_TRY(stored);
     const auto now = system_clock().steady();
     const auto lease = rules.bid(*stored, now, system_clock().wall());
     if (!lease) {
@@ -205,12 +204,9 @@ private:
       return {};
     }
     const bool is_new = stored->is_null();
-    const auto written =
-        kube.call({.method = is_new ? "POST" : "PUT",
-                   .path = is_new ? api_path(space, "leases") : path,
-                   .body = json::serialize(*lease)});
-    if (!written)
-      return std::unexpected(written.error());
+    MUSTER_TRY(kube.call({.method = is_new ? "POST" : "PUT",
+                          .path = is_new ? api_path(space, "leases") : path,
+                          .body = json::serialize(*lease)}));
     if (term_end_.exchange(now + rules.term()) <= system_clock().steady())
       queue_.schedule({});
     return {};
@@ -258,8 +254,7 @@ result<void> run_controller(controller_options options) {
                 "the operator runs only in a Kubernetes pod; install the Helm "
                 "chart with --set operator.enabled=true");
   const auto credentials = k8s::load_credentials({});
-  if (!credentials)
-    return std::unexpected(credentials.error());
+  MUSTER_TRY(credentials);
   options.settings.space = credentials->default_namespace;
   log_line("managing the MusterClusters of the namespace "
            + options.settings.space);

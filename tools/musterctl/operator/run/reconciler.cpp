@@ -9,9 +9,9 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/outbound/trust_store.hpp"
 #include "tools/musterctl/accounts/account_client.hpp"
 #include "tools/musterctl/operator/plan/manifests.hpp"
@@ -71,20 +71,17 @@ milliseconds reconciler::run() {
 result<bool> reconciler::reconcile() {
   const auto resource =
       kube_.find(api_path(settings_.space, "musterclusters", name_));
-  if (!resource)
-    return std::unexpected(resource.error());
+  MUSTER_TRY(resource);
   if (resource->is_null())
     return false;
   const cluster_resource cluster(*resource, settings_);
   const auto seen = observe(cluster);
-  if (!seen)
-    return std::unexpected(seen.error());
+  MUSTER_TRY(seen);
   const auto next = make_plan(cluster, *seen);
   if (next.status || !next.writes.empty())
     idle_runs_ = 0;
   if (next.status)
-    if (const auto sent = send({*next.status}); !sent)
-      return std::unexpected(sent.error());
+    MUSTER_TRY(send({*next.status}));
   for (const auto& one : next.events)
     record(cluster, one);
   for (const auto& one : next.writes) {
@@ -106,8 +103,7 @@ result<observation> reconciler::observe(const cluster_resource& cluster) {
                    .entropy = new_entropy()};
   for (const auto& path : paths_to_observe(cluster)) {
     auto object = kube_.find(path);
-    if (!object)
-      return std::unexpected(object.error());
+    MUSTER_TRY(object);
     if (!object->is_null())
       seen.objects[path] = std::move(*object);
   }
@@ -119,8 +115,7 @@ result<observation> reconciler::observe(const cluster_resource& cluster) {
     const auto list =
         kube_.call({.path = cluster.path(plural, {}),
                     .query = "labelSelector=" + percent_encode(selector)});
-    if (!list)
-      return std::unexpected(list.error());
+    MUSTER_TRY(list);
     for (const auto& item : k8s::items_at(*list, {"items"}))
       into->push_back(item);
   }
@@ -178,12 +173,10 @@ result<ctl::node_client> reconciler::connect(const cluster_resource& cluster,
   result<json::value> secret = seen.find(path);
   if (secret->is_null())
     secret = kube_.call({.path = path});
-  if (!secret)
-    return std::unexpected(secret.error());
+  MUSTER_TRY(secret);
   auto trusted =
       outbound::trust_store::from_pem(secret_value(*secret, "ca.crt"), {}, {});
-  if (!trusted)
-    return std::unexpected(trusted.error());
+  MUSTER_TRY(trusted);
   return ctl::node_client::direct(
       cluster.member_address(cluster.pod_ordinal(pod).value_or(0)),
       std::move(*trusted));

@@ -303,8 +303,7 @@ result<void> apply_change(work& on, const apply_step& step, const Change& what,
   switch (what.what_case()) {
   case Change::kMakeConsumer: {
     auto made = make_consumer(on, what.make_consumer());
-    if (!made)
-      return std::unexpected(std::move(made.error()));
+    MUSTER_TRY(made);
     *out.mutable_consumer() = std::move(*made);
     return {};
   }
@@ -332,8 +331,7 @@ result<void> apply_change(work& on, const apply_step& step, const Change& what,
 result<pb::apollo::access::Consumer>
 apollo::make_consumer(work& on, pb::apollo::access::Consumer wanted) {
   using namespace callers;
-  if (auto fine = check_consumer(wanted); !fine)
-    return std::unexpected(std::move(fine.error()));
+  MUSTER_TRY(check_consumer(wanted));
   if (consumer_named(on.state, wanted.app()))
     return refuse("Consumer already exist");
   if (on.state.get(consumers_by_token::id, token_key(wanted.token())))

@@ -21,8 +21,7 @@ using ap::items::Piece;
 
 template <class Value>
 result<void> done(const result<Value>& outcome) {
-  if (!outcome)
-    return std::unexpected(outcome.error());
+  MUSTER_TRY(outcome);
   return {};
 }
 

@@ -184,8 +184,7 @@ result<void> look_up(const state_reader& state, const Read& what, Found& out) {
   if (what.has_trial())
     return try_import(state, what.trial());
   const auto in = namespace_at(state, what.place());
-  if (!in)
-    return std::unexpected(in.error());
+  MUSTER_TRY(in);
   *out.mutable_place() = in->place();
   if (what.has_commits())
     return show_commits(state, *in, what.commits(), out);

@@ -77,8 +77,7 @@ bool is_good(const nx::Change& what) {
 }
 
 result<void> take(result<nx::Linked> link, nx::Changed& out) {
-  if (!link)
-    return std::unexpected(std::move(link.error()));
+  MUSTER_TRY(link);
   *out.mutable_link() = std::move(*link);
   return {};
 }

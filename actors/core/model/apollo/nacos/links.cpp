@@ -44,12 +44,9 @@ result<void> release_version(work& on, ap::Namespace& row,
     wanted.emplace_back().set_key(one.key());
     wanted.back().set_value(one.value());
   }
-  if (auto set = set_items(on, row, wanted, edited_by::copying); !set)
-    return std::unexpected(std::move(set.error()));
-  auto done =
-      publish(on, row, version.values(), "from Nacos", "md5 " + version.md5());
-  if (!done)
-    return std::unexpected(std::move(done.error()));
+  MUSTER_TRY(set_items(on, row, wanted, edited_by::copying));
+  MUSTER_TRY(
+      publish(on, row, version.values(), "from Nacos", "md5 " + version.md5()));
   return {};
 }
 
@@ -85,8 +82,7 @@ result<void> define_public(work& on, const nx::Change::MakeLink& wanted) {
   kind.set_is_public(true);
   const std::vector<std::string> envs(wanted.envs().begin(),
                                       wanted.envs().end());
-  if (auto made = make_definition(on, std::move(kind), envs); !made)
-    return std::unexpected(std::move(made.error()));
+  MUSTER_TRY(make_definition(on, std::move(kind), envs));
   return {};
 }
 
@@ -149,13 +145,11 @@ std::vector<nx::Version> replaced_since(const state_reader& state,
 } // namespace
 
 result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& wanted) {
-  if (auto defined = define_public(on, wanted); !defined)
-    return std::unexpected(std::move(defined.error()));
+  MUSTER_TRY(define_public(on, wanted));
   auto row = namespace_at(on.state, wanted.place());
   if (!row)
     row = make_namespace(on, wanted.place());
-  if (!row)
-    return std::unexpected(std::move(row.error()));
+  MUSTER_TRY(row);
   if (row->has_link()) {
     if (to_bytes(row->link()) != to_bytes(wanted.config()))
       return refuse("this namespace is already linked to "
@@ -171,8 +165,7 @@ result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& wanted) {
   *row->mutable_link() = wanted.config();
   on.stamp(*row->mutable_stamps());
   put(on, *row);
-  if (auto done = release_version(on, *row, wanted.first()); !done)
-    return std::unexpected(std::move(done.error()));
+  MUSTER_TRY(release_version(on, *row, wanted.first()));
   nx::Followed first;
   first.set_revision(wanted.first().revision());
   first.set_md5(wanted.first().md5());
@@ -188,8 +181,7 @@ result<void> remove_link(work& on, const ap::Place& place) {
   erase_namespace(on, *row);
   followed_rows::erase(on.state, key_of(place));
   tell_of_links(on);
-  if (auto made = make_namespace(on, row->place()); !made)
-    return std::unexpected(std::move(made.error()));
+  MUSTER_TRY(make_namespace(on, row->place()));
   return {};
 }
 

@@ -88,8 +88,7 @@ private:
       branch_ = *row;
       row = editable_at(on_.state, main_place(branch_));
     }
-    if (!row)
-      return std::unexpected(std::move(row.error()));
+    MUSTER_TRY(row);
     main_ = std::move(*row);
     if (what_.branch().empty())
       return {};
@@ -107,8 +106,7 @@ private:
   }
 
   result<void> give(result<ap::Release> made) {
-    if (!made)
-      return std::unexpected(std::move(made.error()));
+    MUSTER_TRY(made);
     *out_.mutable_release() = std::move(*made);
     return {};
   }
@@ -226,10 +224,8 @@ private:
     for (const auto* row : {&main_, &branch_})
       if (auto seen = check_four_eyes(on_, *row, how.note()); !seen)
         return seen;
-    if (auto edited = change_items(on_, main_, keyed_items(on_.state, branch_),
-                                   {}, edited_by::merging);
-        !edited)
-      return std::unexpected(std::move(edited.error()));
+    MUSTER_TRY(change_items(on_, main_, keyed_items(on_.state, branch_), {},
+                            edited_by::merging));
     const auto name = std::string(main_.branch());
     // Avoid rebasing a branch that is about to be deleted.
     if (!how.keeps_branch())

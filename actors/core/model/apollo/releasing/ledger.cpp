@@ -168,10 +168,8 @@ result<ap::Release> release_main(work& on, ap::Namespace& main,
   auto made = add_release(on, main, main, std::move(row), note, what);
   if (!made)
     return made;
-  if (auto done = rebase(on, main, note,
-                         ap::History::MASTER_NORMAL_RELEASE_MERGE_TO_GRAY);
-      !done)
-    return std::unexpected(std::move(done.error()));
+  MUSTER_TRY(
+      rebase(on, main, note, ap::History::MASTER_NORMAL_RELEASE_MERGE_TO_GRAY));
   announce(on, main);
   return made;
 }
@@ -206,9 +204,7 @@ result<void> rebase(work& on, const ap::Namespace& main, const rp::Note& note,
     return {};
   // The branch stays locked, because this release omits its unreleased edits.
   const deed what{operation, gray_context(main, *branch, row, note)};
-  if (auto made = add_release(on, main, *branch, std::move(row), note, what);
-      !made)
-    return std::unexpected(std::move(made.error()));
+  MUSTER_TRY(add_release(on, main, *branch, std::move(row), note, what));
   return {};
 }
 

@@ -19,8 +19,7 @@ using domain = apollo_structure_domain;
 /// Stores the created row in the response.
 template <class Row>
 result<void> keep(result<Row> made, Row& in) {
-  if (!made)
-    return std::unexpected(made.error());
+  MUSTER_TRY(made);
   in = std::move(*made);
   return {};
 }
@@ -78,8 +77,7 @@ result<void> enter(work& on, const ap::Place& place,
   *first.mutable_place() = place_of(place.env(), place.app(), default_cluster);
   if (cluster_at(on.state, first.place()))
     return refuse("app already exists for appId:" + place.app());
-  if (const auto made = make_cluster(on, first); !made)
-    return std::unexpected(made.error());
+  MUSTER_TRY(make_cluster(on, first));
   if (!flag_in(settings_of(on.state, place.env()),
                "apollo.access-key.auto-provision.enabled"))
     return {};
@@ -103,8 +101,7 @@ result<void> check_described(const ap::App& app, bool is_owner_known) {
 result<void> create_app(work& on, const st::NewApp& wanted, env_list envs) {
   const auto& app = wanted.app();
   if (!wanted.may_exist() || !app_named(on.state, app.app())) {
-    if (const auto made = make_app(on, app, {}); !made)
-      return std::unexpected(made.error());
+    MUSTER_TRY(make_app(on, app, {}));
     if (auto fits = check_described(app, wanted.is_owner_known()); !fits)
       return fits;
     const std::vector<std::string> masters(wanted.masters().begin(),
@@ -122,8 +119,7 @@ result<void> create_app(work& on, const st::NewApp& wanted, env_list envs) {
 
 result<void> update_app(work& on, ap::App wanted) {
   const auto was = app_named(on.state, wanted.app());
-  if (!was)
-    return std::unexpected(was.error());
+  MUSTER_TRY(was);
   if (auto fits = check_app(wanted); !fits)
     return fits;
   if (auto fits = check_described(wanted, true); !fits)
@@ -157,8 +153,7 @@ std::set<std::string> erase_namespaces(work& on, const ap::Place& place,
 /// Namespaces that other applications associated with its public definitions
 /// are kept.
 result<void> delete_app(work& on, const std::string& app) {
-  if (const auto row = app_named(on.state, app); !row)
-    return std::unexpected(row.error());
+  MUSTER_TRY(app_named(on.state, app));
   erase_namespaces(on, place_of({}, app));
   const auto prefix = app_key(app);
   clusters::erase_prefix(on.state, prefix);
@@ -202,8 +197,7 @@ create_definition(work& on, const st::NewDefinition& wanted, env_list envs) {
                 "Access is denied: with admin.createPrivateNamespace.switch "
                 "off, only super administrators create private namespaces");
   const auto app = app_named(on.state, row.app());
-  if (!app)
-    return std::unexpected(app.error());
+  MUSTER_TRY(app);
   if (row.is_public() && wanted.takes_prefix()) {
     if (!is_name(app->org_id()))
       return refuse("the application's orgId '" + app->org_id()
@@ -244,19 +238,15 @@ void create_namespaces(work& on, const st::Places& wanted, st::Changed& out) {
 }
 
 result<void> create_missing(work& on, const ap::Place& place) {
-  if (const auto cluster = cluster_at(on.state, place); !cluster)
-    return std::unexpected(cluster.error());
+  MUSTER_TRY(cluster_at(on.state, place));
   for (const auto& kind : missing_in(on.state, place))
-    if (const auto made = make_namespace(on, with_name(place, kind.name()));
-        !made)
-      return std::unexpected(made.error());
+    MUSTER_TRY(make_namespace(on, with_name(place, kind.name())));
   return {};
 }
 
 result<void> delete_namespace(work& on, const ap::Place& place) {
   const auto row = namespace_at(on.state, place);
-  if (!row)
-    return std::unexpected(row.error());
+  MUSTER_TRY(row);
   if (!row->parent_cluster().empty())
     return refuse(place.cluster()
                   + " is a gray branch; delete it through the branches route");

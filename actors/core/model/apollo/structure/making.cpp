@@ -149,8 +149,7 @@ std::vector<ap::Definition> structure::missing_in(const state_reader& state,
 }
 
 result<ap::App> make_app(work& on, ap::App wanted, env_list envs) {
-  if (const auto fits = structure::check_app(wanted); !fits)
-    return std::unexpected(fits.error());
+  MUSTER_TRY(structure::check_app(wanted));
   if (on.state.get(apps::id, app_key(wanted.app())))
     return refuse("app already exists for appId:" + wanted.app());
   baptise(on, wanted, "app");
@@ -167,8 +166,7 @@ result<ap::App> make_app(work& on, ap::App wanted, env_list envs) {
     ap::Cluster first;
     *first.mutable_place() = place_of(env, wanted.app(), default_cluster);
     *first.mutable_stamps() = wanted.stamps();
-    if (const auto made = make_cluster(on, std::move(first)); !made)
-      return std::unexpected(made.error());
+    MUSTER_TRY(make_cluster(on, std::move(first)));
   }
   return wanted;
 }
@@ -177,11 +175,9 @@ result<ap::Cluster> make_cluster(work& on, ap::Cluster wanted) {
   auto& place = *wanted.mutable_place();
   if (!is_name(place.cluster()))
     return refuse_name("clusterName", place.cluster());
-  if (const auto fits = check_size("comment", wanted.comment()); !fits)
-    return std::unexpected(fits.error());
+  MUSTER_TRY(check_size("comment", wanted.comment()));
   const auto app = structure::app_named(on.state, place.app());
-  if (!app)
-    return std::unexpected(app.error());
+  MUSTER_TRY(app);
   place.set_app(app->app());
   place.clear_name();
   // A branch occupies a cluster name, but has only a namespace row there.
@@ -206,14 +202,11 @@ result<ap::Definition> make_definition(work& on, ap::Definition wanted,
                                        env_list envs) {
   if (!is_name(wanted.name()))
     return refuse_name("namespace", wanted.name());
-  if (const auto fits = check_size("comment", wanted.comment()); !fits)
-    return std::unexpected(fits.error());
+  MUSTER_TRY(check_size("comment", wanted.comment()));
   const auto app = structure::app_named(on.state, wanted.app());
-  if (!app)
-    return std::unexpected(app.error());
+  MUSTER_TRY(app);
   wanted.set_app(app->app());
-  if (const auto unique = check_unique(on.state, wanted); !unique)
-    return std::unexpected(unique.error());
+  MUSTER_TRY(check_unique(on.state, wanted));
   add_definition(on, wanted);
   for (const auto& env : envs) {
     for (const auto& cluster :
@@ -221,8 +214,7 @@ result<ap::Definition> make_definition(work& on, ap::Definition wanted,
       const auto place = structure::with_name(cluster.place(), wanted.name());
       if (on.state.get(namespaces::id, key_of(place)))
         continue;
-      if (const auto room = check_room(on.state, cluster.place()); !room)
-        return std::unexpected(room.error());
+      MUSTER_TRY(check_room(on.state, cluster.place()));
       add_namespace(on, cluster, wanted);
     }
   }
@@ -230,18 +222,15 @@ result<ap::Definition> make_definition(work& on, ap::Definition wanted,
 }
 
 result<ap::Namespace> make_namespace(work& on, const ap::Place& place) {
-  if (const auto app = structure::app_named(on.state, place.app()); !app)
-    return std::unexpected(app.error());
+  MUSTER_TRY(structure::app_named(on.state, place.app()));
   const auto cluster = structure::cluster_at(on.state, place);
-  if (!cluster)
-    return std::unexpected(cluster.error());
+  MUSTER_TRY(cluster);
   const auto kind = definition_for(on.state, place.app(), place.name());
   if (!kind)
     return refuse(structure::no_definition(place));
   if (on.state.get(namespaces::id, key_of(place)))
     return refuse("namespace already exists for namespaceName:" + place.name());
-  if (const auto room = check_room(on.state, cluster->place()); !room)
-    return std::unexpected(room.error());
+  MUSTER_TRY(check_room(on.state, cluster->place()));
   return add_namespace(on, *cluster, *kind);
 }
 

@@ -182,8 +182,7 @@ result<void> find_public_one(const state_reader& state, const st::Read& what,
     if (!row || (usual && usual->release() != 0))
       row = std::move(usual);
   }
-  if (!row)
-    return std::unexpected(row.error());
+  MUSTER_TRY(row);
   *out.add_shown() = show(state, *row, true, what.with_changes());
   return {};
 }
@@ -219,8 +218,7 @@ result<void> find_namesakes(const state_reader& state, const st::Read& what,
 result<void> find_unreleased(const state_reader& state, const st::Read& what,
                              st::Found& out) {
   const auto& app = what.place().app();
-  if (const auto row = app_named(state, app); !row)
-    return std::unexpected(row.error());
+  MUSTER_TRY(app_named(state, app));
   const auto differs = [&](const ap::Namespace& row) {
     const auto shown = show(state, row, true, true);
     return std::ranges::any_of(shown.lines(), [](const line& one) {
@@ -312,8 +310,7 @@ result<void> find(const state_reader& state, const st::Read& what,
       *out.add_usages() = usage_at(state, place);
     return {};
   case st::Read::MISSING:
-    if (const auto cluster = cluster_at(state, place); !cluster)
-      return std::unexpected(cluster.error());
+    MUSTER_TRY(cluster_at(state, place));
     add_all(missing_in(state, place), *out.mutable_definitions());
     return {};
   case st::Read::KEYS:

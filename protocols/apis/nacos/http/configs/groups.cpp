@@ -6,12 +6,12 @@
 #include "actors/core/config/search_pattern.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/tables.hpp"
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/limits/keyed_table.hpp"
-#include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/limits/keyed_table.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 /// Lists the groups and the deleted configs of a namespace. Partitions have
 /// config ids in memory but names only in their tables, so each name is read
@@ -72,11 +72,9 @@ awaitable<result<std::vector<mark>>> marks_in(common::asker by,
   model::pack(domain, what, query);
   std::vector<mark> out;
   for (bool is_unfinished = true; is_unfinished;) {
-    if (const auto fine = check_time(by); !fine)
-      co_return std::unexpected(fine.error());
+    MUSTER_CO_TRY(check_time(by));
     const auto answers = co_await common::ask_partitions(by, query);
-    if (!answers)
-      co_return std::unexpected(answers.error());
+    MUSTER_CO_TRY(answers);
     out.clear();
     is_unfinished = false;
     for (const auto& each : *answers) {
@@ -125,8 +123,7 @@ awaitable<result<void>> read_names(common::asker by,
     const std::vector<std::uint64_t> some(
         ids.data() + first, ids.data() + std::min(first + at_once, ids.size()));
     auto found = co_await find_by_ids(by, some, false);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     for (auto& one : *found)
       to.groups[one.key.group].push_back(
           {{one.record.id(), one.record.create_time_ms()},
@@ -139,8 +136,7 @@ awaitable<result<census_ptr>> census_of(common::asker by,
                                         const std::string& space) {
   static recent_censuses recent;
   auto now = co_await marks_in(by, space);
-  if (!now)
-    co_return std::unexpected(now.error());
+  MUSTER_CO_TRY(now);
   const auto last = recent.find(space);
   if (!now->empty() && *now == last->told)
     co_return last;
@@ -149,15 +145,13 @@ awaitable<result<census_ptr>> census_of(common::asker by,
     return carry_over(*last, *now, *next);
   };
   const auto unknown = co_await common::run_on_worker(std::move(job));
-  if (!unknown)
-    co_return std::unexpected(unknown.error());
+  MUSTER_CO_TRY(unknown);
   const auto done = co_await read_names(by, *unknown, *next);
   if (done)
     next->told = std::move(*now);
   // Cache partial results too, so that a retry after a timeout continues there.
   recent.keep(next);
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(done);
   co_return next;
 }
 
@@ -220,8 +214,7 @@ awaitable<result<void>> scan_history(common::asker by, partition_id partition,
       co_return fine;
     const auto found = co_await stored.read<model::config_admin_domain>(
         what, frontend::consistency::local);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     if (found->excess().keys_size() != found->excess().change_times_ms_size())
       co_return fail(errc::internal,
                      "a partition did not return its history; try again");
@@ -292,8 +285,7 @@ awaitable<result<bool>> write_deletion(context& c, const absent_config& one,
     what.set_with_content(false);
     what.add_ids(nid);
     const auto found = co_await inquire(asker_of(c), what);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     if (found->rows().empty())
       break;
     const auto& row = found->rows(0).history();

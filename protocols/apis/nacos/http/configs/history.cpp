@@ -1,6 +1,6 @@
 #include "actors/core/model/config/records.hpp"
-#include "protocols/base/text/times.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
+#include "protocols/base/text/times.hpp"
 
 /// A config's history, and rolling back to a version in it.
 namespace muster::nacos::configs {
@@ -176,13 +176,11 @@ awaitable<result<change_row>> version_after(context& c, key_view key,
   // Read the current version first, so that a concurrent change appears as the
   // next row.
   auto now = co_await inquire(asker_of(c), what);
-  if (!now)
-    co_return std::unexpected(now.error());
+  MUSTER_CO_TRY(now);
   what.set_kind(question::NEXT_CHANGE);
   what.set_id(update.nid());
   const auto next = co_await inquire(asker_of(c), what);
-  if (!next)
-    co_return std::unexpected(next.error());
+  MUSTER_CO_TRY(next);
   if (!next->rows().empty())
     co_return next->rows(0).history();
   if (now->rows().empty())

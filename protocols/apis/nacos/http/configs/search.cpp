@@ -101,8 +101,7 @@ awaitable<result<std::string>> read_only_reason(context& c, key_view key) {
   auto what = question_about(question::CONFIG, key);
   what.set_with_content(false);
   const auto found = co_await inquire(asker_of(c), what);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   co_return found->rows().empty() ? std::string() : found->rows(0).name();
 }
 

@@ -2,11 +2,11 @@
 #include <functional>
 
 #include "actors/core/config/search_pattern.hpp"
-#include "protocols/frontend/store/census.hpp"
-#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/frontend/store/census.hpp"
 
 /// Finds configs, services and instances in all namespaces, ignoring case.
 namespace muster::nacos::configs {
@@ -110,8 +110,7 @@ void prioritize(std::vector<std::string>& spaces, const context& c,
 awaitable<result<void>> find_configs(context& c, bool by_application,
                                      results& found) {
   const auto counts = co_await common::count_configs(asker_of(c));
-  if (!counts)
-    co_return std::unexpected(counts.error());
+  MUSTER_CO_TRY(counts);
   std::vector<std::string> spaces;
   for (const auto& [space, count] : *counts)
     if (count > 0)
@@ -132,8 +131,7 @@ awaitable<result<void>> find_configs(context& c, bool by_application,
     wanted.space = space;
     wanted.limit = reads_all ? hits_max : records_per_space_max;
     const auto matches = co_await search(asker_of(c), wanted);
-    if (!matches)
-      co_return std::unexpected(matches.error());
+    MUSTER_CO_TRY(matches);
     records += matches->rows.size();
     for (const auto& row : matches->rows)
       if (can_read(c, config_type, row.key.view()))
@@ -181,8 +179,7 @@ awaitable<result<void>> find_services(context& c, bool by_address,
     api::list_services all{c.request.meta, space, {}};
     const auto listed =
         co_await common::ask(c.node.namespaces(), std::move(all));
-    if (!listed)
-      co_return std::unexpected(listed.error());
+    MUSTER_CO_TRY(listed);
     // A million instances would delay the worker loop's other requests.
     std::function<void()> scan = [&] {
       for (const auto& slot : listed->services)

@@ -6,10 +6,10 @@
 #include <map>
 
 #include "actors/core/base/utf8.hpp"
+#include "protocols/apis/nacos/codec/config_type.hpp"
 #include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/formats/yaml_reader.hpp"
 #include "protocols/base/http/params.hpp"
-#include "protocols/apis/nacos/codec/config_type.hpp"
 
 namespace muster::nacos::transfer {
 
@@ -174,8 +174,7 @@ result<std::string> write_lines(const std::vector<parcel>& all) {
 result<shipment> unpack_by_lines(std::vector<zip_entry>& files,
                                  std::string_view root, std::string_view text) {
   const auto values = read_lines(text);
-  if (!values)
-    return std::unexpected(values.error());
+  MUSTER_TRY(values);
   shipment out;
   for (auto& file : files) {
     if (is_litter(file))
@@ -275,8 +274,7 @@ result<std::map<std::string, parcel>> read_yaml(std::string_view text) {
   while (in.next() == YAML_MAPPING_START_EVENT) {
     const auto line = in.line();
     auto item = read_item(in);
-    if (!item)
-      return std::unexpected(item.error());
+    MUSTER_TRY(item);
     const auto path = item->path();
     if (!items.emplace(path, std::move(*item)).second)
       return bad_line(yaml_name, line, path + " is listed twice");
@@ -351,8 +349,7 @@ std::string write_yaml(const std::vector<parcel>& all) {
 result<shipment> unpack_by_yaml(std::vector<zip_entry>& files,
                                 std::string_view root, std::string_view text) {
   auto items = read_yaml(text);
-  if (!items)
-    return std::unexpected(items.error());
+  MUSTER_TRY(items);
   shipment out;
   for (auto& file : files) {
     const auto named = named_by(file.name, root);
@@ -389,8 +386,7 @@ result<std::vector<zip_entry>> pack(std::vector<parcel> all, metadata_form as) {
   const auto is_yaml = as == metadata_form::yaml;
   auto metadata =
       is_yaml ? result<std::string>{write_yaml(all)} : write_lines(all);
-  if (!metadata)
-    return std::unexpected(metadata.error());
+  MUSTER_TRY(metadata);
   std::vector<zip_entry> files;
   for (auto& one : all) {
     auto path = escape_dots(one.group);

@@ -5,13 +5,13 @@
 #include <unordered_set>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/base/async/run_all.hpp"
-#include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/configs/content_check.hpp"
 #include "protocols/apis/nacos/configs/questions.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
+#include "protocols/base/async/run_all.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::nacos::transfer {
 
@@ -72,8 +72,7 @@ awaitable<result<void>> probe_one(context& c, const parcel& one,
                                   const destination& to) {
   const key_view key{to.space, one.group, one.data_id};
   const auto found = co_await configs::find(asker_of(c), key);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   if (*found)
     co_return fail(errc::already_exists, "already exists");
   co_return result<void>{};
@@ -88,10 +87,7 @@ awaitable<result<void>> publish_one(context& c, const parcel& one,
       to.on_conflict == policy::overwrite && one.replaced_md5 != ""
           ? configs::if_present::overwrite
           : configs::if_present::refuse;
-  const auto done =
-      co_await configs::publish(asker_of(c), form, to.rules, mode);
-  if (!done)
-    co_return std::unexpected(done.error());
+  MUSTER_CO_TRY(co_await configs::publish(asker_of(c), form, to.rules, mode));
   co_return result<void>{};
 }
 
@@ -101,8 +97,7 @@ awaitable<result<void>> read_target(context& c, const parcel& config,
       configs::question::CONFIG, {to.space, config.group, config.data_id});
   query.set_with_content(false);
   const auto found = co_await configs::inquire(asker_of(c), query);
-  if (!found)
-    co_return std::unexpected(found.error());
+  MUSTER_CO_TRY(found);
   for (const auto& row : found->rows())
     into = {row.config().md5(), row.config().revision()};
   co_return result<void>{};
@@ -189,8 +184,7 @@ read_targets(context& c, std::span<const parcel> all, const destination& to) {
     const auto count = std::min(common::wave_writes_max, all.size() - first);
     const auto reads = co_await common::run_all(count, read);
     for (const auto& done : reads)
-      if (!done)
-        co_return std::unexpected(done.error());
+      MUSTER_CO_TRY(done);
   }
   co_return targets;
 }
@@ -225,8 +219,7 @@ awaitable<result<bool>> space_exists(context& c, std::string_view id) {
   pb::Query query;
   query.mutable_namespaces();
   const auto all = co_await spaces.read_local(std::move(query));
-  if (!all)
-    co_return std::unexpected(all.error());
+  MUSTER_CO_TRY(all);
   for (const auto& row : all->what->namespaces().rows())
     if (row.id() == id)
       co_return true;
@@ -244,8 +237,7 @@ find_ids(context& c, configs::search_request wanted) {
   for (;; wanted.offset += wanted.limit - overlap) {
     begin_step(c);
     const auto found = co_await configs::search(asker_of(c), wanted);
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     if (found->total > configs_max)
       co_return too_many();
     const auto& rows = found->rows;
@@ -276,8 +268,7 @@ collect(context& c, std::span<const std::uint64_t> ids) {
       at_once = some.size() / 2;
       continue;
     }
-    if (!found)
-      co_return std::unexpected(found.error());
+    MUSTER_CO_TRY(found);
     for (auto& one : *found) {
       if (!may_read(c, one.key))
         co_return fail(errc::permission_denied,

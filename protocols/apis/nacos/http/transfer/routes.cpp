@@ -4,12 +4,6 @@
 #include <map>
 
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/limits/limits.hpp"
-#include "protocols/frontend/routing/audit_overwrite.hpp"
-#include "protocols/base/http/multipart.hpp"
-#include "protocols/base/text/json.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/configs/content_check.hpp"
@@ -18,6 +12,12 @@
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/apis/nacos/http/transfer/bulk.hpp"
 #include "protocols/apis/nacos/http/transfer/preview.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/http/multipart.hpp"
+#include "protocols/base/limits/limits.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/routing/audit_overwrite.hpp"
 
 namespace muster::nacos::transfer {
 
@@ -264,8 +264,7 @@ awaitable<response> import_configs(context& c) {
   std::function<result<shipment>()> job =
       [&fault, bytes = std::string{file}]() -> result<shipment> {
     auto files = common::read_zip(bytes);
-    if (!files)
-      return std::unexpected(files.error());
+    MUSTER_TRY(files);
     fault = &bad_metadata;
     return unpack(std::move(*files));
   };
@@ -406,8 +405,7 @@ result<std::string> archive_of(std::vector<configs::stored_config> stored,
   for (auto& one : stored)
     all.push_back(parcel_of(std::move(one)));
   const auto files = pack(std::move(all), as);
-  if (!files)
-    return std::unexpected(files.error());
+  MUSTER_TRY(files);
   return common::write_zip(*files);
 }
 
