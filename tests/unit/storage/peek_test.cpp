@@ -7,7 +7,7 @@
 
 namespace muster::storage {
 
-TEST_CASE("a peek is right or says that it cannot tell") {
+TEST_CASE("a peek is correct or reports that the result is unknown") {
   using finding = raft::quick_reader::finding;
   constexpr partition_id group{3};
   constexpr table_id table{130};

@@ -198,7 +198,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("tables that cannot go on in this process say so, and lose nothing") {
+TEST_CASE("tables that need a restart report it, and lose nothing") {
   bool was_for_good = false;
   for (std::uint64_t nth = 1;; ++nth) {
     CAPTURE(nth);
@@ -282,7 +282,7 @@ TEST_CASE("a compaction that does not fit leaves the room to others") {
                 "it is repeated once there is room");
 }
 
-TEST_CASE("storage opens files when nobody else can") {
+TEST_CASE("storage opens files when descriptors are exhausted") {
   rlimit before{};
   REQUIRE(getrlimit(RLIMIT_NOFILE, &before) == 0);
   const test::temporary_directory place;

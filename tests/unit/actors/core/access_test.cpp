@@ -33,7 +33,7 @@ bool may(const principal_ptr& who, action what, std::string_view resource) {
 
 } // namespace
 
-TEST_CASE("access: a pattern is one text, a front or a text with stars") {
+TEST_CASE("access: a pattern is a literal, a prefix or a wildcard") {
   const auto star = [](std::string_view glob, std::string_view text) {
     return pattern::glob(glob).matches(text);
   };
@@ -97,7 +97,7 @@ TEST_CASE("access: of Consul's rules the most exact one decides") {
   CHECK_FALSE(may(open, action::write, "key/a"));
 }
 
-TEST_CASE("access: lent rights end where their owner's end") {
+TEST_CASE("access: delegated permissions never exceed their owner's") {
   const auto user = with({{{pattern::glob("app/*"), reads}}});
   const auto token = with({{{pattern::glob("*"), writes}}}, user);
   CHECK(may(token, action::read, "app/one"));
@@ -109,7 +109,7 @@ TEST_CASE("access: lent rights end where their owner's end") {
   CHECK_FALSE(may_everything({.who = all, .from = {}}));
 }
 
-TEST_CASE("access: who is not known may nothing, an administrator everything") {
+TEST_CASE("access: unknown users have no permissions, administrators all") {
   CHECK_FALSE(may(nullptr, action::read, "x"));
   CHECK_FALSE(may(with({}), action::read, "x"));
   CHECK(may(nullptr, action::none, "x"));
@@ -118,7 +118,7 @@ TEST_CASE("access: who is not known may nothing, an administrator everything") {
   CHECK_FALSE(may_everything({}));
 }
 
-TEST_CASE("access: a caller keeps its rights when the directory is replaced") {
+TEST_CASE("access: a caller keeps its permissions if the directory changes") {
   const auto named = [](std::string name, action_set may) {
     return std::make_shared<principal>(
         principal{.name = std::move(name),
@@ -234,7 +234,7 @@ private:
 
 } // namespace
 
-TEST_CASE("access: any policies are read as the rules say") {
+TEST_CASE("access: random policies are evaluated according to the rules") {
   std::size_t allowed = 0;
   std::size_t refused = 0;
   for (unsigned seed = 0; seed < 3000; ++seed) {

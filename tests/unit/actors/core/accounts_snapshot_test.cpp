@@ -159,7 +159,7 @@ TEST_CASE("accounts: permissions mean what they mean to Nacos") {
   }
 }
 
-TEST_CASE("accounts: any permissions allow what a naive reading allows") {
+TEST_CASE("accounts: random permissions match a reference model") {
   std::size_t allowed = 0;
   for (unsigned seed = 1; seed <= 300; ++seed) {
     CAPTURE(seed);
@@ -182,7 +182,7 @@ TEST_CASE("accounts: any permissions allow what a naive reading allows") {
   CHECK(allowed > 300);
 }
 
-TEST_CASE("accounts: a role that is changed allows what a naive reading does") {
+TEST_CASE("accounts: a changed role matches a reference model") {
   account_commands chance(1);
   std::vector<accounts::permission> granted;
   auto rights = *accounts::rights_of("r", granted);
@@ -206,7 +206,7 @@ TEST_CASE("accounts: a role that is changed allows what a naive reading does") {
   }
 }
 
-TEST_CASE("accounts: a book that follows changes is one that is read anew") {
+TEST_CASE("accounts: an incrementally updated snapshot equals a reloaded one") {
   const std::vector<std::string> resources{"public:a", "dev:b",
                                            "public:console", "console/a", "x"};
   for (unsigned seed = 1; seed <= 20; ++seed) {
@@ -226,7 +226,7 @@ TEST_CASE("accounts: a book that follows changes is one that is read anew") {
   }
 }
 
-TEST_CASE("accounts: the book tells what adopting a user would come to") {
+TEST_CASE("accounts: the snapshot predicts the result of adopting a user") {
   std::array<std::size_t, 3> seen{}; // refused, something to do, nothing
   for (unsigned seed = 1; seed <= 20; ++seed) {
     CAPTURE(seed);
@@ -257,7 +257,7 @@ TEST_CASE("accounts: the book tells what adopting a user would come to") {
     CHECK(times > 20);
 }
 
-TEST_CASE_FIXTURE(bookkeeper, "accounts: roles give users their rights, and an "
+TEST_CASE_FIXTURE(bookkeeper, "accounts: roles grant permissions, and an "
                               "administrator has all") {
   change(user_put("nacos", pb::UserPut::FIRST_ADMIN));
   change(user_put("bob"));
@@ -279,8 +279,8 @@ TEST_CASE_FIXTURE(bookkeeper, "accounts: roles give users their rights, and an "
   CHECK(table_snapshot.directory()->find("bob") == nullptr);
 }
 
-TEST_CASE_FIXTURE(bookkeeper, "accounts: the next book shares what did not "
-                              "change") {
+TEST_CASE_FIXTURE(bookkeeper, "accounts: the next snapshot shares unchanged "
+                              "data") {
   for (int n = 0; n < 2'000; ++n)
     note(user_put("user" + std::to_string(n)));
   catch_up();

@@ -148,7 +148,7 @@ TEST_CASE("comparison: nothing is judged before the own tables are known") {
   CHECK(c.take_news(start + 2s).empty());
 }
 
-TEST_CASE("comparison: who differs is told at once, who is silent at the end") {
+TEST_CASE("comparison: mismatches are reported at once, silent nodes last") {
   comparisons c;
   c.added_up(node_id{1}, sum_of('a'), {nodes({1, 2, 3, 4}), {}}, start + 1s);
   c.heard(node_id{2}, sum_of('a'));
@@ -167,7 +167,7 @@ TEST_CASE("comparison: who differs is told at once, who is silent at the end") {
   CHECK(late[0].differing == nodes({4}));
 }
 
-TEST_CASE("comparison: one that is pushed out by others ends before") {
+TEST_CASE("comparison: the oldest ends early if too many are open") {
   comparisons c;
   const members all{nodes({1, 2}), {}};
   for (std::uint64_t i = 1; i <= comparisons::open_max; ++i)
@@ -209,12 +209,12 @@ TEST_CASE("comparison: it is due after writes, and when a member started") {
     CHECK(s.is_due(rules, log_index{110}, all, start + 1s));
     CHECK_FALSE(s.is_due(rules, log_index{10'000}, all, start + 999ms));
   }
-  SUBCASE("who did not answer is asked again, not at once") {
+  SUBCASE("a silent member is retried after a delay") {
     s.found_equal(all[0]);
     CHECK_FALSE(s.is_due(rules, log_index{10}, all, start + 9min));
     CHECK(s.is_due(rules, log_index{10}, all, start + 10min));
   }
-  SUBCASE("who differed is asked again") {
+  SUBCASE("a member that differed is compared again") {
     for (const auto& m : all)
       s.found_equal(m);
     s.found_differing(node_id{2});
@@ -231,7 +231,7 @@ TEST_CASE("comparison: it is due after writes, and when a member started") {
   }
 }
 
-TEST_CASE("tables' sum: the same however many rows are added at once") {
+TEST_CASE("table checksum: independent of the batch size") {
   rows all;
   for (int i = 0; i < 100; ++i) {
     const auto text = std::to_string(i);
@@ -247,7 +247,7 @@ TEST_CASE("tables' sum: the same however many rows are added at once") {
     CHECK(add_up(all, at_once) == whole);
 }
 
-TEST_CASE("tables' sum: any other row, or place of a byte, is seen") {
+TEST_CASE("table checksum: detects a changed row or a moved byte") {
   const rows was{{{table_id::config, "ab"}, "cd"},
                  {{table_id::config, "b"}, ""}};
   const auto sum = add_up(was);
@@ -273,7 +273,7 @@ TEST_CASE("tables' sum: any other row, or place of a byte, is seen") {
   }
 }
 
-TEST_CASE("tables' sum: remembered responses may differ only in wording") {
+TEST_CASE("table checksum: stored responses may differ only in wording") {
   const auto sum_with = [](const auto& change) {
     pb::DedupeRecord record;
     record.set_code(5);

@@ -6,7 +6,7 @@
 
 using namespace muster;
 
-TEST_CASE("describe: a write is named with its key and who asked, no more") {
+TEST_CASE("describe: a write shows only its key and its caller") {
   pb::Command command;
   CHECK(model::describe(command) == "nothing");
   auto& publish = *command.mutable_config_publish();

@@ -40,7 +40,7 @@ struct directory {
 } // namespace
 
 TEST_CASE(
-    "directory age: who does not know of an age that was heard is a copy") {
+    "directory age: a directory behind its reported age is a copy") {
   directory original;
   original.used_by(1).older();
   const auto copy = original;
@@ -86,7 +86,7 @@ TEST_CASE("directory age: two processes with one directory's copies") {
   CHECK_FALSE(check_age(known, copy.used_by(3).hello()));
 }
 
-TEST_CASE("directory age: a member that was started often is let in") {
+TEST_CASE("directory age: a member that was started often is admitted") {
   directory original;
   pb::KnownDirectories known;
   CHECK(note_age(known, original.used_by(1).hello()));

@@ -131,7 +131,7 @@ TEST_CASE_FIXTURE(noted, "domain: from a command to index, query and event") {
         == note_changed("a", true));
 }
 
-TEST_CASE("domains: every kind of command and query is somebody's") {
+TEST_CASE("domains: every kind of command and query has a domain") {
   const auto& bodies = *pb::Command::descriptor()->FindOneofByName("body");
   for (int i = 0; i < bodies.field_count(); ++i) {
     CAPTURE(bodies.field(i)->name());

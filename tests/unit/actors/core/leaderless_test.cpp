@@ -6,13 +6,13 @@
 using namespace muster;
 using cluster::leader_watch;
 
-TEST_CASE("leaderless: numbers are told as ranges") {
+TEST_CASE("leaderless: numbers are formatted as ranges") {
   CHECK(cluster::ranges_of({}).empty());
   CHECK(cluster::ranges_of({3}) == "3");
   CHECK(cluster::ranges_of({0, 1, 2, 5, 7, 8}) == "0-2, 5, 7-8");
 }
 
-TEST_CASE("leaderless: told once, and once that it is over, with how long") {
+TEST_CASE("leaderless: start and end are reported once, with the duration") {
   leader_watch watch{milliseconds{5'000}};
   const auto at = [](int ms) { return steady_time{milliseconds{ms}}; };
   const auto none = std::optional<steady_time>{};

@@ -62,7 +62,7 @@ std::string fault(const pb::Command& command) {
 } // namespace
 
 TEST_CASE_FIXTURE(account_tables,
-                  "accounts: what is refused is refused in Nacos' words") {
+                  "accounts: refusals use Nacos' error messages") {
   apply(user_put("nacos", first_admin));
   apply(user_put("bob"));
   apply(role_bind("dev", "bob"));
@@ -146,8 +146,8 @@ TEST_CASE_FIXTURE(account_tables,
   CHECK(user("bob").credentials() == 5);
 }
 
-TEST_CASE_FIXTURE(account_tables, "accounts: a user's end takes the roles, a "
-                                  "role's end the permissions") {
+TEST_CASE_FIXTURE(account_tables, "accounts: deletes cascade to roles and "
+                                  "permissions") {
   for (const auto* name : {"bob", "eve"}) {
     apply(user_put(name));
     apply(role_bind("dev", name));
@@ -180,8 +180,8 @@ TEST_CASE_FIXTURE(account_tables, "accounts: a user's end takes the roles, a "
   CHECK(left.rows(0).action() == "rw");
 }
 
-TEST_CASE_FIXTURE(account_tables, "accounts: whom another system vouches for "
-                                  "has the roles it gives, and no password") {
+TEST_CASE_FIXTURE(account_tables, "accounts: an external user has its "
+                                  "provider's roles and no password") {
   apply(user_put("nacos", first_admin));
   const names managed{"ROLE_ADMIN", "dev"};
   CHECK_FALSE(
@@ -220,8 +220,8 @@ TEST_CASE_FIXTURE(account_tables, "accounts: the last administrator stays one, "
   CHECK(bound("", "ann").empty());
 }
 
-TEST_CASE_FIXTURE(account_tables, "accounts: whose password is kept elsewhere "
-                                  "gets none here") {
+TEST_CASE_FIXTURE(account_tables, "accounts: an external user gets no local "
+                                  "password") {
   apply(user_adopt("bob", "ldap"));
   const auto done = apply(user_put("bob", update));
   CHECK(done.result.code == errc::failed_precondition);
@@ -238,8 +238,8 @@ TEST_CASE_FIXTURE(account_tables, "accounts: whose password is kept elsewhere "
   CHECK(apply(user_adopt("bob", "ldap")).result.code == errc::already_exists);
 }
 
-TEST_CASE_FIXTURE(account_tables, "accounts: an administrator of elsewhere can "
-                                  "be removed, but not the last one") {
+TEST_CASE_FIXTURE(account_tables, "accounts: an external administrator can be "
+                                  "removed, but not the last") {
   apply(user_adopt("bob", "ldap", {"ROLE_ADMIN"}, {"ROLE_ADMIN"}));
   CHECK(apply(user_remove("bob")).result.message == "cannot delete admin: bob");
   apply(user_adopt("eve", "ldap", {"ROLE_ADMIN"}, {"ROLE_ADMIN"}));
@@ -270,7 +270,8 @@ TEST_CASE_FIXTURE(account_tables,
   CHECK(apply(user_adopt("bob", "ldap", {}, {}, true)).result.code == errc::ok);
 }
 
-TEST_CASE_FIXTURE(account_tables, "accounts: the secret drawn first is kept") {
+TEST_CASE_FIXTURE(account_tables, "accounts: the first generated secret "
+                                  "stays") {
   CHECK_FALSE(apply(secret_draw("token", "one")).result.existed);
   const auto late = apply(secret_draw("token", "two"));
   CHECK(late.result.code == errc::ok);
@@ -282,7 +283,8 @@ TEST_CASE_FIXTURE(account_tables, "accounts: the secret drawn first is kept") {
   CHECK(kept->value() == "one");
 }
 
-TEST_CASE_FIXTURE(account_tables, "accounts: each row is told, no index is") {
+TEST_CASE_FIXTURE(account_tables, "accounts: only non-index rows cause "
+                                  "events") {
   const auto done = apply(user_put("bob", first_admin));
   REQUIRE(done.events.size() == 2);
   CHECK(std::get<model::row_changed>(done.events[0].what)
@@ -292,7 +294,7 @@ TEST_CASE_FIXTURE(account_tables, "accounts: each row is told, no index is") {
         == table_id::role_binding);
 }
 
-TEST_CASE("accounts: names have a length, and actions are three") {
+TEST_CASE("accounts: name lengths and actions are validated") {
   CHECK(fault(user_put(std::string(256, 'x'))).empty());
   CHECK(fault(user_put("")) == "username is missing");
   CHECK(fault(user_put(std::string(257, 'x')))
@@ -508,7 +510,7 @@ naive_accounts stored(const state_reader& state) {
 
 } // namespace
 
-TEST_CASE("accounts: any commands do what a naive reading says") {
+TEST_CASE("accounts: random commands match a reference model") {
   std::size_t refused = 0;
   for (unsigned seed = 1; seed <= 20; ++seed) {
     CAPTURE(seed);

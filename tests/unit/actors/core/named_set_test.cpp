@@ -81,7 +81,7 @@ TEST_CASE("named set: changes of any size do what they do to a map") {
   }
 }
 
-TEST_CASE("named set: a visit ends when it is told to") {
+TEST_CASE("named set: iteration can stop early") {
   const auto set =
       things{}.with({{"a", std::make_shared<const thing>(thing{"a", 1})},
                      {"b", std::make_shared<const thing>(thing{"b", 2})}});

@@ -106,7 +106,7 @@ raft::log_position at(std::uint64_t term, std::uint64_t index) {
 
 } // namespace
 
-TEST_CASE("replica life: begins once all that it leans on is there") {
+TEST_CASE("replica life: starts once all its dependencies are ready") {
   node n;
   n.needs(false);
   CHECK(n.told().empty());
@@ -130,7 +130,7 @@ TEST_CASE("replica life: begins once all that it leans on is there") {
   CHECK(n.usable);
 }
 
-TEST_CASE("replica life: a node that stands alone has all, without asking") {
+TEST_CASE("replica life: a standalone node starts all replicas on its own") {
   node n{false};
   n.needs(true);
   CHECK(n.told() == "start replica 0, start replica 1");
@@ -143,7 +143,7 @@ TEST_CASE("replica life: a node that stands alone has all, without asking") {
   CHECK(n.remarks.back().find("no other node has") != std::string::npos);
 }
 
-TEST_CASE("replica life: one that ends is started anew, later each time") {
+TEST_CASE("replica life: a stopped replica restarts with backoff") {
   node n;
   n.serve();
   CHECK(n.ended(one) == "start replica 1");
@@ -177,7 +177,7 @@ TEST_CASE("replica life: nothing starts while the stores take no writes") {
   CHECK(n.usable);
 }
 
-TEST_CASE("replica life: who may have forgotten its votes is bound first") {
+TEST_CASE("replica life: a replica that may have lost votes needs a floor") {
   node n;
   n.needs(true, false);
   CHECK(n.told() == "load log 0, load log 1");
@@ -196,7 +196,7 @@ TEST_CASE("replica life: who may have forgotten its votes is bound first") {
   CHECK(n.done() == "start replica 1");
 }
 
-TEST_CASE("replica life: one that the group removed goes in order") {
+TEST_CASE("replica life: a removed replica is cleaned up in order") {
   node n;
   n.serve();
   n.core.removed(one, at(2, 30), n.now);
@@ -228,7 +228,7 @@ TEST_CASE("replica life: one that the group removed goes in order") {
   CHECK(n.called(one, 4) == "begin log 1");
 }
 
-TEST_CASE("replica life: one whose rows differ learns them anew") {
+TEST_CASE("replica life: a replica whose rows differ is rebuilt") {
   node n;
   n.serve();
   n.core.differs(one, "for a test", n.now);
@@ -341,7 +341,7 @@ TEST_CASE("replica life: a rebuild ends when the group removes the node") {
     REQUIRE(n.ended(one) == "forget log disowned 1");
     REQUIRE(n.core.is_rebuilding(one));
   };
-  SUBCASE("which it hears while the replica is asked to make way") {
+  SUBCASE("notified while the replica is asked to make way") {
     node n;
     begin(n);
     n.core.removed(one, at(5, 51), n.now);
@@ -350,7 +350,7 @@ TEST_CASE("replica life: a rebuild ends when the group removes the node") {
     n.done();
     CHECK(!n.core.is_rebuilding(one));
   }
-  SUBCASE("which it hears once the log is gone") {
+  SUBCASE("notified after the log is deleted") {
     node n;
     begin(n);
     n.core.made_way(one, at(5, 50), n.now);
@@ -361,7 +361,7 @@ TEST_CASE("replica life: a rebuild ends when the group removes the node") {
     n.core.removed(one, at(5, 51), n.now);
     CHECK(!n.core.is_rebuilding(one));
   }
-  SUBCASE("of which it never hears") {
+  SUBCASE("never notified") {
     node n;
     begin(n);
     n.core.made_way(one, at(5, 50), n.now);
@@ -377,8 +377,8 @@ TEST_CASE("replica life: a rebuild ends when the group removes the node") {
   }
 }
 
-TEST_CASE("replica life: no successor before the last word of the one that "
-          "ended") {
+TEST_CASE("replica life: a successor waits for the old replica's last "
+          "message") {
   node n;
   n.serve();
   n.core.removed(one, at(2, 30), n.now);

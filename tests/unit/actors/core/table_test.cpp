@@ -117,7 +117,7 @@ TEST_CASE_FIXTURE(notes_fixture, "table: a page costs what it shows") {
 }
 
 TEST_CASE_FIXTURE(notes_fixture,
-                  "table: an index that leads nowhere is a fault") {
+                  "table: a dangling index entry is an error") {
   put("one", note("ann", {"red"}));
   state.erase(note_table::id, key_codec::encode("one"));
   CHECK_THROWS_AS(tagged("red"), state_error);

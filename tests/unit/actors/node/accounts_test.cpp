@@ -26,7 +26,7 @@ std::string fault_of(const settings& s) {
 
 } // namespace
 
-TEST_CASE("accounts: what lets everybody in ends the start") {
+TEST_CASE("accounts: a weak server identity fails startup") {
   auto s = guarded();
   CHECK(fault_of(s).empty());
   s.auth.identity_key = "serverIdentity";
@@ -39,7 +39,7 @@ TEST_CASE("accounts: what lets everybody in ends the start") {
   CHECK(fault_of(s).empty()); // nobody is asked
 }
 
-TEST_CASE("accounts: a key of before needs one of now") {
+TEST_CASE("accounts: a previous token key requires a current key") {
   auto s = guarded();
   s.auth.token_secret_previous.text = good_key;
   CHECK(fault_of(s).contains("secret.key is missing"));
@@ -49,7 +49,7 @@ TEST_CASE("accounts: a key of before needs one of now") {
   CHECK(fault_of(s).starts_with("core.auth.plugin.nacos.token.secret.key"));
 }
 
-TEST_CASE("accounts: who shows nothing may read what a setting names") {
+TEST_CASE("accounts: a setting lists what anonymous callers can read") {
   auto s = guarded();
   CHECK(switches_of(s).nobody == nullptr);
   s.auth.anonymous_read = " public:*:* ,, dev:shop:config/app*";

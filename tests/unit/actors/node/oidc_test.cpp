@@ -5,7 +5,7 @@
 
 using namespace muster;
 
-TEST_CASE("oidc: who asks for it has to name a provider") {
+TEST_CASE("oidc: enabling it requires a provider") {
   settings s;
   s.auth.enabled = true;
   auto parts = oidc_of(s);
@@ -21,7 +21,7 @@ TEST_CASE("oidc: who asks for it has to name a provider") {
   CHECK(!*parts);
 }
 
-TEST_CASE("oidc: a provider needs no other kind of log-in to be given up") {
+TEST_CASE("oidc: a provider works with every authentication type") {
   settings s;
   s.auth.enabled = true;
   s.oidc.issuer = "https://login.test";

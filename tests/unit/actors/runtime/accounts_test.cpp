@@ -56,8 +56,8 @@ struct kept_accounts : naming_node {
 
 } // namespace
 
-TEST_CASE_FIXTURE(kept_accounts, "accounts: who changes them is answered when "
-                                 "the node knows it") {
+TEST_CASE_FIXTURE(kept_accounts, "accounts: a write returns once it is "
+                                 "visible") {
   CHECK(context.account_snapshot.load() == nullptr);
   keep();
   REQUIRE(context.account_snapshot.load());
@@ -74,8 +74,7 @@ TEST_CASE_FIXTURE(kept_accounts, "accounts: who changes them is answered when "
 }
 
 TEST_CASE_FIXTURE(kept_accounts,
-                  "accounts: a keeper reads all there is, however "
-                  "much") {
+                  "accounts: the actor loads tables of any size") {
   for (int n = 0; n < 2'500; ++n)
     change_silently(user_put("user" + std::to_string(n)));
   change_silently(role_bind("dev", "user7"));
@@ -89,8 +88,8 @@ TEST_CASE_FIXTURE(kept_accounts,
 }
 
 TEST_CASE_FIXTURE(kept_accounts,
-                  "accounts: what was known stays until the next "
-                  "keeper knows better") {
+                  "accounts: the old snapshot stays until a new actor replaces "
+                  "it") {
   keep();
   REQUIRE(change(user_put("bob")));
   kill(table_actor);
@@ -105,7 +104,7 @@ TEST_CASE_FIXTURE(kept_accounts,
   CHECK(knows("eve"));
 }
 
-TEST_CASE_FIXTURE(kept_accounts, "accounts: what nobody told of is found") {
+TEST_CASE_FIXTURE(kept_accounts, "accounts: unreported changes are detected") {
   keep();
   const auto before = meta.tables;
   change_silently(user_put("bob"));
@@ -117,11 +116,11 @@ TEST_CASE_FIXTURE(kept_accounts, "accounts: what nobody told of is found") {
                              meta.route);
     run();
   }
-  SUBCASE("when nobody knows what changed") {
+  SUBCASE("after unknown changes") {
     runtime::notify_row_subscribers(context, partition_id{0});
     run();
   }
-  SUBCASE("when who reads the tables died") {
+  SUBCASE("after the table reader died") {
     kill(tables);
     run();
     tables = system.spawn(run_tables, &meta);

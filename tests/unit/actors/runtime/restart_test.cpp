@@ -188,7 +188,7 @@ TEST_CASE("restart: a journal that has stopped leaves no handle behind") {
   CHECK(!shown.writer.load());
 }
 
-TEST_CASE("restart: who does not come back goes in time") {
+TEST_CASE("restart: a client that does not return expires") {
   memory_records file;
   runtime::shown_services shown{{.file = &file}};
   naming_node node;
@@ -196,7 +196,7 @@ TEST_CASE("restart: who does not come back goes in time") {
   SUBCASE("the node serves at once") {
     node.start();
   }
-  SUBCASE("the node's start takes longer than anybody is kept") {
+  SUBCASE("startup takes longer than clients are retained") {
     node.context.shown = &shown;
     node.start();
     node.pass(milliseconds{100'000});
@@ -220,7 +220,7 @@ TEST_CASE("restart: who does not come back goes in time") {
   CHECK(ips(slot->view()).empty());
 }
 
-TEST_CASE("restart: subscribers are told of no change when clients are back") {
+TEST_CASE("restart: subscribers see no change when clients reconnect") {
   naming_node node;
   recall(node, {{"old", "1.1.1.2"}});
   node.start();

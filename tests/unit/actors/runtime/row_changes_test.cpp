@@ -9,7 +9,7 @@
 using namespace muster;
 using namespace muster::test;
 
-TEST_CASE("rows: who keeps a table's rows hears of each change") {
+TEST_CASE("rows: a table's subscriber receives each change") {
   naming_node n;
   n.start();
   told out;

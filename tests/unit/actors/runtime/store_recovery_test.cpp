@@ -25,7 +25,7 @@ const error full{errc::resource_exhausted, "no space left"};
 
 } // namespace
 
-TEST_CASE("a node whose stores stop says so, refuses writes, and comes back") {
+TEST_CASE("a node reports stopped stores, refuses writes, and recovers") {
   stopping_node s;
   caf::scoped_actor self(s.n.node->system());
   REQUIRE(s.n.publish(self, key, "one").has_value());

@@ -32,8 +32,8 @@ struct fixture {
 
 } // namespace
 
-TEST_CASE("adoption: the first log-in makes the user, later ones only what "
-          "has changed") {
+TEST_CASE("adoption: the first login makes the user, later ones only what has "
+          "changed") {
   fixture f;
   const names managed{"ROLE_ADMIN", "dev"};
   const auto bob = f.adopt(user_adopt("bob", "oidc:x", managed, {"dev"}));
@@ -56,7 +56,7 @@ TEST_CASE("adoption: the first log-in makes the user, later ones only what "
   CHECK((*known)->who->name == "bob");
 }
 
-TEST_CASE("adoption: nobody becomes a user of another source") {
+TEST_CASE("adoption: a user of another source cannot be taken over") {
   fixture f;
   f.node.tables.put_user("ann", "right");
   CHECK(f.adopt(user_adopt("ann", "ldap")).error().code

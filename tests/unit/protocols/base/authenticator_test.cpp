@@ -78,7 +78,7 @@ struct fixture {
 
 } // namespace
 
-TEST_CASE("authenticator: who has the password, and who has not, all alike") {
+TEST_CASE("authenticator: the right password passes, and failures look alike") {
   fixture f;
   const auto ann = f.log_in("ann", "right");
   REQUIRE(ann);
@@ -96,7 +96,7 @@ TEST_CASE("authenticator: who has the password, and who has not, all alike") {
   }
 }
 
-TEST_CASE("authenticator: a password that was right is known at once") {
+TEST_CASE("authenticator: a verified password is cached") {
   fixture f;
   const shown_credentials shown{.user = "ann", .password = "right"};
   CHECK_FALSE(f.by.recognise(shown, "10.0.0.7"));
@@ -179,7 +179,7 @@ TEST_CASE(
   CHECK(f.refusal_of(token) == "token expired!");
 }
 
-TEST_CASE("authenticator: the key of before still counts") {
+TEST_CASE("authenticator: the previous key is still accepted") {
   auto settings = fixture::quick();
   settings.token_key = test_key('n');
   settings.previous_token_key = test_key('o');

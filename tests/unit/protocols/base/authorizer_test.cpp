@@ -83,7 +83,7 @@ TEST_CASE("with accounts each resource that is named must be allowed") {
   CHECK_FALSE(fixed(action::write, "a/b"));
 }
 
-TEST_CASE("for an identity it takes somebody, not a permission") {
+TEST_CASE("an identity check needs authentication, but no permission") {
   test::fake_node node;
   node.known = std::make_shared<access::directory>(
       std::vector{somebody("ann", "nothing")});
@@ -115,7 +115,7 @@ TEST_CASE("other servers pass by their header, but not to the console") {
     CHECK_FALSE(passes_by(scope::open, wrong));
 }
 
-TEST_CASE("who lasts has the rights of now") {
+TEST_CASE("a long-lived caller is checked against its current permissions") {
   test::account_tables tables;
   tables.put_user_who_may("ann", "a", "r");
   test::fake_node node;

@@ -119,7 +119,7 @@ struct fixture {
 
 } // namespace
 
-TEST_CASE("directory: whom it lets in is a user, and known for a while") {
+TEST_CASE("directory: an authenticated caller becomes a user and is cached") {
   fixture f;
   CHECK(f.known("ann", "secret").empty());
   CHECK(f.who("ann", "secret") == "LDAP_ann");
@@ -144,7 +144,7 @@ TEST_CASE("directory: users of this server come first") {
   CHECK(f.known("nacos", "secret") == "LDAP_nacos");
 }
 
-TEST_CASE("directory: each log-in brings the roles of now") {
+TEST_CASE("directory: each login refreshes the roles") {
   fixture f;
   f.node.tables.apply(user_put("nacos", pb::UserPut::FIRST_ADMIN));
   f.directory->roles = {"ROLE_ADMIN"};
@@ -156,7 +156,7 @@ TEST_CASE("directory: each log-in brings the roles of now") {
   CHECK(f.node.changes == 2);
 }
 
-TEST_CASE("directory: who was removed has to ask it again") {
+TEST_CASE("directory: a removed user must authenticate again") {
   fixture f;
   CHECK(f.who("ann", "secret") == "LDAP_ann");
   f.node.tables.apply(user_remove("LDAP_ann"));
@@ -165,7 +165,7 @@ TEST_CASE("directory: who was removed has to ask it again") {
   CHECK(f.known("ann", "secret") == "LDAP_ann");
 }
 
-TEST_CASE("directory: nobody becomes a user of this server by its name") {
+TEST_CASE("directory: a matching name cannot take over a local user") {
   fixture f;
   f.node.tables.put_user("LDAP_ann", "right");
   const auto refused = f.log_in("ann", "secret");
@@ -175,7 +175,7 @@ TEST_CASE("directory: nobody becomes a user of this server by its name") {
         == "user 'LDAP_ann' already exists and does not come from 'ldap'!");
 }
 
-TEST_CASE("directory: wrong passwords are counted, also while it is away") {
+TEST_CASE("directory: wrong passwords are counted, even during an outage") {
   fixture f;
   for (const std::string user : {"ann", "nacos"}) {
     CAPTURE(user);
@@ -214,7 +214,7 @@ TEST_CASE("directory: a cached password cannot be guessed during an outage") {
   CHECK(f.who("ann", "secret") == "resource_exhausted");
 }
 
-TEST_CASE("directory: one question of many is asked once") {
+TEST_CASE("directory: identical concurrent logins send one request") {
   const auto directory = std::make_shared<fake_directory>();
   directory->hold();
   directory_log_ins by(directory, {.callers_max = 10}, system_clock());

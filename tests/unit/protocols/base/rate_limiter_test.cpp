@@ -70,7 +70,7 @@ private:
 
 } // namespace
 
-TEST_CASE("a rate: so many at once, then evenly") {
+TEST_CASE("a rate: a burst, then evenly spaced requests") {
   token_bucket b;
   const rate of{4, milliseconds{1000}};
   for (int i = 0; i < 4; ++i)
@@ -87,7 +87,7 @@ TEST_CASE("a rate: so many at once, then evenly") {
   CHECK(b.take(of, at(1'000'000)) == milliseconds{250});
 }
 
-TEST_CASE("a rate: the ends of what can be set") {
+TEST_CASE("a rate: the extremes of its settings") {
   token_bucket none;
   CHECK(none.take({0, milliseconds{1000}}, at(1)) == milliseconds{1000});
   CHECK(none.take({0, milliseconds{1000}}, at(9000)) == milliseconds{1000});
@@ -113,7 +113,7 @@ TEST_CASE("a limiter: keys and rules do not share") {
   CHECK(l.keys() == 4);
 }
 
-TEST_CASE("a limiter: a million keys take the room of the bound") {
+TEST_CASE("a limiter: a million keys stay within the size limit") {
   rate_limiter l;
   const rate one{1, milliseconds{1000}};
   for (int i = 0; i < 1'000'000; ++i)
@@ -124,7 +124,7 @@ TEST_CASE("a limiter: a million keys take the room of the bound") {
   CHECK(l.take(0, "999999", one, at(1)) > taken);
 }
 
-TEST_CASE("a limiter does what a slow one does") {
+TEST_CASE("a limiter matches a reference model") {
   const auto seed = test::number_from("MUSTER_RATES_SEED", 1);
   for (std::uint64_t round = seed; round < seed + 50; ++round) {
     CAPTURE(round);
@@ -163,7 +163,7 @@ TEST_CASE("a limiter: threads get no more than the rate, all together") {
   CHECK(got == 1000);
 }
 
-TEST_CASE("a network is what one party has") {
+TEST_CASE("addresses are grouped by network") {
   CHECK(network_of("10.0.0.1") == network_of("::ffff:10.0.0.1"));
   CHECK(network_of("10.0.0.1") != network_of("10.0.0.2"));
   CHECK(network_of("2001:db8:0:1::1") == network_of("2001:db8:0:1:ffff::2"));

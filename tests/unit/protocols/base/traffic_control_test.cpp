@@ -118,7 +118,7 @@ TEST_CASE("limits: a rule is for all of a point together") {
     CHECK(c.goes_on("Write"));
     CHECK_FALSE(c.goes_on("Write"));
   }
-  SUBCASE("another one begins anew") {
+  SUBCASE("a different rule resets the count") {
     c.all->apply(only("Read", {{2, std::chrono::minutes{1}}}));
     CHECK(c.goes_on("Read"));
     CHECK(c.goes_on("Read"));
@@ -138,14 +138,14 @@ TEST_CASE("limits: a rule is for all of a point together") {
   }
 }
 
-TEST_CASE("limits: a stranger takes nothing of what is for all") {
+TEST_CASE("limits: unauthenticated requests do not use the global quota") {
   control c({.address_requests = 1});
   c.all->apply(only("Read", {one_a_minute}));
   CHECK(c.arrives("10.0.0.1")); // and is refused: who is that?
   CHECK(c.goes_on("Read"));
 }
 
-TEST_CASE("limits: so many clients stay, in all") {
+TEST_CASE("limits: the total number of clients") {
   control c({});
   traffic_rules rules;
   rules.clients_max = 2;
@@ -165,7 +165,7 @@ TEST_CASE("limits: so many clients stay, in all") {
   CHECK(more);
 }
 
-TEST_CASE("limits: so many connections of one address, but for some") {
+TEST_CASE("limits: connections per address, with exceptions") {
   control c({.address_connections = 1});
   auto first = std::make_optional(c.all->connect("10.0.0.1"));
   REQUIRE(*first);

@@ -118,7 +118,7 @@ boost::asio::awaitable<void> read_endless(http_stream& stream,
 
 } // namespace
 
-TEST_CASE("fetch: an answer with a length, in chunks, until the end") {
+TEST_CASE("fetch: a body delimited by length, chunks or connection close") {
   for (const char* text :
        {"HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\na:1\nb",
         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
@@ -139,7 +139,7 @@ TEST_CASE("fetch: an answer with a length, in chunks, until the end") {
   }
 }
 
-TEST_CASE("fetch: other statuses are answers too") {
+TEST_CASE("fetch: other statuses are returned as responses") {
   one_answer server("HTTP/1.1 404 Not Found\r\nContent-Length: 4\r\n\r\nnone");
   const auto got = ask(server.port);
   REQUIRE(got);
@@ -147,7 +147,7 @@ TEST_CASE("fetch: other statuses are answers too") {
   CHECK(got->body == "none");
 }
 
-TEST_CASE("fetch: what is no answer is told with the address") {
+TEST_CASE("fetch: an invalid response is reported with the address") {
   struct row {
     const char* text;
     errc code;
@@ -179,7 +179,7 @@ TEST_CASE("fetch: a body that is too long is not taken") {
   }
 }
 
-TEST_CASE("fetch: nobody waits for a server that is mute") {
+TEST_CASE("fetch: an unresponsive server times out") {
   for (const char* text :
        {"", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx"}) {
     one_answer server(text, true);
@@ -201,7 +201,7 @@ TEST_CASE("fetch: nobody listens") {
   CHECK(got.error().code == errc::unavailable);
 }
 
-TEST_CASE("fetch: a redirect is an answer, and not followed") {
+TEST_CASE("fetch: a redirect is returned, not followed") {
   one_answer server("HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:1/\r\n"
                     "Content-Length: 0\r\n\r\n");
   const auto got = ask(server.port);
@@ -209,7 +209,7 @@ TEST_CASE("fetch: a redirect is an answer, and not followed") {
   CHECK(got->status == 302);
 }
 
-TEST_CASE("fetch: who is told to stop does not wait") {
+TEST_CASE("fetch: a stop request ends the wait") {
   one_answer server("", true);
   std::stop_source stop;
   auto asking = std::async(std::launch::async, [&] {

@@ -111,7 +111,7 @@ TEST_CASE("tls: a name is checked as well as an address") {
   CHECK(got->body == "fine");
 }
 
-TEST_CASE("tls: nothing is told to a server that cannot prove who it is") {
+TEST_CASE("tls: nothing is sent to an unverified server") {
   const test_authority ca;
   const test_authority other;
   const auto mine = test::made(trust_store::read("ca", ca.own_file()));
@@ -185,7 +185,7 @@ TEST_CASE("tls: a proxy gets CONNECT, and the server is still verified") {
   }
 }
 
-TEST_CASE("tls: an answer that was cut off is none") {
+TEST_CASE("tls: a truncated response is an error") {
   const test_authority ca;
   const auto trusted = test::made(trust_store::read("ca", ca.own_file()));
   tls_server server(ca, ca.signs({"server", {"127.0.0.1"}}),
@@ -216,7 +216,7 @@ TEST_CASE("tls: only a self-delimiting body may end without close_notify") {
     CHECK(body_of(rest).ends_with("partial message"));
 }
 
-TEST_CASE("tls: a file without certificates is told by its setting") {
+TEST_CASE("tls: the error for a file without certificates names its setting") {
   const test_authority ca;
   for (const auto& file :
        {ca.file("no certificate"), std::string("/no/file")}) {

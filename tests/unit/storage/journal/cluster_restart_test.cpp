@@ -137,7 +137,7 @@ private:
 
 } // namespace
 
-TEST_CASE("cluster: nodes that were there know better than who remembers") {
+TEST_CASE("cluster: the state of running nodes overrides a restored journal") {
   nodes all(3);
   all.meet();
   // Long enough that nobody waits for clients of earlier processes.
@@ -242,7 +242,7 @@ TEST_CASE("tombstones: the oldest deregistration makes room") {
   CHECK(all.find(name_of(*removal(1))));
 }
 
-TEST_CASE("cluster: all nodes restart at once, and show what all remember") {
+TEST_CASE("cluster: after a full restart, nodes show the journaled instances") {
   nodes all(3);
   all[0].remember({earlier(connected(1), 1), earlier(beating(1), 2)}, died);
   all[1].remember({earlier(connected(1), 1), earlier(connected(2), 3)},
@@ -267,7 +267,7 @@ TEST_CASE("cluster: all nodes restart at once, and show what all remember") {
   CHECK(takers == 1);
 }
 
-TEST_CASE("cluster: of memories the one that ends last counts") {
+TEST_CASE("cluster: the journal that ends last wins") {
   nodes all(3);
   // Node 1 had been down for ten minutes when the others lost power.
   all[0].remember({earlier(connected(1), 1), earlier(connected(2), 1, 9)},
@@ -308,7 +308,7 @@ TEST_CASE("cluster: that all clients had left is remembered, too") {
   }
 }
 
-TEST_CASE("cluster: memories that fill many answers are told once") {
+TEST_CASE("cluster: journal state that spans many responses is reported once") {
   distro_settings small;
   small.message_bytes_max = 2'000;
   nodes all(2, small);
@@ -329,7 +329,7 @@ TEST_CASE("cluster: memories that fill many answers are told once") {
     CHECK(all.knows(1, client));
 }
 
-TEST_CASE("cluster: who has no memory does not speak against one") {
+TEST_CASE("cluster: a node without a journal does not override one") {
   nodes all(3);
   all[0].remember({earlier(connected(1), 1)}, died);
   // As the actor says it of a node without a journal.
@@ -340,7 +340,7 @@ TEST_CASE("cluster: who has no memory does not speak against one") {
     CHECK(all.knows(i, connected(1)));
 }
 
-TEST_CASE("cluster: a node that finds nobody believes what it remembers") {
+TEST_CASE("cluster: a node without reachable peers trusts its journal") {
   nodes all(3);
   all.end(1);
   all.end(2);
@@ -352,7 +352,7 @@ TEST_CASE("cluster: a node that finds nobody believes what it remembers") {
   CHECK(all.was_reported(0, order::what::adopt, beating(1)));
 }
 
-TEST_CASE("cluster: who only remembers does not speak as one who knows") {
+TEST_CASE("cluster: restored state is not presented as live state") {
   nodes all(2);
   // Node 1 lost its disk and serves already; node 2 remembers.
   all.end(1);

@@ -105,7 +105,7 @@ bool is_part(const texts& some, const texts& all) {
 
 } // namespace
 
-TEST_CASE("records: a later process reads them and goes on behind them") {
+TEST_CASE("records: a later process reads them and appends to them") {
   const test::temporary_directory place;
   const auto directory = place.path() / "a" / "records";
   const auto all = some_records();
@@ -146,7 +146,7 @@ TEST_CASE("records: starting over replaces everything, at once") {
   CHECK(records(place.path()).size() == 4);
 }
 
-TEST_CASE("records: a process that died while it started over left the old") {
+TEST_CASE("records: a crash during a rewrite keeps the old records") {
   const test::temporary_directory place;
   write(*open(place.path()), some_records());
   auto dies = open(place.path());
@@ -240,7 +240,7 @@ TEST_CASE("records: zeros, noise and other files are no records") {
   CHECK(records(place.path()).empty());
 }
 
-TEST_CASE("records: a client's text that looks like a record is none") {
+TEST_CASE("records: client data cannot forge a record") {
   const test::temporary_directory place;
   write(*open(place.path()), {"secret"});
   const auto bytes = content(only_file(place.path()));
@@ -271,7 +271,7 @@ TEST_CASE("records: after an error only starting over helps") {
   CHECK(records(directory) == texts{"d"});
 }
 
-TEST_CASE("records: they are written, and go, when nobody else opens a file") {
+TEST_CASE("records: writing and removal work without free descriptors") {
   const test::temporary_directory place;
   auto one = open(place.path());
   write(*one, {"old"});

@@ -102,7 +102,7 @@ TEST_CASE("restart: the next process shows what the last one showed") {
   CHECK(*two.view->hosts[0]->registered == *one.view->hosts[0]->registered);
 }
 
-TEST_CASE("restart: who was silent is not healthy again for what else it has") {
+TEST_CASE("restart: all instances of a silent client stay unhealthy") {
   test::memory_records file;
   process one(file);
   auto unhealthy = *at("1.1.1.4");
@@ -135,7 +135,7 @@ TEST_CASE("restart: what is shown again is not written again") {
   CHECK(file.whole.size() == written + 4);
 }
 
-TEST_CASE("restart: clients by beats have their usual time from the start on") {
+TEST_CASE("restart: heartbeat clients get their full timeout from startup") {
   test::memory_records file;
   process one(file);
   one.put(beating("1.1.1.1"), {at("1.1.1.1")});
@@ -213,7 +213,7 @@ TEST_CASE("restart: an address has living clients beside the one that waits") {
                  "1.1.1.1:80 twice"});
 }
 
-TEST_CASE("restart: what went before the end does not come back") {
+TEST_CASE("restart: instances removed before shutdown do not return") {
   test::memory_records file;
   process one(file);
   one.put("a", {at("1.1.1.1"), at("1.1.1.2")});
@@ -231,7 +231,7 @@ TEST_CASE("restart: what went before the end does not come back") {
   CHECK(two.journal.instances() == 0);
 }
 
-TEST_CASE("journal: it knows when the node lived last") {
+TEST_CASE("journal: it records when the node was last running") {
   test::memory_records file;
   distro::journal journal(file, {});
   CHECK(distro::read_journal(file).until == 0);
@@ -242,7 +242,7 @@ TEST_CASE("journal: it knows when the node lived last") {
   CHECK(distro::read_journal(file).until == to_unix_ms(today + 10s));
 }
 
-TEST_CASE("journal: persistent instances are none of its business") {
+TEST_CASE("journal: persistent instances are not recorded") {
   test::memory_records file;
   distro::journal journal(file, {});
   auto view = std::make_shared<service_view>();
@@ -258,7 +258,7 @@ TEST_CASE("journal: persistent instances are none of its business") {
   CHECK(journal.instances() == 0);
 }
 
-TEST_CASE("journal: after an error everything is written anew") {
+TEST_CASE("journal: after an error everything is rewritten") {
   test::memory_records file;
   process one(file);
   one.put("a", {at("1.1.1.1")});

@@ -104,7 +104,7 @@ TEST_CASE("musterctl login: one login covers the members that it lists") {
   CHECK(files_in(at.path()) == 0);
 }
 
-TEST_CASE("musterctl login: a folder that all could read is closed") {
+TEST_CASE("musterctl login: a world-readable folder is made private") {
   const test::temporary_directory at;
   const auto folder = at.path() / "muster";
   fs::create_directory(folder);
@@ -114,7 +114,7 @@ TEST_CASE("musterctl login: a folder that all could read is closed") {
   CHECK(mode_of(folder) == 0700);
 }
 
-TEST_CASE("musterctl login: a spoilt file is told, and replaced") {
+TEST_CASE("musterctl login: a corrupt file is reported and replaced") {
   const test::temporary_directory at;
   const login_files files(at.path());
   for (const char* text : {"", "[1]", "{}", R"({"accessToken":1})"}) {

@@ -57,7 +57,7 @@ TEST_CASE("musterctl member list: long names stay aligned") {
   }
 }
 
-TEST_CASE("musterctl member list: who is missing, and since when") {
+TEST_CASE("musterctl member list: missing members, and since when") {
   const auto table = read(cut_off);
   CHECK_FALSE(table.confirmed);
   CHECK(trouble_text(table, "10.0.0.1:8848")
@@ -67,14 +67,15 @@ TEST_CASE("musterctl member list: who is missing, and since when") {
            "without a leader since 1970-01-01T00:15:00Z: partitions 0-1, 3\n");
 }
 
-TEST_CASE("musterctl member: members can be asked by what the table says") {
+TEST_CASE("musterctl member: listed addresses convert to request addresses") {
   CHECK(to_ask("10.0.0.1:8848") == "10.0.0.1:8848");
   CHECK(to_ask("n1.example:8848") == "n1.example:8848");
   CHECK(to_ask("fd00::1:8848") == "[fd00::1]:8848");
   CHECK(to_ask("[fd00::1]:8848") == "[fd00::1]:8848");
 }
 
-TEST_CASE("musterctl member --wait: when a wish has come true") {
+TEST_CASE("musterctl member --wait: detects that the desired state is "
+          "reached") {
   const auto table = read(healthy);
   const auto is = [&](member_wish what, const char* address) {
     return state_of(what, address, table).done;

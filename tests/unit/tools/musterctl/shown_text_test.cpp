@@ -5,7 +5,7 @@
 
 using namespace muster::ctl;
 
-TEST_CASE("musterctl: a text does nothing to the terminal") {
+TEST_CASE("musterctl: printed text cannot control the terminal") {
   CHECK(printable("shop") == "shop");
   CHECK(printable("订单 é") == "订单 é");
   CHECK(printable("\x1b[2J\r\n\t") == "\\u001b[2J\\u000d\\u000a\\u0009");

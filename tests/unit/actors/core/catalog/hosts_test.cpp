@@ -19,8 +19,8 @@ std::uint64_t seen(const catalog_tables& t, std::string_view service) {
 
 } // namespace
 
-TEST_CASE_FIXTURE(catalog_tables, "hosts: who registers the same again wakes "
-                                  "nobody") {
+TEST_CASE_FIXTURE(catalog_tables, "hosts: an identical registration wakes no "
+                                  "watcher") {
   host("h1");
   service("h1", "web-1", "web");
   check("h1", "c", passing, "web-1");
@@ -101,8 +101,8 @@ TEST_CASE_FIXTURE(catalog_tables, "hosts: an id can be renamed, a name not "
   CHECK(host("n2", "10.0.0.3", "id-2").code == errc::ok);
 }
 
-TEST_CASE_FIXTURE(catalog_tables, "hosts: who registers at each start keeps "
-                                  "what checks found") {
+TEST_CASE_FIXTURE(catalog_tables, "hosts: registering again keeps check "
+                                  "results") {
   host("h1");
   service("h1", "web-1", "web");
   check("h1", "service:web-1", passing, "web-1");

@@ -173,7 +173,7 @@ struct chance {
 
 } // namespace
 
-TEST_CASE("kv: any operations do what a naive reading says") {
+TEST_CASE("kv: random operations match a reference model") {
   std::size_t refused = 0;
   for (unsigned seed = 1; seed <= 30; ++seed) {
     CAPTURE(seed);

@@ -17,7 +17,7 @@ TEST_CASE_FIXTURE(catalog_tables, "kv: a write that changes nothing moves no "
   CHECK(read("a")->create_index() == 1);
 }
 
-TEST_CASE_FIXTURE(catalog_tables, "kv: only if nobody else was faster") {
+TEST_CASE_FIXTURE(catalog_tables, "kv: check-and-set") {
   CHECK(kv(verb::CAS, "a", "1", "", 7)
         == R"(failed to set key "a", index is stale)");
   CHECK(kv(verb::CAS, "a", "1").empty());
@@ -57,8 +57,8 @@ TEST_CASE_FIXTURE(catalog_tables, "kv: a lock is held by one session") {
 }
 
 // A lock is only advice.
-TEST_CASE_FIXTURE(catalog_tables, "kv: who writes without the lock leaves it, "
-                                  "and its count begins anew") {
+TEST_CASE_FIXTURE(catalog_tables, "kv: a plain write keeps the lock and resets "
+                                  "its count") {
   host("h");
   session("one", "h");
   kv(verb::LOCK, "a", "x", "one");
@@ -71,7 +71,7 @@ TEST_CASE_FIXTURE(catalog_tables, "kv: who writes without the lock leaves it, "
   CHECK_FALSE(read("a"));
 }
 
-TEST_CASE_FIXTURE(catalog_tables, "kv: keys below a text, not below a folder") {
+TEST_CASE_FIXTURE(catalog_tables, "kv: prefixes match text, not folders") {
   for (const char* key : {"foo", "foobar", "foo/a", "fo", "g"})
     kv(verb::SET, key, "1");
   const auto tree = txn(kv_op(verb::GET_TREE, "foo"));

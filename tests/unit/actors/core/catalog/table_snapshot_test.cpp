@@ -151,7 +151,7 @@ struct chance {
 
 } // namespace
 
-TEST_CASE("catalog: from change to change it is what reading all gives") {
+TEST_CASE("catalog: incremental updates equal a full reload") {
   for (unsigned seed = 1; seed <= 20; ++seed) {
     CAPTURE(seed);
     chance by{std::mt19937(seed)};
@@ -167,8 +167,7 @@ TEST_CASE("catalog: from change to change it is what reading all gives") {
 }
 
 TEST_CASE_FIXTURE(followed_tables,
-                  "catalog: who waits for keys hears of those, "
-                  "and of no others") {
+                  "catalog: a watcher is notified only of its own keys") {
   muster::catalog::watched_rows by;
   const auto below = muster::catalog::name_below("a/");
   by.add(below);
@@ -187,8 +186,8 @@ TEST_CASE_FIXTURE(followed_tables,
   CHECK(told(by).contains(below));
 }
 
-TEST_CASE_FIXTURE(followed_tables, "sessions: who does not renew for twice the "
-                                   "time is out") {
+TEST_CASE_FIXTURE(followed_tables, "sessions: one not renewed for twice its "
+                                   "TTL expires") {
   muster::catalog::session_timers timers;
   pb::CatalogChange made;
   made.mutable_registration()->mutable_host()->set_name("h");

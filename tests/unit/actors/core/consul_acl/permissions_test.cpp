@@ -49,7 +49,7 @@ private:
 
 } // namespace
 
-TEST_CASE("rights: the name before its longest beginning, whatever the order") {
+TEST_CASE("permissions: an exact name beats the longest prefix, in any order") {
   const token app(R"(
     key "shop/db/but" { policy = "write" }
     key_prefix "shop/db" { policy = "deny" }
@@ -65,7 +65,7 @@ TEST_CASE("rights: the name before its longest beginning, whatever the order") {
   CHECK_FALSE(app.reads(kind::service, "shop"));
 }
 
-TEST_CASE("rights: a tree of keys is deleted if nothing in it is less open") {
+TEST_CASE("permissions: deleting a tree needs write access to all of it") {
   const token app(R"(key_prefix "a/" { policy = "write" }
     key "a/b/c" { policy = "read" } key "a/d" { policy = "write" }
     key "e/" { policy = "write" } key_prefix "e/f" { policy = "write" })");
@@ -78,7 +78,7 @@ TEST_CASE("rights: a tree of keys is deleted if nothing in it is less open") {
   CHECK(app.writes_all("e/f/g"));
 }
 
-TEST_CASE("rights: of equal names deny, write, list, read count in turn") {
+TEST_CASE("permissions: precedence is deny, write, list, read") {
   constexpr std::array<std::string_view, 4> strongest{"deny", "write", "list",
                                                       "read"};
   for (std::size_t one = 0; one < strongest.size(); ++one)
@@ -96,7 +96,7 @@ TEST_CASE("rights: of equal names deny, write, list, read count in turn") {
     }
 }
 
-TEST_CASE("rights: rules for services hold for intentions, too") {
+TEST_CASE("permissions: rules for services hold for intentions, too") {
   const token app(R"(service "web" { policy = "write" }
     service "db" { policy = "read" intentions = "write" }
     service "old" { policy = "deny" }
@@ -112,7 +112,7 @@ TEST_CASE("rights: rules for services hold for intentions, too") {
             .reads(kind::intention, "a"));
 }
 
-TEST_CASE("rights: an operator has mesh and peerings unless a rule says else") {
+TEST_CASE("permissions: mesh and peering default to the operator rule") {
   const token app(R"(operator = "write" mesh = "read")");
   CHECK(app.writes(kind::operator_));
   CHECK(app.writes(kind::peering));
@@ -122,7 +122,7 @@ TEST_CASE("rights: an operator has mesh and peerings unless a rule says else") {
   CHECK_FALSE(app.reads(kind::acl));
 }
 
-TEST_CASE("rights: the default is for what no rule speaks of") {
+TEST_CASE("permissions: the default applies if no rule matches") {
   const token open(R"(key_prefix "a" { policy = "read" })",
                    default_policy::allow);
   CHECK_FALSE(open.writes(kind::key, "a"));
@@ -134,7 +134,7 @@ TEST_CASE("rights: the default is for what no rule speaks of") {
   CHECK(token(R"(acl = "write")", default_policy::allow).writes(kind::acl));
 }
 
-TEST_CASE("rights: only rules that name configs open them") {
+TEST_CASE("permissions: only rules that name configs open them") {
   const auto* const config = "nacos/public/DEFAULT_GROUP/app.yml";
   CHECK_FALSE(
       token(R"(key_prefix "" { policy = "write" })").reads(kind::key, config));
@@ -147,7 +147,7 @@ TEST_CASE("rights: only rules that name configs open them") {
   CHECK_FALSE(token(rules_of(builtin_policies()[1])).reads(kind::key, config));
 }
 
-TEST_CASE("rights: identities and templates") {
+TEST_CASE("permissions: identities and templates") {
   const token web(service_identity("web"));
   CHECK(web.writes(kind::service, "web"));
   CHECK(web.writes(kind::service, "web-sidecar-proxy"));
@@ -172,7 +172,7 @@ TEST_CASE("rights: identities and templates") {
   }
 }
 
-TEST_CASE("rights: built-in policies are for everything") {
+TEST_CASE("permissions: built-in policies are for everything") {
   const auto policies = builtin_policies();
   const token management(rules_of(policies[0]));
   const token reader(rules_of(policies[1]));
@@ -190,7 +190,7 @@ TEST_CASE("rights: built-in policies are for everything") {
   CHECK_FALSE(shown.contains("nacos"));
 }
 
-TEST_CASE("refusals: name the token, the right and the thing") {
+TEST_CASE("refusals: name the token, the permission and the resource") {
   const auto why = [](std::string_view accessor, action what, kind of,
                       std::string_view name) {
     const rights none({}, default_policy::deny);
@@ -343,7 +343,7 @@ private:
 
 } // namespace
 
-TEST_CASE("rights: agree with a plain reading of the rules") {
+TEST_CASE("permissions: agree with a reference model") {
   for (unsigned seed = 0; seed < 2'000; ++seed) {
     CAPTURE(seed);
     draw some(seed);

@@ -59,7 +59,7 @@ TEST_CASE("rules: JSON in each of its forms") {
   CHECK(read_rules("{}") == rules{});
 }
 
-TEST_CASE("rules: of what stands there once the last one counts") {
+TEST_CASE("rules: the last value of a single-valued rule wins") {
   CHECK(read(R"(operator = "read" operator = "write" acl = "")")
         == "\noperator = \"write\"");
   CHECK(read(R"(node "a" { policy = "read" policy = "deny" })")
@@ -70,7 +70,7 @@ TEST_CASE("rules: of what stands there once the last one counts") {
         == 2);
 }
 
-TEST_CASE("rules: what has no meaning is passed over") {
+TEST_CASE("rules: unknown entries are ignored") {
   CHECK(read(R"(
     foo = 1.5e3 bar "a" "b" { c = [1, true, {d = "}"}, [2]] } intention = "x"
     acl_prefix "" { policy = "none" }
@@ -101,7 +101,7 @@ TEST_CASE("rules: names are texts") {
   CHECK(name(R"("")").empty());
 }
 
-TEST_CASE("rules: a wrong text says where") {
+TEST_CASE("rules: a syntax error reports its position") {
   const std::string at = "Failed to parse ACL rules: At ";
   CHECK(read(R"(key "a" {)")
         == at + "1:11: object expected closing RBRACE got: EOF");
@@ -161,7 +161,7 @@ TEST_CASE("rules: a wrong level names the rule") {
   CHECK(read(R"(mesh = "list")") == R"(Invalid mesh policy: "list")");
 }
 
-TEST_CASE("rules: texts have bounds") {
+TEST_CASE("rules: input limits") {
   const auto nested = [](std::size_t depth) {
     std::string out = "a = ";
     return out + std::string(depth, '[') + std::string(depth, ']');

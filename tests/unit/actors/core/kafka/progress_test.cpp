@@ -89,7 +89,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("shards without records hold nobody back once they are levelled") {
+TEST_CASE("leveling advances the offset of shards without records") {
   shards all;
   auto reader = all.take_over();
   all.carry_out(reader, reader.plan_for(records_of(10, 1)));
@@ -99,7 +99,7 @@ TEST_CASE("shards without records hold nobody back once they are levelled") {
   CHECK(reader.plan_to_level().changes.empty());
 }
 
-TEST_CASE("a new epoch is read wholly, and shuts out who reads the old one") {
+TEST_CASE("a new epoch is read in full and fences readers of the old one") {
   const auto log = records_of(20, 3);
   shards all;
   auto former = all.take_over();

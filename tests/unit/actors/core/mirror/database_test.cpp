@@ -199,7 +199,7 @@ TEST_CASE("only a mirror's own rows are replaced without an operator") {
   CHECK(action_for(equal, repair::safe) == action::write);
 }
 
-TEST_CASE("a row of a dump is told from another writer's rollback") {
+TEST_CASE("a dump's row is distinguished from another writer's rollback") {
   partition tables;
   pb::Command command;
   *command.mutable_config_publish()->mutable_key() = config("a", "", 0).key();
@@ -268,7 +268,7 @@ TEST_CASE("importing a user is no password change, but replacing a hash is") {
   CHECK(changed_at("disabled", "!hash") == import_time_ms);
 }
 
-TEST_CASE("what is no good record stays out of the log") {
+TEST_CASE("invalid records stay out of the log") {
   auto wrong_digest = config("a", "one", 1);
   wrong_digest.mutable_config()->set_content("two");
   for (const auto& bytes :

@@ -42,7 +42,7 @@ TEST_CASE("settings of the OpenID Connect provider are read") {
   CHECK(loaded->warnings.empty());
 }
 
-TEST_CASE("the OpenID Connect provider's tokens are always looked at") {
+TEST_CASE("OpenID Connect nonce validation cannot be disabled") {
   const auto loaded = test::load(
       {"--nacos.core.auth.plugin.oidc.strict-nonce-validation=false"});
   REQUIRE(loaded);

@@ -72,7 +72,7 @@ TEST_CASE("settings: encodings and letter case of names") {
   }
 }
 
-TEST_CASE("settings: a tab in front of YAML is named") {
+TEST_CASE("settings: a leading tab in YAML is reported") {
   for (const auto* text :
        {"server:\n\tport: 1\n", "server:\n  a: 1\n \tb: 2\n"}) {
     const temp_file file(".yml", text);
@@ -83,7 +83,7 @@ TEST_CASE("settings: a tab in front of YAML is named") {
   }
 }
 
-TEST_CASE("settings: a value that is no UTF-8 is used, but said") {
+TEST_CASE("settings: a value with invalid UTF-8 is used with a warning") {
   const temp_file file(".properties", "data.dir=/tmp/\xD6\xD0\n# \xD6\n");
   const auto loaded = load({"--config", file.path()});
   REQUIRE(loaded);
@@ -101,7 +101,7 @@ TEST_CASE("settings: a value that is no UTF-8 is used, but said") {
   CHECK(wrong.error().message.contains("'\uFFFD' is invalid"));
 }
 
-TEST_CASE("settings: a SQL database is spoken of once") {
+TEST_CASE("settings: a SQL database is reported once") {
   const temp_file file(".properties",
                        "spring.sql.init.platform=mysql\ndb.num=1\n"
                        "db.url.0=jdbc:mysql://${DB_HOST}:3306/nacos\n"

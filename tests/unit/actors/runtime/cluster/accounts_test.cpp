@@ -49,8 +49,7 @@ void wait_known(whole_cluster& c, std::size_t at, const std::string& name) {
 
 } // namespace
 
-TEST_CASE("accounts: a change shows on all nodes, also where their keeper died "
-          "or the tables are learnt anew") {
+TEST_CASE("accounts: changes reach all nodes, even after a crash or rebuild") {
   whole_cluster c;
   add_user(c, 0, "one");
   for (std::size_t at = 0; at < 3; ++at)

@@ -113,7 +113,7 @@ TEST_CASE("comparer: equal tables are found equal, under writes by all nodes") {
   whole_node::wait([&] { return c.all_equal(); });
 }
 
-TEST_CASE("comparer: who has another row is rebuilt, the leader too") {
+TEST_CASE("comparer: a replica that differs is rebuilt, even the leader") {
   comparing_cluster c;
   c.write(key, "right");
   for (const bool leads : {false, true}) {
@@ -153,7 +153,7 @@ TEST_CASE("comparer: a node that starts is compared without any writes") {
   whole_node::wait([&] { return c.content(wrong, key) == "right"; });
 }
 
-TEST_CASE("comparer: without a majority nothing is rebuilt, and it is told") {
+TEST_CASE("comparer: without a majority it reports, but does not rebuild") {
   comparing_cluster c;
   c.write(key, "right");
   for (std::size_t at = 0; at < 3; ++at)
@@ -174,7 +174,7 @@ TEST_CASE("comparer: without a majority nothing is rebuilt, and it is told") {
   CHECK(c.stored(2) == "right");
 }
 
-TEST_CASE("comparer: who does not answer is counted, not taken for equal") {
+TEST_CASE("comparer: a silent replica is counted, not assumed equal") {
   comparing_cluster c;
   c.write(key, "right");
   c.stop((c.leader() + 1) % 3);
@@ -183,7 +183,7 @@ TEST_CASE("comparer: who does not answer is counted, not taken for equal") {
   CHECK(c.total(&runtime::node_figures::tables_differing) == 0);
 }
 
-TEST_CASE("comparer: a replica that made way says so whenever it is asked") {
+TEST_CASE("comparer: a repeated make_way request is confirmed again") {
   comparing_cluster c;
   c.write(key, "right");
   auto& node = *c.nodes[(c.leader() + 1) % 3]->node;

@@ -56,7 +56,7 @@ void check_all(whole_cluster& c, const std::string& content) {
 
 } // namespace
 
-TEST_CASE("astray: what the others acknowledged outlives who was alone") {
+TEST_CASE("diverged: writes that the majority acknowledged survive") {
   // Alone it wrote less than the others, or more.
   for (const std::size_t writes : {1U, 12U}) {
     CAPTURE(writes);
@@ -73,7 +73,7 @@ TEST_CASE("astray: what the others acknowledged outlives who was alone") {
   }
 }
 
-TEST_CASE("astray: what was read of who was alone hides nothing for long") {
+TEST_CASE("diverged: values read from a diverged node are replaced") {
   whole_cluster c;
   write(c, 1, "before");
   c.stop(0);
@@ -90,7 +90,7 @@ TEST_CASE("astray: what was read of who was alone hides nothing for long") {
   check_all(c, "together");
 }
 
-TEST_CASE("astray: all are started at once, and who was alone does not lead") {
+TEST_CASE("diverged: a diverged node does not lead after a full restart") {
   whole_cluster c;
   write(c, 1, "before");
   c.stop(0);

@@ -51,7 +51,7 @@ struct waiting_cluster {
 
 } // namespace
 
-TEST_CASE("rebuild: who waits for it serves, also after its disk was full") {
+TEST_CASE("rebuild: a waiting node serves, even after its disk was full") {
   waiting_cluster w;
   REQUIRE(w.c.publish(1, key, "before"));
   w.c.stop(2);

@@ -51,7 +51,7 @@ private:
 
 } // namespace
 
-TEST_CASE("login throttle: a guesser keeps nobody out elsewhere") {
+TEST_CASE("login throttle: guessing does not lock out other addresses") {
   login_throttle throttle(few);
   CHECK(tries(throttle, "nacos", "10.0.0.1", start) == 3);
   CHECK(throttle.begin("nacos", "10.0.0.1", start) == 10s);
@@ -61,7 +61,7 @@ TEST_CASE("login throttle: a guesser keeps nobody out elsewhere") {
   CHECK(throttle.begin("dev", "10.0.0.1", start) == 1s);
 }
 
-TEST_CASE("login throttle: it tells how long to wait") {
+TEST_CASE("login throttle: it reports how long to wait") {
   login_throttle throttle(few);
   tries(throttle, "a", "::1", start);
   CHECK(throttle.begin("a", "::1", start + 4s) == 6s);
@@ -83,7 +83,7 @@ TEST_CASE("login throttle: right passwords cost nothing") {
   CHECK(tries(throttle, "b", "10.0.0.2", start) == 3);
 }
 
-TEST_CASE("login throttle: whoever owns many addresses has one") {
+TEST_CASE("login throttle: addresses of one network share a limit") {
   const auto is_one = [](const char* a, const char* b) {
     login_throttle throttle(few);
     tries(throttle, "x", a, start);
@@ -98,7 +98,7 @@ TEST_CASE("login throttle: whoever owns many addresses has one") {
   CHECK_FALSE(is_one("unix", ""));
 }
 
-TEST_CASE("login throttle: it remembers only so many") {
+TEST_CASE("login throttle: the number of entries is limited") {
   login_throttle throttle(few);
   CHECK(tries(throttle, "victim", "10.0.0.1", start) == 3);
   for (int i = 0; i < 500; ++i) {
@@ -115,7 +115,7 @@ TEST_CASE("login throttle: it remembers only so many") {
   CHECK(throttle.keys() == 2);
 }
 
-TEST_CASE("login throttle: any tries agree with a plain account of them") {
+TEST_CASE("login throttle: random attempts match a reference model") {
   std::mt19937_64 chance(11);
   const auto below = [&](unsigned n) {
     return static_cast<unsigned>(chance() % n);

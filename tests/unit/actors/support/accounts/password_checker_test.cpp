@@ -106,7 +106,7 @@ TEST_CASE("password checker: bcrypt decides") {
   CHECK(of("anything", "") == "no");
 }
 
-TEST_CASE("password checker: what was right is known for a while") {
+TEST_CASE("password checker: a correct password is cached for a while") {
   gate verifying;
   verifying.open();
   set_clock time;
@@ -129,7 +129,7 @@ TEST_CASE("password checker: what was right is known for a while") {
   CHECK(verifying.asked() == 2);
 }
 
-TEST_CASE("password checker: so is what was wrong") {
+TEST_CASE("password checker: a wrong password is cached too") {
   gate verifying;
   verifying.open();
   set_clock time;
@@ -147,7 +147,7 @@ TEST_CASE("password checker: so is what was wrong") {
   CHECK(verifying.asked() == 3);
 }
 
-TEST_CASE("password checker: what is asked again is not new") {
+TEST_CASE("password checker: a repeated attempt does not count as new") {
   gate verifying;
   set_clock time;
   password_checker checker({.remembered_for = 60s}, time, verifying.verifier());
@@ -166,7 +166,7 @@ TEST_CASE("password checker: what is asked again is not new") {
   CHECK(checker.is_new(ask("wrong")));
 }
 
-TEST_CASE("password checker: it remembers only so many") {
+TEST_CASE("password checker: the cache size is limited") {
   gate verifying;
   verifying.open();
   password_checker checker({.remembered_max = 2}, system_clock(),
@@ -178,7 +178,7 @@ TEST_CASE("password checker: it remembers only so many") {
   CHECK(checker.remembers(ask("right3")));
 }
 
-TEST_CASE("password checker: one question of many is worked on once") {
+TEST_CASE("password checker: identical concurrent checks run once") {
   gate verifying;
   password_checker checker({.callers_max = 50}, system_clock(),
                            verifying.verifier());
@@ -194,7 +194,7 @@ TEST_CASE("password checker: one question of many is worked on once") {
   CHECK(answer_of(check(checker, ask("wrong"))) == "no"); // there is room again
 }
 
-TEST_CASE("password checker: beyond its bound it refuses at once") {
+TEST_CASE("password checker: above its limit it refuses at once") {
   gate verifying;
   password_checker checker({.threads = 1, .questions_max = 2}, system_clock(),
                            verifying.verifier());
@@ -214,7 +214,7 @@ TEST_CASE("password checker: beyond its bound it refuses at once") {
   CHECK(answer_of(third) == "no");
 }
 
-TEST_CASE("password checker: whoever waits is answered when it stops") {
+TEST_CASE("password checker: stopping completes all pending checks") {
   gate verifying;
   password_checker checker({.threads = 1}, system_clock(),
                            verifying.verifier());

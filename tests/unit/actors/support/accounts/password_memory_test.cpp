@@ -9,7 +9,7 @@ using namespace muster;
 using namespace muster::accounts;
 using namespace std::chrono_literals;
 
-TEST_CASE("password memory: the last thing said, for as long as the first") {
+TEST_CASE("password memory: an update keeps the original expiry") {
   password_memory<int> memory(2, 60s);
   const password_digester digest;
   const auto ann = digest("ann", {}, "x");

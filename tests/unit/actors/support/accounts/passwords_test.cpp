@@ -67,7 +67,7 @@ TEST_CASE("passwords: a hash is of one password, and salted") {
   CHECK(hash_of("Wide-0pen") != hash);
 }
 
-TEST_CASE("passwords: what bcrypt would cut off makes no match") {
+TEST_CASE("passwords: input that bcrypt would truncate never matches") {
   const std::string longest(password_bytes_max, 'a');
   CHECK(verify_password(longest, hash_of(longest)));
   CHECK_FALSE(verify_password(longest + 'b', hash_of(longest)));
@@ -76,7 +76,7 @@ TEST_CASE("passwords: what bcrypt would cut off makes no match") {
     CHECK(hash_password(bad, cheap).error().code == errc::invalid_argument);
 }
 
-TEST_CASE("passwords: what is no hash is of no password") {
+TEST_CASE("passwords: a malformed hash matches no password") {
   const auto good = hash_of("secret");
   const auto with = [&](std::size_t at, char c) {
     auto out = good;
@@ -121,7 +121,7 @@ TEST_CASE("passwords: a new one obeys the policy") {
         != std::string::npos);
 }
 
-TEST_CASE("passwords: a drawn one has all classes and needs no quotes") {
+TEST_CASE("passwords: a generated one has all classes and needs no quotes") {
   std::set<std::string> all;
   for (int i = 0; i < 200; ++i) {
     const auto password = draw_password(8);

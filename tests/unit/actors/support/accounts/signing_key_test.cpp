@@ -78,7 +78,7 @@ TEST_CASE("signing key: its length decides how tokens are signed") {
   CHECK_FALSE(middle.allows(signature::hs512));
 }
 
-TEST_CASE("signing key: what stands around it does not count") {
+TEST_CASE("signing key: surrounding whitespace is ignored") {
   const auto signed_with = [](const std::string& text) {
     return signing_key::read("x", text).value().sign(signature::hs256, "text");
   };
@@ -112,7 +112,7 @@ TEST_CASE("signing key: samples that everybody knows are refused") {
   }
 }
 
-TEST_CASE("signing key: a drawn one is good and new") {
+TEST_CASE("signing key: generated keys are valid and unique") {
   const auto text = signing_key::draw();
   CHECK(refusal(text).empty());
   CHECK(signing_key::draw() != text);

@@ -57,7 +57,7 @@ constexpr std::string_view foreign =
     "eyJzdWIiOiJuYWNvcyIsImV4cCI6MTcwMDAxODAwMH0."
     "FitBrB-0XaX2B4m-mO7ZxOBFoSfTj2nEFz31t4tUogs";
 
-TEST_CASE("tokens: other implementations make the same") {
+TEST_CASE("tokens: they match those of other implementations") {
   // The same with "cred": 17 and keys of 32, 48 and 64 bytes.
   const std::pair<std::size_t, std::string_view> rows[] = {
       {32, "eyJhbGciOiJIUzI1NiJ9."
@@ -81,7 +81,7 @@ TEST_CASE("tokens: other implementations make the same") {
   }
 }
 
-TEST_CASE("tokens: those of a Nacos with the same key count") {
+TEST_CASE("tokens: Nacos tokens signed with the same key are valid") {
   const auto says = with_32_bytes().read(foreign, start);
   REQUIRE(says);
   CHECK((*says)->user == "nacos");
@@ -109,7 +109,7 @@ TEST_CASE("tokens: names of users come back as they were") {
           == user);
 }
 
-TEST_CASE("tokens: they end, remembered or not") {
+TEST_CASE("tokens: they expire, cached or not") {
   const auto& own = with_32_bytes();
   const auto token = own.make("a", log_index{1}, start);
   CHECK(user_of(own, token, start + ttl + 999ms) == "a");
@@ -118,7 +118,7 @@ TEST_CASE("tokens: they end, remembered or not") {
         == "token expired!");
 }
 
-TEST_CASE("tokens: any other text is refused in Nacos' words") {
+TEST_CASE("tokens: invalid ones are refused with Nacos' messages") {
   const auto& own = with_32_bytes();
   const std::string whole{foreign};
   const auto first = whole.find('.');
@@ -152,7 +152,7 @@ TEST_CASE("tokens: any other text is refused in Nacos' words") {
         == "unsupported signature algorithm");
 }
 
-TEST_CASE("tokens: what they say is read strictly") {
+TEST_CASE("tokens: claims are parsed strictly") {
   const auto& own = with_32_bytes();
   CHECK(user_of(own, signed_token(R"({"exp":1700018000, "x":null,"sub":"a"})"))
         == "a");
@@ -204,7 +204,7 @@ TEST_CASE("tokens: no character can be changed") {
   CHECK(user_of(own, good) == "somebody");
 }
 
-TEST_CASE("tokens: two keys count while a cluster changes them") {
+TEST_CASE("tokens: both keys are valid during a key rotation") {
   const tokens before(key_of(32), {}, ttl);
   const tokens meanwhile(key_of(32, 50), key_of(32), ttl);
   const tokens after(key_of(32, 50), {}, ttl);
@@ -232,7 +232,7 @@ TEST_CASE("tokens: a known one is not verified again") {
   CHECK(user_of(own, token) == "a");
 }
 
-TEST_CASE("tokens: a change of password ends those from before") {
+TEST_CASE("tokens: a password change revokes earlier tokens") {
   const auto& own = with_32_bytes();
   const auto says = [&](log_index credentials) {
     return **own.read(own.make("a", credentials, start), start);

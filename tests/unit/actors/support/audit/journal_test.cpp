@@ -63,7 +63,7 @@ std::unique_ptr<audit::table> table_in(const temporary_directory& place) {
 
 } // namespace
 
-TEST_CASE("journal: who reads sees all that was added before, in its order") {
+TEST_CASE("journal: a read returns all earlier records in order") {
   const temporary_directory place;
   disk file;
   const set_clock time;
@@ -82,7 +82,7 @@ TEST_CASE("journal: who reads sees all that was added before, in its order") {
   CHECK(all.figures().records == 500);
 }
 
-TEST_CASE("journal: its end writes what was added and summed up") {
+TEST_CASE("journal: shutdown flushes queued and aggregated records") {
   const temporary_directory place;
   const set_clock time;
   {

@@ -19,7 +19,7 @@ std::string text_of(const std::filesystem::path& file) {
 
 } // namespace
 
-TEST_CASE("line file: full files move on, and the oldest goes") {
+TEST_CASE("line file: full files are rotated, and the oldest is removed") {
   const temporary_directory place;
   const auto path = place.path() / "log" / "audit.log";
   const auto older = [&](const char* n) { return path.string() + n; };
@@ -40,7 +40,7 @@ TEST_CASE("line file: full files move on, and the oldest goes") {
   CHECK_FALSE(std::filesystem::exists(older(".3")));
 }
 
-TEST_CASE("line file: one file begins anew") {
+TEST_CASE("line file: a single file starts over when full") {
   const temporary_directory place;
   const auto path = place.path() / "audit.log";
   line_file out({.path = path, .bytes_max = 4, .files_max = 1});
@@ -60,7 +60,7 @@ TEST_CASE("line file: another program may move it away") {
   CHECK(text_of(path) == "two\n");
 }
 
-TEST_CASE("line file: where it cannot be, it says why, and tries again") {
+TEST_CASE("line file: a failed open is reported and retried") {
   const temporary_directory place;
   const auto path = place.path() / "audit.log";
   std::filesystem::create_directory(path);

@@ -45,14 +45,14 @@ TEST_CASE("repetitions: a kind is forgotten after a quiet while") {
   CHECK(all.is_new(refusal_of("eve"), start + minutes(3)));
 }
 
-TEST_CASE("repetitions: what was done is never summed up") {
+TEST_CASE("repetitions: successful actions are never aggregated") {
   repetitions all;
   for (int i = 0; i < 3; ++i)
     CHECK(all.is_new(change_of("public:g:config/a"), start));
   CHECK(all.empty());
 }
 
-TEST_CASE("repetitions: whoever takes many names fills no disk") {
+TEST_CASE("repetitions: a caller with many names cannot fill the disk") {
   repetitions all({.every = minutes(1), .kinds_max = 10});
   int kept = 0;
   for (int i = 0; i < 10'000; ++i)

@@ -84,7 +84,7 @@ TEST_CASE("audit table: no record takes another one's place") {
   CHECK(resources_in(table, {.first = start + hours(1)}) == names{"later"});
 }
 
-TEST_CASE("audit table: what is too old goes, hour by hour") {
+TEST_CASE("audit table: expired records are removed hour by hour") {
   const temporary_directory place;
   audit_table table(place.path());
   for (int hour = 0; hour < 10; ++hour)
@@ -101,7 +101,7 @@ TEST_CASE("audit table: what is too old goes, hour by hour") {
   CHECK(resources_in(table) == names{"new"});
 }
 
-TEST_CASE("audit table: counts tell changes from the rest") {
+TEST_CASE("audit table: changes are counted separately") {
   const temporary_directory place;
   audit_table table(place.path());
   auto login = change_of("");
@@ -189,7 +189,7 @@ TEST_CASE("audit table: another format is left alone") {
   CHECK(refused.error().message.contains("has format 2"));
 }
 
-TEST_CASE("audit table: where there is none, it says why, and tries again") {
+TEST_CASE("audit table: a failed open is reported and retried") {
   const temporary_directory place;
   const auto taken = place.path() / "table";
   std::ofstream(taken) << "a file";

@@ -50,12 +50,12 @@ private:
 
 } // namespace
 
-TEST_CASE("resolver: an address is its own answer") {
+TEST_CASE("resolver: an IP address resolves to itself") {
   CHECK(look_up("127.0.0.1", 0ms) == ip_addresses{"127.0.0.1"});
   CHECK(look_up("::1", 0ms) == ip_addresses{"::1"});
 }
 
-TEST_CASE("resolver: nobody waits for a name server longer than told") {
+TEST_CASE("resolver: a lookup ends at its timeout") {
   slow_server server;
   const name_look_up one("slow.example", server.answerer());
   const auto late = one.wait_until(in(20ms));
@@ -73,7 +73,7 @@ TEST_CASE("resolver: nobody waits for a name server longer than told") {
   CHECK(server.asked == 1);
 }
 
-TEST_CASE("resolver: what was answered once is asked for anew") {
+TEST_CASE("resolver: results are not cached") {
   std::atomic<int> asked = 0;
   const auto count = [&](const std::string&) -> result<ip_addresses> {
     return ip_addresses{std::to_string(++asked)};

@@ -61,7 +61,7 @@ TEST_CASE("traceparent: the standard's examples and its refusals") {
     CHECK_MESSAGE(!parse_traceparent(bad), bad);
 }
 
-TEST_CASE("a caller's decision goes before the ratio, if it is to") {
+TEST_CASE("the parent's sampling decision overrides the ratio if configured") {
   {
     const recording on({.ratio = 0.25});
     CHECK(is_traced(caller(true, 255)));
@@ -72,7 +72,7 @@ TEST_CASE("a caller's decision goes before the ratio, if it is to") {
   CHECK_FALSE(is_traced(caller(true, 64)));
 }
 
-TEST_CASE("of new traces the ratio is kept") {
+TEST_CASE("new traces are sampled at the configured ratio") {
   for (const double ratio : {0.0, 0.01, 1.0}) {
     const recording on({.ratio = ratio});
     for (int n = 0; n < 100'000; ++n) {

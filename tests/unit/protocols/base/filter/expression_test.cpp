@@ -54,7 +54,7 @@ TEST_CASE("`and` binds closer than `or`, `not` closest") {
   }
 }
 
-TEST_CASE("of a list any element will do, also for what it is not") {
+TEST_CASE("a list matches if any element does, also for negated operators") {
   const std::vector<row> rows{
       {"Checks.Status == passing", "1100"},
       {"Checks.Status != passing", "0101"},
@@ -181,7 +181,7 @@ TEST_CASE("binding rules select claims whose names are not known beforehand") {
   }
 }
 
-TEST_CASE("a map can be asked itself") {
+TEST_CASE("a map can be filtered directly") {
   const std::vector<shapes::text_map> maps{{{"a", "1"}}, {}};
   CHECK(outcome(R"(a == "1")", maps) == "10");
   CHECK(outcome(R"(a != "1")", maps) == "01");
@@ -208,7 +208,7 @@ TEST_CASE("messages of protobuf are read where they are") {
   CHECK(outcome("Meta is empty", records) == "01");
 }
 
-TEST_CASE("a copy is true of the same") {
+TEST_CASE("a copied expression matches the same rows") {
   expression<shapes::instance> all;
   CHECK(all.takes_all());
   const auto instances = shapes::instances();

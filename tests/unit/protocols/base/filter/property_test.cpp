@@ -256,7 +256,7 @@ piece expression_of(chance& random, std::size_t depth) {
 
 } // namespace
 
-TEST_CASE("expressions by chance hold where each of their parts says so") {
+TEST_CASE("random expressions agree with the results of their operands") {
   std::size_t held = 0;
   std::size_t asked = 0;
   for (std::uint32_t seed = 0; seed < 2000; ++seed) {

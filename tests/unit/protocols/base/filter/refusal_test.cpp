@@ -29,7 +29,7 @@ void check_all(const std::vector<row>& rows) {
 
 } // namespace
 
-TEST_CASE("a value that is none of its field's kind is named") {
+TEST_CASE("a value of the wrong type for its field is reported") {
   check_all({
       {"Service.Port == abc",
        R"(Failed to coerce value "abc" for selector "Service.Port": strconv.ParseInt: parsing "abc": invalid syntax)"},
@@ -40,7 +40,7 @@ TEST_CASE("a value that is none of its field's kind is named") {
   });
 }
 
-TEST_CASE("a field that is not there, or cannot be asked that, is named") {
+TEST_CASE("an unknown field or an unsupported operator is reported") {
   check_all({
       {"Foo == 1", R"(Selector "Foo" is not valid)"},
       {"Service.Foo.Bar == 1", R"(Selector "Service.Foo" is not valid)"},
@@ -57,7 +57,7 @@ TEST_CASE("a field that is not there, or cannot be asked that, is named") {
   });
 }
 
-TEST_CASE("a regular expression that is none is named") {
+TEST_CASE("an invalid regular expression is reported") {
   check_all({
       {R"(Service.ID matches "(a")",
        R"(Failed to compile regular expression "(a": error parsing regexp: missing closing ): `(a`)"},
@@ -68,7 +68,7 @@ TEST_CASE("a regular expression that is none is named") {
   });
 }
 
-TEST_CASE("the place where a text is no expression is told") {
+TEST_CASE("a syntax error reports its position") {
   check_all({
       {"Service.ID == web-1",
        R"(1:18 (17): no match found, expected: ".", "[", [ \t\r\n], [a-zA-Z0-9_] or EOF)"},
@@ -96,7 +96,7 @@ TEST_CASE("the place where a text is no expression is told") {
   });
 }
 
-TEST_CASE("a query's error begins as clients look for it") {
+TEST_CASE("a query's error has the prefix that clients match") {
   const auto parsed = parse_query<shapes::instance>("Foo == 1");
   REQUIRE_FALSE(parsed);
   CHECK(parsed.error().code == muster::errc::invalid_argument);
@@ -106,7 +106,7 @@ TEST_CASE("a query's error begins as clients look for it") {
   CHECK(parse_query<shapes::instance>("")->takes_all());
 }
 
-TEST_CASE("past its bounds an expression is refused") {
+TEST_CASE("an expression above the limits is refused") {
   const std::string one = "Service.Port != 1";
   const auto joined = [&](std::size_t matches) {
     return one + repeated(" and " + one, matches - 1);

@@ -39,7 +39,7 @@ bool holding(int n) {
 
 } // namespace
 
-TEST_CASE("who is known is told apart from who may") {
+TEST_CASE("authentication is distinct from authorization") {
   const guarded_server s;
   auto c = s.server.client();
   c.send(s.ask("/guarded?item=12"));
@@ -51,7 +51,7 @@ TEST_CASE("who is known is told apart from who may") {
   CHECK(nobody.has("WWW-Authenticate: Bearer"));
 }
 
-TEST_CASE("a password is looked at before the handler is called") {
+TEST_CASE("a password is verified before the handler is called") {
   const guarded_server s;
   auto c = s.server.client();
   const std::string as_ann = "/guarded?item=1&user=ann&password=";
@@ -69,7 +69,7 @@ TEST_CASE("a password is looked at before the handler is called") {
   CHECK(c.get(as_ann + "password+of+ann").status == 503);
 }
 
-TEST_CASE("a held request ends when its caller may not any more") {
+TEST_CASE("a held request ends when its caller loses access") {
   guarded_server s(5ms);
   auto c = s.server.client();
   c.send(s.ask("/guarded/hold?item=1"));
@@ -82,14 +82,14 @@ TEST_CASE("a held request ends when its caller may not any more") {
     s.accounts.put_user("ann", "another one", pb::UserPut::UPDATE);
     CHECK(c.read().status == 401);
   }
-  SUBCASE("by the end of the user") {
+  SUBCASE("by deleting the user") {
     s.accounts.apply(user_remove("ann"));
     CHECK(c.read().status == 401);
   }
   CHECK(holding(0));
 }
 
-TEST_CASE("a held request goes on while its caller may") {
+TEST_CASE("a held request continues while its caller has access") {
   const guarded_server s(1ms);
   auto c = s.server.client();
   c.send(s.ask("/guarded/hold?item=1&ms=60"));

@@ -75,7 +75,7 @@ const http2_client::fields form = {
 
 } // namespace
 
-TEST_CASE("HTTP/2 asks for the same things, in the clear and by TLS") {
+TEST_CASE("HTTP/2 serves the same requests, in plaintext and over TLS") {
   const test_authority ca;
   const auto who = ca.signs({"server", {"a"}});
   net::tls_settings papers;
@@ -145,7 +145,7 @@ TEST_CASE("HTTP/2 has the same refusals, and its connection goes on") {
         != std::string::npos);
 }
 
-TEST_CASE("a client may wait until its body is wanted") {
+TEST_CASE("a client can wait for 100 Continue") {
   running_server s(patient());
   browser b(s);
   const auto id =
@@ -158,7 +158,7 @@ TEST_CASE("a client may wait until its body is wanted") {
   CHECK(r.body == "|body");
 }
 
-TEST_CASE("too long heads of HTTP/2 are told so") {
+TEST_CASE("oversized HTTP/2 headers get an error response") {
   auto settings = patient();
   settings.limits.head_bytes_max = 10'000;
   running_server s(settings);
@@ -220,7 +220,7 @@ TEST_CASE("many requests at once are answered on one connection") {
   CHECK(s.server->connections() == 1);
 }
 
-TEST_CASE("answers in parts over HTTP/2") {
+TEST_CASE("streamed responses over HTTP/2") {
   running_server s(patient());
   browser b(s);
   SUBCASE("whole") {
@@ -234,7 +234,7 @@ TEST_CASE("answers in parts over HTTP/2") {
     CHECK(b.get("/parts/3?fails=1").reset == NGHTTP2_INTERNAL_ERROR);
     CHECK(b.get("/fixed").body == "fixed body");
   }
-  SUBCASE("each is with the client before the next one is made") {
+  SUBCASE("each chunk arrives before the next one is produced") {
     const auto id = b.ask("GET", "/events");
     REQUIRE(b.until([&] { return b.client[id].body == "data: first\n\n"; }));
     CHECK(holding(1));
@@ -244,7 +244,7 @@ TEST_CASE("answers in parts over HTTP/2") {
   }
 }
 
-TEST_CASE("a client that takes nothing of an answer is not waited for") {
+TEST_CASE("a client that does not read its response times out") {
   auto settings = patient();
   settings.limits.write_timeout = 300ms;
   running_server s(settings);
@@ -252,7 +252,7 @@ TEST_CASE("a client that takes nothing of an answer is not waited for") {
     browser b(s, {{NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, 0}});
     CHECK(b.get("/fixed").reset == NGHTTP2_CANCEL);
   }
-  SUBCASE("any more") {
+  SUBCASE("partway through") {
     browser b(s);
     b.client.reading = false;
     CHECK(b.get("/parts/100000000").reset == NGHTTP2_CANCEL);
@@ -286,7 +286,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-    "stopping answers what HTTP/2 clients wait for, then sends them away") {
+    "shutdown completes held HTTP/2 requests, then disconnects") {
   running_server s(patient());
   browser idle(s);
   browser held(s);
@@ -318,7 +318,7 @@ TEST_CASE("a server that stops sends all parts also over HTTP/2") {
   CHECK(r.closed == NGHTTP2_NO_ERROR);
 }
 
-TEST_CASE("HTTP/2 clients without requests are sent away") {
+TEST_CASE("idle HTTP/2 clients are disconnected") {
   auto settings = patient();
   settings.limits.idle_timeout = 200ms;
   running_server s(settings);
@@ -347,10 +347,10 @@ TEST_CASE("HTTP/2 may begin byte by byte") {
   CHECK(c.read_until(confirmed).ends_with(confirmed));
 }
 
-TEST_CASE("HTTP/2 that does not go on is not waited for") {
+TEST_CASE("a stalled HTTP/2 connection times out") {
   running_server s;
   auto c = s.client();
-  SUBCASE("never to its end") {
+  SUBCASE("an incomplete preface") {
     c.send("PRI * HT");
     CHECK(c.closed());
   }

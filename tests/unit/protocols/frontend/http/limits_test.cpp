@@ -63,7 +63,7 @@ constexpr std::string_view counted = "GET /counted HTTP/1.1\r\nHost: t\r\n\r\n";
 
 } // namespace
 
-TEST_CASE("HTTP limits: an address that asks too often") {
+TEST_CASE("HTTP limits: request rate per address") {
   auto limits = quick();
   limits.address_requests = 2;
   limited_server s(limits);
@@ -81,7 +81,7 @@ TEST_CASE("HTTP limits: an address that asks too often") {
       R"(muster_http_refused_total{reason="429"} 1)"));
 }
 
-TEST_CASE("HTTP limits: a rule for all, until it ends") {
+TEST_CASE("HTTP limits: a global rule applies until it is removed") {
   limited_server s(quick());
   auto c = s.server.client();
   s.traffic->apply(one_an_hour());
@@ -94,7 +94,7 @@ TEST_CASE("HTTP limits: a rule for all, until it ends") {
   CHECK(c.get("/counted").status == 200);
 }
 
-TEST_CASE("HTTP limits: a user that asks too often, and strangers") {
+TEST_CASE("HTTP limits: request rate per user, and unauthenticated callers") {
   account_tables accounts;
   accounts.put_user_who_may("ann", "item/1*", "r");
   accounts.put_user_who_may("bob", "item/1*", "r");
@@ -118,7 +118,7 @@ TEST_CASE("HTTP limits: a user that asks too often, and strangers") {
   CHECK(status("/guarded", "bob") == 200);
 }
 
-TEST_CASE("HTTP limits: a refusal keeps its client, and no thread") {
+TEST_CASE("HTTP limits: a delayed refusal blocks no thread") {
   common::traffic_limits limits;
   limits.refusal_delay = 1h;
   limits.delayed_max = 1;
@@ -156,7 +156,7 @@ TEST_CASE("HTTP limits: a refusal keeps its client, and no thread") {
   CHECK(s.delaying(0));
 }
 
-TEST_CASE("HTTP limits: so many wait") {
+TEST_CASE("HTTP limits: the number of held requests") {
   limited_server s(quick());
   common::traffic_rules rules;
   rules.clients_max = 1;

@@ -85,7 +85,7 @@ void converse(bool by_tls, closing by) {
 
 } // namespace
 
-TEST_CASE("an answer in parts is a chunked body, and the connection goes on") {
+TEST_CASE("a streamed response is chunked, and the connection stays open") {
   running_server s;
   auto c = s.client();
   c.send("GET /parts/2 HTTP/1.1\r\nHost: t\r\n\r\n"
@@ -99,7 +99,7 @@ TEST_CASE("an answer in parts is a chunked body, and the connection goes on") {
   CHECK(c.read().body == "fixed body");
 }
 
-TEST_CASE("HEAD of an answer in parts has no body") {
+TEST_CASE("HEAD of a streamed response has no body") {
   running_server s;
   auto c = s.client();
   c.send("HEAD /parts/2 HTTP/1.1\r\nHost: t\r\n\r\n");
@@ -117,7 +117,7 @@ TEST_CASE("for HTTP/1.0 the end of the connection is the end of the body") {
   CHECK(c.unread() == "part 0\npart 1\n");
 }
 
-TEST_CASE("an answer that fails in the middle is not taken for a whole one") {
+TEST_CASE("a response that fails midway does not appear complete") {
   running_server s;
   auto c = s.client();
   c.send("GET /parts/2?fails=1 HTTP/1.1\r\nHost: t\r\n\r\n");
@@ -137,7 +137,7 @@ TEST_CASE("a failed stream resets an HTTP/1.0 connection") {
   CHECK(ended == boost::asio::error::connection_reset);
 }
 
-TEST_CASE("a part is with the client before the next one is made") {
+TEST_CASE("a chunk reaches the client before the next one is produced") {
   running_server s;
   auto c = s.client();
   c.send("GET /events HTTP/1.1\r\nHost: t\r\n\r\n");
@@ -152,7 +152,7 @@ TEST_CASE("a part is with the client before the next one is made") {
   CHECK(holding(0));
 }
 
-TEST_CASE("a server that stops sends an answer in parts to its end") {
+TEST_CASE("a stopping server finishes a streamed response") {
   running_server s(running_server::quick_settings(), 1);
   auto idle = s.client();
   auto c = s.client();
@@ -172,7 +172,7 @@ TEST_CASE("a client that reads nothing is cut off, not kept in memory") {
   CHECK(eventually([&] { return s.server->connections() == 0; }));
 }
 
-TEST_CASE("a WebSocket hears and says, and closes from both sides") {
+TEST_CASE("a WebSocket receives, sends, and closes from either side") {
   for (const bool by_tls : {false, true})
     for (const auto by : {closing::client, closing::handler, closing::cable}) {
       CAPTURE(by_tls);
@@ -181,7 +181,7 @@ TEST_CASE("a WebSocket hears and says, and closes from both sides") {
     }
 }
 
-TEST_CASE("who asks without an upgrade is told what the path speaks") {
+TEST_CASE("a request without an upgrade gets the required protocol") {
   running_server s;
   auto c = s.client();
   const auto answer = c.get("/chat");

@@ -70,7 +70,7 @@ std::string why_not(const net::tls_settings& s) {
 
 } // namespace
 
-TEST_CASE("the same port answers by TLS and in the clear") {
+TEST_CASE("one port serves both TLS and plaintext") {
   const test_authority ca;
   running_server s(secure(made(net::tls_context::load(papers_of(ca, "a")))));
   auto c = s.client();
@@ -80,7 +80,7 @@ TEST_CASE("the same port answers by TLS and in the clear") {
   CHECK(s.client().get("/fixed").body == "fixed body");
 }
 
-TEST_CASE("who has to use TLS and does not is told so") {
+TEST_CASE("a plaintext client gets an error if TLS is required") {
   const test_authority ca;
   running_server s(
       secure(made(net::tls_context::load(papers_of(ca, "a"))), false));
@@ -122,16 +122,16 @@ TEST_CASE("a held request ends with its client also by TLS") {
   REQUIRE(c.secure(trust(ca).get()));
   c.send("GET /hold HTTP/1.1\r\nHost: t\r\n\r\n");
   REQUIRE(eventually([] { return what_was_seen().holding == 1; }));
-  SUBCASE("that says goodbye") {
+  SUBCASE("clean shutdown") {
     SSL_shutdown(c.tls());
   }
-  SUBCASE("that is gone") {
+  SUBCASE("abrupt disconnect") {
     c.close();
   }
   CHECK(eventually([] { return what_was_seen().holding == 0; }));
 }
 
-TEST_CASE("the end of an answer is told from a connection cut off") {
+TEST_CASE("the end of a response is distinguishable from truncation") {
   const test_authority ca;
   running_server s(secure(made(net::tls_context::load(papers_of(ca, "a")))));
   auto c = s.client();

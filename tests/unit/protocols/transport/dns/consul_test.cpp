@@ -273,7 +273,7 @@ TEST_CASE("SOA and NS, the same for each name in the domain") {
 }
 
 TEST_CASE(
-    "60 instances: how many records there are, and whether that is said") {
+    "60 instances: the record count and the truncation flag") {
   std::vector<naming::instance> many;
   many.reserve(60);
   for (int i = 0; i < 60; ++i)

@@ -68,7 +68,7 @@ TEST_CASE("a service whose name has dots: the longest one counts") {
   CHECK(s.addresses("a.ORDER.svc.muster.local") == texts{"10.0.1.3"});
 }
 
-TEST_CASE("of two spellings the exact one counts, then that in small letters") {
+TEST_CASE("the exact spelling wins, then the lowercase one") {
   server s;
   s.put("Web", {at("10.0.2.1")});
   CHECK(s.addresses("Web.svc.muster.local") == texts{"10.0.2.1"});
@@ -140,7 +140,7 @@ TEST_CASE("only instances that clients call: healthy, enabled, with a weight") {
   CHECK(s.addresses("p.svc.muster.local") == texts{"10.0.5.1", "10.0.5.2"});
 }
 
-TEST_CASE("nothing to show is not the same as no such name") {
+TEST_CASE("an empty result is distinct from NXDOMAIN") {
   server s;
   s.put("down", {sick(at("10.0.6.1"))});
   const struct {
@@ -211,7 +211,7 @@ TEST_CASE(
   CHECK(s.addresses("host.svc.muster.local", "AAAA").empty());
 }
 
-TEST_CASE("100 instances: what has room, a mark, and all of them by TCP") {
+TEST_CASE("100 instances: truncated over UDP, complete over TCP") {
   server s;
   std::vector<naming::instance> many;
   many.reserve(100);
@@ -235,7 +235,7 @@ TEST_CASE("100 instances: what has room, a mark, and all of them by TCP") {
   CHECK(srv.answers.size() == srv.additional.size());
 }
 
-TEST_CASE("who weighs more comes first more often") {
+TEST_CASE("instances with a higher weight come first more often") {
   server s;
   s.put("w", {weighing(at("10.0.8.1"), 3), at("10.0.8.2")});
   std::map<std::string, int> first;
@@ -249,7 +249,7 @@ TEST_CASE("who weighs more comes first more often") {
   CHECK(often < 1600);
 }
 
-TEST_CASE("what is no domain is refused as a suffix") {
+TEST_CASE("an invalid domain is refused as a suffix") {
   const registry none;
   const auto make = [&](std::vector<std::string> suffixes) {
     return nacos::make_dns_zone(

@@ -85,7 +85,7 @@ TEST_CASE("a version of EDNS that does not exist yet") {
         == "BADVERS");
 }
 
-TEST_CASE("messages that are none") {
+TEST_CASE("malformed messages") {
   auto dns = make();
   const auto good = message("a.test", "A");
   const auto answer_to = [&](std::string_view sent) {
@@ -114,7 +114,7 @@ TEST_CASE("a node that does not serve yet says so") {
         == "SERVFAIL");
 }
 
-TEST_CASE("with others to ask, foreign names and aliases stay open") {
+TEST_CASE("with recursors, external names and aliases are forwarded") {
   auto dns = make(true);
   const auto by = dns::transport::datagram;
   auto foreign = dns.respond(message("a.example", "A"), by, now);
@@ -134,7 +134,7 @@ TEST_CASE("with others to ask, foreign names and aliases stay open") {
                  "a.example. 5 IN A 10.0.0.2"});
 }
 
-TEST_CASE("which messages settle a question that was asked elsewhere") {
+TEST_CASE("which messages are accepted as replies to a forwarded query") {
   using dns::judge, dns::verdict;
   auto dns = make();
   const auto sent = dns::numbered(

@@ -131,7 +131,7 @@ TEST_CASE("a message that is inflated later counts once it is inflated") {
   CHECK(memory.in_use() == text.size());
 }
 
-TEST_CASE("a message above the bound is refused by its head") {
+TEST_CASE("a message above the limit is refused by its length prefix") {
   CHECK(
       read_all("\0\xFF\xFF\xFF\xFF"s, 5)
       == std::vector{"gRPC message exceeds maximum size 100000: 4294967295"s});

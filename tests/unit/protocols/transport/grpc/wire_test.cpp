@@ -51,7 +51,7 @@ http2_answer& ask(http2_client& client, const http2_client::fields& head,
 
 } // namespace
 
-TEST_CASE("an answer: head, message, status; a refusal is one frame") {
+TEST_CASE("a response has headers, message, status; a refusal is one frame") {
   rpc_fixture f;
   http2_client client(f.port());
   auto& good = ask(client, call_of(echo));
@@ -128,7 +128,7 @@ TEST_CASE("a call that never arrives whole is given up") {
   CHECK(ask(client, call_of(echo), hello, false).head["grpc-status"] == "4");
 }
 
-TEST_CASE("streams end with their status before the server says it goes") {
+TEST_CASE("streams end with their status before the server sends GOAWAY") {
   rpc_fixture f;
   http2_client client(f.port());
   const auto id = client.request(call_of(talk), hello, false);
@@ -156,7 +156,7 @@ TEST_CASE("metadata arrives as it was sent, binary ones can be read") {
   CHECK(ask(client, head, "\0\0\0\0\4none"s).body == "\0\0\0\0\0"s);
 }
 
-TEST_CASE("a product's metadata is at the head and the end of its answer") {
+TEST_CASE("a product's metadata is sent in response headers and trailers") {
   rpc_fixture f;
   http2_client client(f.port());
   auto& good = ask(client, call_of(labelled), "\0\0\0\0\0"s);
@@ -175,7 +175,7 @@ TEST_CASE("a product's metadata is at the head and the end of its answer") {
   CHECK(stream.trailers["x-end"] == "c");
 }
 
-TEST_CASE("a client that has no more to say still gets all answers") {
+TEST_CASE("a half-closed client still gets all responses") {
   rpc_fixture f;
   http2_client client(f.port());
   const std::string text(40'000, 'x');
@@ -203,7 +203,7 @@ TEST_CASE("a stream may go on after the client's last message") {
   CHECK(client[id].trailers["grpc-status"] == "0");
 }
 
-TEST_CASE("clients by TLS and without share a port, if they may") {
+TEST_CASE("TLS and plaintext clients share a port, if allowed") {
   const temporary_directory at;
   const auto now = system_clock().wall();
   const auto own =
@@ -238,7 +238,7 @@ TEST_CASE("clients by TLS and without share a port, if they may") {
   CHECK(plain.call(echo, "x", 2s).status.ok() == settings.plain_too);
 }
 
-TEST_CASE("who speaks HTTP/1.1 gets an answer he understands") {
+TEST_CASE("an HTTP/1.1 client gets an HTTP/1.1 response") {
   rpc_fixture f;
   boost::asio::io_context io;
   boost::asio::ip::tcp::socket client(io);

@@ -195,7 +195,7 @@ TEST_CASE("what a reset stream never used is given back to the connection") {
   }
 }
 
-TEST_CASE("a slow reader holds back its own answer and nobody else's") {
+TEST_CASE("a slow reader delays only its own response") {
   connected f;
   f.client.reading = false;
   f.prepare = [](recorder& r) { r.echoing = false; };
@@ -222,7 +222,7 @@ TEST_CASE("a slow reader holds back its own answer and nobody else's") {
   CHECK(f.client[slow].body.size() == 120'000);
 }
 
-TEST_CASE("an answer before the request's end closes the stream for both") {
+TEST_CASE("a response before the request's end closes the stream for both") {
   connected f;
   f.prepare = [](recorder& r) {
     r.echoing = false;
@@ -304,7 +304,7 @@ TEST_CASE("a client may wait to be asked for its body") {
   CHECK(f.client[id].body == "body");
 }
 
-TEST_CASE("who asks for nothing for long is sent away") {
+TEST_CASE("an idle client is disconnected") {
   http2::session_settings settings;
   settings.idle_timeout = 20ms;
   connected f(settings);
@@ -313,7 +313,7 @@ TEST_CASE("who asks for nothing for long is sent away") {
   CHECK(f.until([&] { return !f.client.step(); }));
 }
 
-TEST_CASE("times pass: of a stream, of a silent client, of a dead one") {
+TEST_CASE("timeouts: a stream, a silent client, a dead client") {
   SUBCASE("stream") {
     connected f;
     f.prepare = [](recorder& r) {
@@ -391,7 +391,7 @@ TEST_CASE("streams that are ended before a drain reach the client first") {
   CHECK(f.client[id].closed.has_value());
 }
 
-TEST_CASE("who only makes work is sent away") {
+TEST_CASE("a flooding client is disconnected") {
   const auto sent_away = [](connected& f, std::string_view text) {
     CHECK(f.until([&] { return !f.client.goaways.empty(); }));
     CHECK(f.client.goaways.at(0).second == NGHTTP2_ENHANCE_YOUR_CALM);
@@ -426,7 +426,7 @@ TEST_CASE("who only makes work is sent away") {
   }
 }
 
-TEST_CASE("pings between answers are no harm") {
+TEST_CASE("pings between responses are allowed") {
   http2::session_settings settings;
   settings.chatter = {3, 0};
   connected f(settings);
@@ -458,7 +458,7 @@ TEST_CASE("a reset of a stream that was never opened ends no connection") {
   CHECK(got.contains("still on"));
 }
 
-TEST_CASE("who speaks HTTP/1.1 is told so, by HTTP/1.1") {
+TEST_CASE("an HTTP/1.1 client gets an HTTP/1.1 error") {
   fixture f;
   boost::asio::ip::tcp::socket client(f.io);
   client.connect(f.acceptor.local_endpoint());

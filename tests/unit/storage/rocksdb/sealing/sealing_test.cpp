@@ -284,7 +284,7 @@ TEST_CASE_FIXTURE(sealed_disk, "the note cannot let plain values in again") {
   refused(open({}), errc::data_loss, "is missing");
 }
 
-TEST_CASE("sealing goes on behind a disk that failed and lost its power") {
+TEST_CASE("sealing resumes after a disk failure and a power loss") {
   key_ring before;
   SUBCASE("of plain values") {
     before = {};

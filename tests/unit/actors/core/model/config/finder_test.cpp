@@ -107,7 +107,7 @@ struct partition {
 
 } // namespace
 
-TEST_CASE("finder: a search is what the tables say, whenever they change") {
+TEST_CASE("finder: search results match the tables after each change") {
   partition p;
   for (std::uint64_t i = 0; i < many; ++i)
     p.publish(i);
@@ -119,7 +119,7 @@ TEST_CASE("finder: a search is what the tables say, whenever they change") {
   CHECK(found == p.needles());
 }
 
-TEST_CASE("finder: so is a long history") {
+TEST_CASE("finder: a long history matches the tables") {
   partition p;
   for (std::uint64_t i = 0; i < many; ++i)
     p.publish(0);

@@ -488,7 +488,7 @@ struct random_run : cluster {
 
 } // namespace
 
-TEST_CASE("clients of both doors get what a plain model says") {
+TEST_CASE("clients of both APIs get what a reference model predicts") {
   for (unsigned seed = 1; seed <= 8; ++seed) {
     CAPTURE(seed);
     random_run run(seed);
@@ -631,7 +631,7 @@ TEST_CASE_FIXTURE(cluster, "a proposal takes only the legal steps") {
   CHECK(home.count(releases::proposals::id) == 1);
 }
 
-TEST_CASE_FIXTURE(cluster, "open proposals and owed calls have bounds") {
+TEST_CASE_FIXTURE(cluster, "open proposals and pending calls have limits") {
   does(creation("a"));
   require_approval(1);
   does(webhook());
@@ -746,7 +746,7 @@ TEST_CASE_FIXTURE(cluster, "each config has one master") {
   CHECK(apply(writes[0], nacos).code == errc::ok);
 }
 
-TEST_CASE_FIXTURE(cluster, "the SQL mirror hears of grays that come and go") {
+TEST_CASE_FIXTURE(cluster, "the SQL mirror follows gray releases") {
   does(creation("a"));
   does(publication(1, "v2", {{"canary", "true"}}));
   const auto reported_rows = [this] {

@@ -58,7 +58,7 @@ struct locks {
 
 } // namespace
 
-TEST_CASE_FIXTURE(locks, "a lock lasts its time, whatever the time of day") {
+TEST_CASE_FIXTURE(locks, "a lock's TTL is independent of the wall clock") {
   const auto first = take();
   time_of_day_ms += 86'400'000;
   pass(1'000ms);
@@ -108,7 +108,7 @@ TEST_CASE_FIXTURE(locks, "a renewal that overtakes a sweep holds") {
   CHECK(take() == 0);
 }
 
-TEST_CASE_FIXTURE(locks, "a sweep that was lost is said again") {
+TEST_CASE_FIXTURE(locks, "a lost sweep is proposed again") {
   take();
   REQUIRE(due_after(2s));
   pass(0s);
@@ -128,7 +128,7 @@ TEST_CASE_FIXTURE(locks, "nothing stays of an expired lock") {
   CHECK_FALSE(due_after(1h));
 }
 
-TEST_CASE_FIXTURE(locks, "only so many locks are held") {
+TEST_CASE_FIXTURE(locks, "the number of locks is limited") {
   constexpr table_id counts{122};
   add_to_count(state, counts, "held", int{lock_domain::held_max});
   CHECK(change(LockChange::ACQUIRE).code == errc::resource_exhausted);

@@ -171,7 +171,7 @@ TEST_CASE("one rule finds the user in a key") {
   CHECK(split_key("") == owned_key{"default", "unknown"});
 }
 
-TEST_CASE("names and values have bounds") {
+TEST_CASE("names and values have limits") {
   const std::string longest(key_bytes_max, 'k');
   CHECK(check_key("u", longest));
   CHECK_FALSE(check_key("u", longest + "k"));
@@ -207,7 +207,7 @@ TEST_CASE("no pattern takes more than the product of the lengths") {
   }
 }
 
-TEST_CASE("a shard answers as a map and fnmatch do") {
+TEST_CASE("a shard behaves like a map with fnmatch") {
   const std::vector<std::string> letters{"a", "b", ":", "*"};
   const std::vector<std::string> signs{"a", "b",     ":",    "*",   "*",
                                        "?", "[a-b]", "[!a]", "\\*", "[*:]"};

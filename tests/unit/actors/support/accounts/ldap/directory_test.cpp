@@ -21,7 +21,7 @@ ldap::configuration at(const std::string& urls, milliseconds timeout) {
 
 } // namespace
 
-TEST_CASE("what cannot be right is refused before anybody is asked") {
+TEST_CASE("invalid credentials are refused without contacting the directory") {
   // It would answer `unavailable` otherwise.
   const test::listener silent;
   ldap::directory asked(at("ldap://" + silent.address(), milliseconds(1)));
@@ -36,7 +36,7 @@ TEST_CASE("what cannot be right is refused before anybody is asked") {
   }
 }
 
-TEST_CASE("a directory that takes the connection and says nothing") {
+TEST_CASE("a directory that accepts the connection but never responds") {
   const test::listener silent;
   for (const std::string scheme : {"ldap://", "ldaps://"}) {
     CAPTURE(scheme);

@@ -32,7 +32,7 @@ errc code_of(caller& who) {
 
 } // namespace
 
-TEST_CASE("the directory's word reaches who asked") {
+TEST_CASE("the directory's result reaches the caller") {
   log_in_queue queue([](const std::string& name, const std::string& password,
                         const std::stop_token&) -> result<identity> {
     if (password != "secret")
@@ -49,7 +49,7 @@ TEST_CASE("the directory's word reaches who asked") {
   CHECK(code_of(bad) == errc::unauthenticated);
 }
 
-TEST_CASE("log-ins are bounded, and the end answers all of them") {
+TEST_CASE("queued logins are limited, and shutdown completes them all") {
   std::latch working(2);
   std::latch asked_to_stop(2);
   log_in_queue queue(
@@ -75,7 +75,7 @@ TEST_CASE("log-ins are bounded, and the end answers all of them") {
     CHECK(code_of(all[i]) == errc::unavailable);
 }
 
-TEST_CASE("the end does not wait for a directory that says nothing") {
+TEST_CASE("shutdown does not wait for an unresponsive directory") {
   test::listener silent;
   ldap_settings values;
   values.password.text = "of the service";

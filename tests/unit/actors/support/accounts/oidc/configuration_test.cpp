@@ -54,7 +54,7 @@ TEST_CASE("oidc settings: each fault names its setting") {
         == "role-mapping");
 }
 
-TEST_CASE("oidc settings: without TLS only on this machine, or if told so") {
+TEST_CASE("oidc settings: TLS is required unless local or explicitly waived") {
   const auto is_fine = [](const std::string& issuer, bool plaintext) {
     auto settings = oidc_test_settings();
     settings.issuer = issuer;
@@ -69,7 +69,7 @@ TEST_CASE("oidc settings: without TLS only on this machine, or if told so") {
   CHECK(is_fine("http://login.test", true));
 }
 
-TEST_CASE("oidc settings: what the provider's roles are here") {
+TEST_CASE("oidc settings: provider roles map to local roles") {
   auto settings = oidc_test_settings();
   settings.roles_claim = "groups";
   settings.admin_role = "root";
@@ -82,7 +82,7 @@ TEST_CASE("oidc settings: what the provider's roles are here") {
   CHECK(got.roles_of({"ROLE_ADMIN", "dev", ""}).empty());
 }
 
-TEST_CASE("oidc settings: where a log-in begins") {
+TEST_CASE("oidc settings: where a login begins") {
   CHECK(checked(oidc_test_settings()).login_url()
         == "https://muster.test/nacos/v3/auth/oauth/login/corp");
 }

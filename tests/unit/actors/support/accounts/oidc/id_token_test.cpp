@@ -101,7 +101,7 @@ TEST_CASE("ID token: it cannot choose how it is signed") {
   CHECK_FALSE(fault("..").empty());
 }
 
-TEST_CASE("ID token: which key it is") {
+TEST_CASE("ID token: key selection") {
   const oidc_key old(algorithm::es256, "old");
   const oidc_key fresh(algorithm::es256, "new");
   const auto token = fresh.token(good_claims());
@@ -114,7 +114,7 @@ TEST_CASE("ID token: which key it is") {
   CHECK(fault(nameless, {fresh.jwk(), old.jwk()}).starts_with("not_found"));
 }
 
-TEST_CASE("ID token: keys that do not sign tokens are passed over") {
+TEST_CASE("ID token: non-signing keys are ignored") {
   const oidc_key key(algorithm::rs256);
   const auto token = key.token(good_claims());
   const auto with = [&](std::string_view name, const json::value& value) {
@@ -144,7 +144,7 @@ TEST_CASE("ID token: keys that do not sign tokens are passed over") {
   CHECK_FALSE(oidc::key_set::read(R"({"keys":{}})"));
 }
 
-TEST_CASE("ID token: for this server, from this provider, for this log-in") {
+TEST_CASE("ID token: for this server, from this provider, for this login") {
   CHECK(fault_with("iss", "https://login.test/other").contains("(iss)"));
   CHECK(fault_with("iss", nullptr).contains("(iss)"));
   CHECK(fault_with("aud", "other").contains("(aud)"));
@@ -161,7 +161,7 @@ TEST_CASE("ID token: for this server, from this provider, for this log-in") {
   CHECK(fault(usual_key().token(both)).empty());
 }
 
-TEST_CASE("ID token: made during this log-in, and not over") {
+TEST_CASE("ID token: must be issued during this login and not expired") {
   CHECK(fault_with("exp", now_s - 59).empty());
   CHECK(fault_with("exp", now_s - 60).contains("(exp)"));
   CHECK(fault_with("exp", double(now_s) + 0.5).empty());
@@ -192,7 +192,7 @@ TEST_CASE("ID token: claims within claims") {
     CHECK_MESSAGE(at(path) == "(absent)", path);
 }
 
-TEST_CASE("ID token: who it is, and with which roles") {
+TEST_CASE("ID token: user name and roles") {
   auto settings = oidc_test_settings();
   settings.username_claim = "preferred_username";
   settings.roles_claim = "realm_access.roles";

@@ -18,7 +18,7 @@ const std::vector<std::string> keys{std::string(32, 'k'), std::string(32, 'o')};
 
 } // namespace
 
-TEST_CASE("pending log-in: what is drawn is long, and never the same") {
+TEST_CASE("pending login: generated values are long and unique") {
   const auto one = pending_log_in::begin(now);
   const auto other = pending_log_in::begin(now);
   CHECK(one.begun == now);
@@ -29,7 +29,7 @@ TEST_CASE("pending log-in: what is drawn is long, and never the same") {
   CHECK(one.state != other.state);
 }
 
-TEST_CASE("pending log-in: sealed and opened by any of the keys") {
+TEST_CASE("pending login: sealed and opened by any of the keys") {
   const auto what = pending_log_in::begin(now);
   for (const auto& key : keys) {
     const auto sealed = seal(what, key, "corp");
@@ -39,7 +39,7 @@ TEST_CASE("pending log-in: sealed and opened by any of the keys") {
   }
 }
 
-TEST_CASE("pending log-in: others, late ones and changed ones do not count") {
+TEST_CASE("pending login: foreign, expired and modified ones are rejected") {
   const auto what = pending_log_in::begin(now);
   const auto sealed = seal(what, keys[0], "corp");
   const auto opens = [&](const std::string& text) {

@@ -50,7 +50,7 @@ struct fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "oidc: a log-in, and what is remembered for the "
+TEST_CASE_FIXTURE(fixture, "oidc: a login, and what is remembered for the "
                            "next") {
   CHECK(log_in().value().name == "oauth_corp_ann");
   CHECK(at.asked.size() == 3);
@@ -59,8 +59,8 @@ TEST_CASE_FIXTURE(fixture, "oidc: a log-in, and what is remembered for the "
   CHECK(at.times_asked("/token") == 2);
 }
 
-TEST_CASE_FIXTURE(fixture, "oidc: what the browser brings back is looked at "
-                           "before the provider is asked") {
+TEST_CASE_FIXTURE(fixture, "oidc: the callback is validated before the "
+                           "provider is called") {
   const auto what = oidc::pending_log_in::begin(now.wall());
   const auto to = begin(what).value();
   const auto good = at.visit(to);
@@ -94,7 +94,7 @@ TEST_CASE_FIXTURE(fixture, "oidc: a provider that names itself always does") {
   CHECK(finish(what, with));
 }
 
-TEST_CASE_FIXTURE(fixture, "oidc: a code of another log-in is no good") {
+TEST_CASE_FIXTURE(fixture, "oidc: a code from another login is rejected") {
   const auto mine = oidc::pending_log_in::begin(now.wall());
   const auto other = oidc::pending_log_in::begin(now.wall());
   REQUIRE(begin(mine));
@@ -134,7 +134,7 @@ TEST_CASE_FIXTURE(fixture, "oidc: concurrent logins with a new key succeed") {
   CHECK(slow.finish(what, with).value().has_value());
 }
 
-TEST_CASE_FIXTURE(fixture, "oidc: what is known of a provider gets old") {
+TEST_CASE_FIXTURE(fixture, "oidc: cached provider metadata expires") {
   CHECK(log_in());
   now.passed += 1h - 1ms;
   CHECK(log_in());
@@ -145,7 +145,7 @@ TEST_CASE_FIXTURE(fixture, "oidc: what is known of a provider gets old") {
   CHECK(at.times_asked("/main/.well-known/openid-configuration") == 2);
 }
 
-TEST_CASE_FIXTURE(fixture, "oidc: a provider that is away is asked again") {
+TEST_CASE_FIXTURE(fixture, "oidc: an unavailable provider is retried") {
   at.is_down = true;
   CHECK(log_in().error().code == errc::unavailable);
   at.is_down = false;

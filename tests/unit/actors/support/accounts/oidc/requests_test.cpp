@@ -37,7 +37,7 @@ result<oidc::provider_metadata> read(const json::object& metadata,
 
 } // namespace
 
-TEST_CASE("oidc: where the provider tells about itself") {
+TEST_CASE("oidc: the discovery URL") {
   const auto target = [](const std::string& issuer) {
     auto settings = oidc_test_settings();
     settings.issuer = issuer;
@@ -47,7 +47,7 @@ TEST_CASE("oidc: where the provider tells about itself") {
   CHECK(target("https://a.test/b/") == "/b/.well-known/openid-configuration");
 }
 
-TEST_CASE("oidc: the browser is sent away with everything but the verifier") {
+TEST_CASE("oidc: the redirect has all parameters except the verifier") {
   const oidc_provider at;
   const auto url = oidc::authorization_url(
       checked(oidc_test_settings()), read(at.metadata).value(), example());
@@ -65,7 +65,7 @@ TEST_CASE("oidc: the browser is sent away with everything but the verifier") {
             {"code_challenge_method", "S256"}});
 }
 
-TEST_CASE("oidc: the code is changed with our secret, one way or the other") {
+TEST_CASE("oidc: the code exchange sends the client secret in either way") {
   oidc_provider at;
   auto settings = oidc_test_settings();
   settings.client_id = "a b";
@@ -93,7 +93,7 @@ TEST_CASE("oidc: the code is changed with our secret, one way or the other") {
   CHECK(form["client_secret"] == "c:d");
 }
 
-TEST_CASE("oidc: a provider speaks for itself only, and by TLS") {
+TEST_CASE("oidc: discovery requires a matching issuer and TLS") {
   const oidc_provider at;
   CHECK(read(at.metadata));
   const auto fault = [&](std::string_view name, const json::value& value) {
@@ -129,7 +129,7 @@ TEST_CASE("oidc: a provider without TLS leads to nothing on other hosts") {
   CHECK_FALSE(read(at.metadata, issuer));
 }
 
-TEST_CASE("oidc: what the provider answers to a code") {
+TEST_CASE("oidc: token endpoint responses") {
   const auto told = [](unsigned status, std::string body) {
     return oidc::read_token_answer({status, std::move(body)});
   };

@@ -28,7 +28,7 @@ TEST_CASE("url: its parts") {
   CHECK(parse_http_url("https://login.test")->port == 443);
 }
 
-TEST_CASE("url: what is none, or has too much in it") {
+TEST_CASE("url: invalid URLs and extra components are rejected") {
   for (const char* text :
        {"", "login.test", "ftp://login.test", "https://", "https:///a",
         "https://user@login.test/", "https://a:b@login.test/",
@@ -40,7 +40,7 @@ TEST_CASE("url: what is none, or has too much in it") {
   CHECK_FALSE(parse_http_url("https://login.test/" + std::string(5000, 'a')));
 }
 
-TEST_CASE("url: what is on this machine") {
+TEST_CASE("url: loopback detection") {
   const auto is_here = [](const std::string& host) {
     return parse_http_url("http://" + host + "/")->is_loopback();
   };

@@ -110,7 +110,7 @@ TEST_CASE("no pattern leads out of its tenant") {
     CHECK_FALSE(role_name("acme", role));
 }
 
-TEST_CASE("permissions of other doors give nothing") {
+TEST_CASE("permissions of other APIs grant nothing") {
   for (const auto* resource :
        {"*", "*:*:*", "*/*", "c*", "conflux*", "acme*"}) {
     const auto who = with_role("admin", {{resource, "rw"}});
@@ -124,7 +124,7 @@ TEST_CASE("permissions of other doors give nothing") {
   CHECK_FALSE(may(with_role("auditor", {{"conflux/*", "r"}}), act::admin, db));
 }
 
-TEST_CASE("the rights of a token are within those of its user") {
+TEST_CASE("a token's permissions never exceed its user's") {
   auto token = *with_role("conflux/acme/admin").who;
   token.within = with_role("conflux/acme/viewer").who;
   access::caller who;

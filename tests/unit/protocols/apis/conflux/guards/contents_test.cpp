@@ -54,7 +54,7 @@ TEST_CASE("formats are named by word, ending or media type") {
   CHECK_FALSE(format_named("hcl"));
 }
 
-TEST_CASE("a fault of syntax has its line") {
+TEST_CASE("a syntax error reports its line") {
   check_says(fault("json", "{\n\"a\": }"), "line 2");
   check_says(fault("yaml", "a: 1\na: 2"), "line 2");
   check_says(fault("toml", "a = 1\nb ="), "line 2");
@@ -95,7 +95,7 @@ TEST_CASE("one schema judges JSON, YAML and TOML, and names the place") {
         == "");
 }
 
-TEST_CASE("each keyword tells what fits from what does not") {
+TEST_CASE("each schema keyword accepts valid and rejects invalid values") {
   const struct {
     std::string_view schema, good, bad;
   } all[] = {

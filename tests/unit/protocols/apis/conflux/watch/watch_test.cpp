@@ -66,7 +66,7 @@ TEST_CASE("a stream gets each revision of its keys once") {
   CHECK(one.keys() == keys{"b"});
 }
 
-TEST_CASE("a slow watcher keeps 128, and is told which keys have lost some") {
+TEST_CASE("a slow watcher keeps 128 events and learns which keys lost some") {
   notice_queue slow(std::make_shared<watch_limits>());
   REQUIRE(slow.add(keys{"a", "b", "c"}));
   for (std::uint64_t n = 1; n <= 128; ++n)
@@ -173,7 +173,7 @@ TEST_CASE("null goes up to the first field that may be null") {
         == R"(["c","releases",1,"priority"])");
 }
 
-TEST_CASE("aliases cannot make an answer of any size") {
+TEST_CASE("aliases cannot make a response arbitrarily large") {
   std::string query = "{config(id:1){";
   for (int n = 0; n < 40; ++n)
     query += " a" + std::to_string(n) + ":schema";

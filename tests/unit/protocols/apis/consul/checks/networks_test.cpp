@@ -49,7 +49,7 @@ TEST_CASE("the network rule") {
   }
 }
 
-TEST_CASE("what is no network is refused") {
+TEST_CASE("an invalid network is refused") {
   for (const auto* text : {"name", "10.0.0.0/33", "::/129", "10.0.0.0/",
                            "10.0/8", "::1,/8", "::/-1"})
     CHECK_FALSE(networks::parse(text));

@@ -138,7 +138,7 @@ TEST_CASE("the unspecified address means the check's host in every type") {
     }
 }
 
-TEST_CASE("a slow name holds up neither others nor the end") {
+TEST_CASE("a slow lookup delays neither other probes nor shutdown") {
   target app;
   app.serve("");
   const auto gate = std::make_shared<std::latch>(1);
@@ -271,7 +271,7 @@ TEST_CASE("HTTP: what is sent, and what never is") {
            "2\r\nConnection: close\r\n\r\n{}");
 }
 
-TEST_CASE("silence and nonsense are critical") {
+TEST_CASE("missing and malformed responses are critical") {
   for (const std::string answer : {"", "this is no protocol at all\r\n\r\n"}) {
     target app;
     app.serve(answer);
@@ -282,7 +282,7 @@ TEST_CASE("silence and nonsense are critical") {
   }
 }
 
-TEST_CASE("TLS verifies the CA and the name, unless it is told not to") {
+TEST_CASE("TLS verifies the CA and the name, unless that is disabled") {
   const test::test_authority ca;
   const test::test_authority other;
   const auto papers = ca.signs({"web", {"web.test"}});

@@ -107,7 +107,7 @@ TEST_CASE_FIXTURE(node, "a time to live ends once, unless it is renewed") {
 }
 
 TEST_CASE_FIXTURE(node,
-                  "times to live begin anew after a time without a book") {
+                  "TTLs restart after a period without a snapshot") {
   put(ttl_check());
   after(0);
   core.step(nullptr, members, steady_time{now}, {});
@@ -275,7 +275,7 @@ TEST_CASE_FIXTURE(node, "output alone is written rarely, and is bounded text") {
   CHECK(proposed_after(1) == "CRITICAL b");
 }
 
-TEST_CASE_FIXTURE(node, "a finding is dropped if its check changed or went") {
+TEST_CASE_FIXTURE(node, "a changed or removed check's result is dropped") {
   auto check = check_of("tcp");
   shows(check, critical, "");
   const auto order = after(100).probes.at(0);
@@ -284,7 +284,7 @@ TEST_CASE_FIXTURE(node, "a finding is dropped if its check changed or went") {
   SUBCASE("changed") {
     put(check_of("tcp", "localhost:2"));
   }
-  SUBCASE("went") {
+  SUBCASE("removed") {
     drop(check);
   }
   after(0);
@@ -292,7 +292,7 @@ TEST_CASE_FIXTURE(node, "a finding is dropped if its check changed or went") {
   CHECK(proposed_after(0) == "");
 }
 
-TEST_CASE_FIXTURE(node, "a service goes when it was critical for long enough") {
+TEST_CASE_FIXTURE(node, "a service that stays critical is deregistered") {
   auto check = check_of("tcp");
   check.set_service_id("web");
   check.mutable_probe()->set_deregister_after_ms(60'000);
@@ -311,7 +311,7 @@ TEST_CASE_FIXTURE(node, "a service goes when it was critical for long enough") {
     CHECK(proposed_after(59'999) == "");
     CHECK(proposed_after(1) == "remove web if tcp");
   }
-  SUBCASE("not if it got well while nobody looked") {
+  SUBCASE("not if it recovered unobserved") {
     now += milliseconds(600'000);
     CHECK(shows(check, critical, "a") == "");
     CHECK(finds(passing, "b") == "PASSING b");

@@ -40,7 +40,7 @@ TEST_CASE("a body is read as editors save it, or refused with the cause") {
   CHECK(read(std::string_view("\xFF\xFE{\0}\0", 6)).contains("UTF-16"));
 }
 
-TEST_CASE("no archive that is cut or changed is taken") {
+TEST_CASE("a truncated or modified archive is rejected") {
   const auto file = pack_snapshot("{}", "the state").value();
   CHECK(unpack_snapshot(file).value() == "the state");
   for (std::size_t size = 0; size < file.size(); ++size)
@@ -61,7 +61,7 @@ TEST_CASE("a client that changes nodes neither spins nor misses a change") {
                      0, 1'800'000'000'000 + 1'000 * seconds, digits)};
   };
   const auto known = at(10, 7).index;
-  SUBCASE("the same, heard earlier") {
+  SUBCASE("the same content at an earlier index") {
     for (const auto& same : {at(5, 7), reply{.index = 7}}) {
       const blocking_query query(known, same, now);
       CHECK_FALSE(query.is_news(same, now + 1h));

@@ -28,7 +28,7 @@ struct guarded_api : consul_api {
 } // namespace
 
 TEST_CASE_FIXTURE(consul_api,
-                  "a caller's node is there while anything stands on it") {
+                  "a caller's node exists while anything is registered on it") {
   from = "10.0.0.7";
   ask("PUT", register_service, "", R"({"Name":"web"})");
   const auto session =
@@ -101,7 +101,7 @@ TEST_CASE_FIXTURE(consul_api,
   }
 }
 
-TEST_CASE_FIXTURE(consul_api, "what is missing is told as Consul tells it") {
+TEST_CASE_FIXTURE(consul_api, "not-found responses match Consul's") {
   ask("PUT", "/v1/catalog/register", "",
       R"({"Node":"n","Address":"10.0.0.1"})");
   CHECK(ask("GET", "/v1/catalog/node-services/", "n")
@@ -114,7 +114,8 @@ TEST_CASE_FIXTURE(consul_api, "what is missing is told as Consul tells it") {
   CHECK(text_of(errors.at(1), "What") == "Missing service registration");
 }
 
-TEST_CASE_FIXTURE(guarded_api, "what was decided by an old book is not done") {
+TEST_CASE_FIXTURE(guarded_api, "a write based on a stale snapshot is not "
+                               "applied") {
   const auto before = table_snapshot;
   CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"p"})").status == 200);
   table_snapshot = before;
@@ -123,7 +124,7 @@ TEST_CASE_FIXTURE(guarded_api, "what was decided by an old book is not done") {
   CHECK(changed.rows().empty());
 }
 
-TEST_CASE_FIXTURE(guarded_api, "a token ends with its time") {
+TEST_CASE_FIXTURE(guarded_api, "a token expires") {
   become(ask("PUT", "/v1/acl/token", "", R"({"ExpirationTTL":"2m"})"));
   now += 119s;
   CHECK(ask("GET", "/v1/catalog/nodes").status == 200);
@@ -131,7 +132,7 @@ TEST_CASE_FIXTURE(guarded_api, "a token ends with its time") {
   CHECK(ask("GET", "/v1/catalog/nodes").body == "ACL not found");
 }
 
-TEST_CASE_FIXTURE(guarded_api, "nobody takes another one's place by its id") {
+TEST_CASE_FIXTURE(guarded_api, "reusing an ID cannot bypass ACLs") {
   ask("PUT", register_service, "", R"({"Name":"db","Check":{"TTL":"5s"}})");
   become(ask("PUT", "/v1/acl/token", "",
              R"({"ServiceIdentities":[{"ServiceName":"web"}]})"));
@@ -150,7 +151,7 @@ TEST_CASE_FIXTURE(guarded_api, "nobody takes another one's place by its id") {
       == 409);
 }
 
-TEST_CASE_FIXTURE(consul_api, "what accounts guard is not open here") {
+TEST_CASE_FIXTURE(consul_api, "Consul's API does not bypass accounts") {
   CHECK(ask("GET", "/v1/agent/monitor").status == 200);
   api_context.has_accounts = true;
   for (const bool has_acls : {false, true}) {

@@ -98,7 +98,7 @@ std::string cause_of(const test::target& app, naming::health_checker checker,
 
 } // namespace
 
-TEST_CASE_FIXTURE(scheduled, "checks: three in a row turn the health") {
+TEST_CASE_FIXTURE(scheduled, "checks: three in a row flip the health") {
   for (const auto what :
        {probe_result::failed, probe_result::failed, probe_result::passed,
         probe_result::not_run, probe_result::failed, probe_result::failed})
@@ -114,7 +114,7 @@ TEST_CASE_FIXTURE(scheduled, "checks: three in a row turn the health") {
   CHECK(turns(probe_result::refused));
 }
 
-TEST_CASE_FIXTURE(scheduled, "checks: doubt shortens the pause") {
+TEST_CASE_FIXTURE(scheduled, "checks: mixed results shorten the interval") {
   turns(probe_result::failed);
   turns(probe_result::passed);
   CHECK(paused_ms <= 1'100);
@@ -131,7 +131,7 @@ TEST_CASE_FIXTURE(scheduled, "checks: doubt shortens the pause") {
 }
 
 TEST_CASE_FIXTURE(scheduled,
-                  "checks: a probe of what was there before is void") {
+                  "checks: a probe of a former target is ignored") {
   const auto order = next();
   SUBCASE("removed first") {
     all.set_targets({}, {}, now);
@@ -167,7 +167,7 @@ TEST_CASE_FIXTURE(judged, "checks: a verdict counts once") {
 
 TEST_CASE_FIXTURE(judged, "checks: a verdict that was overtaken does nothing") {
   pb::Command other;
-  SUBCASE("registered anew") {
+  SUBCASE("registered again") {
     other = registration;
   }
   SUBCASE("removed") {

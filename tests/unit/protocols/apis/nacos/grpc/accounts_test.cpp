@@ -14,7 +14,7 @@ using namespace muster::test;
 using namespace muster::nacos::remote;
 using namespace std::chrono_literals;
 
-TEST_CASE("accounts: each message says who it is from") {
+TEST_CASE("accounts: each message is authenticated") {
   guarded_node node;
   node.put_user("reader", "secret");
   node.change(role_bind("readers", "reader"));
@@ -91,7 +91,7 @@ TEST_CASE("accounts: the audit log has changes and refusals of SDKs") {
   CHECK_FALSE(told.front().SerializeAsString().contains("guess"));
 }
 
-TEST_CASE("accounts: nobody is told of what they may not read any more") {
+TEST_CASE("accounts: notifications stop when read permission is revoked") {
   guarded_node node;
   node.put_user("reader", "secret");
   node.change(role_bind("readers", "reader"));

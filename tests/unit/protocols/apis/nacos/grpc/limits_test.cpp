@@ -134,7 +134,7 @@ TEST_CASE("SDK limits: refusals make SDKs retry, and name the limit") {
   CHECK(client.query().code == none);
 }
 
-TEST_CASE("SDK limits: a refusal keeps its client, and no thread") {
+TEST_CASE("SDK limits: a delayed refusal blocks no thread") {
   common::traffic_limits limits;
   limits.refusal_delay = 1h;
   limits.delayed_max = 1;
@@ -156,7 +156,7 @@ TEST_CASE("SDK limits: a refusal keeps its client, and no thread") {
   CHECK_FALSE(waiting.get());
 }
 
-TEST_CASE("SDK limits: a client too many sees its stream end") {
+TEST_CASE("SDK limits: the stream of a client above the limit is closed") {
   limited_node node({});
   common::traffic_rules rules;
   rules.clients_max = 1;

@@ -62,7 +62,7 @@ json::object about_everything() {
 
 } // namespace
 
-TEST_CASE("matrix: no message lets in who may not") {
+TEST_CASE("matrix: no message admits an unauthorized caller") {
   guarded_node node;
   const auto add = [&](const std::string& name, const std::string& resource,
                        const std::string& actions) {

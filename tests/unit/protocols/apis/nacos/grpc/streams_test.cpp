@@ -52,7 +52,7 @@ struct guest {
 
 } // namespace
 
-TEST_CASE("clients are listed with what they said of themselves") {
+TEST_CASE("clients are listed with the details that they reported") {
   served_node node;
   const auto streams = node.sdk->streams();
   CHECK(streams->rows().empty());
@@ -75,7 +75,7 @@ TEST_CASE("clients are listed with what they said of themselves") {
   CHECK(row.active <= system_clock().wall() + 1s);
 }
 
-TEST_CASE("so many clients are asked to move that the others stay") {
+TEST_CASE("shedding moves only the clients above the target count") {
   served_node node;
   const auto streams = node.sdk->streams();
   guest a(node);

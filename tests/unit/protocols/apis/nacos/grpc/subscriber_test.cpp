@@ -97,7 +97,7 @@ TEST_CASE("accounts: a quiet subscriber outlives the token it showed") {
   CHECK(w.lists("10.0.0.1"));
 }
 
-TEST_CASE("accounts: a subscriber without rights hears nothing, and stays") {
+TEST_CASE("accounts: an unauthorized subscriber stays, but gets no pushes") {
   world w;
   application app{w.node};
   const auto token = with_token(w.node.token_of("app"));

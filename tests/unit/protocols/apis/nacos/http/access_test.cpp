@@ -73,7 +73,7 @@ std::vector<std::string> queries() {
 
 } // namespace
 
-TEST_CASE("access: each answer shows what the request was checked for") {
+TEST_CASE("access: each response shows what the request was checked for") {
   memory_node node;
   caller run(node);
   fill(run);

@@ -116,7 +116,7 @@ TEST_CASE("accounts: names and passwords in any script") {
   CHECK(f.post("/v3/auth/user/login", who).starts_with("200 "));
 }
 
-TEST_CASE("accounts: a new password is one's own, or an administrator's") {
+TEST_CASE("accounts: only the user or an administrator can change a password") {
   fixture f;
   f.post("/v3/auth/user", ann);
   f.post("/v3/auth/user", "username=bob&password=Secret-1");
@@ -185,7 +185,7 @@ TEST_CASE("accounts: a page of many rows") {
   CHECK(beyond.at("pageItems").as_array().empty());
 }
 
-TEST_CASE("accounts: of many who want to be the first administrator one wins") {
+TEST_CASE("accounts: one of many requests for the first administrator wins") {
   fixture f;
   CHECK(f.get("/v1/console/server/state")
             .contains(R"("auth_admin_request":"true")"));
@@ -230,7 +230,7 @@ TEST_CASE("accounts: the first administrator's password is returned") {
         == R"(200 {"username":"nacos","password":"Secret-1"})");
 }
 
-TEST_CASE("log-in: by all paths, in any split, and by a token") {
+TEST_CASE("login: by all paths, in any split, and by a token") {
   fixture f;
   f.post("/v3/auth/user", ann);
   std::string token;
@@ -257,7 +257,7 @@ TEST_CASE("log-in: by all paths, in any split, and by a token") {
   CHECK(f.post("/v1/auth/login?accessToken=x", "") == "403 token invalid!");
 }
 
-TEST_CASE("log-in: what is wrong is not told") {
+TEST_CASE("login: the error does not reveal which credential is wrong") {
   fixture f;
   f.post("/v3/auth/user", ann);
   const std::string refused =
@@ -292,7 +292,7 @@ TEST_CASE("login: a starting node does not say that a user is unknown") {
   CHECK(f.post("/v1/auth/login", ann).starts_with("503 "));
 }
 
-TEST_CASE("log-in: while nobody is asked, everybody may") {
+TEST_CASE("login: any credentials work while authentication is disabled") {
   fixture f(false);
   const auto said = boost::json::parse(
       f.post("/v1/auth/login", "username=x&password=y").substr(4));

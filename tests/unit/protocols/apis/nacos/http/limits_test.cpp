@@ -42,7 +42,7 @@ TEST_CASE("requests count under Nacos' names") {
   CHECK(all.size() == 17);
 }
 
-TEST_CASE("a limit is told as Nacos tells it") {
+TEST_CASE("an exceeded limit is reported as Nacos reports it") {
   http::request asked;
   asked.path = "/nacos/v2/cs/config";
   const auto answer = refuse_request({.kind = common::refusal_kind::over_limit,

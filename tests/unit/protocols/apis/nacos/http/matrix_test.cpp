@@ -150,7 +150,7 @@ bool may(kind who, const common::permission& needs) {
 
 } // namespace
 
-TEST_CASE("matrix: no route lets in who may not") {
+TEST_CASE("matrix: no route admits an unauthorized caller") {
   guarded_server s;
   s.change(user_put("nacos", pb::UserPut::FIRST_ADMIN, "x"));
   s.add_user("reader", "public:*:*", "r");
@@ -219,7 +219,7 @@ TEST_CASE("matrix: a token may be anywhere, and the right one counts") {
         == "true");
 }
 
-TEST_CASE("matrix: the audit log tells who did what, and no secrets") {
+TEST_CASE("matrix: the audit log records caller and action, but no secrets") {
   guarded_server s;
   s.change(user_put("nacos", pb::UserPut::FIRST_ADMIN, "x"));
   s.add_user("ann", "public:g:*", "rw");
@@ -318,7 +318,7 @@ TEST_CASE("matrix: refusals say what Nacos says") {
   CHECK(says("GET", app + "&tenant=dev", as_ann).contains("Code: 403, "));
 }
 
-TEST_CASE("matrix: who guesses passwords has to wait") {
+TEST_CASE("matrix: password guessing is throttled") {
   guarded_server s;
   s.add_user("ann", "public:*:*", "r");
   auto c = s.client();
@@ -342,7 +342,7 @@ TEST_CASE("matrix: another server is known by its header") {
         == 403);
 }
 
-TEST_CASE("matrix: what was granted counts at once") {
+TEST_CASE("matrix: a granted permission applies at once") {
   guarded_server s;
   s.change(user_put("nacos", pb::UserPut::FIRST_ADMIN, "x"));
   s.add_user("ann", "dev:*:*", "r");

@@ -145,7 +145,7 @@ TEST_CASE("oauth: begun at one node, ended at another") {
   }
 }
 
-TEST_CASE("oauth: only the browser that began a log-in ends it, and once") {
+TEST_CASE("oauth: only the browser that began a login ends it, and once") {
   fixture f;
   const auto mine = f.visit();
   const auto other = f.visit();
@@ -166,13 +166,13 @@ TEST_CASE("oauth: only the browser that began a log-in ends it, and once") {
   CHECK(f.come_back(mine).status == 403);
 }
 
-TEST_CASE("oauth: a token for another log-in lets nobody in") {
+TEST_CASE("oauth: a token for another login is rejected") {
   fixture f;
   f.provider.claims["nonce"] = "another";
   CHECK(body_of(f.come_back(f.visit())) == not_logged_in);
 }
 
-TEST_CASE("oauth: nobody becomes a user who was made here") {
+TEST_CASE("oauth: a login cannot take over a local user") {
   fixture f;
   CHECK(f.ask_as_admin("/v3/auth/user",
                        "username=oauth_corp_ann&password=Secret-1")
@@ -180,14 +180,14 @@ TEST_CASE("oauth: nobody becomes a user who was made here") {
   CHECK(f.come_back(f.visit()).status == 403);
 }
 
-TEST_CASE("oauth: only who is known, if users are not made") {
+TEST_CASE("oauth: only existing users log in if user creation is off") {
   auto settings = oidc_test_settings();
   settings.create_users = false;
   fixture f(settings);
   CHECK(f.come_back(f.visit()).status == 403);
 }
 
-TEST_CASE("oauth: a provider that is away is no fault of who logs in") {
+TEST_CASE("oauth: a provider outage is not treated as the user's error") {
   fixture f;
   const auto mine = f.visit();
   f.provider.is_down = true;
