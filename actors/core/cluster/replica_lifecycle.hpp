@@ -63,13 +63,14 @@ struct replica_remark {
 
 /// The life cycles of all replicas of one node.
 ///
-/// Inputs are member functions, and `take_output` returns the resulting orders,
-/// which must be executed in sequence. The supervisor owns the object and uses
-/// it on one thread. Each partition has at most one order that awaits a
-/// response. `look` must be called at `next_look`, so that nothing waits
-/// forever except for other nodes: a group without a local replica is started
-/// only when its members contact it. No state survives the process; the log
-/// store records which groups were given up.
+/// Inputs are member functions. The supervisor calls them on one thread,
+/// executes the orders of `take_output` in sequence, and calls `look` at
+/// `next_look`. Only the log store remembers removed groups across restarts.
+/// Invariants:
+/// - A partition has at most one order that awaits a response.
+/// - Readers move away before a leaving replica is stopped or its log deleted.
+/// - Old tables are deleted before a new log starts.
+/// - A removed replica is created again only when members contact this node.
 class replica_lifecycle {
 public:
   struct settings {

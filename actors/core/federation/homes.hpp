@@ -16,8 +16,8 @@ namespace muster::federation {
 const wire::Link* find_link(const wire::State& state, std::string_view name);
 const wire::Home* find_home(const wire::State& state, std::string_view space);
 
-/// The namespaces whose home is this cluster. A claim names its heir only once
-/// all partitions refuse writes.
+/// The namespaces whose home is this cluster. A claim names the next home only
+/// once all partitions refuse writes.
 std::vector<wire::Home> claims_of(const wire::State& state);
 
 /// The namespaces that this cluster follows, with only the names of their

@@ -41,12 +41,12 @@ struct follower_tick {
 ///
 ///     struct kept_notes {
 ///       using domain = model::note_domain;
-///       using book = notes::book;              // book.with(rows) is the next
+///       using table_snapshot = note_set; // `with(rows)` returns the next
 ///       static constexpr const char* what = "notes";
 ///       static pb::RowsRead& question(pb::Query&);
 ///       static const pb::Rows& rows(const pb::Answer&);
 ///       /// `changed` is null after a full reload.
-///       void show(node_context&, const book&, const pb::Rows* changed);
+///       void show(node_context&, const note_set&, const pb::Rows* changed);
 ///     };
 template <class Kept, class Self>
 class row_follower {

@@ -16,10 +16,9 @@
 
 namespace muster::runtime {
 
-/// The actors a connection leans on, by what they serve. Work for one whose
-/// handle is not known yet waits, in order, until it is opened; one that dies
-/// is opened anew as long as something is wanted of it, and told all of that
-/// first.
+/// The actors that a connection uses, by key. Work waits in order until its
+/// actor is open. An actor that dies while needed is reopened, and its state is
+/// replayed before any waiting work.
 ///
 /// Owned by one actor. `Use` is what the owner keeps for each key; its `needed`
 /// says whether something is to be redone after a loss. `Stored` is how keys
@@ -34,7 +33,7 @@ public:
     std::function<void(const Key&)> open;
     /// Optional. Whether something is needed that the `Use` does not show.
     std::function<bool(const Key&)> wanted = {};
-    /// Tells a new actor what the old one knew.
+    /// Replays the state to a replacement actor.
     std::function<void(const Key&, const Handle&)> redo;
     /// Calls `retry` after a while.
     std::function<void(const Key&, milliseconds)> later;
@@ -104,7 +103,7 @@ public:
     }
   }
 
-  /// Runs `job` with the actor of `key`, or `fail` if that cannot be had.
+  /// Runs `job` with the actor of `key`, or `fail` if it cannot be opened.
   template <class Work, class Failure>
   void with(const Key& key, Work job, Failure fail) {
     const auto found = entry_of(key);
@@ -160,7 +159,7 @@ public:
     after_loss(key);
   }
 
-  /// A down message came; false if it was about nobody of here.
+  /// Returns false if the address belongs to none of these actors.
   bool on_down(const caf::actor_addr& address) {
     if (!by_address_) {
       by_address_ = std::make_unique<address_index>();
@@ -177,7 +176,7 @@ public:
     return true;
   }
 
-  /// The actor did not take what it was told: as if it had died.
+  /// Treats an actor that rejected the replay as dead.
   void redo_failed(const Key& key) {
     const auto found = links_.find(key);
     if (found == links_.end() || !found->second.actor)
@@ -192,7 +191,7 @@ public:
       open(key, found->second);
   }
 
-  /// Lets go of an actor nothing is wanted of any more.
+  /// Releases the actor if it is no longer needed.
   void tidy(const Key& key) {
     const auto found = links_.find(key);
     if (found == links_.end() || is_wanted(key, found->second))
@@ -211,7 +210,7 @@ private:
   };
   struct search_state {
     bool opening = false;
-    /// Its actor went: the next one has to be told everything.
+    /// The actor died, so its replacement needs a replay.
     bool lost = false;
     backoff delay;
     std::vector<waiting_work> waiting;

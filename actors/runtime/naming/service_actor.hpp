@@ -94,8 +94,7 @@ private:
     trace_context view, push, own;
   };
 
-  /// Takes a request: now, or later, or not at all because this service has
-  /// been forgotten and has a successor.
+  /// Handles or queues a request, unless a successor has replaced this actor.
   template <class Answer, class M>
   void take(const M& m, reply to) {
     if (retired_)
@@ -130,9 +129,8 @@ private:
   void handle(const api::watch_service& m, reply to);
   void handle(const api::unwatch_service& m, reply to);
 
-  /// Before what is stored is known, and while it is being forgotten, nobody is
-  /// served; and whoever registers waits while a change that may fix the other
-  /// kind is in progress.
+  /// All requests wait while the service loads or retires. A registration also
+  /// waits for changes that may set the other kind (ephemeral or persistent).
   template <class M>
   bool must_wait(const M&) const {
     constexpr bool registers = std::is_same_v<M, api::publish_instances>
@@ -145,14 +143,14 @@ private:
   template <class Answer, class M>
   void pass_on(const M& m, owed_reply to);
 
-  /// The node that is to do this, if it is another one.
+  /// The responsible node, unless it is this one.
   template <class M>
   std::optional<node_id> elsewhere(const M& m) const;
   template <class Answer, class M>
   void call(node_id node, M m, distro::client_call call, reply to);
   void tell_others();
 
-  /// The answer goes out with the next view, or at once if there is none due.
+  /// Responds with the next view, or immediately if none is due.
   template <class T>
   void answer_shown(reply to, T value, bool awaits_catalog = true) {
     owed_answer owed{std::move(to), std::move(value), awaits_catalog};
@@ -177,7 +175,7 @@ private:
   void ask_to_retire();
   void retire();
   const naming_settings& rules() const { return parts_.node.naming; }
-  /// Null on a node that stands alone.
+  /// Null on a standalone node.
   distro_share* sharing() const { return parts_.node.distro; }
   void follow_own_catalog();
   steady_time now() const { return parts_.node.serving.now(); }
@@ -190,7 +188,7 @@ private:
   service_watchers watchers_;
   on_demand<trace_causes> causes_;
   on_demand<durable_part> durable_;
-  /// Answers that go out with the next view.
+  /// Sent once the next view is published.
   std::vector<owed_answer> owed_;
 
   /// What is stored: read as a whole at `read_index_`, followed by events up to
@@ -201,9 +199,9 @@ private:
 
   steady_time tick_at_ = steady_time::max();
   std::uint32_t tick_generation_ = 0;
-  /// What the parent was told about hosts.
+  /// The presence of hosts, as last reported to the parent.
   std::optional<bool> present_;
-  /// It began before the node served, with clients of the process before.
+  /// Started before the node served, with the previous process's clients.
   bool early_;
   bool flush_sent_ = false;
   bool push_armed_ = false;

@@ -26,11 +26,11 @@ class job_host;
 /// A whole node behind `api::node`: the actor system and everything in it.
 namespace muster::runtime {
 
-/// What a node is made with. Fixed while it runs.
+/// Fixed while the node runs.
 struct node_options {
   api::node_facts facts;
   node_id self{1};
-  /// None: the node stands alone.
+  /// Unset on a standalone node.
   std::optional<cluster_options> cluster;
   naming_settings naming;
   housekeeper_settings housekeeping;
@@ -43,7 +43,7 @@ struct node_options {
   std::size_t state_workers = 2;
   /// Threads of CAF's scheduler; 0 = one per two cores.
   std::size_t scheduler_threads = 0;
-  /// Streams at most.
+  /// The limit on client streams.
   std::size_t connections_max = 50'000;
   /// Changes the level of the process' log; without it that is a
   /// `failed_precondition`.
@@ -92,8 +92,8 @@ public:
   /// founded. Known once it serves. Any thread.
   bool is_founder() const;
 
-  /// Writes to the partitions that this node leads wait, for so long from now
-  /// on; 0 lets them go. Any thread.
+  /// Delays writes to the partitions that this node leads for up to `at_most`;
+  /// 0 releases them. Any thread.
   void hold_writes(milliseconds at_most);
 
   /// Asks the cluster to remove this member, and blocks until it has. The node
@@ -104,8 +104,8 @@ public:
   /// whose stream ends now is kept, for other nodes or the next process.
   void drain();
 
-  /// Ends all actors (answers what is owed), makes the tables durable. Blocks;
-  /// idempotent.
+  /// Sends pending responses, stops all actors and makes the tables durable.
+  /// Blocks; idempotent.
   void stop();
 
   caf::actor_system& system() override;
@@ -141,9 +141,9 @@ public:
   api::balancer_actor balancer() const;
   /// The clients with streams to this node; null while it takes none.
   std::shared_ptr<api::client_streams> clients() const;
-  /// Says whose clients these are from now on; null: nobody's.
+  /// Sets what `clients` returns. May be null.
   void serve_clients(std::shared_ptr<api::client_streams> streams);
-  /// Says who answers other members' front-ends from now on; null: nobody.
+  /// Sets the handler for requests of other members' front ends. May be null.
   void serve_questions(std::shared_ptr<const api::question_handler> handler);
 
   /// Runs background jobs until the node stops.

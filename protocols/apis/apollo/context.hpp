@@ -81,7 +81,7 @@ result<Message> parsed(const result<std::string>& bytes) {
 /// The data that a domain returned with the outcome of a write.
 result<std::string> data_of(result<model::outcome> done);
 
-/// With a nonce of its own.
+/// Returns an author with a new nonce.
 ap::Author author_named(std::string user);
 
 } // namespace muster::apollo

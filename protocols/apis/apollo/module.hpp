@@ -11,12 +11,12 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// What the node needs to know of this product (protocols/frontend/module).
+/// This module's settings and registration (protocols/frontend/module).
 namespace muster::apollo {
 
 struct api_settings {
   bool enabled = false;
-  /// Not set: if that opens the API on no further address.
+  /// Default: on, unless that would expose the API on another address.
   std::optional<bool> on_main_port;
   std::string envs = "DEV"; ///< comma-separated; the first is the default
   secret admin_token;

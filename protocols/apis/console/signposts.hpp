@@ -8,7 +8,7 @@
 
 #include "protocols/frontend/routing/route.hpp"
 
-/// Leads browsers from other addresses to the console.
+/// Redirects browsers from other addresses to the console.
 namespace muster::console {
 
 struct signpost_parts final : common::product_parts {

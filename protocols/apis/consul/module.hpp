@@ -16,14 +16,14 @@
 #include "actors/support/settings/values.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// What the node needs to know of this product (protocols/frontend/module).
+/// This module's settings and registration (protocols/frontend/module).
 namespace muster::consul {
 
 struct api_settings {
   /// Off, because many hosts already run Consul on that port.
   bool enabled = false;
   frontend::port_settings http{.port = 8500};
-  /// Not set: if that opens the API on no further address.
+  /// Default: on, unless that would expose the API on another address.
   std::optional<bool> on_main_port;
   std::string datacenter; ///< empty = the node's, else dc1
   std::string node_name;  ///< empty = derived from this node's address

@@ -12,7 +12,7 @@
 #include "actors/support/settings/values.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// What the node needs to know of this product (protocols/frontend/module).
+/// This module's settings and declaration (protocols/frontend/module).
 namespace muster::dns {
 
 inline constexpr std::uint16_t default_upstream_port = 53;

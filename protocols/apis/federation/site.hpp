@@ -23,8 +23,7 @@ namespace muster::federation {
 template <class T>
 using async = boost::asio::awaitable<result<T>>;
 
-/// This node's part of the datacenter. The module's parts share it, on any
-/// thread.
+/// The federation module's state on this node, shared by all threads.
 struct site {
   site(const frontend::module_context& context, api_settings chosen);
 

@@ -11,7 +11,7 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// What the node needs to know of this product (protocols/frontend/module).
+/// This module's settings and registration (protocols/frontend/module).
 namespace muster::k8s {
 
 struct api_settings {

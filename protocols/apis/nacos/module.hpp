@@ -12,7 +12,7 @@
 #include "protocols/frontend/module/module_spec.hpp"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
 
-/// What the node needs to know of this product (protocols/frontend/module). It
+/// This module's settings and declaration (protocols/frontend/module). It
 /// is always enabled. Its ports are the node's own, because the cluster record
 /// identifies a member by them.
 namespace muster::nacos {

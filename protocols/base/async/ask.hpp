@@ -12,7 +12,7 @@
 #include "actors/api/messages.hpp"
 #include "protocols/base/async/actor_bridge.hpp"
 
-/// How a front-end's coroutine talks to an actor.
+/// Sends requests from a front end's coroutine to an actor.
 namespace muster::common {
 
 namespace detail {
@@ -88,7 +88,7 @@ void start_ask(const Handle& target, Message&& message, Handler handler) {
 /// default if there is none. Never throws. Errors: what the actor answered;
 /// `unavailable` if the handle is null or the actor is dead,
 /// `deadline_exceeded` when the deadline passed, `resource_exhausted` when this
-/// thread's bound of open asks is hit.
+/// thread's limit on pending requests is reached.
 template <class Handle, class Message>
 auto ask(Handle target, Message message)
     -> boost::asio::awaitable<result<api::response_to<Handle, Message>>> {

@@ -25,7 +25,7 @@ class io_pool;
 /// Background jobs: work that no request waits for. See README.md.
 namespace muster::frontend {
 
-/// What jobs run on. All of it outlives the call to `job::stop`.
+/// The dependencies of jobs. They outlive the call to `job::stop`.
 struct job_context {
   api::node& node;
   api::job_host& host;

@@ -31,7 +31,7 @@ class oidc_log_in;
 struct datacenters;
 } // namespace muster::common
 
-/// A product as the node runs it. See README.md.
+/// The interface through which the node runs a product. See README.md.
 namespace muster::frontend {
 
 class api_module;
@@ -40,7 +40,7 @@ struct dns_zones; // dns_zones.hpp
 using log_listener =
     std::function<void(std::string_view level, std::string_view text)>;
 
-/// What only the process can do. Any thread; none of them blocks.
+/// Process-wide operations. Any thread; none of them blocks.
 struct process_controls {
   /// Starts a graceful shutdown.
   void (*shut_down)();
@@ -73,7 +73,7 @@ struct main_port_context {
   std::function<std::shared_ptr<api::client_streams>()> clients;
 };
 
-/// What the node gives to its modules. It outlives their `stop`.
+/// The modules' dependencies, which outlive their `stop`.
 struct module_context {
   const keys::setting_groups& settings;
   job_context jobs;

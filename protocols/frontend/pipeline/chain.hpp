@@ -84,11 +84,11 @@ public:
                                   const access::caller& who) const;
   std::optional<denial> limit_caller(const request_view& request,
                                      const access::caller& who) const;
-  /// The caller with the permissions of this moment.
+  /// The caller with its current permissions.
   access::caller renew(const common::admitted& who) const {
     return auth_->renew(who);
   }
-  /// Whether it matters who the caller is.
+  /// Whether the permission requires authentication.
   bool guards(const common::permission& needs) const noexcept {
     return needs.what != common::action::none && auth_->guards(needs.where);
   }

@@ -13,8 +13,7 @@ struct leadership_transfer {
   /// Returned if none of them leads by then, or if this node stops serving. The
   /// transfer may still complete.
   error timeout;
-  /// How long a candidate has before the next one, or the same one again, is
-  /// asked for. 0: only the first is, once.
+  /// The wait before trying the next candidate. 0 tries only the first, once.
   milliseconds retry_after{0};
 };
 

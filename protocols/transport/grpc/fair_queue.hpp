@@ -21,6 +21,11 @@ namespace muster::rpc {
 /// order. Overload is a state of one connection and ends with its queue, so it
 /// neither outlasts the load nor spreads to other clients.
 ///
+/// Invariants:
+/// - A flow is in `ready_` at most once, and only while it has queued calls.
+/// - Any other flow with queued calls has one in progress, so `finish` will
+///   schedule it.
+///
 /// The caller supplies the time. The class is not thread-safe.
 class fair_queue {
 public:

@@ -21,6 +21,11 @@ namespace muster::rpc {
 ///
 /// Any thread may call `write` and `close`, which only queue. The connection's
 /// thread sends the data, staying slightly ahead of the client.
+///
+/// Invariants:
+/// - Nothing is queued after `close`. An error drops the queue; OK keeps it.
+/// - The queue exceeds its byte limit only if it holds a single message.
+/// - The product's `on_end` is called at most once.
 class stream_exchange final
     : public stream,
       public http2::exchange,
@@ -83,7 +88,7 @@ private:
   /// Guards all following members. An actor that pushes must learn at once
   /// whether the queue had room, while the connection's thread empties it.
   std::mutex mutex_;
-  answer_metadata metadata_; ///< its head: until the stream is open
+  answer_metadata metadata_; ///< `open` sends and clears its headers
   std::list<message> queue_;
   std::size_t queued_bytes_ = 0;
   clock::time_point began_; ///< when the current send started

@@ -22,7 +22,7 @@ inline constexpr std::string_view json_type = "application/json;charset=UTF-8";
 /// The Java client times out after five seconds.
 inline constexpr milliseconds usual_timeout{4'000};
 
-/// The path's, else the first.
+/// Returns the environment in the path, or else the first configured one.
 unless_refused<std::string> env_of(const common::context& c);
 
 /// The environment and the client of a request.

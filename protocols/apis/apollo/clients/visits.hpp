@@ -10,7 +10,8 @@
 
 namespace muster::apollo {
 
-/// Buffers this node's client visits until they are written. It is thread-safe.
+/// Buffers visits (records of clients' config fetches) until they are written.
+/// It is thread-safe.
 class visit_log {
 public:
   using visit = pb::apollo::clients::Visit;

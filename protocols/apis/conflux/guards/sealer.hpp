@@ -36,7 +36,7 @@ awaitable<result<pb::Version>> unseal(sealer& with, pb::Name of,
 awaitable<result<std::optional<pb::Envelope>>>
 rewrap(sealer& with, pb::Envelope stored, std::string kek);
 
-/// Fails what waits for a key, and ends its thread. Before the io threads end.
+/// Fails pending key requests and ends its thread. Call before the pool stops.
 void stop_sealer(sealer& which);
 
 } // namespace muster::conflux

@@ -6,8 +6,8 @@
 
 #include "protocols/apis/federation/records.hpp"
 
-/// What an operator does with links and homes. Any event loop; the arguments
-/// must outlive the call.
+/// Admin operations on links and homes. A namespace's home is the datacenter
+/// that owns its configs. Any event loop; the arguments must outlive the call.
 namespace muster::federation {
 
 /// Returns a token with which one other cluster can link itself.

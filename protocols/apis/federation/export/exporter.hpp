@@ -14,6 +14,12 @@ namespace muster::federation {
 
 /// Keeps this node's journal of what the cluster exports. It exists from the
 /// node's first stream on, and is used on the module's event loop.
+///
+/// Invariants:
+/// - Every change of `entries_` is journaled in the same step.
+/// - Configs are journaled by key only; streams read their current content.
+/// - If config changes were missed, the journal is reset.
+/// - Each peer has at most one current stream, and `revision_` never decreases.
 class exporter final : private frontend::watcher {
 public:
   /// A stream's wake-up signal. A newer stream to the same peer replaces it.
@@ -32,14 +38,14 @@ public:
 
   explicit exporter(site& here);
 
-  /// Takes over the exports, unless it knows newer ones.
+  /// Applies the export settings in `state` if they are newer.
   void configure(const wire::State& state);
   void wake_streams();
   /// Brings the entries of services, and so the journal, up to date.
   boost::asio::awaitable<void> refresh();
 
   const journal& changes() const noexcept { return changes_; }
-  /// The entries of services. That of an unknown key says that it is gone.
+  /// The entries of services. An unknown key yields a deletion entry.
   listing services() const;
   wire::Entry service(const std::string& key) const;
 

@@ -8,8 +8,15 @@
 namespace muster::federation {
 
 /// Sends this cluster's changes to a follower, after the Welcome for `state`.
-/// It ends when the connection fails or the follower has to connect again, and
-/// at the latest at `until`. It replaces an older stream with the same `peer`.
+/// It ends when the connection fails or the follower has to connect again, or
+/// at `until` once any comparison is complete. It replaces an older stream with
+/// the same `peer`.
+///
+/// Invariants:
+/// - A comparison takes its journal position before it lists, so it misses no
+///   concurrent change.
+/// - Only namespaces that are both exported and requested are sent.
+/// - No step starts once the node has lost its leader or `state` is outdated.
 boost::asio::awaitable<void> stream_to(channel& with, const std::string& peer,
                                        site& here, exporter& source,
                                        const wire::State& state,

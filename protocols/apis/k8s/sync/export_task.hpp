@@ -13,6 +13,11 @@ namespace muster::k8s {
 
 /// What the exports of services and of configs share: a queue of Kubernetes
 /// objects to bring up to date, each with its own retries.
+///
+/// Invariants:
+/// - An object whose export fails returns to `due_`, or is in `retries_`.
+/// - The queue resumes after `last_id_`, so one object cannot starve the rest.
+/// - `synced_` is the sum of the counts in `known_`.
 class export_task : public task {
 public:
   using task::task;

@@ -11,6 +11,11 @@
 namespace muster::k8s {
 
 /// What the imports of services and of configs share.
+///
+/// Invariants:
+/// - `write` is fenced by the round's term.
+/// - After `write` fails, except with `already_exists`, the next `load`
+///   rebuilds the ledger from linearizable reads.
 class import_task : public task {
 public:
   import_task(task_parts parts, bool of_configs)

@@ -8,7 +8,7 @@
 #include "protocols/frontend/store/questions.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// What operators see and do: the routes and the metrics.
+/// The admin routes and metrics of the Kubernetes sync.
 namespace muster::k8s {
 
 class clusters;
@@ -19,7 +19,7 @@ struct api_context final : common::product_parts {
 };
 
 common::product status_product(std::shared_ptr<const api_context> shared);
-/// Other members ask these of the leader.
+/// Handles the requests that other members forward to the leader.
 common::topic_handlers leader_questions(const std::shared_ptr<clusters>& sync);
 std::shared_ptr<prometheus::Collectable>
 make_metrics(std::shared_ptr<const clusters> sync);

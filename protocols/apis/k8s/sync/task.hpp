@@ -46,6 +46,12 @@ struct task_parts {
 
 /// One direction of the sync with one Kubernetes cluster, for one term of the
 /// leader. Owned by its job, and used on the module's event loop.
+///
+/// Invariants:
+/// - Each term starts with a new task, which lists all objects again.
+/// - `is_loaded_` is set by the first successful round that began with all
+///   lists complete, and is never cleared.
+/// - A failure to create a Kubernetes event never fails a round.
 class task : public std::enable_shared_from_this<task> {
 public:
   explicit task(task_parts parts) : parts_(std::move(parts)) {}

@@ -23,18 +23,17 @@ namespace muster::nacos::remote {
 struct sdk_server_settings {
   std::string address = "0.0.0.0";
   std::uint16_t port = 9848; ///< 0 = any free one
-  /// If set, clients may come by TLS, with `plain_too` also without.
+  /// If set, clients use TLS. `plain_too` also allows plain text.
   std::shared_ptr<const net::tls_context> tls;
   bool plain_too = true;
-  /// Bound of a request, JSON escapes counted as what they stand for: a content
-  /// of that size arrives however much of it had to be escaped.
+  /// The size limit of a request, measured after JSON unescaping.
   std::size_t message_bytes_max = 10U << 20U;
-  /// Of requests that are being received, all clients together.
+  /// The total size of the requests that are being received.
   std::size_t memory_bytes_max = 1U << 30U;
   std::size_t calls_max = 50'000;
   rpc::overload_rules overload;
   std::size_t threads = 2;
-  /// Bytes of requests being worked on, all clients together.
+  /// The total size of the requests that are being handled.
   std::size_t bytes_max = 512U << 20U;
   rpc::stream_limits streams;
   rpc::keepalive keepalive;
@@ -43,12 +42,12 @@ struct sdk_server_settings {
   fuzzy_bounds fuzzy_services;
   milliseconds request_timeout{5'000};
   common::auth_switches auth;
-  /// Needed where a switch is on.
+  /// Required if any switch in `auth` is on.
   std::shared_ptr<common::authenticator> authn;
   /// Null: nothing is recorded.
   std::shared_ptr<audit::recorder> audit;
   request_rules rules;
-  /// Null: nobody is limited.
+  /// Null: no traffic limits.
   std::shared_ptr<common::traffic_control> traffic;
 };
 
@@ -57,7 +56,7 @@ struct sdk_server_settings {
 /// coroutine on the same thread.
 ///
 /// Owned by the node's wiring; the node and its actor system must outlive it.
-/// All members are for any thread but the server's own.
+/// Its methods can be called on any thread except the server's own.
 class sdk_server {
 public:
   /// Binds and serves. `failed_precondition` if the port cannot be bound.
@@ -71,12 +70,12 @@ public:
   std::uint16_t port() const noexcept;
   /// Registered clients.
   std::size_t clients() const;
-  /// What this server counts, for the metrics registry. Dies with the server.
+  /// The server's metrics, which live as long as the server.
   std::shared_ptr<prometheus::Collectable> metrics() const;
 
   /// The clients, to be moved to other nodes. May outlive the server.
   std::shared_ptr<api::client_streams> streams() const;
-  /// Blocks until all clients have gone by themselves, at most so long.
+  /// Blocks until all clients have disconnected, or until the timeout.
   void wait_empty(milliseconds at_most) const;
 
   /// Ends all streams, finishes what was accepted within `grace`, then cancels

@@ -20,8 +20,7 @@ struct example_request {
 };
 
 /// `url` is `[http://]HOST[/PATH]`, or gRPC's `xds:///TARGET`, whose `method`
-/// is
-/// `/SERVICE/METHOD`. Each header is `NAME: VALUE`.
+/// is `/SERVICE/METHOD`. Each header is `NAME: VALUE`.
 result<example_request> parse_example(std::string_view url,
                                       std::string_view method,
                                       const std::vector<std::string>& headers);

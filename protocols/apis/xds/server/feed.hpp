@@ -35,6 +35,14 @@ enum class consul_entries : std::uint8_t {
 /// It runs as two supervised jobs on one event loop, which share its state. One
 /// reads rule configs, which may have to wait for another node. The other
 /// publishes, and never waits for that. The module starts and stops it.
+///
+/// Invariants:
+/// - Both jobs subscribe before they read, so no change is missed.
+/// - Only the publishing job resolves rules, so all services of a snapshot are
+///   encoded with the same rules.
+/// - A service is encoded only after its namespace's rules are loaded. The
+///   first snapshot waits for all namespaces, or clients would drop services.
+/// - A round that fails to encode a service requeues it and publishes nothing.
 class feed : public std::enable_shared_from_this<feed> {
 public:
   /// `pause` is the least time between two snapshots.
@@ -114,7 +122,7 @@ private:
   registry_snapshot next_;
   bool is_next_new_ = true;
   bool may_records_differ_ = true;
-  /// A service's age has changed, and its namesakes have yet to follow.
+  /// A service's age has changed, and clashing services must be re-encoded.
   bool are_hosts_unsettled_ = false;
   steady_time paused_until_{};
 };

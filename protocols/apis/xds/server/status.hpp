@@ -7,7 +7,7 @@
 
 #include "protocols/apis/xds/server/hub.hpp"
 
-/// What operators see of xDS.
+/// The status route and metrics of xDS.
 namespace muster::xds {
 
 /// `GET /muster/v1/xds/status`, which covers the whole cluster, and the routes

@@ -14,8 +14,8 @@ namespace muster::k8s_operator {
 struct observation {
   /// Those of `paths_to_observe` that exist.
   std::map<std::string, json::value> objects = {};
-  /// Those of the members. The pods must be read first, because a pod without a
-  /// claim counts as having lost its volume.
+  /// The members' pods and claims. The pods must be read first, because a pod
+  /// without a claim counts as having lost its volume.
   json::array pods = {}, claims = {};
   /// A node's member list, or null and the reason why no node has sent one.
   json::value members = {};
