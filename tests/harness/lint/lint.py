@@ -16,6 +16,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 
 import error_texts
+import layers
 from cpp_text import functions, strip
 from include_graph import IncludeGraph
 from harness.support.source_files import source_files
@@ -24,164 +25,6 @@ FILE_LINES_MAX = 800
 FUNCTION_LINES_MAX = 70
 TEST_FUNCTION_LINES_MAX = 120  # a table's rows stand in its test
 PRODUCT = ("actors/", "storage/", "protocols/")
-
-# Folder -> (what of this repository it may include, what of others it may not).
-# The longest folder that fits counts.
-CAF, GRPC, NET = ("caf/",), ("grpc", "grpcpp/"), ("boost/asio", "boost/beast")
-DISK, UI = ("rocksdb/",), ("spdlog/", "yaml-cpp/", "CLI/", "prometheus/")
-# The AI registries hold JSON values in Boost's containers, but parse and write them themselves.
-INCLUDE_EXCEPTIONS = {("actors/core/model/ai/document.hpp", "boost/json/value.hpp")}
-DIRECTIONS = {
-    "actors/core/": (("actors/core/", "muster/"),
-                     CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
-    "actors/core/access/": (("actors/core/access/", "actors/core/base/"),
-                            CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
-    "actors/api/": (("actors/core/", "actors/api/", "muster/"),
-                    GRPC + DISK + UI + ("boost/",)),
-    "actors/support/resolver/": (("actors/core/base/", "actors/support/resolver/"),
-                         CAF + GRPC + DISK + UI + ("boost/", "openssl/")),
-    "actors/support/accounts/": (("actors/core/base/", "actors/support/accounts/"),
-                         CAF + GRPC + NET + DISK + UI),
-    "actors/support/audit/": (("actors/core/audit/", "actors/core/base/", "actors/support/audit/", "muster/"),
-                      CAF + GRPC + NET + DISK + ("boost/", "openssl/", "yaml-cpp/",
-                                                 "prometheus/")),
-    "actors/support/trace/": (("actors/core/base/", "muster/"), CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/support/breakers/": (("actors/core/base/",), CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/runtime/scheduler/": (("actors/api/", "actors/runtime/scheduler/"), GRPC + DISK + UI + ("boost/",)),
-    "actors/support/settings/": (("actors/core/base/", "actors/support/settings/"),
-                         CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/support/sealing/": (("actors/core/base/", "actors/support/sealing/"),
-                        CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/support/tls/": (("actors/core/base/", "actors/core/cluster/node_role.hpp", "actors/support/tls/"),
-                    CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/support/accounts/ldap/": (("actors/core/base/", "actors/support/resolver/", "actors/support/accounts/ldap/"),
-                              CAF + GRPC + DISK + UI + ("boost/", "openssl/")),
-    "actors/runtime/": (("actors/core/", "actors/api/", "actors/support/resolver/", "actors/support/tls/",
-                         "actors/runtime/", "actors/runtime/scheduler/", "muster/"),
-                        GRPC + DISK + ("boost/asio", "boost/beast", "yaml-cpp/", "CLI/")),
-    "actors/node/": (("",), ()),
-    "actors/node/version/": (("actors/node/version/", "muster_version.inc"),
-                             CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/node/settings/": (("actors/core/base/", "actors/support/resolver/", "actors/node/settings/",
-                               "actors/support/settings/", "actors/support/accounts/ldap/settings.hpp",
-                               "actors/support/accounts/oidc/settings.hpp",
-                               "protocols/frontend/module/module_spec.hpp",
-                               "actors/node/version/"), CAF + GRPC + DISK + ("boost/",)),
-    "storage/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET + DISK),
-    "storage/rocksdb/": (("actors/core/", "actors/support/sealing/", "storage/", "muster/"), CAF + GRPC + NET),
-    "storage/fault/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET),
-    "protocols/base/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/base/",
-                           "muster/"),
-                          GRPC + DISK + ("yaml-cpp/", "CLI/")),
-    "protocols/transport/net/": (("actors/core/base/", "actors/support/tls/", "protocols/base/",
-                        "protocols/transport/net/"), GRPC + DISK + UI),
-    "protocols/transport/http2/": (("actors/core/base/", "protocols/base/limits/", "protocols/transport/net/",
-                          "protocols/transport/http2/"),
-                         CAF + GRPC + DISK + UI + ("boost/beast",)),
-    "protocols/transport/http/": (("actors/core/", "actors/api/", "protocols/base/", "protocols/transport/net/",
-                         "protocols/transport/http2/", "protocols/transport/http/", "muster/"), GRPC + DISK),
-    "protocols/outbound/": (("actors/core/base/", "actors/support/resolver/", "protocols/outbound/"),
-                            CAF + GRPC + DISK + UI),
-    "protocols/outbound/otlp/": (("actors/core/base/", "actors/support/tls/", "protocols/base/text/",
-                         "protocols/base/async/batch_queue.hpp",
-                         "protocols/outbound/", "protocols/outbound/otlp/", "muster/"), CAF + DISK),
-    "protocols/transport/grpc/": (("actors/core/base/", "protocols/base/", "protocols/transport/net/",
-                         "protocols/transport/http2/", "protocols/transport/grpc/"),
-                        GRPC + DISK + UI + ("boost/beast",)),
-    "protocols/apis/consul/checks/": (("actors/core/", "actors/api/node.hpp", "muster/",
-                                  "protocols/base/text/words.hpp",
-                                  "protocols/frontend/checks/", "protocols/outbound/",
-                                  "protocols/outbound/probing/", "protocols/apis/consul/checks/"),
-                                 CAF + GRPC + DISK + UI),
-    "protocols/apis/consul/v1/": (("actors/core/", "actors/support/accounts/", "protocols/base/text/",
-                              "protocols/base/http/params.hpp", "protocols/apis/consul/dns/",
-                              "protocols/base/filter/", "protocols/apis/consul/v1/"),
-                             CAF + GRPC + NET + DISK + UI + ("thread",)),
-    "protocols/apis/consul/http/": (("actors/core/", "actors/api/", "protocols/base/",
-                                "protocols/outbound/", "protocols/outbound/probing/", "protocols/apis/consul/"),
-                               GRPC + DISK + ("boost/beast",)),
-    "protocols/outbound/probing/": (("actors/core/base/", "actors/support/resolver/", "protocols/outbound/probing/",
-                            "protocols/base/text/words.hpp"), CAF + GRPC + NET + DISK + UI),
-    "protocols/apis/nacos/checks/": (("actors/core/", "protocols/base/text/words.hpp",
-                                 "protocols/outbound/", "protocols/outbound/probing/",
-                                 "protocols/apis/nacos/checks/"),
-                                CAF + GRPC + NET + DISK + UI),
-    "protocols/frontend/checks/": (("actors/core/", "actors/api/", "protocols/base/",
-                                    "protocols/frontend/checks/", "protocols/outbound/"),
-                                   CAF + GRPC + DISK + ("boost/beast",)),
-    "protocols/base/filter/": (("actors/core/base/", "protocols/base/filter/"),
-                                 CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
-    "protocols/transport/dns/": (("actors/core/", "actors/api/", "protocols/base/text/",
-                        "protocols/base/async/render_slots.hpp",
-                        "protocols/transport/dns/"), GRPC + NET + DISK + UI),
-    "protocols/transport/dns/server/": (("actors/core/", "actors/api/", "protocols/base/",
-                               "protocols/transport/net/", "protocols/transport/dns/"),
-                              GRPC + DISK + ("boost/beast",)),
-    "protocols/apis/nacos/ai/model/": (("actors/core/", "protocols/base/text/",
-                                   "protocols/base/formats/", "protocols/apis/nacos/codec/",
-                                   "protocols/apis/nacos/ai/model/"), CAF + GRPC + NET + DISK + UI),
-    "protocols/apis/nacos/dns/": (("actors/core/", "protocols/base/", "protocols/transport/dns/",
-                              "protocols/apis/nacos/codec/", "protocols/apis/nacos/dns/"),
-                             CAF + GRPC + NET + DISK + UI),
-    "protocols/apis/consul/dns/": (("actors/core/", "protocols/base/", "protocols/transport/dns/",
-                               "protocols/apis/consul/dns/"),
-                              CAF + GRPC + NET + DISK + UI),
-    "protocols/frontend/watch/": (("actors/core/base/", "actors/api/", "protocols/base/",
-                                   "protocols/transport/grpc/call.hpp", "protocols/frontend/watch/"),
-                                  CAF + GRPC + DISK + UI + ("boost/beast",)),
-    "protocols/apis/apollo/": (("actors/support/accounts/", "actors/core/", "actors/api/", "protocols/base/",
-                           "protocols/apis/apollo/", "protocols/outbound/probing/networks.hpp", "muster/"),
-                          GRPC + DISK + ("boost/beast",)),
-    "protocols/apis/conflux/": (("actors/support/accounts/", "actors/core/", "actors/api/", "actors/support/resolver/",
-                            "protocols/base/", "protocols/apis/conflux/", "protocols/transport/grpc/",
-                            "protocols/outbound/", "protocols/outbound/probing/", "muster/",
-                            "actors/support/sealing/", "doors/conflux"), GRPC + DISK + ("boost/beast",)),
-    "protocols/apis/memquorum/": (("actors/core/", "actors/api/", "protocols/base/",
-                              "protocols/transport/grpc/", "protocols/apis/memquorum/", "muster/",
-                              "doors/memquorum"), GRPC + DISK + ("boost/beast",)),
-    "protocols/": (("actors/core/", "actors/api/", "protocols/base/", "protocols/transport/http/",
-                    "protocols/transport/grpc/", "muster/"), DISK + ("boost/beast",)),
-}
-DIRECTIONS["protocols/frontend/pipeline/"] = (
-    ("actors/core/", "actors/api/", "protocols/base/", "protocols/transport/grpc/",
-     "protocols/frontend/pipeline/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
-DIRECTIONS["protocols/frontend/store/"] = (
-    ("actors/core/", "actors/api/", "protocols/base/", "protocols/frontend/jobs/",
-     "protocols/frontend/store/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
-# The pure parts of xDS. Each sees only the ones before it.
-for part, more in (("protocol", ()),
-                   ("rules", ("protocols/base/formats/", "protocols/base/text/",
-                              "protocols/base/fields/", "protocols/base/filter/")),
-                   ("mapping", ("protocols/base/text/", "protocols/base/filter/", "xds/",
-                                "protocols/apis/xds/protocol/resources.hpp", "protocols/apis/xds/rules/"))):
-    DIRECTIONS[f"protocols/apis/xds/{part}/"] = (("actors/core/", f"protocols/apis/xds/{part}/", *more),
-                                            CAF + GRPC + NET + DISK + UI + ("thread",))
-DIRECTIONS["protocols/apis/xds/"] = (
-    ("actors/core/", "actors/api/", "protocols/base/", "protocols/transport/grpc/",
-     "protocols/apis/xds/", "xds/"), CAF + GRPC + DISK + ("boost/beast",))
-DIRECTIONS["protocols/apis/k8s/client/"] = (
-    ("actors/core/base/", "protocols/outbound/", "protocols/apis/k8s/client/"),
-    CAF + GRPC + DISK + ("boost/beast", "spdlog/"))
-DIRECTIONS["protocols/apis/k8s/rules/"] = (
-    ("actors/core/", "muster/", "protocols/base/text/", "protocols/apis/k8s/rules/",
-     "protocols/apis/k8s/client/object.hpp", "protocols/apis/k8s/client/api_request.hpp"),
-    CAF + GRPC + NET + DISK + UI + ("thread",))
-DIRECTIONS["protocols/apis/k8s/"] = (
-    ("actors/core/", "actors/api/", "protocols/base/", "protocols/apis/k8s/", "muster/"),
-    CAF + GRPC + DISK + ("boost/beast",))
-DIRECTIONS["protocols/apis/federation/"] = (
-    ("actors/core/", "actors/api/", "actors/support/accounts/random.hpp", "actors/support/accounts/sha256.hpp",
-     "actors/support/tls/", "protocols/base/", "protocols/apis/federation/", "protocols/outbound/",
-     "protocols/transport/net/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
-DIRECTIONS["protocols/frontend/module/"] = (
-    ("actors/core/", "actors/api/", "protocols/base/"), CAF + GRPC + DISK + ("boost/beast",))
-
-# A module.cpp connects the folders of its product, whose own rules are narrower.
-for product, more in (("consul", ("actors/support/resolver/", "protocols/outbound/", "protocols/outbound/probing/")),
-                      ("dns", ("actors/support/accounts/random.hpp", "protocols/transport/dns/"))):
-    DIRECTIONS[f"protocols/{product}/module.cpp"] = (
-        ("actors/core/", "actors/api/", "protocols/base/", f"protocols/{product}/", *more),
-        CAF + GRPC + DISK + ("boost/beast",))
 
 SERVER_FILES = (*PRODUCT, "conf/", "tools/cmake/", "tools/lib/", "CMakeLists.txt")
 WIRING = ("actors/node/", "actors/support/settings/", "protocols/frontend/module/")
@@ -193,7 +36,8 @@ EXAMPLES, RECOVERY = "actors/node/settings/command_line.cpp", "actors/node/recov
 # The core has the rules of stored data, and the console has pages for some products. Nacos is
 # missing because the node's own ports, settings and accounts follow it.
 CONFINED = {
-    "memquorum": ("(?i)memquorum", SERVER_FILES, (*MODULE_LISTS, "protocols/apis/console/web/")),
+    "memquorum": ("(?i)(?<!core/model/)memquorum", SERVER_FILES,
+                  (*MODULE_LISTS, "protocols/apis/console/web/")),
     "conflux": ("(?i)conflux", SERVER_FILES, (*MODULE_LISTS, "actors/core/",
                 "actors/support/sealing/README.md", "protocols/apis/apollo/module.cpp",
                 "protocols/apis/console/web/")),
@@ -305,36 +149,9 @@ def lines_with(text, pattern):
         yield text.count("\n", 0, match.start()) + 1, match.group(0).strip()
 
 
-def directions_of(name):
-    """The folder whose rule counts, and that rule. A product that has none of its own
-    sees what all products share, and no other product."""
-    folder = max((f for f in DIRECTIONS if name.startswith(f)), key=len)
-    allowed, forbidden = DIRECTIONS[folder]
-    if folder == "protocols/":
-        folder = "/".join(name.split("/")[:2]) + "/"
-        allowed += (folder,)
-    if name.startswith("protocols/") and "actors/api/" in allowed and folder != "protocols/base/":
-        allowed += ("protocols/frontend/", "actors/support/settings/")
-    if not name.startswith("actors/core/"):  # spans and breakers read the clock
-        allowed += ("actors/support/trace/", "actors/support/breakers/")
-    return folder, (allowed, forbidden)
-
-
 def include_directions(tree):
-    include = re.compile(r'^\s*#\s*include\s*([<"])([^">]+)[">]', re.M)
-    for name in tree.of(".hpp", ".cpp", under=PRODUCT):
-        folder, (allowed, forbidden) = directions_of(name)
-        for match in include.finditer(tree.text(name)):
-            line = tree.text(name).count("\n", 0, match.start()) + 1
-            quote, target = match.groups()
-            if quote == '"' and not (target.startswith(("muster", "doors/", "xds/")) or
-                                     (tree.root / target).is_file()):
-                yield f"{name}:{line}: {target} is not a path from the root"
-            if quote == '"' and not target.startswith(allowed):
-                yield f"{name}:{line}: {folder} may not include {target}"
-            if (quote == "<" and target.startswith(forbidden)
-                    and (name, target) not in INCLUDE_EXCEPTIONS):
-                yield f"{name}:{line}: {folder} may not include <{target}>"
+    names = tree.of(".hpp", ".cpp", ".inc", under=PRODUCT)
+    return layers.findings({name: tree.text(name) for name in names})
 
 
 def indirect_includes_in(sources):
@@ -348,17 +165,17 @@ def indirect_includes_in(sources):
     for name in sources:
         if not name.startswith("protocols/"):
             continue
-        chain = next(graph.chains(name, lambda header: header.startswith(CAF)), None)
+        chain = next(graph.chains(name, lambda header: header.startswith("caf/")), None)
         if chain and name not in CAF_ADAPTERS:
             yield f"{name}:1: reaches CAF: {' -> '.join(chain[1:])}"
         for chain in graph.chains(name, is_private):
-            users.setdefault(chain[-1], {}).setdefault(name.split("/")[1], []).append(chain)
+            users.setdefault(chain[-1], {}).setdefault(layers.folder_of(name), []).append(chain)
     for folders in users.values():
         # The folder that uses a header most is taken for its owner.
         owner, *others = sorted(folders, key=lambda each, of=folders: -len(of[each]))
         for other in others:
             name, *chain = min(folders[other], key=len)
-            yield f"{name}:1: reaches a protobuf of protocols/{owner}: {' -> '.join(chain)}"
+            yield f"{name}:1: reaches a protobuf of {owner}: {' -> '.join(chain)}"
 
 
 def indirect_includes(tree):
@@ -584,7 +401,7 @@ def modules_stay_in_their_folders(tree):
         for name in tree.of("", under=under):
             if word not in name and not name.startswith(allowed):
                 for line, what in lines_with(tree.text(name), pattern):
-                    yield f"{name}:{line}: {what}: declare this in protocols/{word}/module.hpp"
+                    yield f"{name}:{line}: {what}: declare this in protocols/apis/{word}/module.hpp"
 
 
 def markers(tree):
@@ -637,6 +454,7 @@ def shellcheck(tree):
 
 def self_check(_):
     """The counter of functions, against samples."""
+    yield from layers.self_check()
     for source, expected in SAMPLES:
         found = [(first, last) for first, last, _ in functions(source)]
         if found != expected:
@@ -678,16 +496,16 @@ INCLUDED = {
     "actors/b.hpp": '#include "actors/a.hpp"\n#include <caf/fwd.hpp>',
     "actors/domain.hpp": '#include "muster/one.pb.h"\n#include "muster/command.pb.h"',
     "proto/muster/two.proto": 'import "muster/one.proto";',
-    "protocols/one/a.cpp": '#include "actors/domain.hpp"',
-    "protocols/one/b.cpp": '#include "muster/one.pb.h"',
+    "protocols/apis/one/a.cpp": '#include "actors/domain.hpp"',
+    "protocols/apis/one/b.cpp": '#include "muster/one.pb.h"',
 }
 INCLUDES = [
-    ({"protocols/two/a.cpp": '#include "actors/a.hpp"'}, ["protocols/two/a.cpp"]),
-    ({"protocols/two/a.cpp": '// #include "actors/a.hpp"'}, []),
+    ({"protocols/apis/two/a.cpp": '#include "actors/a.hpp"'}, ["protocols/apis/two/a.cpp"]),
+    ({"protocols/apis/two/a.cpp": '// #include "actors/a.hpp"'}, []),
     ({CAF_ADAPTERS[0]: '#include "actors/a.hpp"'}, []),
-    ({"protocols/two/a.cpp": '#include "actors/domain.hpp"'}, ["protocols/two/a.cpp"]),
-    ({"protocols/two/a.cpp": '#include "muster/command.pb.h"'}, []),
-    ({"protocols/two/a.cpp": '#include "muster/two.pb.h"'}, ["protocols/two/a.cpp"]),
+    ({"protocols/apis/two/a.cpp": '#include "actors/domain.hpp"'}, ["protocols/apis/two/a.cpp"]),
+    ({"protocols/apis/two/a.cpp": '#include "muster/command.pb.h"'}, []),
+    ({"protocols/apis/two/a.cpp": '#include "muster/two.pb.h"'}, ["protocols/apis/two/a.cpp"]),
 ]
 
 CASES = [
@@ -731,21 +549,18 @@ SAMPLES = [
 ]
 
 
-def missing_readmes(tree):
-    """Only told, never failed."""
-    for parent in PRODUCT:
-        for folder in sorted({"/".join(name.split("/")[:2])
-                              for name in tree.of(".cpp", ".hpp", under=parent)
-                              if name.count("/") > 1}):
-            if f"{folder}/README.md" not in tree.files:
-                print(f"note: {folder}/ has no README.md")
+def folders_have_readmes(tree):
+    top_level = {name.split("/")[0] + "/" for name in tree.files if re.match("[a-z]+/", name)}
+    for folder in sorted(top_level | set(layers.LAYERS)):
+        if f"{folder}README.md" not in tree.files:
+            yield f"{folder}: has no README.md"
 
 
 RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_asks, pure_core,
          awaits_in_returned_conditions, direct_store_access, indirect_includes, locks_are_listed,
          loops_over_what_is_gone, sleeping_tests, tests_assert, markers, machine_paths, pragma_once, clean_lines,
          settings_are_obeyed, module_settings_are_obeyed, modules_stay_in_their_folders,
-         one_cluster_harness, errors_have_reasons, shell_syntax, self_check]
+         one_cluster_harness, errors_have_reasons, folders_have_readmes, shell_syntax, self_check]
 
 
 def main():
@@ -761,7 +576,6 @@ def main():
             print(f"FAIL: {each}")
         print(f"{rule.__name__}: {len(found) or 'no'} findings")
         passed, failed = passed + (not found), failed + bool(found)
-    missing_readmes(tree)
     print(f"{passed} passed, {failed} failed, {skipped} skipped")
     return 1 if failed else 0
 

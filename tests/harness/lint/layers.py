@@ -1,0 +1,106 @@
+"""What each layer of the server may include."""
+
+import re
+from collections.abc import Iterator
+
+# A layer includes its own headers, those of the layers listed here, and whatever they may include.
+LAYERS = {
+    "actors/core/": (),
+    "actors/support/": ("actors/core/",),
+    "storage/": ("actors/support/",),
+    "actors/api/": ("actors/support/",),
+    "actors/runtime/": ("actors/api/",),
+    "protocols/base/": ("actors/api/",),
+    "protocols/outbound/": ("protocols/base/",),
+    "protocols/transport/": ("protocols/base/",),
+    "protocols/frontend/": ("protocols/outbound/", "protocols/transport/"),
+    "protocols/apis/": ("protocols/frontend/",),
+    "actors/node/": ("actors/runtime/", "protocols/apis/", "storage/"),
+}
+APIS = "protocols/apis/"
+GENERATED = ("muster/", "muster_version.inc", "doors/", "xds/")
+
+# The paths that may include a library. The longest matching prefix of a header decides.
+ABOVE_CORE = tuple(LAYERS)[1:]
+LIBRARIES = {
+    "caf/": ("actors/api/", "actors/runtime/", "actors/node/", "protocols/base/async/"),
+    "grpc": ("protocols/outbound/otlp/",),
+    "rocksdb/": ("storage/rocksdb/", "storage/fault/"),
+    "boost/": ("protocols/", "actors/node/"),
+    "boost/beast": ("protocols/transport/http/",),
+    "boost/json": ("protocols/", "actors/node/", "actors/support/accounts/", "storage/",
+                   "actors/core/model/ai/document.hpp"),
+    "CLI/": ("actors/node/",),
+    "yaml-cpp/": ("actors/node/", APIS),
+    "prometheus/": ("actors/node/", "protocols/"),
+    "spdlog/": ABOVE_CORE,
+    "openssl/": ABOVE_CORE,
+    "thread": ABOVE_CORE,
+}
+
+# Like the core, these folders only compute, so that they can be tested and fuzzed without a node.
+PURE = ("protocols/base/filter/", *(f"{APIS}{folder}/" for folder in (
+    "consul/v1", "consul/dns", "k8s/rules", "nacos/ai/model", "nacos/dns", "xds/mapping",
+    "xds/protocol", "xds/rules")))
+IMPURE = ("actors/api/", "protocols/base/async/", "protocols/frontend/", "protocols/outbound/",
+          "protocols/transport/net/", "boost/asio", "prometheus/", "spdlog/", "thread")
+
+INCLUDE = re.compile(r'^[ \t]*#\s*include\s*([<"])([^">]+)[">]', re.M)
+
+
+def below(layer: str) -> tuple[str, ...]:
+    return tuple(lower for direct in LAYERS[layer] for lower in (direct, *below(direct)))
+
+
+def folder_of(name: str) -> str:
+    """The file's layer, or its API: no API includes another."""
+    if name.startswith(APIS):
+        return "/".join(name.split("/")[:3]) + "/"
+    return next((layer for layer in LAYERS if name.startswith(layer)), "")
+
+
+def may_include(name: str, header: str, *, is_library: bool) -> bool:
+    if name.startswith(PURE) and header.startswith(IMPURE):
+        return False
+    if is_library:
+        library = max(filter(header.startswith, LIBRARIES), key=len, default=None)
+        return library is None or name.startswith(LIBRARIES[library])
+    folder = folder_of(name)
+    return header.startswith((folder, *GENERATED, *below(folder if folder in LAYERS else APIS)))
+
+
+def findings(sources: dict[str, str]) -> Iterator[str]:
+    """`sources` maps the server's files to their text."""
+    for name, text in sources.items():
+        if not folder_of(name):
+            yield f"{name}:1: belongs to no layer"
+            continue
+        for match in INCLUDE.finditer(text):
+            header, is_library = match[2], match[1] == "<"
+            line = text.count("\n", 0, match.start()) + 1
+            if not (is_library or header in sources or header.startswith(GENERATED)):
+                yield f"{name}:{line}: {header} is not a path from the root"
+            elif not may_include(name, header, is_library=is_library):
+                yield f"{name}:{line}: may not include {header}"
+
+
+# A file, what it includes, and whether that is allowed.
+SAMPLES = [
+    ("protocols/frontend/a.cpp", '"protocols/transport/b.hpp"', True),
+    ("protocols/transport/a.cpp", '"protocols/frontend/b.hpp"', False),
+    ("protocols/apis/x/a.cpp", '"protocols/apis/x/b.hpp"', True),
+    ("protocols/apis/x/a.cpp", '"protocols/apis/y/b.hpp"', False),
+    ("protocols/apis/x/a.cpp", '"actors/core/b.hpp"', True),
+    ("protocols/apis/x/a.cpp", '"actors/runtime/b.hpp"', False),
+    ("protocols/apis/xds/rules/a.cpp", "<boost/asio/post.hpp>", False),
+    ("protocols/base/a.cpp", "<boost/beast/http.hpp>", False),
+    ("protocols/other/a.cpp", "<string>", False),
+    ("actors/core/a.cpp", "<thread>", False),
+]
+
+
+def self_check() -> Iterator[str]:
+    for name, include, is_allowed in SAMPLES:
+        sources = {name: f"#include {include}", include[1:-1]: ""}
+        if any(line.startswith(name) for line in findings(sources)) == is_allowed:
+            yield f"tests/harness/lint/layers.py: wrong result for {include} in {name}"
