@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <cstdlib>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/split.hpp"
@@ -85,7 +86,7 @@ proxy_rules::proxy_for(const http_url& target) const {
   if (chosen.empty() || is_this_machine(target.host))
     return std::nullopt;
   for (std::string_view list = no_proxy; !list.empty();)
-    if (matches_exception(target, syntax::trimmed(take_until(list, ','))))
+    if (matches_exception(target, ascii::trim(take_until(list, ','))))
       return std::nullopt;
   auto proxy =
       parse_lenient_url(chosen.contains("://") ? chosen : "http://" + chosen);

@@ -112,7 +112,7 @@ outcome<void> response_parser::on_status_line(std::string_view line) {
   if (version.size() != 8 || !ascii::is_digit(version[5]) || version[6] != '.'
       || !ascii::is_digit(version[7]))
     return malformed("bad version");
-  line = syntax::trimmed(line);
+  line = ascii::trim(line);
   const auto code = take_until(line, ' ');
   const auto status = parse_number<unsigned>(code);
   if (code.size() != 3 || !status)
@@ -130,16 +130,16 @@ outcome<void> response_parser::on_header(std::string_view line) {
     if (head_.headers.empty())
       return malformed("bad field");
     auto& value = head_.headers.back().second;
-    if (!value.empty() && !syntax::trimmed(line).empty())
+    if (!value.empty() && !ascii::trim(line).empty())
       value += ' ';
-    value += syntax::trimmed(line);
+    value += ascii::trim(line);
     return {};
   }
   if (!line.contains(':'))
     return malformed("bad field");
   // As in Go, a name with a space is kept, and so never matches a known name.
   const auto name = take_until(line, ':');
-  head_.headers.emplace_back(name, syntax::trimmed(line));
+  head_.headers.emplace_back(name, ascii::trim(line));
   return {};
 }
 
@@ -194,7 +194,7 @@ void response_parser::start_decoding() {
 }
 
 outcome<void> response_parser::on_chunk_size(std::string_view line) {
-  const auto digits = syntax::trimmed(line.substr(0, line.find(';')));
+  const auto digits = ascii::trim(line.substr(0, line.find(';')));
   const auto* end = digits.data() + digits.size();
   const auto [stop, fault] =
       std::from_chars(digits.data(), end, remaining_, 16);

@@ -6,11 +6,6 @@
 /// Character rules of HTTP, private to this library.
 namespace muster::outbound::syntax {
 
-inline std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
-
 inline bool has_control(std::string_view text) {
   return std::ranges::any_of(text, [](unsigned char c) {
     return (c < ' ' && c != '\t') || c == 0x7F;

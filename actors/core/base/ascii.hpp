@@ -42,6 +42,13 @@ constexpr bool equal_ignoring_case(std::string_view a,
       a, b, [](char x, char y) { return to_lower(x) == to_lower(y); });
 }
 
+/// Removes the characters of `blanks` from both ends.
+constexpr std::string_view trim(std::string_view text,
+                                std::string_view blanks = " \t") noexcept {
+  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
+  return text.substr(0, text.find_last_not_of(blanks) + 1);
+}
+
 inline std::string lower(std::string_view text) {
   std::string out(text);
   for (auto& c : out)

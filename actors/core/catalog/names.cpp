@@ -5,6 +5,8 @@
 #include <google/protobuf/struct.pb.h>
 #include <google/protobuf/util/json_util.h>
 
+#include "actors/core/base/ascii.hpp"
+
 namespace muster::catalog {
 
 namespace {
@@ -12,11 +14,7 @@ namespace {
 constexpr std::string_view group_mark = "--";
 constexpr std::string_view other_mark = "@@";
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
-  return text.substr(0, text.find_last_not_of(blanks) + 1);
-}
+constexpr std::string_view list_blanks = " \t\r\n";
 
 } // namespace
 
@@ -44,7 +42,7 @@ std::string host_name_of(std::string_view address) {
 
 std::vector<std::string> read_tags(std::string_view list) {
   std::vector<std::string> out;
-  list = trimmed(list);
+  list = ascii::trim(list, list_blanks);
   if (list.starts_with('[')) {
     google::protobuf::ListValue all;
     if (google::protobuf::util::JsonStringToMessage(std::string(list), &all)
@@ -56,8 +54,8 @@ std::vector<std::string> read_tags(std::string_view list) {
   }
   while (!list.empty()) {
     const auto one = list.substr(0, list.find(','));
-    if (!trimmed(one).empty())
-      out.emplace_back(trimmed(one));
+    if (!ascii::trim(one, list_blanks).empty())
+      out.emplace_back(ascii::trim(one, list_blanks));
     list.remove_prefix(std::min(one.size() + 1, list.size()));
   }
   return out;

@@ -11,15 +11,6 @@ namespace muster::naming {
 
 namespace {
 
-std::string_view trimmed(std::string_view text) {
-  const auto blank = [](char c) { return c == ' ' || c == '\t'; };
-  while (!text.empty() && blank(text.front()))
-    text.remove_prefix(1);
-  while (!text.empty() && blank(text.back()))
-    text.remove_suffix(1);
-  return text;
-}
-
 /// Doubles stand side by side: hosts are sorted by address.
 bool is_double(const std::vector<hosted_ptr>& taken, const hosted_ptr& host) {
   for (auto i = taken.rbegin(); i != taken.rend(); ++i) {
@@ -66,13 +57,13 @@ bool is_default_id(std::string_view id, const instance& one,
 }
 
 bool selects_all(std::string_view clusters) {
-  return trimmed(clusters).empty();
+  return ascii::trim(clusters).empty();
 }
 
 bool names_cluster(std::string_view list, std::string_view cluster) {
   while (!list.empty()) {
     const auto comma = list.find(',');
-    if (trimmed(list.substr(0, comma)) == cluster)
+    if (ascii::trim(list.substr(0, comma)) == cluster)
       return true;
     if (comma == std::string_view::npos)
       break;
@@ -157,7 +148,7 @@ std::optional<remote_use> remote_use_named(std::string_view name) {
   for (const auto& [word, use] :
        {std::pair{"failover", remote_use::failover},
         std::pair{"merge", remote_use::merge}, std::pair{"off", remote_use::off}})
-    if (ascii::equal_ignoring_case(trimmed(name), word))
+    if (ascii::equal_ignoring_case(ascii::trim(name), word))
       return use;
   return std::nullopt;
 }

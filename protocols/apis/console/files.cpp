@@ -6,12 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include <zlib.h>
-
 #include "actors/core/base/atomic_ptr.hpp"
-#include "actors/core/base/invariant.hpp"
-#include "protocols/base/text/digest.hpp"
 #include "protocols/apis/console/embedded.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/gzip.hpp"
 
 namespace muster::console {
 
@@ -25,27 +23,6 @@ constexpr std::string_view policy =
     "connect-src 'self'; base-uri 'none'; form-action 'none'; "
     "frame-ancestors 'none'; require-trusted-types-for 'script'; "
     "trusted-types 'none'";
-
-/// `common::gzip` favors speed, but a file is compressed only once.
-std::string gzip_smallest(std::string_view content) {
-  std::string bytes(content); // zlib takes no pointer to const
-  constexpr int gzip_window = 16 + MAX_WBITS;
-  z_stream stream{};
-  const auto made =
-      deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, gzip_window,
-                   MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY);
-  MUSTER_INVARIANT(made == Z_OK, "zlib can allocate its memory");
-  std::string out(deflateBound(&stream, bytes.size()), '\0');
-  stream.next_in = reinterpret_cast<Bytef*>(bytes.data());
-  stream.avail_in = static_cast<uInt>(bytes.size());
-  stream.next_out = reinterpret_cast<Bytef*>(out.data());
-  stream.avail_out = static_cast<uInt>(out.size());
-  const auto state = deflate(&stream, Z_FINISH);
-  MUSTER_INVARIANT(state == Z_STREAM_END, "the output fits zlib's bound");
-  out.resize(stream.total_out);
-  deflateEnd(&stream);
-  return out;
-}
 
 struct file {
   std::string_view bytes;
@@ -66,7 +43,8 @@ std::shared_ptr<const file> find_file(std::string_view name) {
   if (!entry.load()) {
     const auto bytes = found->bytes;
     entry = std::make_shared<const file>(
-        file{bytes, std::make_shared<const std::string>(gzip_smallest(bytes)),
+        file{bytes,
+             std::make_shared<const std::string>(common::gzip_smallest(bytes)),
              "W/\"" + common::md5_hex(bytes) + '"'});
   }
   return entry.load();

@@ -18,25 +18,18 @@ void feed(z_stream& into, std::string_view bytes) {
   into.avail_in = static_cast<uInt>(bytes.size());
 }
 
-/// Reused, because setup takes longer than compressing a small response.
-struct packer {
+struct compressor {
   z_stream stream{};
-  packer() {
-    constexpr int memory_level = 6;
-    const auto made =
-        deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, gzip_window,
-                     memory_level, Z_DEFAULT_STRATEGY);
-    MUSTER_INVARIANT(made == Z_OK, "zlib gets its memory");
+  compressor(int level, int memory_level) {
+    const auto state = deflateInit2(&stream, level, Z_DEFLATED, gzip_window,
+                                    memory_level, Z_DEFAULT_STRATEGY);
+    MUSTER_INVARIANT(state == Z_OK, "zlib can allocate its memory");
   }
-  packer(const packer&) = delete;
-  ~packer() { deflateEnd(&stream); }
+  compressor(const compressor&) = delete;
+  ~compressor() { deflateEnd(&stream); }
 };
 
-} // namespace
-
-std::string gzip(std::string_view bytes) {
-  thread_local packer mine;
-  auto& stream = mine.stream;
+std::string compress_with(z_stream& stream, std::string_view bytes) {
   deflateReset(&stream);
   std::string out(deflateBound(&stream, bytes.size()), '\0');
   feed(stream, bytes);
@@ -46,6 +39,19 @@ std::string gzip(std::string_view bytes) {
   MUSTER_INVARIANT(state == Z_STREAM_END, "it fits into zlib's bound");
   out.resize(stream.total_out);
   return out;
+}
+
+} // namespace
+
+std::string gzip(std::string_view bytes) {
+  // Reused, because setup takes longer than compressing a small response.
+  thread_local compressor fastest(Z_BEST_SPEED, /*memory_level=*/6);
+  return compress_with(fastest.stream, bytes);
+}
+
+std::string gzip_smallest(std::string_view bytes) {
+  compressor smallest(Z_BEST_COMPRESSION, MAX_MEM_LEVEL);
+  return compress_with(smallest.stream, bytes);
 }
 
 result<std::string> gunzip(std::string_view bytes, std::size_t bytes_max) {

@@ -10,6 +10,8 @@ namespace muster::common {
 
 /// Compresses for speed rather than size. It can run on any thread.
 std::string gzip(std::string_view bytes);
+/// Compresses for size, which suits data that is sent many times.
+std::string gzip_smallest(std::string_view bytes);
 
 /// Fails with `data_loss` if the data is not complete gzip or expands beyond
 /// `bytes_max`.

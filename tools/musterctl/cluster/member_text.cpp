@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <ctime>
 
+#include "actors/core/base/utc_text.hpp"
 #include "actors/core/cluster/leaderless.hpp"
 
 namespace muster::ctl {
@@ -13,12 +13,8 @@ namespace {
 std::string text_of(std::optional<wall_time> since) {
   if (!since)
     return {};
-  const auto at = std::chrono::system_clock::to_time_t(*since);
-  std::tm fields{};
-  gmtime_r(&at, &fields);
-  std::array<char, 32> out{};
-  std::strftime(out.data(), out.size(), " since %Y-%m-%dT%H:%M:%SZ", &fields);
-  return out.data();
+  const auto text = utc_text(static_cast<std::uint64_t>(to_unix_ms(*since)));
+  return " since " + text.substr(0, text.find('.')) + 'Z';
 }
 
 /// `ISOLATION` is Nacos' word for a member that drains.

@@ -6,6 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/text.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
@@ -52,13 +53,6 @@ void write_yaml(std::string& out, const json::value& what, std::size_t depth) {
   }
 }
 
-std::string trimmed(const std::string& text) {
-  const auto first = text.find_first_not_of(" \t");
-  return first == std::string::npos
-             ? ""
-             : text.substr(first, text.find_last_not_of(" \t") + 1 - first);
-}
-
 } // namespace
 
 std::int64_t number_at(const json::value& of, std::string_view name) {
@@ -82,10 +76,10 @@ json::object pairs_in(const std::vector<std::string>& words,
       const auto pair = word.substr(from, word.find(',', from) - from);
       from += pair.size() + 1;
       const auto sign = pair.find('=');
-      const auto name = trimmed(pair.substr(0, sign));
+      const std::string name(ascii::trim(pair.substr(0, sign)));
       if (sign == std::string::npos || name.empty())
         refuse(flag + ": '" + pair + "' is not NAME=VALUE");
-      if (!out.emplace(name, trimmed(pair.substr(sign + 1))).second)
+      if (!out.emplace(name, ascii::trim(pair.substr(sign + 1))).second)
         refuse(flag + ": '" + name + "' is given twice");
     }
   return out;

@@ -6,14 +6,6 @@
 
 namespace muster::model::apollo {
 
-std::string lower(std::string_view text) {
-  return ascii::lower(text);
-}
-
-std::string upper(std::string_view text) {
-  return ascii::upper(text);
-}
-
 bool is_name(std::string_view text) noexcept {
   constexpr std::size_t bytes_max = 128;
   return !text.empty() && text.size() <= bytes_max && text.front() != '.'

@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "actors/core/base/ascii.hpp"
 #include "muster/apollo.pb.h"
 
 /// Apollo's naming rules.
@@ -16,8 +17,8 @@ inline constexpr const char* default_namespace = "application";
 inline constexpr const char* content_key = "content";
 
 /// These convert ASCII letters only.
-std::string lower(std::string_view text);
-std::string upper(std::string_view text);
+using ascii::lower;
+using ascii::upper;
 
 /// Validates an application, cluster or namespace name: at most 128 bytes of
 /// digits, letters and `- _ .`, not starting with a dot.

@@ -4,13 +4,15 @@
 #include <string>
 #include <string_view>
 
+#include "actors/core/base/ascii.hpp"
+
 /// Groups of rows whose newest change is recorded, so that readers have an
 /// index that also increases when a row is deleted. The names are part of the
 /// disk format.
 namespace muster::model::catalog {
 
 /// Host and service names are compared ignoring ASCII case.
-std::string lower(std::string_view name);
+using ascii::lower;
 
 /// The check by which agents report whether their host is alive.
 inline constexpr std::string_view host_is_alive = "serfHealth";

@@ -14,10 +14,6 @@ std::string moment(std::uint64_t time_ms, std::string_view key) {
 
 } // namespace
 
-std::string lower(std::string_view name) {
-  return ascii::lower(name);
-}
-
 std::string on_host(std::string_view host, std::string_view id) {
   return key_codec::encode(lower(host), id);
 }

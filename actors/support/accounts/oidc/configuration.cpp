@@ -4,11 +4,12 @@
 #include <cstddef>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
+
 namespace muster::oidc {
 
 namespace {
 
-constexpr std::string_view blanks = " \t";
 constexpr std::string_view callback_path = "/v3/auth/oauth/callback/";
 constexpr std::string_view login_path = "/v3/auth/oauth/login/";
 
@@ -19,17 +20,12 @@ std::unexpected<error> invalid_setting(std::string_view setting,
                                           + std::string(problem));
 }
 
-std::string_view trimmed(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
-  return text.substr(0, text.find_last_not_of(blanks) + 1);
-}
-
 /// Splits the text at the separator, trims the parts and drops empty ones.
 std::vector<std::string_view> parts_of(std::string_view text, char separator) {
   std::vector<std::string_view> out;
   while (!text.empty()) {
     const auto end = std::min(text.find(separator), text.size());
-    if (const auto part = trimmed(text.substr(0, end)); !part.empty())
+    if (const auto part = ascii::trim(text.substr(0, end)); !part.empty())
       out.push_back(part);
     text.remove_prefix(std::min(end + 1, text.size()));
   }
@@ -79,8 +75,9 @@ result<void> read_roles(configuration& into) {
   for (const auto rule : parts_of(v.role_mapping, ';')) {
     // Values may contain colons.
     const auto colon = std::min(rule.rfind(':'), rule.size());
-    const auto value = trimmed(rule.substr(0, colon));
-    const auto role = trimmed(rule.substr(std::min(colon + 1, rule.size())));
+    const auto value = ascii::trim(rule.substr(0, colon));
+    const auto role =
+        ascii::trim(rule.substr(std::min(colon + 1, rule.size())));
     if (value.empty() || role.empty())
       return invalid_setting(
           "role-mapping",
