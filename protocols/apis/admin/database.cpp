@@ -5,11 +5,11 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/base/split.hpp"
-#include "protocols/base/async/ask.hpp"
-#include "protocols/frontend/store/questions.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/admin/members.hpp"
 #include "protocols/apis/admin/routes.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster::admin {
 
@@ -27,7 +27,7 @@ struct database_parts final : common::product_parts {
 
 /// Each member compares the partitions that it leads, but only one claims.
 awaitable<response> perform(context& c, std::string_view what) {
-  const auto& parts = static_cast<const database_parts&>(*c.parts);
+  const auto& parts = c.dependencies<database_parts>();
   const std::string id(c.request.params().get("id"));
   if (id.empty() || id.size() > id_bytes_max)
     co_return answer_of({errc::invalid_argument,
@@ -46,9 +46,8 @@ awaitable<response> perform(context& c, std::string_view what) {
   if (!c.node.facts().standalone && what != operation::claim) {
     const auto balancer = parts.balancer();
     const auto body = std::string(what) + ' ' + id;
-    api::ask_front_ends message{c.request.meta,
-                                common::question_about(database_topic, body)};
-    const auto others = co_await common::ask(balancer, std::move(message));
+    const auto others = co_await common::ask_members(
+        balancer, c.request.meta, common::question_about(database_topic, body));
     if (others)
       for (const auto& each : others->answers)
         out.raw(each);

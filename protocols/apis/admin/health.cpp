@@ -35,7 +35,7 @@ struct health_parts final : common::product_parts {
 };
 
 const health_parts& parts_of(const context& c) {
-  return *static_cast<const health_parts*>(c.parts);
+  return c.dependencies<health_parts>();
 }
 
 // Each of the following functions describes a problem, or returns "".

@@ -8,11 +8,11 @@
 
 #include "actors/core/catalog/check_warnings.hpp"
 #include "actors/core/cluster/zones.hpp"
-#include "protocols/frontend/store/census.hpp"
-#include "protocols/frontend/store/questions.hpp"
+#include "protocols/apis/admin/routes.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/text/json_out.hpp"
-#include "protocols/apis/admin/routes.hpp"
+#include "protocols/frontend/store/census.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster::admin {
 
@@ -183,10 +183,9 @@ awaitable<http::response> show_status(context& c) {
   if (c.metrics != nullptr)
     out.raw(own_figures(c.node, *c.metrics));
   if (!c.node.facts().standalone) {
-    const auto balancer = static_cast<const status_parts&>(*c.parts).balancer();
-    api::ask_front_ends message{c.request.meta,
-                                common::question_about(status_topic)};
-    const auto others = co_await common::ask(balancer, std::move(message));
+    const auto balancer = c.dependencies<status_parts>().balancer();
+    const auto others = co_await common::ask_members(
+        balancer, c.request.meta, common::question_about(status_topic));
     if (others)
       for (const auto& figures : others->answers)
         out.raw(figures);
@@ -212,7 +211,7 @@ struct exposure_parts final : common::product_parts {
 
 awaitable<http::response> show_exposure(context& c) {
   co_return http::reply(200, "application/json;charset=UTF-8",
-                        static_cast<const exposure_parts&>(*c.parts).report());
+                        c.dependencies<exposure_parts>().report());
 }
 
 /// For administrators only, because the report names weak accounts.

@@ -50,7 +50,7 @@ struct api_context : common::product_parts {
 };
 
 inline const api_context& api_context_of(const common::context& request) {
-  return static_cast<const api_context&>(*request.parts);
+  return request.dependencies<api_context>();
 }
 
 using frontend::consistency;

@@ -48,7 +48,7 @@ struct api_context : common::product_parts {
 };
 
 inline const api_context& api_context_of(const common::context& request) {
-  return static_cast<const api_context&>(*request.parts);
+  return request.dependencies<api_context>();
 }
 
 /// One request. The referenced objects live until its coroutine has ended.

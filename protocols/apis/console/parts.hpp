@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/base/limits/limits.hpp"
 #include "protocols/apis/console/relay.hpp"
+#include "protocols/base/limits/limits.hpp"
 
 namespace muster::frontend {
 class watch_group;
@@ -43,7 +43,7 @@ struct parts final : common::product_parts {
 };
 
 inline const parts& parts_of(const common::context& c) noexcept {
-  return static_cast<const parts&>(*c.parts);
+  return c.dependencies<parts>();
 }
 
 /// Returns an error response with the body `{"message":…}`.

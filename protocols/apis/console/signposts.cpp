@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "protocols/frontend/routing/router.hpp"
 #include "protocols/apis/console/files.hpp"
+#include "protocols/frontend/routing/router.hpp"
 
 namespace muster::console {
 
@@ -46,7 +46,7 @@ std::string url_of(const signpost_parts& console, const std::string& host) {
 }
 
 awaitable<response> show_signpost(context& c) {
-  const auto& console = static_cast<const signpost_parts&>(*c.parts);
+  const auto& console = c.dependencies<signpost_parts>();
   std::string page = R"(<!doctype html><html lang="en"><title>Muster</title>)"
                      R"(<meta name="viewport" content="width=device-width">)"
                      R"(<meta name="color-scheme" content="light dark">)"
@@ -76,7 +76,7 @@ struct redirect_parts final : common::product_parts {
 };
 
 awaitable<response> redirect(context& c) {
-  auto location = static_cast<const redirect_parts&>(*c.parts).location(c);
+  auto location = c.dependencies<redirect_parts>().location(c);
   if (location.empty())
     co_return http::reply(404, "text/plain", std::string(no_console));
   auto out = http::reply(302, {}, {});

@@ -35,7 +35,7 @@ using http::response;
 constexpr std::size_t set_bytes_max = std::size_t{16} << 20;
 
 const api_context& api_context_of(const context& c) {
-  return static_cast<const api_context&>(*c.parts);
+  return c.dependencies<api_context>();
 }
 
 common::asker asker_of(const context& c) {

@@ -236,7 +236,7 @@ awaitable<result<std::string>> respond(pipeline::grpc_call& call,
                                        const rpc::unary_call& /*from*/) {
   auto& asked = call.decoded<decltype(request_of(Handler))>();
   const asker by{call.node(), call.meta()};
-  const auto& shared = static_cast<const api_context&>(*call.parts());
+  const auto& shared = call.dependencies<api_context>();
   auto answer = co_await handle<Handler>(by, asked, shared);
   MUSTER_CO_TRY(answer);
   call.reported = outcome_of(*answer);

@@ -13,8 +13,8 @@
 #include "actors/core/audit/ports.hpp"
 #include "actors/support/trace/span.hpp"
 #include "muster/audit.pb.h"
-#include "protocols/frontend/auth/basic_credentials.hpp"
 #include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/auth/basic_credentials.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/pipeline/chain.hpp"
 #include "protocols/transport/grpc/server.hpp"
@@ -108,6 +108,10 @@ public:
 
   api::node& node() const noexcept;
   const std::shared_ptr<const common::product_parts>& parts() const noexcept;
+  template <class Dependencies>
+  const Dependencies& dependencies() const noexcept {
+    return static_cast<const Dependencies&>(*parts());
+  }
   /// Has the trace, and the deadline of a unary call.
   const api::request_meta& meta() const noexcept { return meta_; }
   const access::caller& caller() const noexcept { return who_.caller; }

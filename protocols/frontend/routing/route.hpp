@@ -13,9 +13,9 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/core/access/role.hpp"
-#include "protocols/frontend/auth/credentials.hpp"
 #include "protocols/base/http/http_types.hpp"
 #include "protocols/base/http/refusal_kind.hpp"
+#include "protocols/frontend/auth/credentials.hpp"
 
 namespace muster::api {
 class node;
@@ -52,6 +52,12 @@ struct context {
   const route* row = nullptr;
   /// The admission of this request. Set by the listener.
   pipeline::request_access* admission = nullptr;
+
+  /// `parts` as the type that the route's product has declared.
+  template <class Dependencies>
+  const Dependencies& dependencies() const noexcept {
+    return static_cast<const Dependencies&>(*parts);
+  }
 
   bool client_gone() const noexcept { return client.gone(); }
 };

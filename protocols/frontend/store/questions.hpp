@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include <boost/asio/awaitable.hpp>
+
 #include "actors/api/clients.hpp"
 
 /// Multiplexes the front ends' queries between members over the single channel
@@ -18,6 +20,11 @@ inline std::string question_about(std::string_view topic,
                                   std::string_view body = {}) {
   return (std::string(1, '\0').append(topic) + '\0').append(body);
 }
+
+/// Sends a query to the front ends of the other members, or of member `only`.
+boost::asio::awaitable<result<api::front_end_answers>>
+ask_members(api::balancer_actor balancer, const api::request_meta& meta,
+            std::string question, node_id only = {});
 
 using topic_handlers =
     std::map<std::string, api::question_handler, std::less<>>;

@@ -19,12 +19,12 @@ struct counter : common::product_parts {
 };
 
 awaitable<http::response> get_ticks(common::context& c) {
-  const auto& state = static_cast<const counter&>(*c.parts);
+  const auto& state = c.dependencies<counter>();
   co_return http::reply(200, "text/plain", std::to_string(state.ticks));
 }
 
 awaitable<void> send_ticks(common::context& c, http::body_writer& to) {
-  const auto& state = static_cast<const counter&>(*c.parts);
+  const auto& state = c.dependencies<counter>();
   frontend::watcher changes(state.streams);
   frontend::stream_source source =
       [&](frontend::stream_sink& sink) -> awaitable<frontend::next_call> {
@@ -44,7 +44,7 @@ awaitable<http::response> stream_ticks(common::context& c) {
 awaitable<result<std::string>> get_by_grpc(pipeline::grpc_call& call,
                                            const rpc::unary_call& /*from*/) {
   google::protobuf::UInt64Value response;
-  response.set_value(static_cast<const counter&>(*call.parts()).ticks);
+  response.set_value(call.dependencies<counter>().ticks);
   co_return response.SerializeAsString();
 }
 

@@ -10,7 +10,7 @@ namespace {
 namespace address_api {
 
 awaitable<http::response> show(common::context& request) {
-  const auto& address = static_cast<const address_parts&>(*request.parts);
+  const auto& address = request.dependencies<address_parts>();
   json::object out;
   out["host"] = address.host;
   out["port"] = address.port;

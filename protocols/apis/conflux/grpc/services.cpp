@@ -29,7 +29,7 @@ constexpr milliseconds grpc_request_timeout{10'000};
 constexpr milliseconds idle_poll_interval{15'000};
 
 const api_context& shared_by(const pipeline::grpc_call& of) {
-  return static_cast<const api_context&>(*of.parts());
+  return of.dependencies<api_context>();
 }
 
 template <class Message>

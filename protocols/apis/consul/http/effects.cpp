@@ -10,10 +10,6 @@
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/rule_check.hpp"
 #include "actors/core/model/consul/domain.hpp"
-#include "protocols/base/async/ask.hpp"
-#include "protocols/frontend/store/leadership.hpp"
-#include "protocols/frontend/store/questions.hpp"
-#include "protocols/base/async/wait_for.hpp"
 #include "protocols/apis/consul/checks/heartbeat_channel.hpp"
 #include "protocols/apis/consul/checks/runner.hpp"
 #include "protocols/apis/consul/v1/acl/tokens.hpp"
@@ -22,6 +18,10 @@
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "protocols/apis/consul/v1/keys/kv.hpp"
 #include "protocols/apis/consul/v1/services/agent_state.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/base/async/wait_for.hpp"
+#include "protocols/frontend/store/leadership.hpp"
+#include "protocols/frontend/store/questions.hpp"
 #include "protocols/frontend/store/store.hpp"
 #include "protocols/outbound/client.hpp"
 
@@ -397,10 +397,9 @@ awaitable<bool> catch_up_for_heartbeats(api::node& node) {
 awaitable<std::string> send_heartbeats(api::node& node,
                                        api::balancer_actor through, node_id to,
                                        std::string heartbeats) {
-  api::ask_front_ends question{
-      frontend::with_timeout(node, majority_wait),
-      common::question_about(heartbeat_topic, heartbeats), to};
-  auto got = co_await common::ask(through, std::move(question));
+  auto got = co_await common::ask_members(
+      through, frontend::with_timeout(node, majority_wait),
+      common::question_about(heartbeat_topic, heartbeats), to);
   if (!got || got->answers.empty())
     co_return std::string();
   co_return std::move(got->answers.front());

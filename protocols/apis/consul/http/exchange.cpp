@@ -7,10 +7,6 @@
 #include "actors/api/memory_rows.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
-#include "protocols/base/async/ask.hpp"
-#include "protocols/frontend/store/large_service.hpp"
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/async/worker_loop.hpp"
 #include "protocols/apis/consul/http/audit_details.hpp"
 #include "protocols/apis/consul/http/config_keys.hpp"
 #include "protocols/apis/consul/http/effects.hpp"
@@ -24,7 +20,11 @@
 #include "protocols/apis/consul/v1/endpoints.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
 #include "protocols/apis/consul/v1/services/namespaces.hpp"
+#include "protocols/base/async/ask.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/async/worker_loop.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
+#include "protocols/frontend/store/large_service.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::consul {
@@ -150,9 +150,8 @@ bool is_bare_transfer(const v1::endpoint& to, const v1::call& c) {
 class exchange {
 public:
   exchange(common::context& from, const v1::endpoint& to)
-      : from_(from), to_(to),
-        by_{from.node, static_cast<const http_parts&>(*from.parts),
-            from.request.meta.trace},
+      : from_(from), to_(to), by_{from.node, from.dependencies<http_parts>(),
+                                  from.request.meta.trace},
         call_{*by_.parts.api_context, query_} {}
 
   /// Parses the request, and returns a rejection if it is invalid.

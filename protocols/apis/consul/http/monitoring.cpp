@@ -10,10 +10,10 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/base/ascii.hpp"
+#include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/base/async/actor_bridge.hpp"
 #include "protocols/base/async/batch_queue.hpp"
 #include "protocols/base/metrics/metrics.hpp"
-#include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::consul {
@@ -114,7 +114,7 @@ std::function<std::string()> log_source(const common::context& from,
         if (levels.find(level.front()) >= levels.find(least.front()))
           lines->add(log_line(time.wall(), level, text, as_json));
       });
-  static_cast<const http_parts*>(from.parts)->listen_to_log(listener);
+  from.dependencies<http_parts>().listen_to_log(listener);
   return [lines, listener] { return lines->take(); };
 }
 

@@ -57,7 +57,7 @@ bool is_set(const params& given, std::string_view name) {
 template <operation Run, bool IsGuarded = true>
 boost::asio::awaitable<http::response> serve(common::context& c) {
   constexpr std::string_view type = "application/json;charset=UTF-8";
-  const auto& shared = static_cast<const api_context&>(*c.parts);
+  const auto& shared = c.dependencies<api_context>();
   if (const auto admitted =
           IsGuarded ? shared.admit(c.request) : result<void>();
       !admitted)

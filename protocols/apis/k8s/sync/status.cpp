@@ -9,6 +9,7 @@
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster::k8s {
 
@@ -27,7 +28,7 @@ constexpr question status_question{"k8s-status", &clusters::describe};
 constexpr question release_question{"k8s-release", &clusters::release};
 
 const api_context& shared_of(const common::context& c) {
-  return static_cast<const api_context&>(*c.parts);
+  return c.dependencies<api_context>();
 }
 
 /// Empty if no member runs the sync.
@@ -40,9 +41,9 @@ awaitable<result<std::string>> ask_leader(common::context& c, question what,
   auto own = co_await common::wait_for<std::string>(start);
   if (!own || !own->empty() || c.node.facts().standalone)
     co_return own;
-  api::ask_front_ends message{c.request.meta,
-                              common::question_about(what.topic, body)};
-  auto others = co_await common::ask(shared.balancer(), std::move(message));
+  auto others =
+      co_await common::ask_members(shared.balancer(), c.request.meta,
+                                   common::question_about(what.topic, body));
   MUSTER_CO_TRY(others);
   for (auto& one : others->answers)
     if (!one.empty())

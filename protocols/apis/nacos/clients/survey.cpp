@@ -19,6 +19,7 @@
 #include "protocols/base/async/ask_each.hpp"
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/async/worker_loop.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster::nacos::clients {
 
@@ -244,9 +245,9 @@ awaitable<result<pb::Watchers>> survey_here(const http_parts& parts,
 
 awaitable<result<void>> add_others(context& c, const pb::WatchersAsked& asked,
                                    pb::Watchers& found) {
-  api::ask_front_ends message{c.request.meta, asked.SerializeAsString()};
   const auto balancer = parts_of(c).watching->topology().balancer();
-  const auto others = co_await common::ask(balancer, std::move(message));
+  const auto others = co_await common::ask_members(balancer, c.request.meta,
+                                                   asked.SerializeAsString());
   MUSTER_CO_TRY(others);
   if (!others->silent.empty())
     co_return fail(errc::unavailable,

@@ -185,10 +185,9 @@ private:
     constexpr milliseconds timeout{5'000};
     const api::request_meta meta{context_.request.meta.trace,
                                  context_.node.time().steady() + timeout};
-    api::ask_front_ends message{
-        meta, common::question_about(audit_topic, query), member};
     const auto balancer = parts_.balancer();
-    auto responses = co_await common::ask(balancer, std::move(message));
+    auto responses = co_await common::ask_members(
+        balancer, meta, common::question_about(audit_topic, query), member);
     MUSTER_CO_TRY(responses);
     if (!responses->answers.empty())
       co_return std::move(responses->answers.front());

@@ -39,7 +39,7 @@ api_error registration_error(const error& e, const service_key& key,
 
 const http_parts& parts_of(const common::context& c) noexcept {
   static const http_parts none;
-  return c.parts ? static_cast<const http_parts&>(*c.parts) : none;
+  return c.parts ? c.dependencies<http_parts>() : none;
 }
 
 naming::service_view_ptr view_of(context& c, const key_view& key) {

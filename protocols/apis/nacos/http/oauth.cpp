@@ -3,10 +3,10 @@
 #include <string>
 #include <utility>
 
-#include "protocols/base/http/cookies.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/http/answers.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
+#include "protocols/base/http/cookies.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::nacos {
 
@@ -24,7 +24,7 @@ constexpr std::string_view console_mark = "console~";
 
 const oauth_parts& oauth_of(const context& c) noexcept {
   static const oauth_parts none;
-  return c.parts ? static_cast<const oauth_parts&>(*c.parts) : none;
+  return c.parts ? c.dependencies<oauth_parts>() : none;
 }
 
 response refuse_log_in(unsigned status, std::string_view why) {

@@ -22,7 +22,7 @@ using common::json_out;
 using http::response;
 
 const topology_parts& topology_of(const context& c) noexcept {
-  return static_cast<const topology_parts&>(*c.parts);
+  return c.dependencies<topology_parts>();
 }
 
 constexpr std::string_view usual_factor = "0.1";

@@ -1,7 +1,5 @@
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
 
-#include "protocols/frontend/store/questions.hpp"
-#include "protocols/base/text/json.hpp"
 #include "protocols/apis/nacos/codec/health_checker.hpp"
 #include "protocols/apis/nacos/codec/limit_points.hpp"
 #include "protocols/apis/nacos/http/resources.hpp"
@@ -10,6 +8,8 @@
 #include "protocols/apis/nacos/http/watchers.hpp"
 #include "protocols/apis/nacos/naming/check_runner.hpp"
 #include "protocols/apis/nacos/naming/handlers.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster::nacos {
 
@@ -105,9 +105,9 @@ awaitable<or_error<std::string>> find_probe(context& c,
   if (checker == naming::check_kind::none)
     co_return probe_json(checker, "null", {});
   const naming::instance_address at{*key, std::string(place->ip), place->port};
-  api::ask_front_ends message{c.request.meta, question_of(at)};
   const auto balancer = parts_of(c).watching->topology().balancer();
-  const auto others = co_await common::ask(balancer, std::move(message));
+  const auto others =
+      co_await common::ask_members(balancer, c.request.meta, question_of(at));
   if (!others)
     co_return refuse(to_api_error(others.error()));
   const auto own = co_await known.find_last_probe(at);
@@ -115,7 +115,7 @@ awaitable<or_error<std::string>> find_probe(context& c,
 }
 
 awaitable<http::response> instance_probe(context& c) {
-  const auto& parts = static_cast<const probe_parts&>(*c.parts);
+  const auto& parts = c.dependencies<probe_parts>();
   // The code that parses Nacos names expects the Nacos dependencies.
   auto as_nacos = c;
   as_nacos.parts = parts.nacos.get();

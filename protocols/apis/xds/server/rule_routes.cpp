@@ -7,12 +7,12 @@
 
 #include "actors/core/accounts/resource_name.hpp"
 #include "actors/core/base/split.hpp"
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/xds/mapping/explanation.hpp"
 #include "protocols/apis/xds/mapping/rule_check.hpp"
 #include "protocols/apis/xds/rules/istio_rules.hpp"
 #include "protocols/apis/xds/server/hub.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::xds {
 
@@ -53,8 +53,7 @@ void write_texts(std::string_view name, const std::vector<std::string>& all,
 awaitable<http::response>
 respond(common::context& c,
         std::function<void(const snapshot_ptr&, json_out&)> write) {
-  const auto snapshot =
-      static_cast<const api_context&>(*c.parts).streams->latest();
+  const auto snapshot = c.dependencies<api_context>().streams->latest();
   if (!snapshot)
     co_return refuse(c, refusal_kind::busy,
                      "this node has not loaded its services and rules yet");

@@ -24,7 +24,7 @@ constexpr common::permission may_discover{common::scope::open,
                                           common::resource::identity, "xds"};
 
 hub& hub_of(const pipeline::grpc_call& call) {
-  return *static_cast<const api_context&>(*call.parts()).streams;
+  return *call.dependencies<api_context>().streams;
 }
 
 /// gRPC's xDS clients cannot send metadata, so the node may have credentials.

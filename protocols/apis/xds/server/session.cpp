@@ -66,8 +66,7 @@ client_scope scope_of(const client_info& client, const stream_settings& with,
 
 session::session(std::shared_ptr<pipeline::grpc_call> call, stream_mode mode,
                  std::optional<resource_type> only)
-    : call_(std::move(call)),
-      hub_(*static_cast<const api_context&>(*call_->parts()).streams),
+    : call_(std::move(call)), hub_(*call_->dependencies<api_context>().streams),
       loop_(hub_.here()), mode_(mode), only_(only),
       opened_at_(call_->node().time().steady()),
       opened_wall_(call_->node().time().wall()),

@@ -8,14 +8,14 @@
 #include <vector>
 
 #include "actors/core/base/utf8.hpp"
+#include "protocols/apis/xds/server/rule_routes.hpp"
+#include "protocols/apis/xds/server/session.hpp"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/base/async/io_pool.hpp"
-#include "protocols/frontend/store/questions.hpp"
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/text/json_out.hpp"
-#include "protocols/apis/xds/server/rule_routes.hpp"
-#include "protocols/apis/xds/server/session.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster::xds {
 
@@ -120,7 +120,7 @@ void write_problems(const registry_snapshot& of, json_out& to) {
 }
 
 awaitable<http::response> show(common::context& c) {
-  const auto& shared = static_cast<const api_context&>(*c.parts);
+  const auto& shared = c.dependencies<api_context>();
   const std::string id_part(c.request.params().get("id").substr(0, 256));
   const auto snapshot = shared.streams->latest();
   std::string json;
@@ -133,9 +133,9 @@ awaitable<http::response> show(common::context& c) {
   const auto own = co_await describe_node(name, *shared.streams, id_part);
   api::front_end_answers others;
   if (!c.node.facts().standalone) {
-    api::ask_front_ends message{c.request.meta,
-                                common::question_about(status_topic, id_part)};
-    auto asked = co_await common::ask(shared.balancer(), std::move(message));
+    auto asked = co_await common::ask_members(
+        shared.balancer(), c.request.meta,
+        common::question_about(status_topic, id_part));
     if (!asked)
       co_return common::plain_refusal({.kind = common::refusal_kind::busy,
                                        .detail = asked.error().message,
