@@ -3,9 +3,10 @@
 #include <future>
 #include <utility>
 
-#include "protocols/frontend/store/instance_calls.hpp"
-#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/memquorum/engines.hpp"
+#include "protocols/base/async/delay.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
 
 namespace muster::memquorum {
 
@@ -125,9 +126,8 @@ public:
     // If this fails, the instance expires.
     co_await deregister_engine(node, node.facts().advertised_ip,
                                self->chosen_.grpc_port);
-    const auto pause = common::actor_bridge::here().open_inbox();
     for (std::size_t n = 0; n < hand_over_rounds && self->hand_over(n); ++n)
-      co_await pause->wait(node.time().steady() + hand_over_every);
+      co_await common::delay_until(node.time().steady() + hand_over_every);
     left->set_value();
   }
 

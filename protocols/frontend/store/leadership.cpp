@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "protocols/base/async/delay.hpp"
+
 namespace muster::common {
 
 namespace {
@@ -17,7 +19,6 @@ awaitable<result<node_id>> transfer_leadership(asker by,
                                                leadership_transfer wanted) {
   const auto& time = by.node.time();
   const auto& candidates = wanted.candidates;
-  const auto pause = actor_bridge::here().open_inbox();
   steady_time ask_at{};
   for (std::size_t attempts = 0;;) {
     if (time.steady() >= ask_at) {
@@ -39,7 +40,7 @@ awaitable<result<node_id>> transfer_leadership(asker by,
     if (time.steady() >= wanted.deadline
         || by.node.state() != api::node_state::serving)
       co_return std::unexpected(std::move(wanted.timeout));
-    co_await pause->wait(time.steady() + leader_poll_interval);
+    co_await delay_until(time.steady() + leader_poll_interval);
   }
 }
 

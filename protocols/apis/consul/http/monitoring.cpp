@@ -11,8 +11,8 @@
 #include "actors/api/node.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
-#include "protocols/base/async/actor_bridge.hpp"
 #include "protocols/base/async/batch_queue.hpp"
+#include "protocols/base/async/delay.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 
@@ -131,7 +131,6 @@ std::function<std::string()> metrics_source(const common::context& from) {
 boost::asio::awaitable<void> pump(common::context& from, http::body_writer& to,
                                   std::function<std::string()> next,
                                   std::function<bool()> may) {
-  const auto pause = common::actor_bridge::here().open_inbox();
   bool is_allowed = true;
   const interval_hook recheck(*from.admission->monitor(),
                               [&] { is_allowed = is_allowed && may(); });
@@ -143,8 +142,8 @@ boost::asio::awaitable<void> pump(common::context& from, http::body_writer& to,
       if (!is_there)
         break;
     }
-    co_await pause->wait(from.node.time().steady() + poll_interval,
-                         from.client);
+    co_await common::delay_until(from.node.time().steady() + poll_interval,
+                                 &from.client);
   }
 }
 

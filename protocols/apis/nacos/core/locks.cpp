@@ -2,13 +2,14 @@
 #include <limits>
 
 #include "actors/core/model/lock/domain.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
-#include "protocols/base/text/json_out.hpp"
-#include "protocols/frontend/store/locks.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/core/handlers.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/base/async/delay.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/store/locks.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 /// Locks over HTTP.
 namespace muster::nacos {
@@ -116,11 +117,10 @@ pb::LocksRead question_of(const LockChange& change) {
 /// Returns whether the lock became free in time. Polling writes no log entries.
 awaitable<bool> wait_until_free(context& c, const LockChange& wanted,
                                 steady_time until) {
-  const auto pause = common::actor_bridge::here().open_inbox();
   const auto& time = c.node.time();
   while (time.steady() < until) {
     const auto next = std::min(until, time.steady() + expiry_interval);
-    co_await pause->wait(next, c.client);
+    co_await common::delay_until(next, &c.client);
     c.request.meta.deadline = time.steady() + lock_step_timeout;
     const auto found = co_await frontend::read_locks(
         asker_of(c), question_of(wanted), frontend::consistency::local);
