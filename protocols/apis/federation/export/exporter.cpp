@@ -3,14 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/asio/post.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "actors/api/memory_rows.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "protocols/apis/federation/records.hpp"
+#include "protocols/base/async/time_slice.hpp"
 
 namespace muster::federation {
 
@@ -40,7 +37,9 @@ bool exporter::subscription::is_replaced() const {
 
 exporter::exporter(site& here)
     : watcher(here.watchers), here_(here),
-      changes_(random_id(), here.settings.journal_keys) {}
+      changes_(random_id(), here.settings.journal_keys),
+      changed_services_(frontend::service_feed::start::empty,
+                        here.settings.journal_keys) {}
 
 void exporter::configure(const wire::State& state) {
   namespace rows = api::memory_rows;
@@ -48,7 +47,8 @@ void exporter::configure(const wire::State& state) {
     return;
   revision_ = state.site().revision();
   const auto& wanted = state.site().services();
-  must_find_all_ = must_find_all_ || !std::ranges::equal(patterns_, wanted);
+  if (!std::ranges::equal(patterns_, wanted))
+    changed_services_.request_rescan();
   patterns_.assign(wanted.begin(), wanted.end());
   spaces_.clear();
   for (const auto& claim : claims_of(state))
@@ -71,10 +71,7 @@ void exporter::on_change(const frontend::row_change& change, std::size_t tag) {
   if (tag == exporting::catalog) {
     has_new_catalog_ = true;
   } else if (tag == exporting::services) {
-    must_find_all_ = must_find_all_ || change.row == nullptr
-                     || changed_services_.size() >= here_.settings.journal_keys;
-    if (!must_find_all_)
-      changed_services_.insert(api::memory_rows::service_of(*change.row));
+    changed_services_.note(change);
   } else if (change.row == nullptr) {
     changes_.forget_all();
   } else {
@@ -87,14 +84,10 @@ void exporter::on_change(const frontend::row_change& change, std::size_t tag) {
   wake_streams();
 }
 
-void exporter::find_all_services() {
-  const auto& directory = here_.node().services();
-  for (const auto& space : directory.spaces())
-    for (const auto& slot : directory.in_space(space))
-      changed_services_.insert(slot->key());
+void exporter::mark_exported() {
   for (const auto& [key, entry] : entries_)
     if (auto service = service_in(key))
-      changed_services_.insert(std::move(*service));
+      changed_services_.mark(std::move(*service));
     else
       due_names_.insert(key.substr(1));
   catalog_ = nullptr;
@@ -161,20 +154,16 @@ void exporter::refresh_one() {
 }
 
 boost::asio::awaitable<void> exporter::refresh() {
-  constexpr milliseconds slice{2};
-  if (std::exchange(must_find_all_, false))
-    find_all_services();
+  if (changed_services_.rescan(here_.node()))
+    mark_exported();
   if (std::exchange(has_new_catalog_, false))
     find_catalog_changes();
-  const auto executor = co_await boost::asio::this_coro::executor;
-  auto slice_end = now() + slice;
-  due_services_.merge(std::exchange(changed_services_, {}));
+  common::time_slice slice(here_.node().time());
+  due_services_.merge(changed_services_.take());
   while (!due_services_.empty() || !due_names_.empty()) {
     refresh_one();
-    if (now() < slice_end)
-      continue;
-    co_await boost::asio::post(executor, boost::asio::use_awaitable);
-    slice_end = now() + slice;
+    if (slice.is_over())
+      co_await slice.yield();
   }
 }
 

@@ -9,6 +9,7 @@
 #include "actors/core/catalog/merged_snapshot.hpp"
 #include "actors/core/federation/stream.hpp"
 #include "protocols/apis/federation/site.hpp"
+#include "protocols/frontend/watch/service_feed.hpp"
 
 namespace muster::federation {
 
@@ -51,7 +52,7 @@ public:
 
 private:
   void on_change(const frontend::row_change& change, std::size_t tag) override;
-  void find_all_services();
+  void mark_exported();
   void find_catalog_changes();
   void refresh_one();
   std::shared_ptr<const catalog::service>
@@ -68,11 +69,10 @@ private:
 
   /// What is sent comes from here, so that it always matches the journal.
   std::map<std::string, wire::Entry> entries_;
-  std::set<service_key> changed_services_;
+  frontend::service_feed changed_services_;
   /// What `refresh` works through. Later changes wait for the next one.
   std::set<service_key> due_services_;
   std::set<std::string> due_names_; ///< in `catalog_`
-  bool must_find_all_ = false;
   bool has_new_catalog_ = false;
   catalog::merged_snapshot_ptr catalog_;
 };

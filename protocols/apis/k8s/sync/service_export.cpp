@@ -5,6 +5,7 @@
 #include "actors/api/node.hpp"
 #include "protocols/apis/k8s/rules/exports.hpp"
 #include "protocols/apis/k8s/sync/export_task.hpp"
+#include "protocols/frontend/watch/service_feed.hpp"
 
 namespace muster::k8s {
 
@@ -29,24 +30,27 @@ private:
   };
 
   void on_row(const frontend::row_change& change) override {
-    if (change.row == nullptr)
-      must_scan_ = true;
-    else if (!note(api::memory_rows::service_of(*change.row)))
-      return;
-    on_change();
+    changes_.note(change);
+    if (mark_changed_services() || change.row == nullptr)
+      on_change();
   }
 
-  /// Returns whether the service is exported.
-  bool note(const service_key& key) {
-    auto id = export_id(rules(), key);
-    if (id) {
-      sources_[*id].insert(key);
-      mark(std::move(*id));
-    }
-    return id.has_value();
+  /// Returns whether any of them is exported.
+  bool mark_changed_services() {
+    bool is_any_exported = false;
+    for (const auto& key : changes_.take())
+      if (auto id = export_id(rules(), key)) {
+        sources_[*id].insert(key);
+        mark(std::move(*id));
+        is_any_exported = true;
+      }
+    return is_any_exported;
   }
 
-  void on_resync() override { has_resynced_ = must_scan_ = true; }
+  void on_resync() override {
+    has_resynced_ = true;
+    changes_.request_rescan();
+  }
   event_subject subject_of(const std::string& id) const override {
     return {"Service", id};
   }
@@ -57,7 +61,7 @@ private:
   std::map<std::string, target, std::less<>> targets_;
   std::map<std::string, std::set<service_key>> sources_; ///< by export ID
   std::set<std::string> defined_; ///< the IDs whose source was defined by hand
-  bool must_scan_ = true;
+  frontend::service_feed changes_{frontend::service_feed::start::with_rescan};
   bool has_resynced_ = false;
 };
 
@@ -70,14 +74,12 @@ void service_export::take_changes() {
     for (const auto& objects : {to.services, to.slices})
       for (const auto& id : objects->take_changed())
         mark_service(id);
-  if (const bool is_listed = take_new_lists();
-      !std::exchange(must_scan_, false) && !is_listed)
+  if (take_new_lists())
+    changes_.request_rescan();
+  if (!changes_.rescan(parts().node))
     return;
   mark_known();
-  const auto& directory = parts().node.services();
-  for (const auto& space : directory.spaces())
-    for (const auto& slot : directory.in_space(space))
-      note(slot->key());
+  mark_changed_services();
   for (const auto& [space, to] : targets_)
     for (const auto& objects : {to.services, to.slices})
       for (const auto& [id, one] : objects->objects())

@@ -4,9 +4,6 @@
 #include <functional>
 #include <utility>
 
-#include <boost/asio/post.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <spdlog/spdlog.h>
 
 #include "actors/api/memory_rows.hpp"
@@ -19,6 +16,7 @@
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/base/async/offload.hpp"
+#include "protocols/base/async/time_slice.hpp"
 #include "protocols/base/filter/literals.hpp"
 
 namespace muster::xds {
@@ -27,8 +25,6 @@ using boost::asio::awaitable;
 
 namespace {
 
-/// After this long, other requests of the loop get their turn.
-constexpr milliseconds encoding_slice{2};
 constexpr milliseconds pause_max{500};
 /// An estimate, to decide whether a service is encoded by a worker.
 constexpr std::size_t bytes_per_instance = 512;
@@ -96,10 +92,8 @@ private:
       return on_config(change.row);
     if (tag == catalog)
       of_.has_catalog_changed_ = true;
-    else if (change.row != nullptr)
-      of_.changed_services_.insert(api::memory_rows::service_of(*change.row));
     else
-      of_.may_all_have_changed_ = true;
+      of_.changed_services_.note(change);
     of_.resources_job_.wake();
   }
 
@@ -372,7 +366,7 @@ void feed::follow_catalog() {
   // A check that starts to warn may not change the service's view.
   for (const auto& [key, known] : checked_)
     if (now->find_service(catalog::name_in_catalog(key.view())) != known)
-      changed_services_.insert(key);
+      changed_services_.mark(key);
 }
 
 void feed::follow_record(const record_key& key) {
@@ -383,7 +377,7 @@ void feed::follow_record(const record_key& key) {
     rules_job_.wake();
     return;
   }
-  changed_services_.insert(parse_name(key.name, public_namespace));
+  changed_services_.mark(parse_name(key.name, public_namespace));
   if (!state.rules.rivals().empty())
     unresolved_namespaces_.insert(key.space);
 }
@@ -391,7 +385,7 @@ void feed::follow_record(const record_key& key) {
 /// What a rule's host means, and whether it is reported, depends on the
 /// services.
 void feed::note_changed_destinations() {
-  for (const auto& key : changed_services_)
+  for (const auto& key : changed_services_.changed())
     if (const auto space = namespaces_.find(key.space);
         space != namespaces_.end())
       if (const auto existed = space->second.rules.existed(key);
@@ -411,7 +405,7 @@ void feed::resolve_rules() {
     if (!state.is_loaded)
       state.rules.finish_loading();
     for (auto& key : state.rules.resolve(known))
-      changed_services_.insert(std::move(key));
+      changed_services_.mark(std::move(key));
     next_.rule_problem_count += state.rules.problems().size();
     for (const auto& one : state.rules.problems())
       if (!before.contains(one))
@@ -421,7 +415,8 @@ void feed::resolve_rules() {
     if (!state.is_loaded && state.has_configs) {
       state.is_loaded = true;
       --unloaded_count_;
-      changed_services_.merge(state.waiting);
+      for (const auto& key : state.waiting)
+        changed_services_.mark(key);
       state.waiting.clear();
     }
   }
@@ -429,15 +424,6 @@ void feed::resolve_rules() {
 }
 
 // -- resources ----------------------------------------------------------------
-
-void feed::mark_all_services() {
-  const auto& directory = context_.node.services();
-  for (const auto& space : directory.spaces())
-    for (const auto& slot : directory.in_space(space))
-      changed_services_.insert(slot->key());
-  for (const auto& [name, service] : next_.services)
-    changed_services_.insert(service->key);
-}
 
 std::set<std::string> feed::warned_instances(const service_key& key) {
   std::set<std::string> out;
@@ -518,7 +504,7 @@ void feed::store(const service_key& key,
   if (has_hosts != had_hosts || has_other_age
       || (has_hosts && !made->view != !old->view))
     for (const auto* one : others) {
-      changed_services_.insert(one->key);
+      changed_services_.mark(one->key);
       may_records_differ_ = true;
       are_hosts_unsettled_ = are_hosts_unsettled_ || has_other_age;
       resources_job_.wake();
@@ -547,31 +533,32 @@ awaitable<bool> feed::publish(frontend::job_round& round) {
     round.wake_after(paused_until_ - began);
     co_return true;
   }
-  if (!serves_istio_ && hub_->serves_istio)
-    serves_istio_ = may_all_have_changed_ = true;
-  if (std::exchange(may_all_have_changed_, false))
-    mark_all_services();
+  common::time_slice slice(time);
+  if (!serves_istio_ && hub_->serves_istio) {
+    serves_istio_ = true;
+    changed_services_.request_rescan();
+  }
+  if (changed_services_.rescan(context_.node))
+    for (const auto& [name, service] : next_.services)
+      changed_services_.mark(service->key);
   if (std::exchange(has_catalog_changed_, false))
     follow_catalog();
   note_changed_destinations();
   if (!unresolved_namespaces_.empty())
     resolve_rules();
 
-  const auto here = co_await boost::asio::this_coro::executor;
-  const auto due = std::exchange(changed_services_, {});
+  const auto due = changed_services_.take();
   bool has_all = true;
-  auto slice_end = began + encoding_slice;
   for (const auto& key : due) {
     if (const bool is_done = co_await encode(key); !is_done) {
-      changed_services_.insert(key);
+      changed_services_.mark(key);
       has_all = false;
     }
-    if (time.steady() < slice_end)
+    if (!slice.is_over())
       continue;
-    co_await boost::asio::post(here, boost::asio::use_awaitable);
+    co_await slice.yield();
     if (round.is_superseded())
       co_return true;
-    slice_end = time.steady() + encoding_slice;
   }
   // A first snapshot that lacked services would make clients drop them.
   if (std::exchange(are_hosts_unsettled_, false) || !is_next_new_ || !has_all

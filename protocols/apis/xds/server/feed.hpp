@@ -7,13 +7,14 @@
 #include <string>
 
 #include "actors/api/catalog.hpp"
-#include "protocols/frontend/jobs/job.hpp"
-#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/apis/xds/mapping/hosts.hpp"
 #include "protocols/apis/xds/rules/rule_set.hpp"
 #include "protocols/apis/xds/server/hub.hpp"
 #include "protocols/apis/xds/server/record_store.hpp"
 #include "protocols/apis/xds/server/rule_configs.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/watch/service_feed.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::catalog {
 struct document;
@@ -81,7 +82,6 @@ private:
   namespace_state& namespace_named(const std::string& space);
 
   boost::asio::awaitable<bool> publish(frontend::job_round& round);
-  void mark_all_services();
   void follow_catalog();
   void follow_record(const record_key& key);
   result<rule_document> read_entry(std::string_view kind, std::string_view name,
@@ -104,8 +104,8 @@ private:
   std::unique_ptr<change_listener> listener_;
 
   // The work that is due.
-  std::set<service_key> changed_services_;
-  bool may_all_have_changed_ = true;
+  frontend::service_feed changed_services_{
+      frontend::service_feed::start::with_rescan};
   bool has_catalog_changed_ = true;
   std::set<std::string> unread_namespaces_, unresolved_namespaces_;
 
