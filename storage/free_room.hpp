@@ -13,8 +13,8 @@ inline constexpr std::uint64_t audit_leaves = std::uint64_t{64} << 20;
 
 /// Fails with `resource_exhausted` if the file system of `directory` has less
 /// than `needed` bytes free.
-inline result<void> check_free_room(const std::filesystem::path& directory,
-                                    std::uint64_t needed = audit_leaves) {
+inline result<void> check_free_space(const std::filesystem::path& directory,
+                                     std::uint64_t needed = audit_leaves) {
   std::error_code ec;
   const auto room = std::filesystem::space(directory, ec);
   if (ec || room.available >= needed)

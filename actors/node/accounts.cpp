@@ -107,7 +107,7 @@ access::principal_ptr nobody_of(const settings& s) {
   return std::make_shared<const access::principal>(
       access::principal{.name = {},
                         .unbounded = false,
-                        .roles = {accounts::rights_of({}, reads)},
+                        .roles = {accounts::build_access_role({}, reads)},
                         .within = {}});
 }
 

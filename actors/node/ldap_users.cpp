@@ -41,7 +41,7 @@ std::set<std::string> roles_in(const ldap::configuration& how) {
   return out;
 }
 
-class ldap_users final : public common::company_directory {
+class ldap_users final : public common::external_directory {
 public:
   ldap_users(const ldap::configuration& how, const clock& time)
       : time_(time), managed_roles_(roles_in(how)), directory_(how, time),
@@ -102,7 +102,7 @@ private:
 
 } // namespace
 
-result<std::shared_ptr<common::company_directory>>
+result<std::shared_ptr<common::external_directory>>
 ldap_users_of(const settings& s, const clock& time) {
   if (s.auth.system_type != "ldap")
     return nullptr;

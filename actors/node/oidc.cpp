@@ -12,7 +12,7 @@ namespace muster {
 
 namespace {
 
-boost::asio::awaitable<result<oidc::http_answer>>
+boost::asio::awaitable<result<oidc::provider_response>>
 send_to_provider(const oidc::http_request& what, outbound::call_options how) {
   const outbound::request sent{.url = what.to,
                                .method = what.method,
@@ -20,7 +20,7 @@ send_to_provider(const oidc::http_request& what, outbound::call_options how) {
                                .body = what.body};
   auto got = co_await outbound::fetch(sent, std::move(how));
   MUSTER_CO_TRY(got);
-  oidc::http_answer out{got->status, std::move(got->body)};
+  oidc::provider_response out{got->status, std::move(got->body)};
   co_return out;
 }
 

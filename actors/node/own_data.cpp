@@ -67,8 +67,8 @@ bool needs_server(const settings& s,
   return asks_address_server(s) && !known.members;
 }
 
-cluster::start_wish::mode mode_of(const settings& s) {
-  using mode = cluster::start_wish::mode;
+cluster::start_preferences::mode mode_of(const settings& s) {
+  using mode = cluster::start_preferences::mode;
   if (s.server.standalone.value_or(false) || s.cluster.lookup == "standalone")
     return mode::alone;
   return s.server.standalone ? mode::cluster : mode::unsaid;
@@ -84,7 +84,7 @@ cluster::own_place place_of(const settings& s) {
 /// A new node knows only itself until it has found its cluster.
 result<cluster::start_plan>
 plan_joining(const settings& s, const cluster::directory_knowledge& known,
-             cluster::start_wish wish) {
+             cluster::start_preferences wish) {
   auto here = place_of(s);
   if (!known.members) {
     const auto own = advertised_address(s);
@@ -112,12 +112,12 @@ plan_joining(const settings& s, const cluster::directory_knowledge& known,
 }
 
 /// Durably records that this process owns, or still owns, the directory.
-result<pb::DirectoryAge> grow_older(const storage::data_dir& directory,
-                                    std::uint64_t process) {
+result<pb::DirectoryAge> advance_age(const storage::data_dir& directory,
+                                     std::uint64_t process) {
   auto last = parsed<pb::DirectoryAge>(directory.load_note(age_note), age_note);
   MUSTER_TRY(last);
   auto age = std::move(*last).value_or(pb::DirectoryAge{});
-  cluster::grow_older(age, process);
+  cluster::advance_age(age, process);
   MUSTER_TRY(directory.store_note(age_note, age.SerializeAsString()));
   return age;
 }
@@ -133,7 +133,7 @@ result<bool> needs_address_server(const settings& s) {
 result<cluster::start_plan> plan_own_start(const settings& s) {
   const auto known = knowledge_in(s.storage.data_dir);
   MUSTER_TRY(known);
-  cluster::start_wish wish{.how = mode_of(s)};
+  cluster::start_preferences wish{.how = mode_of(s)};
   const auto moved = parse_moves(s.cluster.moved);
   MUSTER_TRY(moved);
   for (const auto& each : *moved)
@@ -194,8 +194,8 @@ result<void> remember_in(const storage::data_dir& directory,
   options.remember_directories = keep(known_note);
   std::random_device device;
   const auto process = std::uniform_int_distribution<std::uint64_t>(1)(device);
-  options.grow_older = [&directory, process] {
-    return grow_older(directory, process);
+  options.advance_age = [&directory, process] {
+    return advance_age(directory, process);
   };
   auto record = parsed<pb::MembershipRecord>(directory.load_note(record_note),
                                              record_note);
@@ -210,7 +210,7 @@ result<void> remember_in(const storage::data_dir& directory,
   if (*others)
     options.directories =
         std::make_shared<const pb::KnownDirectories>(std::move(**others));
-  auto age = options.grow_older();
+  auto age = options.advance_age();
   MUSTER_TRY(age);
   options.directory_age =
       std::make_shared<const pb::DirectoryAge>(std::move(*age));

@@ -107,7 +107,7 @@ result<void> line_file::write(std::string_view lines) {
   if (file_ < 0)
     if (auto opened = open(); !opened)
       return opened;
-  if (auto room = check_free_room(options_.path.parent_path()); !room)
+  if (auto room = check_free_space(options_.path.parent_path()); !room)
     return room;
   while (!lines.empty()) {
     const auto room =

@@ -191,7 +191,7 @@ std::uint64_t audit_table::next_id(std::uint64_t time_ms) {
 result<void> audit_table::add(std::span<pb::AuditRecord> records) {
   if (auto opened = open(); !opened)
     return opened;
-  if (auto room = check_free_room(directory_); !room)
+  if (auto room = check_free_space(directory_); !room)
     return room;
   rocksdb::WriteBatch batch;
   std::map<std::string, pb::AuditCounts> hours;

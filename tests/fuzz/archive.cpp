@@ -11,7 +11,7 @@ using namespace muster::nacos::transfer;
 
 namespace {
 
-auto kept_of(const parcel& one) {
+auto kept_of(const transfer_item& one) {
   return std::tuple(one.path(), one.content, one.type, one.description,
                     one.app_name.value_or(""), one.tags.value_or(""),
                     one.encrypted_data_key);

@@ -25,7 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
       std::abort();
     return 0;
   }
-  if (parsed->takes_all() != text.empty())
+  if (parsed->matches_everything() != text.empty())
     std::abort();
   const auto opposite = expression<instance>::parse("not (" + text + ")");
   if (text.empty())

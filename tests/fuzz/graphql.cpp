@@ -33,7 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   }
   if (plan->roots.size() > graphql::root_fields_max)
     std::abort();
-  graphql::answer_maker answer;
+  graphql::response_builder answer;
   for (const auto& root : plan->roots)
     if (root.declared->name == "__schema")
       answer.add(root, graphql::described_schema());

@@ -47,7 +47,7 @@ call_body read_body(const fuzz::pieces& stream, bool inflates_later,
       require(message->size() <= message_size_max);
       out.messages.emplace_back(*message);
     }
-  out.is_complete = reader.at_border();
+  out.is_complete = reader.at_message_boundary();
   return out;
 }
 

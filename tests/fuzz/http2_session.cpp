@@ -84,7 +84,7 @@ void serve(const fuzz::pieces& stream) {
     http2::session_settings limits;
     limits.streams_max = 4;
     limits.head_bytes_max = head_size_max;
-    limits.resets = limits.chatter = {.burst = 8, .per_second = 0};
+    limits.resets = limits.control_frames = {.burst = 8, .per_second = 0};
     return std::make_shared<http2::worker>(limits, [](http2::stream& to) {
       return std::make_shared<echo>(to, open_count);
     });

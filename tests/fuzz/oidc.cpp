@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/support/accounts/oidc/provider.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/support/accounts/oidc/provider.hpp"
 
 using namespace muster;
 
@@ -54,7 +54,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     require(said->token_endpoint.is_secure && said->jwks.is_secure);
   if (const auto keys = oidc::key_set::read(text))
     keys->find(oidc::algorithm::rs256, {});
-  static_cast<void>(oidc::read_token_answer({200, std::string(text)}));
+  static_cast<void>(oidc::read_token_response({200, std::string(text)}));
   const std::vector keys{std::string(32, 'k')};
   require(!oidc::unseal(text, keys, "oidc", {}));
   take_token(text);

@@ -35,14 +35,14 @@ public:
 
   void watch(const std::string& endpoint, const watcher& to) override {
     // The server sends a comment every 15 seconds.
-    constexpr std::chrono::seconds patience{35};
+    constexpr std::chrono::seconds response_delay_max{35};
     // A node that is cut off from its cluster is silent. A fetch notices that.
     constexpr std::chrono::minutes lifetime{1};
     std::string target = "/api/v1/watch";
     for (const auto& name : chosen_.names)
       target += (target.ends_with("/watch") ? "?key=" : "&key=") + key_of(name);
-    const auto stream =
-        send(endpoint, {.target = target, .patience = patience});
+    const auto stream = send(
+        endpoint, {.target = target, .response_delay_max = response_delay_max});
     if (stream->status() != 200)
       reject(*stream);
     const auto end = std::chrono::steady_clock::now() + lifetime;

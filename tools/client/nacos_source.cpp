@@ -28,19 +28,19 @@ public:
   }
 
   void watch(const std::string& endpoint, const watcher& to) override {
-    constexpr std::chrono::milliseconds patience{30'000};
+    constexpr std::chrono::milliseconds response_delay_max{30'000};
     std::string known;
     for (const auto& [name, one] : to.current())
       known += name + '\2' + chosen_.group + '\2' + (one ? one->version : "")
                + '\2' + chosen_.namespace_id + '\1';
     auto headers = label_headers();
     headers.push_back("Long-Pulling-Timeout: "
-                      + std::to_string(patience.count()));
+                      + std::to_string(response_delay_max.count()));
     const auto response =
         send(endpoint, {.target = "/v1/cs/configs/listener",
                         .headers = std::move(headers),
                         .form = "Listening-Configs=" + url_encoded(known),
-                        .patience = patience});
+                        .response_delay_max = response_delay_max});
     response->read_all();
     if (response->status() != 200)
       reject(*response);

@@ -59,7 +59,7 @@ struct transfer::handles {
 transfer::transfer(const options& chosen, const std::string& endpoint,
                    const request& what, std::stop_token stop)
     : curl_(std::make_unique<handles>()), stop_(std::move(stop)),
-      silence_max_(chosen.timeout + what.patience) {
+      silence_max_(chosen.timeout + what.response_delay_max) {
   auto* easy = curl_->easy;
   set_option(easy, CURLOPT_URL, (endpoint + what.target).c_str());
   set_option(easy, CURLOPT_USERAGENT, "muster-client");

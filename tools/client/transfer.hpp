@@ -15,7 +15,7 @@ struct request {
   std::vector<std::string> headers = {};
   std::string form = {}; ///< if it is not empty, the method is POST
   /// How long the server may hold back its response, or each part of it.
-  std::chrono::milliseconds patience{0};
+  std::chrono::milliseconds response_delay_max{0};
 };
 
 /// One HTTP request, whose response can be read as it arrives. It blocks, until

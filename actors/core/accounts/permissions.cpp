@@ -42,7 +42,7 @@ std::optional<access::policy> policy_of(const permission& granted) {
 }
 
 std::shared_ptr<const access::role>
-rights_of(std::string role, std::span<const permission> permissions) {
+build_access_role(std::string role, std::span<const permission> permissions) {
   std::vector<access::policy> policies;
   for (const auto& each : permissions)
     if (auto one = policy_of(each))

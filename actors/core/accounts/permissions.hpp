@@ -27,6 +27,6 @@ std::optional<access::policy> policy_of(const permission& granted);
 /// that start with `console/` are reserved for administrators, whatever is
 /// granted. It has no side effects.
 std::shared_ptr<const access::role>
-rights_of(std::string role, std::span<const permission> permissions);
+build_access_role(std::string role, std::span<const permission> permissions);
 
 } // namespace muster::accounts

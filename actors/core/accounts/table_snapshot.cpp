@@ -127,7 +127,7 @@ void table_snapshot::permit(const changes& what, touched_users& touched) {
   named_set<role>::changes roles;
   for (const auto& [name, permissions] : what.permissions) {
     const auto old = roles_.find(name);
-    auto now = old ? *old : role{name, {}, rights_of(name, {})};
+    auto now = old ? *old : role{name, {}, build_access_role(name, {})};
     auto rights = std::make_shared<access::role>(*now.rights);
     for (const auto& [granted, is_there] : permissions) {
       auto policy = policy_of(granted);

@@ -25,7 +25,7 @@ bool looks_like_ip(std::string_view address) {
 
 /// Service clients cannot request any other name.
 bool can_be_asked_for(std::string_view name) {
-  const auto meant = meant_service(name);
+  const auto meant = parse_catalog_name(name);
   return !meant.name.empty() && name_in_catalog(meant) == name
          && std::ranges::all_of(name,
                                 [](char c) { return c > ' ' && c <= '~'; });
@@ -120,7 +120,7 @@ naming::catalog_changes changes_for(const service_key& of,
                                     wall_time wall, steady_time now) {
   naming::catalog_changes out;
   const auto name = name_in_catalog(of.view());
-  if (meant_service(name) != of.view())
+  if (parse_catalog_name(name) != of.view())
     return out;
   visit_changed(before, after, [&](const instance* was, const instance* is) {
     const auto& one = is ? *is : *was;

@@ -18,7 +18,7 @@ constexpr std::string_view list_blanks = " \t\r\n";
 
 } // namespace
 
-key_view meant_service(std::string_view name) noexcept {
+key_view parse_catalog_name(std::string_view name) noexcept {
   for (const auto mark : {other_mark, group_mark})
     if (const auto at = name.find(mark);
         at != std::string_view::npos && at != 0)

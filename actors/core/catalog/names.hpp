@@ -22,8 +22,8 @@ inline constexpr std::string_view maintenance = "maintenance";
 
 /// Maps a catalog name such as `web`, or `ORDER--web` for a service in a group,
 /// to its service key. The result views `name`.
-key_view meant_service(std::string_view name) noexcept;
-/// The inverse of `meant_service`.
+key_view parse_catalog_name(std::string_view name) noexcept;
+/// The inverse of `parse_catalog_name`.
 std::string name_in_catalog(const key_view& service);
 
 /// Returns the host name that represents an address, such as `10-0-0-7`.

@@ -29,7 +29,7 @@ bool has_seen(const pb::DirectoryAge& directory, const pb::DirectoryUse& use) {
 
 } // namespace
 
-void grow_older(pb::DirectoryAge& directory, std::uint64_t process) {
+void advance_age(pb::DirectoryAge& directory, std::uint64_t process) {
   auto& now = *directory.mutable_now();
   auto& before = *directory.mutable_before();
   if (now.age() > 0 && now.process() != process)

@@ -21,7 +21,7 @@ namespace muster::cluster {
 
 /// Records that this process has started to use the directory, or still uses
 /// it.
-void grow_older(pb::DirectoryAge& directory, std::uint64_t process);
+void advance_age(pb::DirectoryAge& directory, std::uint64_t process);
 
 /// Fails with `failed_precondition` if the sender has an older copy. The
 /// message is meant for both nodes.

@@ -66,9 +66,9 @@ void replica_lifecycle::complain(group& g, const std::string& text,
 
 // -- the node -----------------------------------------------------------------
 
-void replica_lifecycle::needs_are(replica_needs needs, steady_time now) {
+void replica_lifecycle::set_needs(replica_needs needs, steady_time now) {
   needs_ = std::move(needs);
-  go_on_all(now);
+  advance_all(now);
 }
 
 /// Partitions that other nodes serve for this one stay usable.
@@ -80,22 +80,22 @@ void replica_lifecycle::stores_stopped() {
       g.usable = false;
 }
 
-void replica_lifecycle::stores_back(steady_time now) {
+void replica_lifecycle::stores_recovered(steady_time now) {
   stores_work_ = true;
-  go_on_all(now);
+  advance_all(now);
 }
 
 void replica_lifecycle::look(steady_time now) {
   for (std::size_t p = 0; p < groups_.size(); ++p)
-    if (const auto at = groups_[p].look_at; at && *at <= now)
-      go_on(partition_id{p}, now);
+    if (const auto at = groups_[p].next_poll_at; at && *at <= now)
+      advance_partition(partition_id{p}, now);
 }
 
-std::optional<steady_time> replica_lifecycle::next_look() const {
+std::optional<steady_time> replica_lifecycle::next_poll_time() const {
   std::optional<steady_time> next;
   for (const auto& g : groups_)
-    if (g.look_at)
-      earlier(next, *g.look_at);
+    if (g.next_poll_at)
+      earlier(next, *g.next_poll_at);
   return next;
 }
 
@@ -108,16 +108,16 @@ replica_lifecycle::output replica_lifecycle::take_output() {
 
 // -- next steps ---------------------------------------------------------------
 
-void replica_lifecycle::go_on_all(steady_time now) {
+void replica_lifecycle::advance_all(steady_time now) {
   for (std::size_t p = 0; p < groups_.size(); ++p)
-    go_on(partition_id{p}, now);
+    advance_partition(partition_id{p}, now);
 }
 
 /// Issues the orders that are possible now for one partition. Call it after
 /// every state change.
-void replica_lifecycle::go_on(partition_id p, steady_time now) {
+void replica_lifecycle::advance_partition(partition_id p, steady_time now) {
   auto& g = groups_[p.value];
-  g.look_at.reset();
+  g.next_poll_at.reset();
   if (g.at == stage::fresh && needs_.is_first_voter.value_or(false)) {
     g.at = stage::held;
     g.bound = true;
@@ -126,8 +126,8 @@ void replica_lifecycle::go_on(partition_id p, steady_time now) {
     start(p, g, now);
   if (g.asked)
     return;
-  if (now < g.go_on_at) {
-    earlier(g.look_at, g.go_on_at);
+  if (now < g.next_order_at) {
+    earlier(g.next_poll_at, g.next_order_at);
     return;
   }
   switch (g.at) {
@@ -142,14 +142,14 @@ void replica_lifecycle::go_on(partition_id p, steady_time now) {
       ask(g, {what::forget_log, p, g.floor});
     return;
   case stage::held:
-    go_on_held(p, g);
+    advance_held(p, g);
     return;
   case stage::leaving:
-    go_on_leaving(p, g, now);
+    advance_leaving(p, g, now);
     return;
   case stage::gone:
   case stage::coming:
-    go_on_gone(p, g, now);
+    advance_gone(p, g, now);
     return;
   }
 }
@@ -158,34 +158,34 @@ void replica_lifecycle::go_on(partition_id p, steady_time now) {
 /// have promised to stop.
 void replica_lifecycle::start(partition_id p, group& g, steady_time now) {
   if (!may_run(p) || g.asked == what::ask_to_leave
-      || g.asked == what::ask_to_learn)
+      || g.asked == what::ask_to_rebuild)
     return;
   if (now < g.start_at) {
-    earlier(g.look_at, g.start_at);
+    earlier(g.next_poll_at, g.start_at);
     return;
   }
   g.runs = true;
-  g.farewells = 0;
+  g.stop_orders_sent = 0;
   g.delay.started(now);
-  tell(what::start_replica, p);
+  emit_order(what::start_replica, p);
 }
 
 /// A replica that must be rebuilt leaves once it is no longer read.
-void replica_lifecycle::go_on_held(partition_id p, group& g) {
+void replica_lifecycle::advance_held(partition_id p, group& g) {
   if (g.removal && g.runs)
     ask(g, {what::ask_to_leave, p, *g.removal});
   else if (g.rebuild == rebuilding::wanted && !g.hidden)
     ask(g, {what::hide_tables, p, {}, true});
   else if (g.rebuild == rebuilding::wanted && g.runs)
-    ask(g, {what::ask_to_learn, p});
+    ask(g, {what::ask_to_rebuild, p});
   else if (p == meta && g.hidden && g.caught_up)
     ask(g, {what::show_tables, p});
 }
 
 /// Readers move away first. Then callers that still wait for the replica get a
 /// response, the replica ends, and its log is deleted.
-void replica_lifecycle::go_on_leaving(partition_id p, group& g,
-                                      steady_time now) {
+void replica_lifecycle::advance_leaving(partition_id p, group& g,
+                                        steady_time now) {
   const bool disowned = g.rebuild != rebuilding::no;
   if (!g.hidden) {
     ask(g, {what::hide_tables, p, {}, disowned});
@@ -196,21 +196,23 @@ void replica_lifecycle::go_on_leaving(partition_id p, group& g,
       ask(g, {what::forget_log, p, g.floor, disowned});
     return;
   }
-  if (g.farewells == 0) {
-    ++g.farewells;
-    tell(what::answer_at_once, p);
+  if (g.stop_orders_sent == 0) {
+    ++g.stop_orders_sent;
+    emit_order(what::answer_at_once, p);
     // Without its own partition 0 the node serves no one, so keep this short.
-    g.go_on_at = now + (p == meta ? backoff::first : settings_.answer_wait);
-    earlier(g.look_at, g.go_on_at);
-  } else if (g.farewells == 1) {
-    ++g.farewells;
-    tell(what::end_replica, p);
+    g.next_order_at =
+        now + (p == meta ? backoff::first : settings_.answer_wait);
+    earlier(g.next_poll_at, g.next_order_at);
+  } else if (g.stop_orders_sent == 1) {
+    ++g.stop_orders_sent;
+    emit_order(what::end_replica, p);
   }
 }
 
 /// Delete the tables before a log starts. Otherwise a crash could leave tables
 /// that the log knows nothing about.
-void replica_lifecycle::go_on_gone(partition_id p, group& g, steady_time now) {
+void replica_lifecycle::advance_gone(partition_id p, group& g,
+                                     steady_time now) {
   if (g.has_tables) {
     if (stores_work_ && has_worker(p))
       ask(g, {what::forget_tables, p});
@@ -219,8 +221,8 @@ void replica_lifecycle::go_on_gone(partition_id p, group& g, steady_time now) {
   }
   if (g.at != stage::gone || g.rebuild == rebuilding::no)
     return;
-  if (now < g.called_until)
-    earlier(g.look_at, g.called_until);
+  if (now < g.contact_deadline)
+    earlier(g.next_poll_at, g.contact_deadline);
   else
     g.rebuild = rebuilding::no;
 }
@@ -238,13 +240,13 @@ void replica_lifecycle::caught_up(partition_id p, steady_time now) {
     // The stand-in decides when the local tables can be used.
     g->offered = true;
     g->hidden = false;
-    tell(what::offer_tables, p);
+    emit_order(what::offer_tables, p);
   }
   if (!g->hidden) {
     g->usable = g->usable || !has_stand_in || stores_stopped_once_;
     rebuilt(p, *g);
   }
-  go_on(p, now);
+  advance_partition(p, now);
 }
 
 void replica_lifecycle::rebuilt(partition_id p, group& g) {
@@ -253,7 +255,7 @@ void replica_lifecycle::rebuilt(partition_id p, group& g) {
            group_name(p) + ": the replica on this node has been rebuilt");
 }
 
-void replica_lifecycle::stands_in(partition_id p) {
+void replica_lifecycle::on_proxy_ready(partition_id p) {
   // The local tables are unusable until their replica is back.
   if (auto* g = find(p); g && (g->hidden || stores_work_))
     g->usable = true;
@@ -270,7 +272,7 @@ void replica_lifecycle::called(partition_id p,
     return;
   remark(weight::news, group_name(p) + ": creating a replica on this node");
   g->at = stage::coming;
-  go_on(p, now);
+  advance_partition(p, now);
 }
 
 void replica_lifecycle::removed(partition_id p,
@@ -296,7 +298,7 @@ void replica_lifecycle::removed(partition_id p,
   default:
     return;
   }
-  go_on(p, now);
+  advance_partition(p, now);
 }
 
 void replica_lifecycle::differs(partition_id p, const std::string& reason,
@@ -321,7 +323,7 @@ void replica_lifecycle::differs(partition_id p, const std::string& reason,
   g->rebuild = rebuilding::wanted;
   g->offered = g->caught_up = false;
   g->trouble.clear();
-  go_on(p, now);
+  advance_partition(p, now);
 }
 
 void replica_lifecycle::ended(partition_id p, const std::string& reason,
@@ -339,7 +341,7 @@ void replica_lifecycle::ended(partition_id p, const std::string& reason,
                                 + reason + "); restarting it in "
                                 + std::to_string(wait.count()) + " ms");
   }
-  go_on(p, now);
+  advance_partition(p, now);
 }
 
 // -- responses to orders ------------------------------------------------------
@@ -353,14 +355,14 @@ void replica_lifecycle::loaded(partition_id p, const raft::stored_group& found,
   g->floor = found.floor;
   g->bound = !was_never_stored(found);
   g->at = found.given_up ? stage::gone : g->bound ? stage::held : stage::fresh;
-  go_on(p, now);
+  advance_partition(p, now);
 }
 
-void replica_lifecycle::made_way(partition_id p,
-                                 const raft::log_position& floor,
-                                 steady_time now) {
+void replica_lifecycle::on_rebuild_accepted(partition_id p,
+                                            const raft::log_position& floor,
+                                            steady_time now) {
   auto* g = find(p);
-  if (!g || g->asked != what::ask_to_learn)
+  if (!g || g->asked != what::ask_to_rebuild)
     return;
   g->asked.reset();
   remark(
@@ -369,14 +371,14 @@ void replica_lifecycle::made_way(partition_id p,
           + ": deleted the replica on this node to rebuild it from the leader");
   g->rebuild = rebuilding::begun;
   leave(*g, floor);
-  go_on(p, now);
+  advance_partition(p, now);
 }
 
 void replica_lifecycle::leave(group& g, const raft::log_position& floor) {
   g.at = stage::leaving;
   g.floor = floor;
   g.offered = g.caught_up = false;
-  g.go_on_at = {};
+  g.next_order_at = {};
 }
 
 void replica_lifecycle::hidden(partition_id p, group& g) {
@@ -393,7 +395,7 @@ void replica_lifecycle::forgotten(group& g, steady_time now) {
   if (g.removal && g.floor <= *g.removal)
     g.rebuild = rebuilding::no;
   g.removal.reset();
-  g.called_until = now + called_within;
+  g.contact_deadline = now + contact_timeout;
 }
 
 void replica_lifecycle::done(const replica_order& order, steady_time now) {
@@ -430,7 +432,7 @@ void replica_lifecycle::done(const replica_order& order, steady_time now) {
   default:
     break;
   }
-  go_on(p, now);
+  advance_partition(p, now);
 }
 
 void replica_lifecycle::failed(const replica_order& order, const error& why,
@@ -440,7 +442,7 @@ void replica_lifecycle::failed(const replica_order& order, const error& why,
   if (!g || g->asked != order.todo)
     return;
   g->asked.reset();
-  g->go_on_at = now + again_after;
+  g->next_order_at = now + again_after;
   switch (order.todo) {
   case what::ask_to_leave:
     // The removal is reported again if it still applies.
@@ -449,7 +451,7 @@ void replica_lifecycle::failed(const replica_order& order, const error& why,
            "the replica of " + group_name(p)
                + " cannot be removed from this node yet: " + why.message);
     break;
-  case what::ask_to_learn:
+  case what::ask_to_rebuild:
     complain(*g, group_name(p) + " cannot be rebuilt yet", why);
     break;
   case what::forget_log:
@@ -466,7 +468,7 @@ void replica_lifecycle::failed(const replica_order& order, const error& why,
   default:
     break;
   }
-  go_on(p, now);
+  advance_partition(p, now);
 }
 
 bool replica_lifecycle::is_rebuilding(partition_id p) const {

@@ -29,15 +29,16 @@ struct replica_needs {
 /// An action to perform for one partition.
 struct replica_order {
   enum class what : std::uint8_t {
-    // These get one response: `loaded`, `made_way` or `done`, or else `failed`.
-    load_log,      ///< read the group's state from the log store
-    hide_tables,   ///< send this node's readers and writers to other nodes
-    show_tables,   ///< use partition 0's hidden tables, now replaced, again
-    ask_to_leave,  ///< ask the replica whether `floor` lets it leave
-    ask_to_learn,  ///< ask the replica whether the others can do without it
-    forget_log,    ///< delete the log, except for `floor`
-    forget_tables, ///< delete the tables durably
-    begin_log,     ///< start a new log after the tables were deleted
+    // These get one response: `loaded`, `on_rebuild_accepted` or `done`, or
+    // else `failed`.
+    load_log,       ///< read the group's state from the log store
+    hide_tables,    ///< send this node's readers and writers to other nodes
+    show_tables,    ///< use partition 0's hidden tables, now replaced, again
+    ask_to_leave,   ///< ask the replica whether `floor` lets it leave
+    ask_to_rebuild, ///< ask the replica whether the others can do without it
+    forget_log,     ///< delete the log, except for `floor`
+    forget_tables,  ///< delete the tables durably
+    begin_log,      ///< start a new log after the tables were deleted
     // The response is `ended`, whenever the replica ends.
     start_replica,
     // These get no response.
@@ -55,7 +56,7 @@ struct replica_order {
 };
 
 /// A message for the node's log.
-struct replica_remark {
+struct replica_log_message {
   enum class weight : std::uint8_t { news, warning, fault };
   weight how = weight::news;
   std::string text;
@@ -65,8 +66,8 @@ struct replica_remark {
 ///
 /// Inputs are member functions. The supervisor calls them on one thread,
 /// executes the orders of `take_output` in sequence, and calls `look` at
-/// `next_look`. Only the log store remembers removed groups across restarts.
-/// Invariants:
+/// `next_poll_time`. Only the log store remembers removed groups across
+/// restarts. Invariants:
 /// - A partition has at most one order that awaits a response.
 /// - Readers move away before a leaving replica is stopped or its log deleted.
 /// - Old tables are deleted before a new log starts.
@@ -83,30 +84,30 @@ public:
   };
   struct output {
     std::vector<replica_order> orders;
-    std::vector<replica_remark> remarks;
+    std::vector<replica_log_message> remarks;
     /// Set when it changes: whether all partitions are usable on this node.
     std::optional<bool> all_usable;
   };
 
   /// If a group that was to be rebuilt does not contact this node for this
   /// long, the node counts as removed from it.
-  static constexpr milliseconds called_within{60'000};
+  static constexpr milliseconds contact_timeout{60'000};
 
   explicit replica_lifecycle(const settings& s);
 
   // -- node events --
-  void needs_are(replica_needs needs, steady_time now);
+  void set_needs(replica_needs needs, steady_time now);
   /// No more writes are possible. The log writer ends, and the replicas with
   /// it.
   void stores_stopped();
-  void stores_back(steady_time now);
+  void stores_recovered(steady_time now);
   void look(steady_time now);
 
   // -- partition events; unknown partitions are ignored --
   /// The replica has caught up.
   void caught_up(partition_id p, steady_time now);
   /// The replica's stand-in can now serve readers and writers.
-  void stands_in(partition_id p);
+  void on_proxy_ready(partition_id p);
   /// Members have sent messages to a group that has no local replica.
   void called(partition_id p, const std::vector<raft::message>& said,
               steady_time now);
@@ -121,14 +122,14 @@ public:
   // -- responses to orders --
   void loaded(partition_id p, const raft::stored_group& found, steady_time now);
   /// The replica accepts no more input from now on.
-  void made_way(partition_id p, const raft::log_position& floor,
-                steady_time now);
+  void on_rebuild_accepted(partition_id p, const raft::log_position& floor,
+                           steady_time now);
   void done(const replica_order& order, steady_time now);
   void failed(const replica_order& order, const error& why, steady_time now);
 
   output take_output();
   /// Returns nullopt if only inputs can change the state.
-  std::optional<steady_time> next_look() const;
+  std::optional<steady_time> next_poll_time() const;
 
   /// True from when a replica is no longer read until its successor has caught
   /// up with the others.
@@ -140,7 +141,7 @@ public:
 
 private:
   using what = replica_order::what;
-  using weight = replica_remark::weight;
+  using weight = replica_log_message::weight;
 
   enum class stage : std::uint8_t {
     unknown, ///< the log store is being queried
@@ -167,7 +168,7 @@ private:
     bool runs = false;
     /// Orders sent to a departing replica: first `answer_at_once`, then
     /// `end_replica`.
-    std::uint8_t farewells = 0;
+    std::uint8_t stop_orders_sent = 0;
     /// Whether readers and writers use other nodes' tables. Partition 0 has no
     /// stand-in, so it is unavailable while hidden.
     bool hidden = false;
@@ -179,10 +180,10 @@ private:
     backoff delay;
     steady_time start_at{};
     /// No other order is tried before this time.
-    steady_time go_on_at{};
+    steady_time next_order_at{};
     /// The deadline for being contacted while it is gone but due to be rebuilt.
-    steady_time called_until{};
-    std::optional<steady_time> look_at;
+    steady_time contact_deadline{};
+    std::optional<steady_time> next_poll_at;
     /// This node has acknowledged no log entry beyond this position.
     raft::log_position floor;
     /// A removal that the replica has not evaluated yet.
@@ -194,18 +195,20 @@ private:
   bool may_run(partition_id p) const;
   bool has_worker(partition_id p) const;
 
-  void go_on(partition_id p, steady_time now);
+  void advance_partition(partition_id p, steady_time now);
   void start(partition_id p, group& g, steady_time now);
-  void go_on_held(partition_id p, group& g);
-  void go_on_leaving(partition_id p, group& g, steady_time now);
-  void go_on_gone(partition_id p, group& g, steady_time now);
-  void go_on_all(steady_time now);
+  void advance_held(partition_id p, group& g);
+  void advance_leaving(partition_id p, group& g, steady_time now);
+  void advance_gone(partition_id p, group& g, steady_time now);
+  void advance_all(steady_time now);
   static void leave(group& g, const raft::log_position& floor);
   static void forgotten(group& g, steady_time now);
   static void hidden(partition_id p, group& g);
   void rebuilt(partition_id p, group& g);
 
-  void tell(what todo, partition_id p) { out_.orders.push_back({todo, p}); }
+  void emit_order(what todo, partition_id p) {
+    out_.orders.push_back({todo, p});
+  }
   void ask(group& g, replica_order o);
   void remark(weight how, std::string text) {
     out_.remarks.push_back({how, std::move(text)});

@@ -53,7 +53,8 @@ std::optional<host_port> address_behind(node_id id,
 
 /// Member IDs are address hashes, so all nodes with the same list agree on
 /// them.
-result<start_plan> with_list(const start_wish& wish, const own_place& here) {
+result<start_plan> with_list(const start_preferences& wish,
+                             const own_place& here) {
   const auto self = here.find(wish.list);
   MUSTER_TRY(self);
   start_plan out;
@@ -70,13 +71,14 @@ result<start_plan> with_list(const start_wish& wish, const own_place& here) {
 /// Starts as the recorded member, regardless of the configured list.
 result<start_plan> as_member(const pb::MembershipRecord& members,
                              const pb::MemberRecord& own,
-                             const start_wish& wish, const own_place& here) {
+                             const start_preferences& wish,
+                             const own_place& here) {
   const auto self = moved_to(address_in(own), wish.moved);
   const auto cluster =
       members.id().empty() ? "its cluster" : "cluster " + members.id();
   const auto whose = "the data directory belongs to the member " + text_of(self)
                      + " of " + cluster;
-  if (wish.how == start_wish::mode::alone)
+  if (wish.how == start_preferences::mode::alone)
     return refuse(whose
                   + " and cannot be used by a standalone node, because "
                     "acknowledged writes could be lost. Remove the standalone "
@@ -112,13 +114,13 @@ result<start_plan> as_member(const pb::MembershipRecord& members,
   return out;
 }
 
-result<start_plan> with_empty_directory(const start_wish& wish,
+result<start_plan> with_empty_directory(const start_preferences& wish,
                                         const own_place& here) {
-  if (wish.how == start_wish::mode::alone)
+  if (wish.how == start_preferences::mode::alone)
     return start_plan{};
   if (!wish.list.empty())
     return with_list(wish, here);
-  if (wish.how == start_wish::mode::cluster)
+  if (wish.how == start_preferences::mode::cluster)
     return refuse("cluster mode is set (standalone=false or MODE=cluster), but "
                   "there is no member list; set --members or member.list, or "
                   "list the members in cluster.conf");
@@ -128,11 +130,11 @@ result<start_plan> with_empty_directory(const start_wish& wish,
 /// The directory was created by a member that never learned of the other
 /// members.
 result<start_plan> as_nameless_member(const host_port& was,
-                                      const start_wish& wish,
+                                      const start_preferences& wish,
                                       const own_place& here) {
   const auto whose = "the data directory was created by the member "
                      + text_of(was) + " of a cluster";
-  if (wish.how == start_wish::mode::alone)
+  if (wish.how == start_preferences::mode::alone)
     return refuse(whose
                   + " and cannot be used by a standalone node; start it with "
                     "the cluster's --members, or with an empty data directory");
@@ -148,11 +150,11 @@ result<start_plan> as_nameless_member(const host_port& was,
 }
 
 /// The data belongs to a standalone node.
-result<start_plan> with_own_data(node_id node, const start_wish& wish,
+result<start_plan> with_own_data(node_id node, const start_preferences& wish,
                                  const own_place& here) {
-  if (wish.how == start_wish::mode::alone || wish.list.empty()) {
+  if (wish.how == start_preferences::mode::alone || wish.list.empty()) {
     start_plan alone;
-    if (wish.how == start_wish::mode::cluster)
+    if (wish.how == start_preferences::mode::cluster)
       alone.remark = "standalone=false, but there is no member list: the node "
                      "remains standalone";
     return alone;
@@ -186,7 +188,8 @@ host_port moved_to(host_port at, const std::vector<address_change>& moved) {
 }
 
 result<start_plan> plan_start(const directory_knowledge& directory,
-                              const start_wish& wish, const own_place& here) {
+                              const start_preferences& wish,
+                              const own_place& here) {
   if (!directory.node)
     return with_empty_directory(wish, here);
   const auto node = *directory.node;

@@ -35,7 +35,7 @@ struct directory_knowledge {
 };
 
 /// What the settings request.
-struct start_wish {
+struct start_preferences {
   enum class mode : std::uint8_t { unsaid, alone, cluster };
   mode how = mode::unsaid;
   std::vector<host_port> list{}; ///< the member list; may be empty
@@ -76,6 +76,7 @@ struct start_plan {
 /// node ID is the hash of a main address, which is recognized only for
 /// addresses of this host and of the list, on any port.
 result<start_plan> plan_start(const directory_knowledge& directory,
-                              const start_wish& wish, const own_place& here);
+                              const start_preferences& wish,
+                              const own_place& here);
 
 } // namespace muster::cluster

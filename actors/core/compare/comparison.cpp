@@ -8,8 +8,8 @@ namespace muster::compare {
 namespace {
 
 /// Returns the checksum that a majority of the voters reports, if there is one.
-std::optional<tables_sum> majority_of(const std::vector<node_id>& voters,
-                                      const answers& given) {
+std::optional<tables_checksum> majority_of(const std::vector<node_id>& voters,
+                                           const answers& given) {
   for (const auto& [_, sum] : given) {
     const auto says_so = [&](node_id voter) {
       const auto at = given.find(voter);
@@ -27,7 +27,7 @@ std::optional<tables_sum> majority_of(const std::vector<node_id>& voters,
 verdict judge(const members& asked, const answers& given) {
   verdict out;
   out.agreed = majority_of(asked.voters, given);
-  const tables_sum* before = nullptr;
+  const tables_checksum* before = nullptr;
   for (const auto* kind : {&asked.voters, &asked.learners})
     for (const auto member : *kind) {
       const auto at = given.find(member);
@@ -45,12 +45,12 @@ verdict judge(const members& asked, const answers& given) {
   return out;
 }
 
-void comparisons::heard(node_id from, const tables_sum& sum) {
+void comparisons::heard(node_id from, const tables_checksum& sum) {
   open_[sum.at.index].given.insert_or_assign(from, sum);
 }
 
-void comparisons::added_up(node_id self, const tables_sum& sum, members asked,
-                           steady_time until) {
+void comparisons::on_checksum_computed(node_id self, const tables_checksum& sum,
+                                       members asked, steady_time until) {
   auto& c = open_[sum.at.index];
   c.given.insert_or_assign(self, sum);
   c.asked = std::move(asked);
@@ -72,7 +72,7 @@ std::optional<comparisons::news> comparisons::look(log_index at, comparison& c,
   return out;
 }
 
-std::vector<comparisons::news> comparisons::take_news(steady_time now) {
+std::vector<comparisons::news> comparisons::take_findings(steady_time now) {
   std::vector<news> out;
   while (open_.size() > open_max) {
     const auto oldest = open_.begin();

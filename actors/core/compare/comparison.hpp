@@ -20,11 +20,11 @@ struct members {
   std::vector<node_id> learners;
 };
 
-using answers = std::map<node_id, tables_sum>;
+using answers = std::map<node_id, tables_checksum>;
 
 struct verdict {
   /// The checksum that a majority of the voters has.
-  std::optional<tables_sum> agreed{};
+  std::optional<tables_checksum> agreed{};
   std::vector<node_id> equal{};     ///< equal to `agreed`
   std::vector<node_id> differing{}; ///< different from `agreed`
   std::vector<node_id> silent{};
@@ -45,10 +45,10 @@ public:
   static constexpr std::size_t open_max = 4;
 
   /// Records another member's response, which may arrive before our own.
-  void heard(node_id from, const tables_sum& sum);
+  void heard(node_id from, const tables_checksum& sum);
   /// Records our own checksum. The others have until `until` to respond.
-  void added_up(node_id self, const tables_sum& sum, members asked,
-                steady_time until);
+  void on_checksum_computed(node_id self, const tables_checksum& sum,
+                            members asked, steady_time until);
 
   /// The results of one comparison that have not been reported yet.
   struct news {
@@ -58,7 +58,7 @@ public:
     /// All members have responded or the time is up. Reported once.
     bool is_over = false;
   };
-  std::vector<news> take_news(steady_time now);
+  std::vector<news> take_findings(steady_time now);
 
   /// Discards all comparisons, because the tables are about to be replaced.
   void forget() { open_.clear(); }

@@ -37,7 +37,7 @@ class schedule {
 public:
   /// Records the start of a comparison at `at` with these processes.
   void begun(log_index at, steady_time now, std::vector<running_member> asked);
-  void added_up(milliseconds took) { took_ = took; }
+  void on_checksum_computed(milliseconds took) { took_ = took; }
   /// These record whether a member agrees with the majority. A process that was
   /// not asked is not recorded as equal, because it may have started after an
   /// earlier process of that member responded.

@@ -36,8 +36,8 @@ std::string without_texts(std::string_view key, std::string_view value) {
 
 /// Includes the lengths, so that moving a byte between key and value changes
 /// the checksum.
-void tables_adder::add(table_id table, std::string_view key,
-                       std::string_view value) {
+void checksum_builder::add(table_id table, std::string_view key,
+                           std::string_view value) {
   std::array<char, 9> head{static_cast<char>(table)};
   put_length(head.data() + 1, key.size());
   put_length(head.data() + 5, value.size());
@@ -48,7 +48,7 @@ void tables_adder::add(table_id table, std::string_view key,
   ++sum_.rows;
 }
 
-result<bool> tables_adder::go_on(std::size_t bytes_max) {
+result<bool> checksum_builder::go_on(std::size_t bytes_max) {
   const auto first = sum_.rows;
   const auto enough = sum_.bytes + bytes_max;
   auto last = after_;

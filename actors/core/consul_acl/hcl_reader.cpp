@@ -175,7 +175,7 @@ void hcl_reader::skip() {
 
 void hcl_reader::scan() {
   value_.clear();
-  if (!pass_blanks())
+  if (!skip_blank_text())
     return;
   begin_ = at_;
   if (const auto c = peek(); c == '"')
@@ -189,7 +189,7 @@ void hcl_reader::scan() {
 }
 
 /// Skips whitespace and comments. Returns false for a malformed comment.
-bool hcl_reader::pass_blanks() {
+bool hcl_reader::skip_blank_text() {
   for (;;) {
     while (is_blank(peek()))
       ++at_;

@@ -78,7 +78,7 @@ private:
   }
 
   void scan();
-  bool pass_blanks();
+  bool skip_blank_text();
   token scan_mark();
   token scan_word();
   token scan_text();

@@ -70,7 +70,7 @@ std::vector<std::string> journal::take(wire::Cursor& from,
 
 sender::sender(wire::Cursor from, const listing& own,
                const wire::Follow& theirs)
-    : cursor_(std::move(from)), untold_buckets_(std::in_place),
+    : cursor_(std::move(from)), unreported_buckets_(std::in_place),
       unsent_(std::in_place) {
   const auto sums = bucket_sums(own);
   const auto differs = [&](std::uint32_t bucket) {
@@ -79,7 +79,7 @@ sender::sender(wire::Cursor from, const listing& own,
   };
   for (std::uint32_t bucket = 0; bucket < bucket_count; ++bucket)
     if (differs(bucket))
-      untold_buckets_->push_back(bucket);
+      unreported_buckets_->push_back(bucket);
   for (const auto& [key, digest] : own)
     if (differs(bucket_of_entry(key)))
       unsent_->push_back(key);
@@ -88,7 +88,7 @@ sender::sender(wire::Cursor from, const listing& own,
 std::optional<sender::step> sender::next(const journal& changes,
                                          std::size_t keys_max) {
   step out;
-  if (const auto buckets = std::exchange(untold_buckets_, std::nullopt)) {
+  if (const auto buckets = std::exchange(unreported_buckets_, std::nullopt)) {
     out.first.set_begins_comparison(true);
     out.first.mutable_buckets()->Add(buckets->begin(), buckets->end());
   }

@@ -75,7 +75,7 @@ public:
 
 private:
   wire::Cursor cursor_;
-  std::optional<std::vector<std::uint32_t>> untold_buckets_;
+  std::optional<std::vector<std::uint32_t>> unreported_buckets_;
   /// What the comparison has yet to send; nullopt after it.
   std::optional<std::deque<std::string>> unsent_;
 };

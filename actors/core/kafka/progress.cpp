@@ -59,7 +59,7 @@ progress::progress(const std::string& topic, std::int32_t partition,
   done_ = std::ranges::min(each, {}, order_of);
 }
 
-bool progress::doubts(std::int64_t offset, steady_time now) const {
+bool progress::needs_verification(std::int64_t offset, steady_time now) const {
   return newest_.offset() >= 0 && (offset < next() || now >= sure_until_);
 }
 

@@ -51,7 +51,7 @@ public:
 
   /// Whether `newest` must be verified with the broker before a batch that
   /// starts at this offset is applied.
-  bool doubts(std::int64_t offset, steady_time now) const;
+  bool needs_verification(std::int64_t offset, steady_time now) const;
   bool is_check_due(steady_time now) const;
   void checked(steady_time now, bool is_answered);
   /// Starts over because the topic was recreated, so all its records are new.

@@ -112,7 +112,7 @@ public:
   /// Reports how `after` differs from `before`.
   static void differences(const state_reader& before, const state_reader& after,
                           const change_sink& tell) {
-    (tell_differences<Domain>(before, after, tell), ...);
+    (report_domain_differences<Domain>(before, after, tell), ...);
   }
 
 private:
@@ -140,9 +140,9 @@ private:
   }
 
   template <class One>
-  static void tell_differences(const state_reader& before,
-                               const state_reader& after,
-                               const change_sink& tell) {
+  static void report_domain_differences(const state_reader& before,
+                                        const state_reader& after,
+                                        const change_sink& tell) {
     for (const auto table : One::watched_tables)
       visit_row_differences(
           before, after, table,

@@ -71,7 +71,7 @@ bool is_granted(const access::principal& one, access::action what,
 
 bool has_role(const access::principal& one, std::string_view tenant,
               std::string_view role) {
-  const auto name = roles_front(tenant).append(role);
+  const auto name = roles_prefix(tenant).append(role);
   return std::ranges::any_of(
       one.roles, [&](const auto& each) { return each->name() == name; });
 }
@@ -159,7 +159,7 @@ bool is_plain_name(std::string_view text, std::size_t bytes_max) {
          && text != ".." && ascii::is_made_of(text, "_-.");
 }
 
-std::string roles_front(std::string_view tenant) {
+std::string roles_prefix(std::string_view tenant) {
   return std::string(resource_prefix)
       .append(tenant)
       .append(tenant.empty() ? "" : "/");
@@ -172,12 +172,12 @@ bool is_global_role(std::string_view role) {
 result<std::string> role_name(std::string_view tenant, std::string_view role) {
   constexpr std::size_t role_bytes_max = 64;
   if (is_global_role(role))
-    return roles_front({}).append(role);
+    return roles_prefix({}).append(role);
   if (!is_plain_name(tenant) || !is_plain_name(role, role_bytes_max))
     return fail(
         errc::invalid_argument,
         "a role name must have 1 to 64 letters, digits, '_', '-' and '.'");
-  return roles_front(tenant).append(role == "tenant_admin" ? "admin" : role);
+  return roles_prefix(tenant).append(role == "tenant_admin" ? "admin" : role);
 }
 
 std::string object_of(const pb::Name& what) {

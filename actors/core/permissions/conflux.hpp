@@ -45,7 +45,7 @@ std::optional<cluster_act> cluster_act_named(std::string_view word);
 bool is_plain_name(std::string_view text, std::size_t bytes_max = 128);
 
 /// Returns the prefix of a tenant's roles, or of all roles for an empty tenant.
-std::string roles_front(std::string_view tenant);
+std::string roles_prefix(std::string_view tenant);
 bool is_global_role(std::string_view role);
 /// Returns Muster's name for a role. `tenant_admin` is an alias of `admin`.
 result<std::string> role_name(std::string_view tenant, std::string_view role);

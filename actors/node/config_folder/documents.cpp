@@ -120,7 +120,8 @@ void allow_only(const json::value& in, const std::string& what,
              + "; valid keys: " + all);
 }
 
-std::optional<bool> truth_at(const json::value& in, const std::string& name) {
+std::optional<bool> optional_bool_at(const json::value& in,
+                                     const std::string& name) {
   const auto word = ascii::lower(text_at(in, name));
   if (word.empty())
     return std::nullopt;

@@ -54,6 +54,7 @@ json::value from_yaml(const std::string& text);
 /// Rejects unknown keys, so that a typo cannot silently disable a setting.
 void allow_only(const json::value& in, const std::string& what,
                 std::initializer_list<std::string_view> names);
-std::optional<bool> truth_at(const json::value& in, const std::string& name);
+std::optional<bool> optional_bool_at(const json::value& in,
+                                     const std::string& name);
 
 } // namespace muster::config_folder

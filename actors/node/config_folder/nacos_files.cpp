@@ -51,7 +51,7 @@ std::vector<nacos_file> read_nacos_file(file_tree& tree,
   try {
     tree.read_side_file(file, [&](const json::value& side) {
       describe(side, config);
-      is_verbatim = truth_at(side, "verbatim").value_or(false);
+      is_verbatim = optional_bool_at(side, "verbatim").value_or(false);
     });
   } catch (const stop& fault) {
     tree.tolerate(fault.why.message, "the file is read as a config");

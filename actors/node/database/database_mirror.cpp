@@ -237,7 +237,7 @@ private:
       requests_.add(id, mirror::repair::all);
   }
 
-  take_over_parts take_over_with(common::io_pool& pool) {
+  take_over_dependencies take_over_with(common::io_pool& pool) {
     return {node_, pool, database_, is_first_start_, stop_.get_token()};
   }
 

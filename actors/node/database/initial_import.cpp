@@ -27,7 +27,7 @@ constexpr std::uint64_t rows_per_report = 20'000;
 // -- on a thread of the pool --------------------------------------------------
 
 awaitable<result<bool>> any_config(api::node& node, api::request_meta meta) {
-  const common::asker by{node, meta};
+  const common::call_scope by{node, meta};
   pb::Query counts;
   counts.set_config_counts(true);
   const auto configs = co_await common::ask_partitions(by, counts);
@@ -50,7 +50,7 @@ awaitable<result<bool>> any_namespace(api::node& node, api::request_meta meta) {
 awaitable<result<void>> propose_marker(api::node& node, api::request_meta meta,
                                        const char* name,
                                        const std::string& value) {
-  const common::asker by{node, meta};
+  const common::call_scope by{node, meta};
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(to_unix_ms(node.time().wall()));
   command->mutable_secret_draw()->set_name(name);

@@ -12,11 +12,11 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/keys.hpp"
 #include "actors/node/config_folder/nacos_files.hpp"
-#include "protocols/base/formats/syntax.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/module.hpp"
+#include "protocols/base/formats/syntax.hpp"
 
 namespace muster {
 
@@ -41,7 +41,7 @@ nacos::config_form seed_form(const nacos_file& file) {
   form.content = file.content;
   form.type = option("type");
   if (form.type.empty())
-    form.type = nacos::type_by_ending(file.data_id);
+    form.type = nacos::type_by_extension(file.data_id);
   form.description = option("desc");
   form.app_name = option("appName");
   form.tags = option("configTags");

@@ -25,12 +25,13 @@ constexpr milliseconds serving_poll_interval{100};
 
 std::string new_mirror_name(std::string_view prefix) {
   std::array<unsigned char, 12> chance{};
-  accounts::fill_with_chance(chance);
+  accounts::fill_random(chance);
   return std::string(prefix)
          + encode(base64::url, std::string(chance.begin(), chance.end()));
 }
 
-result<void> decide(const take_over_parts& with, const initial_import& rows) {
+result<void> decide(const take_over_dependencies& with,
+                    const initial_import& rows) {
   const auto empty = rows.is_empty();
   MUSTER_TRY(empty);
   // A node that has run before may be serving as a registry, so it must not
@@ -47,7 +48,7 @@ result<void> decide(const take_over_parts& with, const initial_import& rows) {
   return done;
 }
 
-result<void> take_over(const take_over_parts& with, initial_import& rows,
+result<void> take_over(const take_over_dependencies& with, initial_import& rows,
                        const std::string& name) {
   const auto is_done = with.database.take_over(
       name, std::bind_front(&initial_import::add, &rows),
@@ -58,7 +59,7 @@ result<void> take_over(const take_over_parts& with, initial_import& rows,
 
 } // namespace
 
-result<bool> open_if_suspended(const take_over_parts& with,
+result<bool> open_if_suspended(const take_over_dependencies& with,
                                raft::state_store& tables) {
   if (!with.node.wait_serving(serving_poll_interval))
     return false;
@@ -83,7 +84,7 @@ result<bool> open_if_suspended(const take_over_parts& with,
   return true;
 }
 
-result<std::string> settle_take_over(const take_over_parts& with) {
+result<std::string> settle_take_over(const take_over_dependencies& with) {
   if (!with.node.wait_serving(serving_poll_interval))
     return std::string();
   initial_import rows(

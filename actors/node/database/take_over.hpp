@@ -12,7 +12,7 @@ namespace common {
 class io_pool;
 } // namespace common
 
-struct take_over_parts {
+struct take_over_dependencies {
   runtime::node& node;
   common::io_pool& pool;
   storage::sql::mirror_database& database;
@@ -28,12 +28,12 @@ struct take_over_parts {
 ///
 /// Returns the cluster's name in the database, or "" if it must be called
 /// again.
-result<std::string> settle_take_over(const take_over_parts& with);
+result<std::string> settle_take_over(const take_over_dependencies& with);
 
 /// Opens the node of a restored or recovered cluster, whose suspended mirror
 /// cannot call `settle_take_over`. It never contacts the database. Returns
 /// false if it must be called again.
-result<bool> open_if_suspended(const take_over_parts& with,
+result<bool> open_if_suspended(const take_over_dependencies& with,
                                raft::state_store& tables);
 
 } // namespace muster

@@ -9,6 +9,6 @@ namespace muster {
 
 /// For the routes of backups on the main port.
 std::shared_ptr<const admin::backup_parts>
-backup_parts_of(const front_end_parts& from);
+backup_parts_of(const front_end_dependencies& from);
 
 } // namespace muster

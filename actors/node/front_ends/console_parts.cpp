@@ -9,11 +9,11 @@
 
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/module_ports.hpp"
-#include "protocols/frontend/auth/oidc_log_in.hpp"
 #include "protocols/apis/console/parts.hpp"
 #include "protocols/apis/console/routes.hpp"
-#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/apis/nacos/http/oauth.hpp"
+#include "protocols/frontend/auth/oidc_log_in.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster {
 
@@ -38,7 +38,7 @@ reach_into_main_port(const common::route& row) {
   return std::nullopt;
 }
 
-common::product console_page(const front_end_parts& from,
+common::product console_page(const front_end_dependencies& from,
                              std::span<const common::product> of_main_port) {
   const auto& s = from.chosen;
   auto parts = std::make_shared<console::parts>();

@@ -14,7 +14,7 @@ std::optional<common::permission>
 reach_into_main_port(const common::route& row);
 
 /// The web page, with its ways into the main port's products and the modules'.
-common::product console_page(const front_end_parts& from,
+common::product console_page(const front_end_dependencies& from,
                              std::span<const common::product> of_main_port);
 
 } // namespace muster

@@ -10,12 +10,12 @@
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/node/node.hpp"
-#include "protocols/frontend/auth/authenticator.hpp"
-#include "protocols/base/async/io_pool.hpp"
-#include "protocols/frontend/pipeline/traffic_control.hpp"
-#include "protocols/base/metrics/metrics.hpp"
-#include "protocols/frontend/jobs/job.hpp"
 #include "protocols/apis/admin/database.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/transport/net/greeting.hpp"
 
 namespace muster::common {
@@ -30,7 +30,7 @@ namespace muster {
 struct module_set; // module_ports.hpp
 
 /// What front-ends work with; outlives them.
-struct front_end_parts {
+struct front_end_dependencies {
   const settings& chosen;
   runtime::node& node;
   common::io_pool& pool;
@@ -73,17 +73,18 @@ public:
   virtual void stop(milliseconds grace) = 0;
 };
 
-/// For `front_end_parts::send_budget`; also registers its metrics.
+/// For `front_end_dependencies::send_budget`; also registers its metrics.
 std::shared_ptr<common::send_budget>
-make_send_budget(const front_end_parts& parts);
-void add_response_cache_metrics(const front_end_parts& parts);
+make_send_budget(const front_end_dependencies& parts);
+void add_response_cache_metrics(const front_end_dependencies& parts);
 
 /// The main port: Muster's own routes, and those that modules add to them.
-std::unique_ptr<front_end> make_main_port(const front_end_parts& parts);
+std::unique_ptr<front_end> make_main_port(const front_end_dependencies& parts);
 /// Nacos' gRPC port for SDKs.
-std::unique_ptr<front_end> make_sdk_port(const front_end_parts& parts);
+std::unique_ptr<front_end> make_sdk_port(const front_end_dependencies& parts);
 
 /// These two and the modules, in the order in which they open and stop.
-std::vector<std::unique_ptr<front_end>> make_front_ends(front_end_parts parts);
+std::vector<std::unique_ptr<front_end>>
+make_front_ends(front_end_dependencies parts);
 
 } // namespace muster

@@ -35,7 +35,7 @@ inline http::cors_policy cors_of(const settings& s) {
 }
 
 /// Of the main port; other ports of HTTP have its limits and its TLS.
-inline http::server_settings http_of(const front_end_parts& parts) {
+inline http::server_settings http_of(const front_end_dependencies& parts) {
   const auto& s = parts.chosen;
   http::server_settings o;
   o.bind = s.server.address;

@@ -17,9 +17,6 @@
 #include "actors/node/interfaces.hpp"
 #include "actors/node/security/strict_routes.hpp"
 #include "actors/node/settings/modules.hpp"
-#include "protocols/frontend/store/questions.hpp"
-#include "protocols/base/limits/send_budget.hpp"
-#include "protocols/apis/console/signposts.hpp"
 #include "protocols/apis/admin/database.hpp"
 #include "protocols/apis/admin/health.hpp"
 #include "protocols/apis/admin/import.hpp"
@@ -27,7 +24,10 @@
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/apis/admin/status.hpp"
 #include "protocols/apis/admin/suspension.hpp"
+#include "protocols/apis/console/signposts.hpp"
+#include "protocols/base/limits/send_budget.hpp"
 #include "protocols/frontend/http/server.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster {
 
@@ -35,10 +35,11 @@ namespace {
 
 /// Adds Muster's own routes, for both serving and listing. The pointers are
 /// null when the routes are only listed. `from` outlives the routes.
-void add_own_products(std::vector<common::product>& all,
-                      const std::string& path, const front_end_parts* from,
-                      std::shared_ptr<const admin::backup_parts> backup,
-                      std::shared_ptr<const console::signpost_parts> signpost) {
+void add_own_products(
+    std::vector<common::product>& all, const std::string& path,
+    const front_end_dependencies* from,
+    std::shared_ptr<const admin::backup_parts> backup,
+    std::shared_ptr<const console::redirect_dependencies> signpost) {
   all.push_back(admin::import_product());
   all.push_back(admin::http_product());
   all.push_back(admin::backup_product(std::move(backup)));
@@ -53,12 +54,12 @@ void add_own_products(std::vector<common::product>& all,
   all.push_back(admin::database_product(
       from != nullptr ? from->database : admin::database_control(),
       [from] { return from->node.balancer(); }));
-  all.push_back(console::signpost_product(std::move(signpost)));
+  all.push_back(console::landing_page_product(std::move(signpost)));
 }
 
 class main_port final : public front_end {
 public:
-  explicit main_port(const front_end_parts& parts) : parts_(parts) {}
+  explicit main_port(const front_end_dependencies& parts) : parts_(parts) {}
 
   result<void> open() override {
     const auto& s = parts_.chosen;
@@ -66,7 +67,7 @@ public:
     common::topic_handlers questions;
     questions.emplace(
         admin::status_topic,
-        admin::status_teller(parts_.node, parts_.pool, parts_.metrics));
+        admin::status_query_handler(parts_.node, parts_.pool, parts_.metrics));
     questions.emplace(admin::database_topic,
                       admin::database_question_handler(parts_.database));
     for (const auto& each : parts_.modules->enabled) {
@@ -137,7 +138,7 @@ private:
     return out;
   }
 
-  const front_end_parts parts_;
+  const front_end_dependencies parts_;
   const std::shared_ptr<const admin::backup_parts> backup_ =
       backup_parts_of(parts_);
   std::shared_ptr<const void> locks_;
@@ -167,7 +168,7 @@ std::vector<common::product> own_main_port_tables() {
 }
 
 std::shared_ptr<common::send_budget>
-make_send_budget(const front_end_parts& parts) {
+make_send_budget(const front_end_dependencies& parts) {
   auto budget =
       std::make_shared<common::send_budget>(parts.chosen.memory.unsent_bytes);
   parts.metrics->add_value(
@@ -181,7 +182,7 @@ make_send_budget(const front_end_parts& parts) {
   return budget;
 }
 
-void add_response_cache_metrics(const front_end_parts& parts) {
+void add_response_cache_metrics(const front_end_dependencies& parts) {
   parts.metrics->add_value(
       "muster_response_cache_bytes",
       "Memory of what is kept under limits.response-cache-size", "gauge",
@@ -194,7 +195,7 @@ void add_response_cache_metrics(const front_end_parts& parts) {
       });
 }
 
-std::unique_ptr<front_end> make_main_port(const front_end_parts& parts) {
+std::unique_ptr<front_end> make_main_port(const front_end_dependencies& parts) {
   return std::make_unique<main_port>(parts);
 }
 

@@ -42,7 +42,8 @@ void order_leadership_transfer(const api::node& node, partition_id partition,
                runtime::placement_here{call.SerializeAsString()});
 }
 
-frontend::main_port_context main_port_context_of(const front_end_parts& from) {
+frontend::main_port_context
+main_port_context_of(const front_end_dependencies& from) {
   const auto& s = from.chosen;
   const auto url = mirror_url(s.database.url.text, s.database.allows_mysql);
   return {.context_path = s.server.context_path,
@@ -62,7 +63,7 @@ frontend::main_port_context main_port_context_of(const front_end_parts& from) {
           .clients = [&node = from.node] { return node.clients(); }};
 }
 
-frontend::module_context module_context_of(const front_end_parts& from) {
+frontend::module_context module_context_of(const front_end_dependencies& from) {
   const auto& s = from.chosen;
   const auto shared = port_of(frontend::shared_http_port, s);
   return {.settings = s,
@@ -95,7 +96,8 @@ frontend::module_context module_context_of(const front_end_parts& from) {
           .all_modules = {}};
 }
 
-std::shared_ptr<const module_set> make_modules(const front_end_parts& from) {
+std::shared_ptr<const module_set>
+make_modules(const front_end_dependencies& from) {
   auto out =
       std::make_shared<module_set>(module_set{{}, {}, module_context_of(from)});
   for (const auto& [spec, make] : module_entries()) {
@@ -141,7 +143,8 @@ std::string console_host(const module_port& port, const settings& s) {
 /// One module with its ports, or all modules that use the shared ones.
 class module_ports final : public front_end {
 public:
-  module_ports(front_end_parts parts, std::vector<enabled_module> modules)
+  module_ports(front_end_dependencies parts,
+               std::vector<enabled_module> modules)
       : parts_(std::move(parts)), modules_(std::move(modules)) {
     std::vector<const frontend::module_spec*> specs;
     std::ranges::transform(modules_, std::back_inserter(specs),
@@ -267,7 +270,7 @@ private:
     return {};
   }
 
-  const front_end_parts parts_;
+  const front_end_dependencies parts_;
   const std::vector<enabled_module> modules_; ///< never empty
   std::vector<module_port> ports_;
   std::vector<frontend::api_module*> started_;
@@ -279,7 +282,8 @@ private:
 
 } // namespace
 
-std::vector<std::unique_ptr<front_end>> make_front_ends(front_end_parts parts) {
+std::vector<std::unique_ptr<front_end>>
+make_front_ends(front_end_dependencies parts) {
   declare_secret_paths();
   parts.send_budget = make_send_budget(parts);
   add_response_cache_metrics(parts);

@@ -23,8 +23,8 @@ struct module_set {
   std::vector<enabled_module> enabled;
   frontend::module_context context;
   /// Where the console is, for the ports that redirect to it.
-  std::shared_ptr<console::signpost_parts> signpost =
-      std::make_shared<console::signpost_parts>();
+  std::shared_ptr<console::redirect_dependencies> signpost =
+      std::make_shared<console::redirect_dependencies>();
 };
 
 } // namespace muster

@@ -58,7 +58,7 @@ bool send_clients_away(const runtime::node& node) {
 
 class sdk_port final : public front_end {
 public:
-  explicit sdk_port(const front_end_parts& parts) : parts_(parts) {}
+  explicit sdk_port(const front_end_dependencies& parts) : parts_(parts) {}
 
   result<void> open() override {
     auto wanted = grpc_of(parts_.chosen);
@@ -103,7 +103,7 @@ public:
   }
 
 private:
-  const front_end_parts parts_;
+  const front_end_dependencies parts_;
   std::unique_ptr<nacos::remote::sdk_server> server_;
   std::chrono::steady_clock::time_point began_;
   bool leaving_ = false; ///< clients were asked to go to other nodes
@@ -111,7 +111,7 @@ private:
 
 } // namespace
 
-std::unique_ptr<front_end> make_sdk_port(const front_end_parts& parts) {
+std::unique_ptr<front_end> make_sdk_port(const front_end_dependencies& parts) {
   return std::make_unique<sdk_port>(parts);
 }
 

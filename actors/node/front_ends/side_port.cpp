@@ -51,7 +51,7 @@ side_port::plan side_port::for_mcp_registry(const settings& s) {
       [](const common::route& row) { return row.pattern.starts_with("/v0"); }};
 }
 
-void side_port::open(const front_end_parts& parts,
+void side_port::open(const front_end_dependencies& parts,
                      std::span<const common::product> of_main_port,
                      std::optional<common::product> own) {
   const auto& s = parts.chosen;

@@ -32,7 +32,7 @@ public:
   /// A port that cannot be had is only a warning: the main port has the same
   /// APIs, and the first release started whatever these settings said. `own`
   /// is served here alone.
-  void open(const front_end_parts& parts,
+  void open(const front_end_dependencies& parts,
             std::span<const common::product> of_main_port,
             std::optional<common::product> own = {});
   /// 0 if it is not open.

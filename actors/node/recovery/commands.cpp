@@ -357,7 +357,7 @@ result<std::string> force_new_cluster(const settings& s,
 
 result<std::string> reset_password(const settings& s, const std::string& user) {
   MUSTER_TRY(check_directory(s.storage.data_dir));
-  const auto password = accounts::draw_password(std::clamp<std::size_t>(
+  const auto password = accounts::generate_password(std::clamp<std::size_t>(
       s.auth.password_length_min, generated_password_length,
       accounts::password_bytes_max));
   const auto hash = accounts::hash_password(password);

@@ -100,7 +100,7 @@ exposed_api cluster_port(const settings& s) {
                   : has_tls           ? "node certificates and join tokens"
                                       : "none"};
   if (!has_tls)
-    frontend::open_up(api, {"all data"});
+    frontend::allow_anonymous_access(api, {"all data"});
   return api;
 }
 

@@ -53,7 +53,7 @@ run_account_cache(accounts_impl::stateful_pointer<holder<account_cache>> self,
         return s.change(m.meta, m.command);
       },
       [&s](const model::event& e) { s.on_event(e); },
-      [&s](const follower_tick& m) { s.on_turn(m); },
+      [&s](const follower_tick& m) { s.on_follower_tick(m); },
   };
 }
 

@@ -67,7 +67,7 @@ public:
 
   void on_event(const model::event& e);
   void on_down(const caf::down_msg& m);
-  void on_turn(const follower_tick& m);
+  void on_follower_tick(const follower_tick& m);
 
   /// Proposes the command, and responds once the rows that it wrote are
   /// published. `delay` then gets the function that responds, if it is set.
@@ -89,8 +89,8 @@ private:
   void take_page(const pb::Rows& rows);
   bool take(const pb::Rows& rows);
   void publish(const pb::Rows* changed);
-  /// Calls `tell` once all rows received so far are published.
-  void when_shown(std::function<void()> tell);
+  /// Calls `on_published` once all rows received so far are published.
+  void when_published(std::function<void()> on_published);
 
   Self self_;
   node_context& node_;
@@ -106,8 +106,8 @@ private:
   phase phase_ = phase::waiting;
   /// Rows that are not in the snapshot yet: those of complete commands, and
   /// those of the command being received.
-  pb::Rows told_;
-  std::vector<model::row_changed> coming_;
+  pb::Rows pending_rows_;
+  std::vector<model::row_changed> incoming_rows_;
   std::vector<std::function<void()>> waiting_; ///< for the next snapshot
 };
 
@@ -118,8 +118,8 @@ void row_follower<Kept, Self>::begin() {
   ++attempt_;
   table_snapshot_ = {};
   phase_ = phase::waiting;
-  told_.Clear();
-  coming_.clear();
+  pending_rows_.Clear();
+  incoming_rows_.clear();
   delay_.started(node_.time.steady());
   const auto replica = node_.replica(meta_partition);
   if (!replica) {
@@ -192,7 +192,7 @@ bool row_follower<Kept, Self>::take(const pb::Rows& rows) {
 
 template <class Kept, class Self>
 void row_follower<Kept, Self>::take_page(const pb::Rows& rows) {
-  if (!take(std::exchange(told_, {})) || !take(rows))
+  if (!take(std::exchange(pending_rows_, {})) || !take(rows))
     return;
   if (rows.has_next()) {
     read_page(rows.next());
@@ -205,8 +205,8 @@ void row_follower<Kept, Self>::take_page(const pb::Rows& rows) {
 template <class Kept, class Self>
 void row_follower<Kept, Self>::publish(const pb::Rows* changed) {
   kept_.show(node_, table_snapshot_, changed);
-  for (const auto& tell : std::exchange(waiting_, {}))
-    tell();
+  for (const auto& on_published : std::exchange(waiting_, {}))
+    on_published();
 }
 
 template <class Kept, class Self>
@@ -218,29 +218,29 @@ void row_follower<Kept, Self>::on_event(const model::event& e) {
     begin(); // a snapshot arrived, or the changes are unknown
     return;
   }
-  coming_.push_back(*row);
+  incoming_rows_.push_back(*row);
   if (row->has_more)
     return;
   // Queue behind the mailbox's messages, so that one snapshot covers them all.
-  if (phase_ == phase::following && told_.rows().empty())
+  if (phase_ == phase::following && pending_rows_.rows().empty())
     self_->send(self_, follower_tick{attempt_, true});
-  for (auto& each : coming_) {
-    auto& told = *told_.add_rows();
+  for (auto& each : incoming_rows_) {
+    auto& told = *pending_rows_.add_rows();
     told.mutable_key()->set_table(static_cast<std::uint32_t>(each.table));
     told.mutable_key()->set_key(std::move(each.key));
     if (!each.removed)
       told.set_record(*each.record);
   }
-  coming_.clear();
+  incoming_rows_.clear();
 }
 
 template <class Kept, class Self>
-void row_follower<Kept, Self>::on_turn(const follower_tick& m) {
+void row_follower<Kept, Self>::on_follower_tick(const follower_tick& m) {
   if (m.attempt != attempt_)
     return;
   if (!m.shows)
     begin();
-  else if (const auto rows = std::exchange(told_, {}); take(rows))
+  else if (const auto rows = std::exchange(pending_rows_, {}); take(rows))
     publish(&rows);
 }
 
@@ -267,9 +267,9 @@ caf::result<model::outcome> row_follower<Kept, Self>::change(
           [this, to, delay = std::move(delay)](const model::outcome& outcome) {
             const auto respond = [to, outcome] { to->deliver(outcome); };
             if (delay)
-              when_shown([delay, respond] { delay(respond); });
+              when_published([delay, respond] { delay(respond); });
             else
-              when_shown(respond);
+              when_published(respond);
           },
           [to](const caf::error& e) { to->fail(api::write_error(e)); });
   return caf::delegated<model::outcome>{};
@@ -282,18 +282,21 @@ caf::result<api::done> row_follower<Kept, Self>::catch_up() {
     return api::to_caf({errc::unavailable, "partition 0 is restarting"});
   const auto to = share(reply{self_});
   self_->request(replica, node_.naming.request_timeout, api::read_barrier{})
-      .then([this,
-             to](log_index) { when_shown([to] { to->deliver(api::done{}); }); },
-            fail_with(to));
+      .then(
+          [this, to](log_index) {
+            when_published([to] { to->deliver(api::done{}); });
+          },
+          fail_with(to));
   return caf::delegated<api::done>{};
 }
 
 template <class Kept, class Self>
-void row_follower<Kept, Self>::when_shown(std::function<void()> tell) {
-  if (phase_ == phase::following && told_.rows().empty())
-    tell();
+void row_follower<Kept, Self>::when_published(
+    std::function<void()> on_published) {
+  if (phase_ == phase::following && pending_rows_.rows().empty())
+    on_published();
   else
-    waiting_.push_back(std::move(tell));
+    waiting_.push_back(std::move(on_published));
 }
 
 } // namespace muster::runtime

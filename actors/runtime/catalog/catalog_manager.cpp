@@ -305,7 +305,7 @@ void catalog_manager::note_services(const catalog::table_snapshot& before,
         || !catalog::is_for_services(*one->what))
       return;
     noted = one->what->name();
-    const auto key = catalog::meant_service(noted);
+    const auto key = catalog::parse_catalog_name(noted);
     note_cause(untold_[{std::string(key.space), std::string(key.group),
                         std::string(key.name)}],
                cause_);
@@ -468,7 +468,7 @@ manager_actor::behavior_type run_catalog_manager(
       [&s](const api::catch_up_catalog&) { return s.rows().catch_up(); },
       [&s](const api::watch_catalog& m) { return s.watch(m); },
       [&s](const api::unwatch_catalog& m) { return s.unwatch(m); },
-      [&s](const follower_tick& m) { s.rows().on_turn(m); },
+      [&s](const follower_tick& m) { s.rows().on_follower_tick(m); },
       [&s](const service_view_event& m) { s.on_service_update(m); },
       [&s](exchange_instances) { s.end_pause(); },
       [&s](const merge_request& m) { s.on_merge_request(m); },
@@ -520,8 +520,8 @@ api::merged_catalog_ptr catalog_of(const node_context& node,
   return catalog::as_merged(no_rows());
 }
 
-void tell_catalog(const node_context& node, const service_key& key,
-                  const trace_context& cause) {
+void notify_catalog(const node_context& node, const service_key& key,
+                    const trace_context& cause) {
   if (has_catalog(node, key.space))
     send(node, service_view_event{key, true, cause});
 }

@@ -20,8 +20,8 @@ api::catalog_manager_actor spawn_catalog_manager(caf::actor_system& system,
                                                  node_context& node);
 
 /// A service calls this after it has published a view.
-void tell_catalog(const node_context& node, const service_key& key,
-                  const trace_context& cause = {});
+void notify_catalog(const node_context& node, const service_key& key,
+                    const trace_context& cause = {});
 
 /// A request to the catalog's actor. It responds with `api::done` when the
 /// merged catalog contains all views that were reported before.

@@ -59,7 +59,7 @@ bool is_doubled(const naming::service_view& view, std::string_view client) {
 
 bool connection::may_be_elsewhere() const {
   return now() < moving_until_ || node_.draining
-         || (node_.distro && node_.serving.stood_still_lately());
+         || (node_.distro && node_.serving.stalled_recently());
 }
 
 bool connection::outlive_stream() {

@@ -105,7 +105,7 @@ void survey_for_admission(const admission_task_ptr& task) {
 
 } // namespace
 
-void admit_node(caf::event_based_actor* self, const joiner_parts& parts,
+void admit_node(caf::event_based_actor* self, const joiner_dependencies& parts,
                 const pb::JoinStatus& own, const pb::JoinStatus& applicant,
                 std::function<void(const std::string&)> done) {
   const auto task = std::make_shared<const admission_task>(admission_task{

@@ -12,7 +12,7 @@ namespace muster::runtime {
 
 /// Takes the next step toward making `applicant` a member, and calls `done`
 /// with a sentence for its log. `parts` must outlive `self`'s handlers.
-void admit_node(caf::event_based_actor* self, const joiner_parts& parts,
+void admit_node(caf::event_based_actor* self, const joiner_dependencies& parts,
                 const pb::JoinStatus& own, const pb::JoinStatus& applicant,
                 std::function<void(const std::string&)> done);
 

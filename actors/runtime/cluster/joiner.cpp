@@ -61,7 +61,7 @@ public:
 
   explicit joiner_state(caf::event_based_actor* self) : self_(self) {}
 
-  void start(joiner_parts parts);
+  void start(joiner_dependencies parts);
   caf::result<std::string> serve(const peer_join& m);
   void begin_round();
   void check_names();
@@ -84,7 +84,7 @@ private:
   void end_round();
 
   caf::event_based_actor* self_;
-  std::optional<joiner_parts> parts_;
+  std::optional<joiner_dependencies> parts_;
   std::optional<cluster::discovery> discovery_;
   std::string reported_;
   unsigned rounds_without_news_ = 0;
@@ -96,7 +96,7 @@ private:
   std::size_t open_probes_ = 0;
 };
 
-void joiner_state::start(joiner_parts parts) {
+void joiner_state::start(joiner_dependencies parts) {
   parts_.emplace(std::move(parts));
   discovery_.emplace(join_node_of(parts_->options.self), join().expect);
   if (join().is_enabled)
@@ -381,7 +381,7 @@ void joiner_state::end_round() {
 }
 
 caf::behavior joiner(caf::stateful_actor<joiner_state>* self,
-                     const joiner_parts& parts) {
+                     const joiner_dependencies& parts) {
   auto& s = self->state;
   s.start(parts);
   return {
@@ -393,7 +393,7 @@ caf::behavior joiner(caf::stateful_actor<joiner_state>* self,
 
 } // namespace
 
-caf::actor spawn_joiner(caf::actor_system& system, joiner_parts parts) {
+caf::actor spawn_joiner(caf::actor_system& system, joiner_dependencies parts) {
   // It syncs files, so it has its own thread.
   return system.spawn<caf::detached>(joiner, std::move(parts));
 }

@@ -13,7 +13,7 @@
 namespace muster::runtime {
 
 /// The referenced objects must outlive the actor.
-struct joiner_parts {
+struct joiner_dependencies {
   node_context& context;
   node_handles& handles;
   cluster_options options;
@@ -25,6 +25,6 @@ struct joiner_parts {
 /// `cluster.bootstrap-expect`, it also probes other nodes until this node has
 /// served as a member once. A node that an operator removes later therefore
 /// stays out until it is restarted. The caller monitors the actor.
-caf::actor spawn_joiner(caf::actor_system& system, joiner_parts parts);
+caf::actor spawn_joiner(caf::actor_system& system, joiner_dependencies parts);
 
 } // namespace muster::runtime

@@ -29,7 +29,7 @@ namespace {
 struct look_at_self {};
 struct read_cluster {};
 /// A message to self: increase the data directory's age.
-struct grow_older {};
+struct advance_age {};
 
 } // namespace
 
@@ -37,7 +37,7 @@ struct grow_older {};
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_at_self)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::read_cluster)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::grow_older)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::advance_age)
 
 namespace muster::runtime {
 
@@ -45,7 +45,7 @@ namespace {
 
 using membership_impl = membership_actor::extend<caf::reacts_to<look_at_self>,
                                                  caf::reacts_to<read_cluster>,
-                                                 caf::reacts_to<grow_older>>;
+                                                 caf::reacts_to<advance_age>>;
 
 /// How soon other nodes learn that this one is serving or stopping.
 constexpr milliseconds membership_interval{200};
@@ -120,12 +120,11 @@ public:
     let_groups_begin();
     look();
     read_record();
-    if (parts_->options.grow_older)
-      self_->delayed_send(self_, parts_->options.grow_older_every,
-                          grow_older{});
+    if (parts_->options.advance_age)
+      self_->delayed_send(self_, parts_->options.age_interval, advance_age{});
   }
 
-  void heard(const peer_heard& m) {
+  void heard(const peer_seen& m) {
     core_->heard(m.from, m.facts, now());
     tell();
     note_applied(m.from, m.facts.applied);
@@ -496,7 +495,7 @@ void membership_state::greeted(const pb::PeerHello& hello) {
 }
 
 void membership_state::age() {
-  self_->delayed_send(self_, parts_->options.grow_older_every, grow_older{});
+  self_->delayed_send(self_, parts_->options.age_interval, advance_age{});
   increase_age();
 }
 
@@ -506,7 +505,7 @@ void membership_state::outdate_clone() {
   // The age must not increase twice while a hello is on its way.
   constexpr milliseconds interval{10'000};
   const auto now = parts_->context.time.steady();
-  if (!parts_->options.grow_older || now < next_outdating_)
+  if (!parts_->options.advance_age || now < next_outdating_)
     return;
   next_outdating_ = now + interval;
   increase_age();
@@ -514,7 +513,7 @@ void membership_state::outdate_clone() {
 }
 
 void membership_state::increase_age() {
-  if (auto now = parts_->options.grow_older(); now)
+  if (auto now = parts_->options.advance_age(); now)
     parts_->context.directory_age =
         std::make_shared<const pb::DirectoryAge>(std::move(*now));
   else
@@ -649,14 +648,14 @@ membership_impl::behavior_type membership(membership_ptr self,
   auto& s = self->state;
   s.start(parts);
   return {
-      [&s](const peer_heard& m) { s.heard(m); },
+      [&s](const peer_seen& m) { s.heard(m); },
       [&s](const peer_missed& m) { s.missed(m); },
-      [&s](const record_heard& m) { s.learn(*m.record); },
+      [&s](const record_received& m) { s.learn(*m.record); },
       [&s](const member_greeted& m) { s.greeted(*m.hello); },
       [&s](const peer_refused& m) { s.refused(m); },
       [&s](look_at_self) { s.look(); },
       [&s](read_cluster) { s.read_record(); },
-      [&s](grow_older) { s.age(); },
+      [&s](advance_age) { s.age(); },
   };
 }
 

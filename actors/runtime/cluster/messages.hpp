@@ -25,12 +25,12 @@ struct placement_here {
   std::string call;
 };
 /// To the membership actor: another node's membership record.
-struct record_heard {
+struct record_received {
   std::shared_ptr<const pb::MembershipRecord> record;
 };
-/// To the membership actor: a node responded (`peer_heard`) or did not
+/// To the membership actor: a node responded (`peer_seen`) or did not
 /// (`peer_missed`).
-struct peer_heard {
+struct peer_seen {
   node_id from;
   cluster::member_facts facts;
   /// The node knows of a cluster.
@@ -53,10 +53,10 @@ struct peer_refused {
 };
 /// Tracks which members are alive (membership.hpp).
 using membership_actor =
-    caf::typed_actor<caf::reacts_to<peer_heard>, caf::reacts_to<peer_missed>,
+    caf::typed_actor<caf::reacts_to<peer_seen>, caf::reacts_to<peer_missed>,
                      caf::reacts_to<member_greeted>,
                      caf::reacts_to<peer_refused>,
-                     caf::reacts_to<record_heard>>;
+                     caf::reacts_to<record_received>>;
 
 /// Decides where the groups are placed (placement.hpp).
 using placement_actor = api::placement_actor::extend<
@@ -65,8 +65,8 @@ using placement_actor = api::placement_actor::extend<
 } // namespace muster::runtime
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::placement_here)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::record_heard)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::peer_heard)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::record_received)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::peer_seen)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::peer_missed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::peer_refused)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::member_greeted)

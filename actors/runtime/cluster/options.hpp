@@ -79,10 +79,10 @@ struct cluster_options {
   /// The age of this node's data directory (core/cluster/directory_age.hpp).
   /// Null if it is not tracked.
   std::shared_ptr<const pb::DirectoryAge> directory_age;
-  /// Persists the next age. It is called every `grow_older_every` while the
+  /// Persists the next age. It is called every `age_interval` while the
   /// node runs.
-  std::function<result<pb::DirectoryAge>()> grow_older;
-  milliseconds grow_older_every{600'000};
+  std::function<result<pb::DirectoryAge>()> advance_age;
+  milliseconds age_interval{600'000};
   /// How often peers are probed, and how many probes in a row must fail before
   /// a peer counts as down.
   milliseconds probe_every{2'000};

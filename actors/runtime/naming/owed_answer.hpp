@@ -10,7 +10,7 @@
 namespace muster::runtime {
 
 /// A service's response that waits until readers can see the change.
-struct owed_answer {
+struct deferred_response {
   reply to;
   std::variant<api::done, api::beat_answer, model::outcome> value;
   /// A client's change must also be visible in Consul's API and in DNS.
@@ -23,7 +23,8 @@ struct owed_answer {
 
 /// Call this after the service has published its view.
 inline void deliver_when_visible(const node_context& node,
-                                 const service_key& key, owed_answer owed) {
+                                 const service_key& key,
+                                 deferred_response owed) {
   if (owed.awaits_catalog && has_catalog(node, key.space))
     when_merged(node, [owed = std::move(owed)]() mutable { owed.deliver(); });
   else

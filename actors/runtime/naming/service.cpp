@@ -11,8 +11,8 @@
 #include "actors/runtime/base/shared_behavior.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
 #include "actors/runtime/naming/service_actor.hpp"
-#include "actors/runtime/watch/memory_events.hpp"
 #include "actors/runtime/scheduler/scheduler.hpp"
+#include "actors/runtime/watch/memory_events.hpp"
 
 namespace muster::runtime {
 
@@ -25,7 +25,7 @@ static bool holds_expiry(const distro_share* of) {
   return of != nullptr && of->holds_expiry;
 }
 
-service::service(service_impl::pointer self, service_parts parts)
+service::service(service_impl::pointer self, service_dependencies parts)
     : self_(self), parts_(std::move(parts)),
       core_(api::shared_key(parts_.slot), rules().service, now(),
             sharing() ? &sharing()->sharing : nullptr),
@@ -69,7 +69,7 @@ void service::handle(const api::publish_instances& m, reply to) {
     self_->monitor(m.owner);
   spdlog::debug("client {} has {} instances in {}", m.client_id.view(),
                 m.instances.size(), core_.key());
-  answer_shown(std::move(to), api::done{});
+  respond_when_visible(std::move(to), api::done{});
 }
 
 void service::handle(const api::retract_instances& m, reply to) {
@@ -82,9 +82,9 @@ void service::handle(const api::retract_instances& m, reply to) {
   core_.retract(m.client_id, now());
   // The removal of an unknown client changes no view, so no flush sends it.
   if (!core_.dirty())
-    tell_others();
+    notify_other_nodes();
   spdlog::debug("client {} has no instances in {}", m.client_id, core_.key());
-  answer_shown(std::move(to), api::done{});
+  respond_when_visible(std::move(to), api::done{});
 }
 
 void service::handle(const api::beat_instance& m, reply to) {
@@ -100,14 +100,15 @@ void service::handle(const api::beat_instance& m, reply to) {
   if (!beat)
     to.fail(beat.error());
   else
-    answer_shown(std::move(to), api::beat_answer{beat->known, beat->interval},
-                 core_.dirty());
+    respond_when_visible(std::move(to),
+                         api::beat_answer{beat->known, beat->interval},
+                         core_.dirty());
 }
 
 void service::handle(const api::change_service& m, reply to) {
   auto next = naming::prepare_change(core_, m.command, now());
   if (auto* decided = std::get_if<naming::decided>(&next)) {
-    answer_shown(std::move(to), std::move(*decided));
+    respond_when_visible(std::move(to), std::move(*decided));
     return;
   }
   auto command = std::get<naming::command_ptr>(std::move(next));
@@ -171,7 +172,7 @@ void service::flush() {
     if (parts_.node.shown)
       parts_.node.shown->changed(parts_.slot);
     announce_view(parts_.node, core_.key(), causes_->view);
-    tell_others();
+    notify_other_nodes();
     watchers_.outdate();
     arm_push();
     if (!watchers_.empty() && causes_->view.is_sampled())
@@ -181,15 +182,15 @@ void service::flush() {
     causes_.edit() = {{}, causes_->push, {}};
   else
     causes_.reset();
-  for (auto& owed : std::exchange(owed_, {}))
+  for (auto& owed : std::exchange(deferred_responses_, {}))
     deliver_when_visible(parts_.node, core_.key(), std::move(owed));
   if (!durable_->until_shown.empty())
     durable_.edit().until_shown.clear();
-  tell_presence();
+  report_presence();
   schedule();
 }
 
-void service::tell_presence() {
+void service::report_presence() {
   if (present_ == core_.has_hosts())
     return;
   present_ = core_.has_hosts();
@@ -270,10 +271,11 @@ void service::call(node_id node, M m, distro::client_call call, reply to) {
             else if (code != errc::ok)
               owed->fail(a.failure);
             else if constexpr (std::is_same_v<Answer, api::beat_answer>)
-              answer_shown(std::move(*owed), Answer{a.known, a.interval},
-                           is_registration);
+              respond_when_visible(std::move(*owed),
+                                   Answer{a.known, a.interval},
+                                   is_registration);
             else
-              answer_shown(std::move(*owed), Answer{});
+              respond_when_visible(std::move(*owed), Answer{});
           },
           [do_here](const caf::error&) { do_here(); });
 }
@@ -297,11 +299,11 @@ void service::handle(const distro_orders& m, reply to) {
       break;
     }
   }
-  answer_shown(std::move(to), api::done{}, false);
+  respond_when_visible(std::move(to), api::done{}, false);
 }
 
 /// The view shows it already: a distro that is just starting reads it there.
-void service::tell_others() {
+void service::notify_other_nodes() {
   if (!sharing())
     return;
   auto changes = core_.take_changes();
@@ -450,7 +452,7 @@ service_impl::behavior_type service_handlers() {
 
 service_impl::behavior_type
 run_service(service_impl::stateful_pointer<holder<service>> self,
-            const service_parts& parts) {
+            const service_dependencies& parts) {
   auto& s = self->state.it.emplace(self, parts);
   scheduling::add_trait(*self, scheduling::trait::runs_on_caller);
   drop_unexpected(self);
@@ -461,7 +463,7 @@ run_service(service_impl::stateful_pointer<holder<service>> self,
 } // namespace
 
 api::service_actor spawn_service(caf::actor_system& system,
-                                 service_parts parts) {
+                                 service_dependencies parts) {
   return system.spawn(run_service, std::move(parts));
 }
 

@@ -12,7 +12,7 @@
 namespace muster::runtime {
 
 /// What a service works with.
-struct service_parts {
+struct service_dependencies {
   node_context& node;
   std::shared_ptr<api::service_slot> slot;
   namespace_actor parent;
@@ -23,7 +23,7 @@ struct service_parts {
 /// it by. It loads what is stored, tells its parent `service_up`, and then
 /// serves; requests that come earlier wait. The caller monitors it.
 api::service_actor spawn_service(caf::actor_system& system,
-                                 service_parts parts);
+                                 service_dependencies parts);
 
 /// What partition 0 said, in the core's form.
 naming::stored_service to_stored(const api::service_state& state);

@@ -37,7 +37,7 @@ class service {
 public:
   static constexpr const char* actor_name = "service";
 
-  service(service_impl::pointer self, service_parts parts);
+  service(service_impl::pointer self, service_dependencies parts);
   ~service();
 
   template <class Answer, class M>
@@ -148,14 +148,14 @@ private:
   std::optional<node_id> elsewhere(const M& m) const;
   template <class Answer, class M>
   void call(node_id node, M m, distro::client_call call, reply to);
-  void tell_others();
+  void notify_other_nodes();
 
   /// Responds with the next view, or immediately if none is due.
   template <class T>
-  void answer_shown(reply to, T value, bool awaits_catalog = true) {
-    owed_answer owed{std::move(to), std::move(value), awaits_catalog};
+  void respond_when_visible(reply to, T value, bool awaits_catalog = true) {
+    deferred_response owed{std::move(to), std::move(value), awaits_catalog};
     if (core_.dirty())
-      owed_.push_back(std::move(owed));
+      deferred_responses_.push_back(std::move(owed));
     else
       deliver_when_visible(parts_.node, core_.key(), std::move(owed));
     changed();
@@ -169,7 +169,7 @@ private:
   void propose(naming::command_ptr command, std::size_t& in_progress, reply to);
   void proposed(const model::outcome& outcome, reply& to);
   void run_waiting();
-  void tell_presence();
+  void report_presence();
   void await_clients();
   void tidy(steady_time now);
   void ask_to_retire();
@@ -181,7 +181,7 @@ private:
   steady_time now() const { return parts_.node.serving.now(); }
 
   service_impl::pointer self_;
-  service_parts parts_;
+  service_dependencies parts_;
   naming::service_core core_;
   monitors monitored_;
   connection_ids owners_; ///< each is monitored
@@ -189,7 +189,7 @@ private:
   on_demand<trace_causes> causes_;
   on_demand<durable_part> durable_;
   /// Sent once the next view is published.
-  std::vector<owed_answer> owed_;
+  std::vector<deferred_response> deferred_responses_;
 
   /// What is stored: read as a whole at `read_index_`, followed by events up to
   /// `loaded_index_`, and to be read again if `wanted_index_` is later.

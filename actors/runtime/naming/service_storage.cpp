@@ -89,7 +89,7 @@ void service::stored(const api::service_state& state) {
     std::erase_if(durable_.edit().unshown, [this](shown_later& s) {
       if (s.outcome.index > read_index_)
         return false;
-      owed_.push_back({std::move(s.to), std::move(s.outcome)});
+      deferred_responses_.push_back({std::move(s.to), std::move(s.outcome)});
       return true;
     });
   if (!loaded_) {
@@ -138,7 +138,7 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
           [this, owed, settled, removes](const model::outcome& outcome) {
             // Removing what is not there has no event to wait for.
             if (removes && !outcome.existed && follows_events())
-              answer_shown(std::move(*owed), outcome);
+              respond_when_visible(std::move(*owed), outcome);
             else
               proposed(outcome, *owed);
             settled();
@@ -160,7 +160,7 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
 void service::proposed(const model::outcome& outcome, reply& to) {
   if (outcome.code != errc::ok
       || (outcome.index <= loaded_index_ && wanted_index_ <= read_index_)) {
-    answer_shown(std::move(to), outcome);
+    respond_when_visible(std::move(to), outcome);
     return;
   }
   wanted_index_ = std::max(wanted_index_, outcome.index);

@@ -75,7 +75,7 @@ struct node_handles {
   /// False from the moment a store stops until replicas may write again.
   std::atomic<bool> stores_work{true};
   /// Meanwhile, this actor rejects writes with the reason (store_recovery.hpp).
-  api::handle_cell<api::replica_actor> refuser;
+  api::handle_cell<api::replica_actor> write_rejecter;
   /// Ends the process, because its version is too old for the data. It is set
   /// before the first actor starts, and may be null.
   std::function<void(const error&)> stop_for_upgrade;
@@ -108,7 +108,7 @@ struct node_handles {
   }
   api::replica_actor writer_to(partition_id p) const {
     if (!stores_work.load())
-      return refuser.load();
+      return write_rejecter.load();
     if (views[p.value].is_here())
       return replicas[p.value].load();
     return proxies[p.value].load();

@@ -30,8 +30,8 @@
 #include "actors/runtime/node/supervisor.hpp"
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
-#include "actors/runtime/watch/row_hub.hpp"
 #include "actors/runtime/scheduler/scheduler.hpp"
+#include "actors/runtime/watch/row_hub.hpp"
 
 namespace muster::runtime {
 
@@ -217,7 +217,7 @@ struct node::impl {
         // Member lists should show the node as UP as soon as it is ready.
         if (const auto to = handles.membership.load())
           caf::anon_send(
-              to, peer_heard{options.cluster->self.id, own_facts(), true});
+              to, peer_seen{options.cluster->self.id, own_facts(), true});
         const std::lock_guard lock(serving_mutex);
         serving.notify_all();
       }

@@ -12,7 +12,7 @@ steady_time serving_clock::now() {
   return now_locked();
 }
 
-bool serving_clock::stood_still_lately() {
+bool serving_clock::stalled_recently() {
   const std::lock_guard lock(mutex_);
   const auto now = now_locked();
   return went_on_ && now - *went_on_ < still_remembered;

@@ -22,7 +22,7 @@ public:
   /// How long a stall counts as recent, because the node may still have to
   /// receive messages from that time. Nodes compare their state every 5 s.
   static constexpr milliseconds still_remembered{8'000};
-  bool stood_still_lately();
+  bool stalled_recently();
 
 private:
   steady_time now_locked();

@@ -43,7 +43,7 @@ error refusal_for(const error& why) {
               : "this node cannot accept writes: its disk reports errors"};
 }
 
-api::replica_actor::behavior_type refuser(const error& why) {
+api::replica_actor::behavior_type write_rejecter(const error& why) {
   return {
       [why](const api::propose&) -> caf::result<model::outcome> {
         return api::to_caf(why);
@@ -83,9 +83,9 @@ private:
 
 /// Starts a new refuser for the reason, or removes it if there is no reason.
 void store_recovery_state::refuse(std::optional<error> why) {
-  auto& cell = parts_->handles.refuser;
+  auto& cell = parts_->handles.write_rejecter;
   const auto old = cell.load();
-  cell.store(why ? self_->system().spawn(refuser, refusal_for(*why))
+  cell.store(why ? self_->system().spawn(write_rejecter, refusal_for(*why))
                  : api::replica_actor{});
   if (old)
     self_->send_exit(old, caf::exit_reason::user_shutdown);
@@ -117,7 +117,7 @@ void store_recovery_state::try_now() {
         "storage works again after {} ms",
         std::chrono::duration_cast<milliseconds>(now() - stopped_at_).count());
     parts_->handles.figures.stores_stopped.set(0);
-    tell_supervisor(stores_back{});
+    tell_supervisor(stores_recovered{});
     refuse({});
     return;
   }

@@ -196,7 +196,7 @@ void supervisor_state::start_child_now(std::size_t index) {
 }
 
 void supervisor_state::start_all_waiting() {
-  tell_needs();
+  update_replica_needs();
   for (std::size_t i = 0; i < children_.size(); ++i)
     if (children_[i].waits)
       self_->send(self_, start_child{i});
@@ -211,7 +211,7 @@ void supervisor_state::on_down(const caf::down_msg& m) {
       continue;
     c.running = nullptr;
     c.forget();
-    tell_needs();
+    update_replica_needs();
     const auto wait = c.delay.died(parts_->context.time.steady());
     // Children are expected to stop when the stores do.
     if (parts_->handles.stores_work)
@@ -233,10 +233,10 @@ void supervisor_state::on_stores_stopped() {
     self_->send_exit(writer, caf::exit_reason::user_shutdown);
 }
 
-void supervisor_state::on_stores_back() {
+void supervisor_state::on_stores_recovered() {
   parts_->handles.stores_work = true;
   tell([](cluster::replica_lifecycle& life, steady_time at) {
-    life.stores_back(at);
+    life.stores_recovered(at);
   });
   start_all_waiting();
 }
@@ -285,7 +285,7 @@ caf::behavior supervisor(supervisor_ptr self, const supervisor_parts& parts) {
       },
       [&s](const partition_usable& m) {
         s.tell([&](replica_lifecycle& life, steady_time) {
-          life.stands_in(m.partition);
+          life.on_proxy_ready(m.partition);
         });
       },
       [&s](const group_called& m) {
@@ -303,18 +303,19 @@ caf::behavior supervisor(supervisor_ptr self, const supervisor_parts& parts) {
           life.differs(m.partition, m.reason, at);
         });
       },
-      [&s](const look_at_replicas& m) { s.on_due(m); },
+      [&s](const poll_replicas& m) { s.on_due(m); },
       [&s](const adopt_connection& m) { s.adopt(m); },
       [&s](stores_stopped) { s.on_stores_stopped(); },
-      [&s](stores_back) { s.on_stores_back(); },
+      [&s](stores_recovered) { s.on_stores_recovered(); },
   };
 }
 
 } // namespace
 
-state_worker_parts worker_parts(node_context& context, node_handles& handles,
-                                raft::log_store& logs,
-                                raft::state_store& tables) {
+state_worker_dependencies worker_parts(node_context& context,
+                                       node_handles& handles,
+                                       raft::log_store& logs,
+                                       raft::state_store& tables) {
   auto& h = handles;
   return {.logs = logs,
           .tables = tables,

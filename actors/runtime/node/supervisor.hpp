@@ -45,13 +45,14 @@ struct adopt_connection {
 /// Notify the supervisor that the stores reject writes, which stops the
 /// replicas, or accept them again, which restarts the replicas from disk.
 struct stores_stopped {};
-struct stores_back {};
+struct stores_recovered {};
 
 /// Builds a state worker's dependencies, which send this node's events to its
 /// watchers and to following nodes. The references must outlive the worker.
-state_worker_parts worker_parts(node_context& context, node_handles& handles,
-                                raft::log_store& logs,
-                                raft::state_store& tables);
+state_worker_dependencies worker_parts(node_context& context,
+                                       node_handles& handles,
+                                       raft::log_store& logs,
+                                       raft::state_store& tables);
 
 /// Spawns all children at once, the log writer and the state workers first. A
 /// failed child is restarted with `backoff`; replicas wait for the actors that
@@ -62,4 +63,4 @@ caf::actor spawn_supervisor(caf::actor_system& system, supervisor_parts parts);
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::adopt_connection)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::stores_stopped)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::stores_back)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::stores_recovered)

@@ -31,8 +31,8 @@ first_members(const supervisor_parts& parts) {
       raft::configuration{{parts.self}, {}, {}});
 }
 
-void log(const cluster::replica_remark& remark) {
-  using weight = cluster::replica_remark::weight;
+void log(const cluster::replica_log_message& remark) {
+  using weight = cluster::replica_log_message::weight;
   switch (remark.how) {
   case weight::news:
     spdlog::info("{}", remark.text);
@@ -48,7 +48,7 @@ void log(const cluster::replica_remark& remark) {
 
 } // namespace
 
-void supervisor_state::tell_needs() {
+void supervisor_state::update_replica_needs() {
   const auto& h = parts_->handles;
   cluster::replica_needs now;
   now.log_writer = static_cast<bool>(h.writer.load());
@@ -58,7 +58,7 @@ void supervisor_state::tell_needs() {
   if (const auto members = first_members(*parts_))
     now.is_first_voter = raft::is_voter(*members, parts_->self);
   tell([&](replica_lifecycle& life, steady_time at) {
-    life.needs_are(std::move(now), at);
+    life.set_needs(std::move(now), at);
   });
 }
 
@@ -78,7 +78,7 @@ bool supervisor_state::replica_ended(const caf::down_msg& m) {
   return true;
 }
 
-void supervisor_state::on_due(const look_at_replicas& m) {
+void supervisor_state::on_due(const poll_replicas& m) {
   if (due_ == m.due)
     due_.reset();
   tell([](replica_lifecycle& life, steady_time at) { life.look(at); });
@@ -90,7 +90,7 @@ void supervisor_state::carry_out() {
     const auto out = lifecycle_->take_output();
     std::ranges::for_each(out.remarks, log);
     for (const auto& o : out.orders)
-      obey(o);
+      execute_order(o);
     if (out.all_usable)
       parts_->partitions_usable(*out.all_usable);
     goes_on = !out.orders.empty();
@@ -110,13 +110,13 @@ void supervisor_state::note_figures() {
 }
 
 void supervisor_state::wait_for_due() {
-  const auto next = lifecycle_->next_look();
+  const auto next = lifecycle_->next_poll_time();
   if (!next || (due_ && *due_ <= *next))
     return;
   due_ = next;
   const auto wait = *next - parts_->context.time.steady();
   self_->delayed_send(self_, std::max(wait, milliseconds{0}),
-                      look_at_replicas{*next});
+                      poll_replicas{*next});
 }
 
 template <class Answer, class Handle, class Message, class Take>
@@ -151,7 +151,7 @@ void supervisor_state::ask(const replica_order& o, const Handle& to,
                      steady_time at) { life.done(o, at); });
 }
 
-void supervisor_state::obey(const replica_order& o) {
+void supervisor_state::execute_order(const replica_order& o) {
   const auto p = o.partition;
   auto& h = parts_->handles;
   const auto replica = h.replicas[p.value].load();
@@ -171,11 +171,11 @@ void supervisor_state::obey(const replica_order& o) {
   case order_kind::ask_to_leave:
     ask(o, replica, give_up_group{p, o.floor});
     return;
-  case order_kind::ask_to_learn:
+  case order_kind::ask_to_rebuild:
     ask<raft::log_position>(
         o, replica, make_way{},
         [p](replica_lifecycle& life, const raft::log_position& floor,
-            steady_time at) { life.made_way(p, floor, at); });
+            steady_time at) { life.on_rebuild_accepted(p, floor, at); });
     return;
   case order_kind::forget_log:
     h.figures.partitions[p.value].held.set(0);
@@ -186,7 +186,7 @@ void supervisor_state::obey(const replica_order& o) {
     ask(o, h.worker_of(p), drop_group{p});
     return;
   case order_kind::begin_log:
-    ask(o, h.writer.load(), begin_log_anew{p});
+    ask(o, h.writer.load(), begin_new_log{p});
     return;
   case order_kind::start_replica:
     start_replica(p);

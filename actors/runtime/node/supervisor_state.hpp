@@ -23,7 +23,7 @@ struct start_child {
 /// Internal message: try to start the waiting children.
 struct start_waiting {};
 /// Internal message: a timer of the replica life cycle is due.
-struct look_at_replicas {
+struct poll_replicas {
   steady_time due;
 };
 
@@ -31,7 +31,7 @@ struct look_at_replicas {
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::start_child)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::start_waiting)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_at_replicas)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::poll_replicas)
 
 namespace muster::runtime {
 
@@ -49,7 +49,7 @@ public:
   void on_down(const caf::down_msg& m);
   void adopt(const adopt_connection& m);
   void on_stores_stopped();
-  void on_stores_back();
+  void on_stores_recovered();
   void stop();
 
   /// Passes an event to the replica life cycle and executes its orders.
@@ -58,7 +58,7 @@ public:
     something(*lifecycle_, parts_->context.time.steady());
     carry_out();
   }
-  void on_due(const look_at_replicas& m);
+  void on_due(const poll_replicas& m);
 
 private:
   struct child {
@@ -81,10 +81,10 @@ private:
   void add_worker(std::size_t index);
 
   // supervisor_replicas.cpp
-  void tell_needs();
+  void update_replica_needs();
   bool replica_ended(const caf::down_msg& m);
   void carry_out();
-  void obey(const cluster::replica_order& o);
+  void execute_order(const cluster::replica_order& o);
   void start_replica(partition_id p);
   void hide_tables(const cluster::replica_order& o);
   void show_tables(const cluster::replica_order& o);

@@ -125,7 +125,7 @@ caf::result<peer_hello> peer_receiver_state::greet(const peer_hello& m) {
   const auto membership = parts_->handles.membership.load();
   if (membership && in.has_record())
     self_->send(membership,
-                record_heard{
+                record_received{
                     std::make_shared<const pb::MembershipRecord>(in.record())});
   auto fine = check_hello(in, own, from, known.get());
   if (fine && !is_peer(from))
@@ -213,8 +213,9 @@ void peer_receiver_state::take_sums(node_id from, pb::RaftTraffic& in) {
   if (!comparer)
     return;
   for (auto& each : *in.mutable_sums())
-    self_->send(comparer, sum_heard{from, std::make_shared<const pb::TablesSum>(
-                                              std::move(each))});
+    self_->send(comparer,
+                checksum_received{from, std::make_shared<const pb::TablesSum>(
+                                            std::move(each))});
 }
 
 /// Not for each: that would be as many messages again.

@@ -9,7 +9,6 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/backoff.hpp"
 #include "actors/core/cluster/peer_checks.hpp"
 #include "actors/core/raft/wire.hpp"
@@ -19,6 +18,7 @@
 #include "actors/runtime/peer/peer_outbox.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
 #include "actors/runtime/scheduler/scheduler.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "muster/peer.pb.h"
 
 namespace muster::runtime {
@@ -79,7 +79,7 @@ public:
 
   void collect(const raft_out& m);
   void collect(const distro_out& m);
-  void collect(const sum_out& m);
+  void collect(const checksum_out& m);
   void flush_later();
   void flush();
   void tick();
@@ -277,7 +277,7 @@ result<void> peer_sender_state::read_hello(link& l, const peer_hello& m,
     return fail(errc::data_loss, "cannot parse its handshake message");
   l.replaced = in.from() != l.peer.id.value;
   if (in.has_record())
-    tell_membership(record_heard{
+    tell_membership(record_received{
         std::make_shared<const pb::MembershipRecord>(in.record())});
   l.refusal = cluster::refusal_cause::none;
   if (!in.refused().empty()) {
@@ -298,7 +298,7 @@ result<void> peer_sender_state::read_hello(link& l, const peer_hello& m,
       !fine && !known)
     return fine;
   l.boot = in.boot();
-  peer_heard heard{l.peer.id, facts_of(in), !in.cluster().empty()};
+  peer_seen heard{l.peer.id, facts_of(in), !in.cluster().empty()};
   if (in.time_ms() != 0)
     heard.clock_offset = cluster::clock_offset(
         asked, wall_time(milliseconds(static_cast<std::int64_t>(in.time_ms()))),
@@ -438,7 +438,7 @@ void peer_sender_state::collect(const distro_out& m) {
   flush_later();
 }
 
-void peer_sender_state::collect(const sum_out& m) {
+void peer_sender_state::collect(const checksum_out& m) {
   if (auto* l = linked(m.to)) {
     l->outbox.add(*m.sum);
     flush_later();
@@ -563,7 +563,7 @@ gate_impl::behavior_type peer_sender(peer_sender_ptr self,
   return {
       [&s](const raft_out& m) { s.collect(m); },
       [&s](const distro_out& m) { s.collect(m); },
-      [&s](const sum_out& m) { s.collect(m); },
+      [&s](const checksum_out& m) { s.collect(m); },
       [&s](const propose_at& m) { return s.propose(m); },
       [&s](const read_at& m) { return s.read(m); },
       [&s](const read_partition_at& m) { return s.read(m); },

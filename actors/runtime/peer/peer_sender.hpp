@@ -83,7 +83,8 @@ struct read_partition_at {
 /// The only actor that sends to other nodes (peer.hpp).
 using peer_sender_actor =
     caf::typed_actor<caf::reacts_to<raft_out>, caf::reacts_to<distro_out>,
-                     caf::reacts_to<sum_out>, caf::reacts_to<calls_answered>,
+                     caf::reacts_to<checksum_out>,
+                     caf::reacts_to<calls_answered>,
                      caf::reacts_to<answer_call>, caf::reacts_to<peer_greeted>,
                      caf::reacts_to<members_changed>,
                      caf::replies_to<placement_at>::with<std::string>,

@@ -45,7 +45,7 @@ using comparer_impl = comparer_actor::extend<caf::reacts_to<look_at_groups>,
 constexpr milliseconds compare_timeout{10'000};
 constexpr std::size_t bytes_at_once = std::size_t{2} << 20U;
 
-void encode_sum(partition_id partition, const compare::tables_sum& in,
+void encode_sum(partition_id partition, const compare::tables_checksum& in,
                 pb::TablesSum& out) {
   out.set_group(partition.value);
   out.mutable_at()->set_term(in.at.term.value);
@@ -55,7 +55,7 @@ void encode_sum(partition_id partition, const compare::tables_sum& in,
   out.set_checksum(in.checksum);
 }
 
-compare::tables_sum decoded(const pb::TablesSum& in) {
+compare::tables_checksum decoded(const pb::TablesSum& in) {
   return {.at = {term_id{in.at().term()}, log_index{in.at().index()}},
           .rows = in.rows(),
           .bytes = in.bytes(),
@@ -83,9 +83,9 @@ public:
 
   explicit comparer_state(comparer_impl::pointer self) : self_(self) {}
 
-  void start(comparer_parts parts);
+  void start(comparer_dependencies parts);
   void take(const compare_tables& m);
-  void heard(const sum_heard& m);
+  void heard(const checksum_received& m);
   void look();
   void add_up();
 
@@ -93,7 +93,7 @@ private:
   struct job {
     partition_id partition;
     compare::members asked;
-    compare::tables_adder adder;
+    compare::checksum_builder adder;
     milliseconds took{0};
   };
   struct partition {
@@ -112,7 +112,7 @@ private:
   running(const std::vector<node_id>& members) const;
   bool runs_own_version(node_id member) const;
   void add_later(milliseconds wait);
-  void added_up(job done);
+  void on_checksum_computed(job done);
   void review(partition_id p);
   void report(partition_id p, const compare::comparisons::news& n);
   void report_end(partition_id p, const compare::comparisons::news& n);
@@ -130,14 +130,14 @@ private:
   steady_time now() const { return parts_->context.time.steady(); }
 
   comparer_impl::pointer self_;
-  std::optional<comparer_parts> parts_;
+  std::optional<comparer_dependencies> parts_;
   std::vector<partition> groups_;
   /// The first job is running. At most one more per group is waiting.
   std::deque<job> jobs_;
   bool is_adding_ = false;
 };
 
-void comparer_state::start(comparer_parts parts) {
+void comparer_state::start(comparer_dependencies parts) {
   parts_.emplace(std::move(parts));
   groups_.resize(parts_->handles.partitions() + 1);
   self_->delayed_send(self_, parts_->settings.look_every, look_at_groups{});
@@ -265,7 +265,7 @@ void comparer_state::take(const compare_tables& m) {
                     [&](const job& j) { return j.partition == m.partition; }),
                 jobs_.end());
   jobs_.push_back(
-      {m.partition, std::move(asked), compare::tables_adder{m.tables}});
+      {m.partition, std::move(asked), compare::checksum_builder{m.tables}});
   add_later(milliseconds{0});
 }
 
@@ -295,28 +295,28 @@ void comparer_state::add_up() {
     auto done = std::move(j);
     jobs_.pop_front();
     if (is_all)
-      added_up(std::move(done));
+      on_checksum_computed(std::move(done));
   }
   add_later(took);
 }
 
-void comparer_state::added_up(job done) {
+void comparer_state::on_checksum_computed(job done) {
   const auto& sum = done.adder.sum();
   auto& g = groups_[done.partition.value];
-  g.schedule.added_up(done.took);
+  g.schedule.on_checksum_computed(done.took);
   if (const auto peer_sender = parts_->handles.peer_sender.load()) {
     auto out = std::make_shared<pb::TablesSum>();
     encode_sum(done.partition, sum, *out);
     for (const auto node : all_of(done.asked))
       if (node != parts_->self && runs_own_version(node))
-        self_->send(peer_sender, sum_out{node, out});
+        self_->send(peer_sender, checksum_out{node, out});
   }
-  g.known.added_up(parts_->self, sum, std::move(done.asked),
-                   now() + parts_->settings.answer_wait);
+  g.known.on_checksum_computed(parts_->self, sum, std::move(done.asked),
+                               now() + parts_->settings.answer_wait);
   review(done.partition);
 }
 
-void comparer_state::heard(const sum_heard& m) {
+void comparer_state::heard(const checksum_received& m) {
   if (m.sum->group() >= groups_.size() || !runs_own_version(m.from))
     return;
   groups_[m.sum->group()].known.heard(m.from, decoded(*m.sum));
@@ -326,7 +326,7 @@ void comparer_state::heard(const sum_heard& m) {
 // -- results ------------------------------------------------------------------
 
 void comparer_state::review(partition_id p) {
-  for (const auto& each : groups_[p.value].known.take_news(now())) {
+  for (const auto& each : groups_[p.value].known.take_findings(now())) {
     report(p, each);
     if (each.is_over)
       report_end(p, each);
@@ -385,13 +385,13 @@ void comparer_state::report_end(partition_id p,
 using comparer_ptr = comparer_impl::stateful_pointer<comparer_state>;
 
 comparer_impl::behavior_type comparer(comparer_ptr self,
-                                      const comparer_parts& parts) {
+                                      const comparer_dependencies& parts) {
   auto& s = self->state;
   s.start(parts);
   drop_unexpected(self);
   return {
       [&s](const compare_tables& m) { s.take(m); },
-      [&s](const sum_heard& m) { s.heard(m); },
+      [&s](const checksum_received& m) { s.heard(m); },
       [&s](look_at_groups) { s.look(); },
       [&s](add_more) { s.add_up(); },
   };
@@ -399,7 +399,8 @@ comparer_impl::behavior_type comparer(comparer_ptr self,
 
 } // namespace
 
-comparer_actor spawn_comparer(caf::actor_system& system, comparer_parts parts) {
+comparer_actor spawn_comparer(caf::actor_system& system,
+                              comparer_dependencies parts) {
   return system.spawn<caf::detached>(comparer, std::move(parts));
 }
 

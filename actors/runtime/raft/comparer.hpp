@@ -45,21 +45,21 @@ struct compare_tables {
   std::shared_ptr<raft::state_store::exporter> tables;
 };
 /// From the peer receiver to the comparer: another member's checksum.
-struct sum_heard {
+struct checksum_received {
   node_id from;
   std::shared_ptr<const pb::TablesSum> sum;
 };
 /// To the peer sender: our checksum for that node. It may be lost.
-struct sum_out {
+struct checksum_out {
   node_id to;
   std::shared_ptr<const pb::TablesSum> sum;
 };
 
-using comparer_actor =
-    caf::typed_actor<caf::reacts_to<compare_tables>, caf::reacts_to<sum_heard>>;
+using comparer_actor = caf::typed_actor<caf::reacts_to<compare_tables>,
+                                        caf::reacts_to<checksum_received>>;
 
 /// The referenced objects must outlive the actor.
-struct comparer_parts {
+struct comparer_dependencies {
   node_context& context;
   node_handles& handles;
   node_id self;
@@ -68,12 +68,13 @@ struct comparer_parts {
 
 /// The actor has its own thread, because it reads whole tables. It pauses after
 /// each part for as long as the part took.
-comparer_actor spawn_comparer(caf::actor_system& system, comparer_parts parts);
+comparer_actor spawn_comparer(caf::actor_system& system,
+                              comparer_dependencies parts);
 
 } // namespace muster::runtime
 
 #define MUSTER_LOCAL(type) CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::type)
 MUSTER_LOCAL(runtime::compare_tables)
-MUSTER_LOCAL(runtime::sum_heard)
-MUSTER_LOCAL(runtime::sum_out)
+MUSTER_LOCAL(runtime::checksum_received)
+MUSTER_LOCAL(runtime::checksum_out)
 #undef MUSTER_LOCAL

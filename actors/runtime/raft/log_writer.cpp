@@ -133,7 +133,7 @@ log_writer(log_writer_ptr self, raft::log_store* logs, node_figures* figures) {
             },
             *logs, *figures);
       },
-      [=](const begin_log_anew& m) {
+      [=](const begin_new_log& m) {
         return change(
             self, [&] { return logs->begin_anew(m.partition); }, *logs,
             *figures);

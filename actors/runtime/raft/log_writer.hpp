@@ -35,7 +35,7 @@ struct give_up_log {
   /// The log differs from that of the other members (raft::log_store::discard).
   bool disowned = false;
 };
-struct begin_log_anew {
+struct begin_new_log {
   partition_id partition;
 };
 /// The only writer of the logs. It has its own thread, and batches everything
@@ -45,7 +45,7 @@ using log_writer_actor =
     caf::typed_actor<caf::reacts_to<append_log>,
                      caf::replies_to<load_group>::with<raft::stored_group>,
                      caf::replies_to<give_up_log>::with<api::done>,
-                     caf::replies_to<begin_log_anew>::with<api::done>>;
+                     caf::replies_to<begin_new_log>::with<api::done>>;
 
 log_writer_actor spawn_log_writer(caf::actor_system& system,
                                   raft::log_store& logs, node_figures& figures);
@@ -55,6 +55,6 @@ log_writer_actor spawn_log_writer(caf::actor_system& system,
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::append_log)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::log_written)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::load_group)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::begin_log_anew)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::begin_new_log)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::give_up_log)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::raft::stored_group)

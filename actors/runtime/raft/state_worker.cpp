@@ -57,7 +57,7 @@ public:
 
   explicit state_worker_state(actor_type::pointer self) : self_(self) {}
 
-  void start(state_worker_parts parts) {
+  void start(state_worker_dependencies parts) {
     parts_.emplace(std::move(parts));
     runner_ = api::make_runner(self_->system());
     // The index lacks what a predecessor applied but did not publish.
@@ -141,7 +141,7 @@ private:
   void stop(const error& reason);
 
   actor_type::pointer self_;
-  std::optional<state_worker_parts> parts_;
+  std::optional<state_worker_dependencies> parts_;
   std::unique_ptr<api::actor_runner> runner_;
   std::vector<queued_work> queued_;
   std::unordered_map<partition_id, raft::log_position> applied_;
@@ -582,7 +582,7 @@ api::service_state service_of(const state_reader& state, const service_key& key,
 using state_worker_ptr = actor_type::stateful_pointer<state_worker_state>;
 
 actor_type::behavior_type state_worker(state_worker_ptr self,
-                                       const state_worker_parts& p) {
+                                       const state_worker_dependencies& p) {
   auto& s = self->state;
   s.start(p);
   const auto holder = [count = p.partitions](const config_key& k) {
@@ -622,7 +622,7 @@ actor_type::behavior_type state_worker(state_worker_ptr self,
 } // namespace
 
 state_worker_actor spawn_state_worker(caf::actor_system& system,
-                                      state_worker_parts parts) {
+                                      state_worker_dependencies parts) {
   if (!parts.detached)
     return system.spawn(state_worker, std::move(parts));
   return system.spawn<caf::detached>(state_worker, std::move(parts));

@@ -104,7 +104,7 @@ using state_worker_actor = api::state_actor::extend<
     caf::replies_to<drop_group>::with<api::done>>;
 
 /// A state worker's dependencies. The referenced objects must outlive it.
-struct state_worker_parts {
+struct state_worker_dependencies {
   raft::log_store& logs;
   raft::state_store& tables;
   api::config_index& index;
@@ -134,7 +134,7 @@ struct state_worker_parts {
 };
 
 state_worker_actor spawn_state_worker(caf::actor_system& system,
-                                      state_worker_parts parts);
+                                      state_worker_dependencies parts);
 
 } // namespace muster::runtime
 

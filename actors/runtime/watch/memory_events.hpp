@@ -22,7 +22,7 @@ inline void report_view(const node_context& node, const service_key& key) {
 /// Also notifies the catalog, which may list the service's instances.
 inline void announce_view(const node_context& node, const service_key& key,
                           const trace_context& cause) {
-  tell_catalog(node, key, cause);
+  notify_catalog(node, key, cause);
   report_view(node, key);
 }
 

@@ -35,10 +35,10 @@ login_throttle::tries* login_throttle::find(const key& of) const {
 milliseconds login_throttle::wait(const key& of, const attempts& limit,
                                   steady_time now) const {
   const auto* known = find(of);
-  if (known == nullptr || known->none_at <= now)
+  if (known == nullptr || known->all_expired_at <= now)
     return milliseconds{0};
-  return std::max(milliseconds{0},
-                  known->none_at - now - (limit.at_once - 1) * limit.every);
+  return std::max(milliseconds{0}, known->all_expired_at - now
+                                       - (limit.at_once - 1) * limit.every);
 }
 
 void login_throttle::count(const key& of, const attempts& limit,
@@ -52,14 +52,15 @@ void login_throttle::count(const key& of, const attempts& limit,
     }
     known_[of] = all_.insert(all_.end(), {of, now});
   }
-  auto& none_at = all_.back().none_at;
-  none_at = std::max(none_at, now) + limit.every;
+  auto& all_expired_at = all_.back().all_expired_at;
+  all_expired_at = std::max(all_expired_at, now) + limit.every;
 }
 
 milliseconds login_throttle::begin(std::string_view user,
                                    std::string_view address, steady_time now) {
   // Each call adds at most two keys, so cleanup outpaces growth.
-  for (int i = 0; i < 4 && !all_.empty() && all_.front().none_at <= now; ++i) {
+  for (int i = 0; i < 4 && !all_.empty() && all_.front().all_expired_at <= now;
+       ++i) {
     known_.erase(all_.front().of);
     all_.pop_front();
   }
@@ -86,7 +87,7 @@ bool login_throttle::is_throttled(std::string_view user,
       now + std::min(burst(limits_.of_user), burst(limits_.of_address));
   if (all_.size() <= scanned_keys_max
       && std::ranges::all_of(all_, [harmless_until](const tries& each) {
-           return each.none_at <= harmless_until;
+           return each.all_expired_at <= harmless_until;
          }))
     return false;
   const auto of = find_keys(user, address);
@@ -98,9 +99,9 @@ void login_throttle::give_back(std::string_view user,
                                std::string_view address) {
   const auto of = find_keys(user, address);
   if (auto* known = find(of.user))
-    known->none_at -= limits_.of_user.every;
+    known->all_expired_at -= limits_.of_user.every;
   if (auto* known = find(of.address))
-    known->none_at -= limits_.of_address.every;
+    known->all_expired_at -= limits_.of_address.every;
 }
 
 } // namespace muster::accounts

@@ -63,7 +63,7 @@ private:
   };
   struct tries {
     key of;
-    steady_time none_at; ///< when all attempts have expired
+    steady_time all_expired_at; ///< when all attempts have expired
   };
   struct keys_of {
     key user, address;

@@ -25,9 +25,9 @@ password_checker::verifier bcrypt_verifier(int cost) {
 
 struct password_checker::job {
   password_digest id{};
-  password_question what;
+  password_check_request what;
   std::vector<answer> callers;
-  hash_answer then; ///< set if the job hashes a new password
+  hash_callback then; ///< set if the job hashes a new password
 };
 
 password_checker::password_checker(const checker_limits& limits,
@@ -40,24 +40,24 @@ password_checker::password_checker(const checker_limits& limits,
     threads_.emplace_back([this] { work(); });
 }
 
-bool password_checker::remembers(const password_question& what) {
+bool password_checker::remembers(const password_check_request& what) {
   const auto id = digest_of(what);
   const std::lock_guard lock(mutex_);
-  return known_answer(id).value_or(false);
+  return cached_verdict(id).value_or(false);
 }
 
-bool password_checker::is_new(const password_question& what) {
+bool password_checker::is_new(const password_check_request& what) {
   const auto id = digest_of(what);
   const std::lock_guard lock(mutex_);
-  return !open_.contains(id) && !known_answer(id);
+  return !open_.contains(id) && !cached_verdict(id);
 }
 
-void password_checker::check(password_question what, answer then) {
+void password_checker::check(password_check_request what, answer then) {
   const auto id = digest_of(what);
   result<bool> known = true;
   {
     const std::lock_guard lock(mutex_);
-    if (const auto before = known_answer(id)) {
+    if (const auto before = cached_verdict(id)) {
       known = *before;
     } else {
       auto entered = enter(id, what, then);
@@ -70,7 +70,7 @@ void password_checker::check(password_question what, answer then) {
   then(std::move(known));
 }
 
-result<void> password_checker::find_room(bool is_new) const {
+result<void> password_checker::check_queue_capacity(bool is_new) const {
   if (is_stopped_)
     return fail(errc::unavailable, "this node is stopping");
   if (callers_ >= limits_.callers_max
@@ -81,9 +81,10 @@ result<void> password_checker::find_room(bool is_new) const {
 }
 
 result<void> password_checker::enter(const password_digest& id,
-                                     password_question& what, answer& then) {
+                                     password_check_request& what,
+                                     answer& then) {
   const auto same = open_.find(id);
-  if (auto room = find_room(same == open_.end()); !room)
+  if (auto room = check_queue_capacity(same == open_.end()); !room)
     return room;
   ++callers_;
   if (same != open_.end()) {
@@ -101,11 +102,11 @@ result<void> password_checker::enter(const password_digest& id,
   return {};
 }
 
-void password_checker::hash(std::string password, hash_answer then) {
+void password_checker::hash(std::string password, hash_callback then) {
   result<void> room;
   {
     const std::lock_guard lock(mutex_);
-    room = find_room(true);
+    room = check_queue_capacity(true);
     if (room) {
       auto added = std::make_shared<job>();
       added->what.password = std::move(password);
@@ -152,11 +153,12 @@ void password_checker::stop() {
 }
 
 password_digest
-password_checker::digest_of(const password_question& what) const {
+password_checker::digest_of(const password_check_request& what) const {
   return digester_(what.user, what.credentials, what.password);
 }
 
-std::optional<bool> password_checker::known_answer(const password_digest& id) {
+std::optional<bool>
+password_checker::cached_verdict(const password_digest& id) {
   const auto now = time_.steady();
   if (right_.find(id, now) != nullptr)
     return true;

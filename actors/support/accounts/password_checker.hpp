@@ -12,17 +12,17 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/support/accounts/password_memory.hpp"
-#include "actors/support/accounts/passwords.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/ids.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/support/accounts/password_memory.hpp"
+#include "actors/support/accounts/passwords.hpp"
 
 /// Checks passwords on separate threads, so that no actor or connection blocks.
 namespace muster::accounts {
 
 /// A request to check a user's password.
-struct password_question {
+struct password_check_request {
   std::string user;
   /// The log index of the user's last password change. It invalidates results
   /// cached before that.
@@ -60,7 +60,7 @@ public:
   /// callers wait, or `unavailable` after `stop`. Must not throw.
   using answer = std::move_only_function<void(result<bool>)>;
   /// Receives the hash to store, the same errors, or those of hash_password().
-  using hash_answer = std::move_only_function<void(result<std::string>)>;
+  using hash_callback = std::move_only_function<void(result<std::string>)>;
   using verifier =
       std::function<bool(const std::string& password, const std::string& hash)>;
 
@@ -74,19 +74,19 @@ public:
   ~password_checker() { stop(); }
 
   /// Whether the password is cached as correct.
-  bool remembers(const password_question& what);
+  bool remembers(const password_check_request& what);
 
   /// Whether a login_throttle must count this attempt. Checks that are in
   /// progress or cached do not count, because many clients with one user may
   /// start at once, and a client with an old password repeats it.
-  bool is_new(const password_question& what);
+  bool is_new(const password_check_request& what);
 
   /// Calls `then` once: on a checker thread, or immediately on the caller's
   /// thread if there is no work to do.
-  void check(password_question what, answer then);
+  void check(password_check_request what, answer then);
 
   /// Hashes a new password and calls `then` once, like `check`.
-  void hash(std::string password, hash_answer then);
+  void hash(std::string password, hash_callback then);
 
   /// Completes all waiting calls and joins the threads. Must not be called from
   /// a callback.
@@ -96,12 +96,12 @@ private:
   struct job;
   using job_ptr = std::shared_ptr<job>;
 
-  password_digest digest_of(const password_question& what) const;
+  password_digest digest_of(const password_check_request& what) const;
   /// These require the lock to be held.
-  std::optional<bool> known_answer(const password_digest& id);
-  result<void> find_room(bool is_new) const;
+  std::optional<bool> cached_verdict(const password_digest& id);
+  result<void> check_queue_capacity(bool is_new) const;
   /// Moves from `what` and `then` only on success.
-  result<void> enter(const password_digest& id, password_question& what,
+  result<void> enter(const password_digest& id, password_check_request& what,
                      answer& then);
 
   void work();

@@ -10,7 +10,7 @@
 namespace muster::accounts {
 
 password_digester::password_digester() {
-  fill_with_chance(salt_);
+  fill_random(salt_);
 }
 
 password_digest password_digester::operator()(std::string_view user,

@@ -82,7 +82,7 @@ char draw_letter() {
   constexpr auto fair = 256 / drawn_letters.size() * drawn_letters.size();
   std::array<unsigned char, 1> drawn{};
   do
-    fill_with_chance(drawn);
+    fill_random(drawn);
   while (drawn[0] >= fair);
   return drawn_letters[drawn[0] % drawn_letters.size()];
 }
@@ -93,7 +93,7 @@ result<std::string> hash_password(const std::string& password, int cost) {
   MUSTER_INVARIANT(cost >= 4 && cost <= bcrypt_cost_max, "bcrypt has the cost");
   MUSTER_TRY(check_bytes(password));
   std::array<unsigned char, 16> chance{};
-  fill_with_chance(chance);
+  fill_random(chance);
   std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> salt{};
   const char* made =
       crypt_gensalt_rn("$2a$", static_cast<unsigned long>(cost),
@@ -107,12 +107,12 @@ result<std::string> hash_password(const std::string& password, int cost) {
 }
 
 bool verify_password(const std::string& password, const std::string& hash,
-                     int cost_of_none) {
+                     int dummy_hash_cost) {
   const bool is_somebodys = is_bcrypt(hash);
   const bool is_whole = check_bytes(password).has_value();
-  const auto& like =
-      is_somebodys ? hash
-                   : beginning(cost_of_none) + std::string(hash_size - 7, '.');
+  const auto& like = is_somebodys ? hash
+                                  : beginning(dummy_hash_cost)
+                                        + std::string(hash_size - 7, '.');
   const auto made = hash_as(password, like);
   // The prefix and salt come from `like`, so only the digest is compared.
   return made && made->size() == hash_size
@@ -142,7 +142,7 @@ result<void> check_password(std::string_view password,
   return {};
 }
 
-std::string draw_password(std::size_t length) {
+std::string generate_password(std::size_t length) {
   std::string out(std::max<std::size_t>(length, 8), ' ');
   do
     std::ranges::generate(out, draw_letter);

@@ -27,10 +27,10 @@ result<std::string> hash_password(const std::string& password,
 
 /// Whether the password matches `hash` (`$2a$`, `$2b$`, `$2y$`). It also
 /// blocks. An empty hash, for a missing user or password, never matches but
-/// takes as long as a hash of `cost_of_none`, so timing does not reveal which
-/// users exist.
+/// takes as long as a hash of `dummy_hash_cost`, so timing does not reveal
+/// which users exist.
 bool verify_password(const std::string& password, const std::string& hash,
-                     int cost_of_none = bcrypt_cost);
+                     int dummy_hash_cost = bcrypt_cost);
 
 /// The requirements for a new password. Passwords set elsewhere are not
 /// checked.
@@ -47,6 +47,6 @@ result<void> check_password(std::string_view password,
 
 /// Generates a password of at least 8 characters with all four classes. Its
 /// characters are unambiguous and need no escaping in a URL, a shell or JSON.
-std::string draw_password(std::size_t length = 16);
+std::string generate_password(std::size_t length = 16);
 
 } // namespace muster::accounts

@@ -6,7 +6,7 @@
 
 namespace muster::accounts {
 
-void fill_with_chance(std::span<unsigned char> out) {
+void fill_random(std::span<unsigned char> out) {
   MUSTER_INVARIANT(RAND_bytes(out.data(), static_cast<int>(out.size())) == 1,
                    "OpenSSL has random bytes");
 }

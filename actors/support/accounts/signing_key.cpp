@@ -9,9 +9,9 @@
 #include <openssl/kdf.h>
 #include <openssl/sha.h>
 
-#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/invariant.hpp"
+#include "actors/support/accounts/random.hpp"
 
 namespace muster::accounts {
 
@@ -102,7 +102,7 @@ result<signing_key> signing_key::read(std::string_view setting,
 
 std::string signing_key::draw() {
   std::array<unsigned char, bytes_min> bytes{};
-  fill_with_chance(bytes);
+  fill_random(bytes);
   return encode(base64::plain,
                 {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }

@@ -102,7 +102,7 @@ void journal::work() {
     }
     write(records, is_last);
     records.clear();
-    look_after_table(is_last);
+    maintain_table(is_last);
     if (next)
       next(table_
                ? result<table*>(table_.get())
@@ -118,7 +118,7 @@ void journal::write(group& records, bool is_last) {
   });
   for (auto& one : is_last ? repetitions_.take_all() : repetitions_.take(now))
     records.push_back(std::move(one));
-  tell_lost(now);
+  log_lost_records(now);
   if (records.empty())
     return;
   if (table_)
@@ -161,7 +161,7 @@ void journal::put(outlet& to, std::size_t records, Write&& write) {
   to.retry_at = now + limits_.retry_after;
 }
 
-void journal::look_after_table(bool is_last) {
+void journal::maintain_table(bool is_last) {
   const auto now = time_.steady();
   if (!table_ || (to_table_.is_broken && now < to_table_.retry_at))
     return;
@@ -177,11 +177,11 @@ void journal::look_after_table(bool is_last) {
   }
 }
 
-void journal::tell_lost(steady_time now) {
+void journal::log_lost_records(steady_time now) {
   const auto lost = figures_.lost_full.load(std::memory_order_relaxed);
-  if (lost == lost_reported_ || now < tell_at_)
+  if (lost == lost_reported_ || now < log_losses_at_)
     return;
-  tell_at_ = now + journal_interval;
+  log_losses_at_ = now + journal_interval;
   spdlog::error("audit log: dropped {} records because they arrived faster "
                 "than they could be written",
                 lost - std::exchange(lost_reported_, lost));

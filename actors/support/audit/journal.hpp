@@ -39,7 +39,7 @@ struct journal_limits {
 };
 
 /// Counters of written and lost records. They can be read on any thread.
-struct journal_figures {
+struct journal_counters {
   std::atomic<std::uint64_t> records{0}; ///< written
   std::atomic<std::uint64_t> lost_full{0};
   std::atomic<std::uint64_t> lost_table{0};
@@ -65,7 +65,7 @@ public:
   void add(pb::AuditRecord record) override;
   void read(reader then) override;
 
-  const journal_figures& figures() const noexcept { return figures_; }
+  const journal_counters& figures() const noexcept { return figures_; }
 
   /// Writes all queued records and joins the thread. Must not be called from a
   /// reader.
@@ -89,12 +89,12 @@ private:
   static void lose(outlet& from, std::size_t records);
   template <class Write>
   void put(outlet& to, std::size_t records, Write&& write);
-  void look_after_table(bool is_last);
-  void tell_lost(steady_time now);
+  void maintain_table(bool is_last);
+  void log_lost_records(steady_time now);
 
   const journal_limits limits_;
   const clock& time_;
-  journal_figures figures_;
+  journal_counters figures_;
 
   std::mutex mutex_;
   std::condition_variable changed_;
@@ -114,7 +114,7 @@ private:
   steady_time sync_at_{};
   steady_time forget_at_{};
   std::uint64_t lost_reported_ = 0; ///< queue overflows already logged
-  steady_time tell_at_{};
+  steady_time log_losses_at_{};
   std::thread thread_;
 };
 

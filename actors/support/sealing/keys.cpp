@@ -159,7 +159,7 @@ result<key_ring> parse_key_ring(std::string_view text) {
   return out;
 }
 
-std::string draw_salt() {
+std::string generate_salt() {
   std::string out(salt_bytes, '\0');
   // OpenSSL's generator would keep state in RocksDB's threads, which outlive
   // OpenSSL.
@@ -175,7 +175,7 @@ sealing_key::sealing_key(const named_key& from, std::string_view directory_salt)
 
 void sealing_key::seal(std::string& out, std::string_view place,
                        std::string_view value) const {
-  const auto salt = draw_salt();
+  const auto salt = generate_salt();
   out.assign(id_).append(salt).resize(head_bytes + value.size() + tag_bytes);
   value_cipher cipher(value_cipher::sealing, secret_, salt);
   cipher.bind_to(place);

@@ -23,7 +23,7 @@ using key_ring = std::vector<named_key>;
 result<key_ring> parse_key_ring(std::string_view text);
 
 /// Generates random bytes that make a directory or a value unique.
-std::string draw_salt();
+std::string generate_salt();
 
 /// A key of the ring, derived for one data directory. It can be used on any
 /// thread.

@@ -8,8 +8,8 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/admin/backup_pins.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// A node's part of a backup. `musterctl backup` coordinates the steps
 /// (README.md).
@@ -43,7 +43,7 @@ private:
 
 /// The routes' dependencies other than `api::node`. They are used on any
 /// thread.
-struct backup_parts : common::product_parts {
+struct backup_parts : common::product_dependencies {
   backup_parts(raft::state_store& tables, const clock& time)
       : worker(tables, time) {}
 

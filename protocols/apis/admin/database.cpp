@@ -20,7 +20,7 @@ namespace operation = database_operation;
 
 constexpr std::size_t id_bytes_max = 64;
 
-struct database_parts final : common::product_parts {
+struct database_parts final : common::product_dependencies {
   database_control own;
   std::function<api::balancer_actor()> balancer;
 };

@@ -27,7 +27,7 @@ using common::json_out;
 
 constexpr milliseconds loop_silence_max{5'000};
 
-struct health_parts final : common::product_parts {
+struct health_parts final : common::product_dependencies {
   common::io_pool* pool = nullptr;
   /// For each event loop, when its unanswered ping was posted, or zero.
   std::vector<std::shared_ptr<std::atomic<steady_time>>> asked_at;
@@ -76,7 +76,7 @@ std::string cluster_trouble(const context& c) {
   for (std::uint64_t n = 0; n <= c.node.facts().partitions; ++n)
     all.push_back(partition_id{n});
   const pipeline::readiness_needs needs{
-      .leaders = all, .election_time = pipeline::usual_election_time};
+      .leaders = all, .election_time = pipeline::default_election_time};
   return !pipeline::leaders_of(c.node, needs).is_ready()
              ? "a partition has no leader; check that a majority of the "
                "members is running and connected"

@@ -25,7 +25,7 @@ using parcels = std::vector<parcel>;
 constexpr const char* unreadable =
     "a partition returned no result for the import";
 
-awaitable<result<void>> propose_all(common::asker by, const parcels& all) {
+awaitable<result<void>> propose_all(common::call_scope by, const parcels& all) {
   std::vector<api::replica_actor> replicas;
   replicas.reserve(all.size());
   for (const auto& each : all)
@@ -48,7 +48,7 @@ awaitable<result<void>> propose_all(common::asker by, const parcels& all) {
   co_return result<void>{};
 }
 
-awaitable<result<void>> compare_all(common::asker by, const parcels& all) {
+awaitable<result<void>> compare_all(common::call_scope by, const parcels& all) {
   std::vector<api::state_actor> tables;
   tables.reserve(all.size());
   for (const auto& each : all)
@@ -115,7 +115,7 @@ awaitable<response> import_posted(context& c) {
     co_return failure(answer.error());
   describe_import(batch, *answer, c.request.change_details);
   if (!batch.list_namespace().empty()) {
-    const common::asker by{c.node, c.request.meta};
+    const common::call_scope by{c.node, c.request.meta};
     pb::Query question;
     question.set_config_names_in(batch.list_namespace());
     const auto parts = co_await common::ask_partitions(by, question);
@@ -160,7 +160,7 @@ awaitable<result<pb::ImportAnswer>> import_batch(api::node& node,
       *verdict = imports::make_verdict(imports::verdict::REFUSED,
                                        fine.error().message);
   }
-  const common::asker by{node, meta};
+  const common::call_scope by{node, meta};
   // GCC 14 crashes if a pointer to these functions is kept in this coroutine.
   auto sending = batch.dry_run() ? compare_all(by, all) : propose_all(by, all);
   MUSTER_CO_TRY(co_await std::move(sending));

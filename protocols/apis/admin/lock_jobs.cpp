@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "actors/core/model/lock/timers.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/store/locks.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 namespace muster::admin {
 
@@ -37,7 +37,7 @@ public:
     while (has_unread_) {
       pb::LocksRead what;
       what.set_limit(lock_domain::rows_max);
-      what.set_after_version(timers_.heard_up_to());
+      what.set_after_version(timers_.last_seen_version());
       const auto page = co_await read_lock_rows(node, what);
       if (!page)
         co_return false;

@@ -26,7 +26,7 @@ using common::json_out;
 /// An unhealthy cluster still gets a status, without the counts that time out.
 constexpr milliseconds count_wait{500};
 
-struct status_parts final : common::product_parts {
+struct status_parts final : common::product_dependencies {
   std::function<api::balancer_actor()> balancer;
 };
 
@@ -161,7 +161,7 @@ void write_services(json_out& out, const api::catalog_ptr& stored,
 awaitable<void> write_counts(json_out& out, context& c) {
   const auto now = c.node.time().steady();
   const api::request_meta meta{c.request.meta.trace, now + count_wait};
-  const common::asker by{c.node, meta};
+  const common::call_scope by{c.node, meta};
   const auto views = co_await common::service_views(by);
   if (views)
     write_services(out, c.node.catalog(), *views);
@@ -205,7 +205,7 @@ constexpr common::route rows[] = {{http::method::get,
                                    common::compat_switch::none,
                                    &show_status}};
 
-struct exposure_parts final : common::product_parts {
+struct exposure_parts final : common::product_dependencies {
   std::function<std::string()> report;
 };
 
@@ -245,8 +245,8 @@ common::product exposure_product(std::function<std::string()> report) {
 }
 
 api::question_handler
-status_teller(const api::node& node, common::io_pool& pool,
-              std::shared_ptr<const common::metrics_registry> metrics) {
+status_query_handler(const api::node& node, common::io_pool& pool,
+                     std::shared_ptr<const common::metrics_registry> metrics) {
   return [&node, &pool, from = std::move(metrics)](
              const std::string& /*question*/,
              const std::function<void(result<std::string>)>& say) {

@@ -25,7 +25,7 @@ inline constexpr std::string_view status_topic = "status";
 /// Reports this node's metrics to other members. `node` and `pool` must outlive
 /// the handler.
 api::question_handler
-status_teller(const api::node& node, common::io_pool& pool,
-              std::shared_ptr<const common::metrics_registry> metrics);
+status_query_handler(const api::node& node, common::io_pool& pool,
+                     std::shared_ptr<const common::metrics_registry> metrics);
 
 } // namespace muster::admin

@@ -18,7 +18,7 @@ result<std::string> data_of(result<model::outcome> done) {
 ap::Author author_named(std::string user) {
   ap::Author out;
   out.set_user(std::move(user));
-  out.set_nonce(stable_hash(common::draw_request_id()));
+  out.set_nonce(stable_hash(common::generate_request_id()));
   return out;
 }
 

@@ -26,11 +26,11 @@ namespace muster::apollo {
 namespace ap = muster::pb::apollo;
 using boost::asio::awaitable;
 
-class visit_log;  // clients/visits.hpp
-class nacos_sync; // nacos/nacos_sync.hpp
+class client_fetch_log; // clients/visits.hpp
+class nacos_sync;       // nacos/nacos_sync.hpp
 
 /// Shared by all threads.
-struct api_context : common::product_parts {
+struct api_context : common::product_dependencies {
   /// At least one name, in upper case. The first is the default for clients.
   std::vector<std::string> envs;
   std::string admin_token; ///< empty: there is none
@@ -41,12 +41,12 @@ struct api_context : common::product_parts {
   std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
   std::shared_ptr<frontend::watch_group> waiting;
-  std::shared_ptr<visit_log> visits;
+  std::shared_ptr<client_fetch_log> visits;
   std::shared_ptr<common::rate_limiter> rates; ///< of tokens
   std::shared_ptr<nacos_sync> background_jobs;
   /// Set in the console's copy, whose requests carry no token. Their `caller`
   /// is the logged-in user, or the user `apollo` if there are no accounts.
-  bool is_consoles = false;
+  bool is_console_context = false;
 };
 
 inline const api_context& api_context_of(const common::context& request) {

@@ -44,7 +44,7 @@ void add_open_api(std::vector<common::product>& products,
 
 std::vector<std::string> parse_envs(std::string_view list) {
   std::vector<std::string> envs;
-  for (const auto& word : words_in(list))
+  for (const auto& word : split_comma_list(list))
     if (auto name = model::apollo::env_named(word);
         std::ranges::find(envs, name) == envs.end())
       envs.push_back(std::move(name));
@@ -211,7 +211,7 @@ public:
     if (!is_offered_in_console(context))
       return std::nullopt;
     auto own = std::make_shared<api_context>(*shared_);
-    own->is_consoles = true;
+    own->is_console_context = true;
     frontend::console_api out{{}, context.http_port};
     // Access keys are the clients' access control, which strict mode requires.
     out.has_acl = context.is_strict;

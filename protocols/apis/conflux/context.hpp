@@ -34,7 +34,7 @@ class webhook_dispatcher; // webhooks/dispatcher.hpp
 struct watch_limits; // watch/notices.hpp
 
 /// Shared by all threads.
-struct api_context : common::product_parts {
+struct api_context : common::product_dependencies {
   common::auth_switches auth;
   std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded

@@ -58,7 +58,8 @@ std::optional<common::permission> console_permission(const common::route& row) {
       == 0)
     return std::nullopt;
   // The console sends no webhook signature, so a decision needs a login.
-  return row.needs.what == common::action::none ? gated : row.needs;
+  return row.needs.what == common::action::none ? audited_in_handler
+                                                : row.needs;
 }
 
 /// Whether a port at `address` is reachable wherever the main port is.
@@ -187,8 +188,8 @@ public:
 
 private:
   std::shared_ptr<api_context> shared_;
-  const std::shared_ptr<address_parts> address_ =
-      std::make_shared<address_parts>();
+  const std::shared_ptr<address_dependencies> address_ =
+      std::make_shared<address_dependencies>();
 };
 
 } // namespace

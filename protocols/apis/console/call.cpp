@@ -48,7 +48,7 @@ result<void> set_upload(call& to, std::string_view text) {
       decode(base64::plain, text.substr(0, text.find_last_not_of('=') + 1));
   if (!bytes)
     return wrong("upload is not valid base64");
-  const auto boundary = common::draw_request_id();
+  const auto boundary = common::generate_request_id();
   to.headers.emplace_back("Content-Type",
                           "multipart/form-data; boundary=" + boundary);
   to.body = "--" + boundary

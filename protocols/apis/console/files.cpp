@@ -63,7 +63,7 @@ std::string_view type_of(std::string_view name) {
 http::response serve_file(std::string_view name, const http::request& asked) {
   const auto found = find_file(name);
   if (found == nullptr)
-    return confined(
+    return with_security_headers(
         http::reply(404, "text/plain;charset=UTF-8", "no such file\n"));
   const auto& [bytes, packed, tag] = *found;
   auto answer = http::reply(200, type_of(name), {});
@@ -79,10 +79,10 @@ http::response serve_file(std::string_view name, const http::request& asked) {
   } else {
     answer.body = std::string(bytes);
   }
-  return confined(std::move(answer));
+  return with_security_headers(std::move(answer));
 }
 
-http::response confined(http::response answer) {
+http::response with_security_headers(http::response answer) {
   answer.headers.emplace_back("Content-Security-Policy", policy);
   answer.headers.emplace_back("X-Content-Type-Options", "nosniff");
   answer.headers.emplace_back("Referrer-Policy", "no-referrer");

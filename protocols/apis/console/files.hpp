@@ -13,6 +13,6 @@ http::response serve_file(std::string_view name, const http::request& asked);
 
 /// Adds security headers that let a browser run only the page's own files, and
 /// that forbid framing and content type sniffing.
-http::response confined(http::response answer);
+http::response with_security_headers(http::response answer);
 
 } // namespace muster::console

@@ -16,7 +16,7 @@ class watch_group;
 namespace muster::console {
 
 /// The dependencies of console requests. They are immutable after startup.
-struct parts final : common::product_parts {
+struct parts final : common::product_dependencies {
   std::unique_ptr<const relay> to_apis;
 
   // The page uses these to build command lines and to detect features.

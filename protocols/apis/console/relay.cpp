@@ -8,10 +8,10 @@
 #include "protocols/base/http/cookies.hpp"
 #include "protocols/base/http/request_id.hpp"
 #include "protocols/base/http/response_writer.hpp"
-#include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/http/request_audit.hpp"
 #include "protocols/frontend/http/request_call.hpp"
 #include "protocols/frontend/http/worker_call.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::console {
 
@@ -194,7 +194,7 @@ relay::make(common::context& page, const call& wanted, purpose why) const {
     if (auto record = http::audit_record_of({one.to->row, original.owner},
                                             request, made)) {
       record->set_door("console");
-      record->set_request_id(common::draw_request_id());
+      record->set_request_id(common::generate_request_id());
       audit_->add(std::move(*record));
     }
   co_return told(std::move(made));

@@ -4,12 +4,12 @@
 #include <limits>
 #include <utility>
 
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/console/events.hpp"
 #include "protocols/apis/console/files.hpp"
 #include "protocols/apis/console/parts.hpp"
 #include "protocols/apis/console/session.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/http/request_audit.hpp"
 
 namespace muster::console {
@@ -32,7 +32,7 @@ constexpr common::json_limits page_json{.text_bytes_max = any_size,
 
 response unkept(response answer) {
   answer.headers.emplace_back("Cache-Control", "no-store");
-  return confined(std::move(answer));
+  return with_security_headers(std::move(answer));
 }
 
 /// Another site can send a form, but JSON needs a preflight, which this server

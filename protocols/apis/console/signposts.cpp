@@ -40,13 +40,14 @@ std::string host_of(const context& c) {
 }
 
 /// It has no scheme, so a browser that came with TLS stays with it.
-std::string url_of(const signpost_parts& console, const std::string& host) {
+std::string url_of(const redirect_dependencies& console,
+                   const std::string& host) {
   return "//" + host + ':' + std::to_string(console.port.load())
          + console.context_path + '/';
 }
 
 awaitable<response> show_signpost(context& c) {
-  const auto& console = c.dependencies<signpost_parts>();
+  const auto& console = c.dependencies<redirect_dependencies>();
   std::string page = R"(<!doctype html><html lang="en"><title>Muster</title>)"
                      R"(<meta name="viewport" content="width=device-width">)"
                      R"(<meta name="color-scheme" content="light dark">)"
@@ -58,7 +59,7 @@ awaitable<response> show_signpost(context& c) {
         .append(R"(<span lang="zh">打开控制台</span></a>)");
   else
     page += no_console;
-  co_return confined(
+  co_return with_security_headers(
       http::reply(200, "text/html;charset=UTF-8", std::move(page)));
 }
 
@@ -69,7 +70,7 @@ constexpr common::route rows[] = {
 /// Returns an empty string if there is no console.
 using locator = std::function<std::string(const context&)>;
 
-struct redirect_parts final : common::product_parts {
+struct redirect_parts final : common::product_dependencies {
   std::string path;
   std::vector<common::route> rows;
   locator location;
@@ -104,17 +105,17 @@ void add_redirect(std::vector<common::product>& products, std::string path,
 } // namespace signposts
 } // namespace
 
-common::product signpost_product(std::shared_ptr<const signpost_parts> with) {
+common::product
+landing_page_product(std::shared_ptr<const redirect_dependencies> with) {
   return {.name = "console",
           .context_path = {},
           .routes = signposts::rows,
           .parts = std::move(with)};
 }
 
-void add_bookmark_redirects(std::vector<common::product>& products,
-                            const std::string& prefix,
-                            std::shared_ptr<const signpost_parts> console,
-                            std::string host) {
+void add_bookmark_redirects(
+    std::vector<common::product>& products, const std::string& prefix,
+    std::shared_ptr<const redirect_dependencies> console, std::string host) {
   const signposts::locator location =
       [target = std::move(console),
        ip = std::move(host)](const common::context& c) -> std::string {

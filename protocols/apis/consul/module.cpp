@@ -92,14 +92,14 @@ std::shared_ptr<v1::api_context> make_context(const module_context& node) {
 dns_settings zone_settings(const api_settings& own) {
   return {.domain = own.domain,
           .other_domain = own.other_domain,
-          .services =
-              service_times::parse(own.service_ttl).value_or(service_times{}),
+          .services = service_ttl_rules::parse(own.service_ttl)
+                          .value_or(service_ttl_rules{}),
           .node_ttl = own.node_ttl,
           .negative_ttl = own.negative_ttl,
           .only_passing = own.only_passing,
           .small_answers_max = own.small_answers_max,
           .addresses_max = own.addresses_max,
-          .tell_cut = own.sets_truncated};
+          .sets_tc_flag = own.sets_truncated};
 }
 
 result<std::shared_ptr<frontend::check_runner>>
@@ -266,7 +266,7 @@ class consul_module final : public frontend::api_module {
 public:
   result<void> start(const module_context& context) override {
     const auto& own = context.settings.of<api_settings>();
-    parts_ = std::make_shared<http_parts>();
+    parts_ = std::make_shared<http_dependencies>();
     parts_->api_context = shared_context(context);
     parts_->requires_token = context.is_strict;
     parts_->listen_to_log = context.process.listen_to_log;
@@ -446,7 +446,7 @@ private:
   }
 
   std::shared_ptr<const v1::api_context> context_;
-  std::shared_ptr<http_parts> parts_; ///< null before `start`
+  std::shared_ptr<http_dependencies> parts_; ///< null before `start`
   common::topic_handlers questions_;
   std::shared_ptr<const void> catalog_jobs_;
   std::shared_ptr<frontend::check_runner> checks_;

@@ -100,7 +100,7 @@ parse_node_meta(std::string_view text) {
   return out;
 }
 
-inline bool is_time_of_service(std::string_view text) {
+inline bool is_service_ttl_rule(std::string_view text) {
   const auto parts = values::split(text, '=');
   return parts.size() == 2 && !values::trim(parts[0]).empty()
          && values::number(values::trim(parts[1])).value_or(second_max + 1)
@@ -163,7 +163,7 @@ inline constexpr keys::row settings[] = {
 
     list<is_domain, &api_settings::domain>("dns.domain", "a domain"),
     list<is_domain, &api_settings::other_domain>("dns.alt-domain", "a domain"),
-    list<is_time_of_service, &api_settings::service_ttl>(
+    list<is_service_ttl_rule, &api_settings::service_ttl>(
         "dns.service-ttl", "comma-separated NAME=SECONDS pairs"),
     number<&api_settings::node_ttl>("dns.node-ttl", 0, second_max),
     number<&api_settings::negative_ttl>("dns.soa.min-ttl", 0, second_max),

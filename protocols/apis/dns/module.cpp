@@ -21,7 +21,7 @@ namespace {
 template <class Number>
 Number random_number() {
   std::array<unsigned char, sizeof(Number)> bytes{};
-  accounts::fill_with_chance(bytes);
+  accounts::fill_random(bytes);
   return std::bit_cast<Number>(bytes);
 }
 

@@ -24,7 +24,7 @@ result<void> require_identity(const wire::State& state, std::string_view what) {
 
 std::uint64_t random_id() {
   std::array<unsigned char, sizeof(std::uint64_t)> bytes{};
-  accounts::fill_with_chance(bytes);
+  accounts::fill_random(bytes);
   return std::max(std::bit_cast<std::uint64_t>(bytes), std::uint64_t{1});
 }
 

@@ -2,10 +2,10 @@
 
 #include <chrono>
 
-#include "protocols/base/text/words.hpp"
-#include "protocols/frontend/module/api_module.hpp"
 #include "protocols/apis/k8s/sync/clusters.hpp"
 #include "protocols/apis/k8s/sync/status.hpp"
+#include "protocols/base/text/words.hpp"
+#include "protocols/frontend/module/api_module.hpp"
 
 namespace muster::k8s {
 
@@ -54,7 +54,7 @@ public:
         std::make_shared<clusters>(context.jobs, context.watches,
                                    clusters_in(own, context.config_bytes_max),
                                    std::chrono::seconds{own.resync_s});
-    questions_ = leader_questions(shared_->sync);
+    questions_ = leader_topic_handlers(shared_->sync);
     metrics_ = make_metrics(shared_->sync);
     context.metrics->add(metrics_);
     shared_->sync->start();

@@ -27,7 +27,7 @@ struct process_calls {
 };
 
 /// Shared by all threads.
-struct api_context : common::product_parts {
+struct api_context : common::product_dependencies {
   std::shared_ptr<frontend::watch_group> watchers;
   mutable common::permits subscriptions{10'000};
   const raft::quick_reader* tables = nullptr;

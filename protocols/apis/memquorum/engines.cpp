@@ -44,7 +44,7 @@ void name_as_registered(const naming::service_view& registered, engine& one) {
 /// Returns the members that are acceptable as the new leader.
 result<std::vector<node_id>> wanted_leaders(const api::node& node,
                                             const std::string& name) {
-  auto heirs = heirs_of(node, first_group);
+  auto heirs = transfer_candidates_of(node, first_group);
   if (name.empty()) {
     if (heirs.empty())
       return fail(errc::failed_precondition, "no other node can become leader");
@@ -92,7 +92,7 @@ std::vector<engine> engines_of(const api::node& node) {
   std::vector<engine> out;
   for (const auto& each : members->all) {
     const bool is_healthy = each.id == members->self
-                                ? !trouble_of(node)
+                                ? !unavailability_reason(node)
                                 : each.state == api::member_state::up;
     out.push_back({each.id, each.address(), each.address(),
                    role_of(node, each.id), is_healthy, shards_of(node, each)});
@@ -107,7 +107,7 @@ std::string_view name_of(const std::vector<engine>& all, node_id member) {
   return found == all.end() ? std::string_view{} : found->name;
 }
 
-awaitable<node_id> find_leader(common::asker by, std::uint32_t shard) {
+awaitable<node_id> find_leader(common::call_scope by, std::uint32_t shard) {
   const auto group = rules::partition_of_shard(shard);
   const auto members = by.node.members();
   if (by.node.facts().standalone
@@ -120,7 +120,7 @@ awaitable<node_id> find_leader(common::asker by, std::uint32_t shard) {
   co_return node_id{told ? told->what->feed().leader() : 0};
 }
 
-std::optional<std::string> trouble_of(const api::node& node) {
+std::optional<std::string> unavailability_reason(const api::node& node) {
   const auto groups = groups_here(node);
   auto found = pipeline::readiness_of(node, {.leaders = groups});
   if (found.is_ready())
@@ -130,7 +130,8 @@ std::optional<std::string> trouble_of(const api::node& node) {
   return std::move(found.reason);
 }
 
-std::vector<node_id> heirs_of(const api::node& node, partition_id group) {
+std::vector<node_id> transfer_candidates_of(const api::node& node,
+                                            partition_id group) {
   const auto members = node.members();
   const auto voters = node.group(group).voters;
   std::vector<node_id> out;
@@ -142,7 +143,8 @@ std::vector<node_id> heirs_of(const api::node& node, partition_id group) {
   return out;
 }
 
-awaitable<result<node_id>> move_leadership(common::asker by, std::string to) {
+awaitable<result<node_id>> move_leadership(common::call_scope by,
+                                           std::string to) {
   const auto wanted = wanted_leaders(by.node, to);
   MUSTER_CO_TRY(wanted);
   const auto leader = leader_of(by.node, first_group);

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/apis/memquorum/shards.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 
 /// The cluster in MemQuorum's terms: members are engines, and the leader of
 /// partition 0 is the leader.
@@ -41,17 +41,19 @@ std::string_view role_of(const api::node& node, node_id member);
 /// Returns the leader of a partition with a local replica, or 0 if unknown.
 node_id leader_of(const api::node& node, partition_id group);
 /// Does the same for any shard.
-awaitable<node_id> find_leader(common::asker by, std::uint32_t shard);
+awaitable<node_id> find_leader(common::call_scope by, std::uint32_t shard);
 
 /// Returns why this node cannot serve all its shards now, if it cannot.
-std::optional<std::string> trouble_of(const api::node& node);
+std::optional<std::string> unavailability_reason(const api::node& node);
 
 /// Returns the partition's other voters that are up.
-std::vector<node_id> heirs_of(const api::node& node, partition_id group);
+std::vector<node_id> transfer_candidates_of(const api::node& node,
+                                            partition_id group);
 
 /// Transfers leadership to the named engine, or to any other if `to` is empty.
 /// Returns the new leader once this node sees it.
-awaitable<result<node_id>> move_leadership(common::asker by, std::string to);
+awaitable<result<node_id>> move_leadership(common::call_scope by,
+                                           std::string to);
 
 /// Adds `memquorum_raft_*` for the partitions with a local replica.
 void add_raft_metrics(const api::node& node, common::metric_list& out);

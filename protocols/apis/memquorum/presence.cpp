@@ -61,7 +61,7 @@ service_key engines_key() {
 awaitable<bool> deregister_engine(api::node& node, std::string ip,
                                   std::uint16_t port) {
   const auto meta = presence_meta(node);
-  const common::asker by{node, meta};
+  const common::call_scope by{node, meta};
   const auto service = engines_key();
   const common::instance_at where{ip, port};
   auto client = client_at(ip, port);
@@ -99,7 +99,7 @@ public:
 
   awaitable<bool> refresh() {
     const auto meta = presence_meta(node_);
-    const common::asker by{node_, meta};
+    const common::call_scope by{node_, meta};
     auto now = as_it_is();
     if (now != told_) {
       auto dated = now;
@@ -137,7 +137,7 @@ private:
     bool asked = false;
     for (std::uint64_t at = 0; at <= node_.facts().partitions; ++at) {
       const partition_id group{at};
-      const auto heirs = heirs_of(node_, group);
+      const auto heirs = transfer_candidates_of(node_, group);
       if (heirs.empty() || leader_of(node_, group) != node_.members()->self)
         continue;
       // Each successor gets half of the time, so a slow one is not skipped.

@@ -38,7 +38,7 @@ const api_context& api_context_of(const context& c) {
   return c.dependencies<api_context>();
 }
 
-common::asker asker_of(const context& c) {
+common::call_scope asker_of(const context& c) {
   return {c.node, c.request.meta};
 }
 
@@ -207,7 +207,7 @@ awaitable<response> list(context& c) {
 // -- the cluster --------------------------------------------------------------
 
 awaitable<response> health(context& c) {
-  const auto trouble = trouble_of(c.node);
+  const auto trouble = unavailability_reason(c.node);
   const auto fill = [&](json_out& out) {
     out.member("status", trouble ? "unhealthy" : "healthy")
         .member("service", "MemQuorum API Gateway")
@@ -231,7 +231,7 @@ awaitable<response> liveness(context& c) {
 }
 
 awaitable<response> readiness(context& c) {
-  co_return actuator_verdict(!trouble_of(c.node), "OUT_OF_SERVICE");
+  co_return actuator_verdict(!unavailability_reason(c.node), "OUT_OF_SERVICE");
 }
 
 awaitable<response> cluster_status(context& c) {
@@ -333,7 +333,7 @@ awaitable<response> transfer_leadership(context& c) {
     co_return refuse(*wrong);
   const auto leader = co_await move_leadership(asker_of(c), std::move(name));
   if (!leader)
-    co_return refuse(of_write(leader.error()));
+    co_return refuse(to_write_error(leader.error()));
   co_return object([&](json_out& out) {
     const auto all = engines_of(c.node);
     write_leader(out.member("success", true), name_of(all, *leader));

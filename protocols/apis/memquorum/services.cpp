@@ -15,11 +15,12 @@ namespace muster::memquorum {
 namespace {
 namespace grpc_api {
 
-using common::asker;
+using common::call_scope;
 
 // -- MemQuorumService ---------------------------------------------------------
 
-awaitable<result<wire::SetResponse>> set(asker by, wire::SetRequest& asked) {
+awaitable<result<wire::SetResponse>> set(call_scope by,
+                                         wire::SetRequest& asked) {
   const std::string_view value = asked.value();
   const auto done =
       co_await write_value(by, asked.userid(), asked.key(), value);
@@ -33,7 +34,7 @@ awaitable<result<wire::SetResponse>> set(asker by, wire::SetRequest& asked) {
   co_return out;
 }
 
-awaitable<result<wire::GetResponse>> get(asker by, wire::GetRequest& asked,
+awaitable<result<wire::GetResponse>> get(call_scope by, wire::GetRequest& asked,
                                          const api_context& shared) {
   auto found =
       co_await read_value(by, asked.userid(), asked.key(), shared.tables);
@@ -47,7 +48,7 @@ awaitable<result<wire::GetResponse>> get(asker by, wire::GetRequest& asked,
   co_return out;
 }
 
-awaitable<result<wire::DeleteResponse>> erase(asker by,
+awaitable<result<wire::DeleteResponse>> erase(call_scope by,
                                               wire::DeleteRequest& asked) {
   const auto existed =
       co_await write_value(by, asked.userid(), asked.key(), std::nullopt);
@@ -57,7 +58,8 @@ awaitable<result<wire::DeleteResponse>> erase(asker by,
   co_return out;
 }
 
-awaitable<result<wire::ListResponse>> list(asker by, wire::ListRequest& asked) {
+awaitable<result<wire::ListResponse>> list(call_scope by,
+                                           wire::ListRequest& asked) {
   auto keys = co_await list_keys(by, asked.userid(), asked.pattern());
   MUSTER_CO_TRY(keys);
   wire::ListResponse out;
@@ -78,7 +80,7 @@ stored::Change appending(const std::string& topic, wire::Entry& entry) {
   return change;
 }
 
-awaitable<result<wire::ProduceResponse>> produce(asker by,
+awaitable<result<wire::ProduceResponse>> produce(call_scope by,
                                                  wire::ProduceRequest& asked) {
   if (!asked.has_entry())
     co_return fail(errc::invalid_argument, "entry is required");
@@ -92,13 +94,14 @@ awaitable<result<wire::ProduceResponse>> produce(asker by,
   const auto change = appending(asked.topic(), entry);
   const auto done = co_await change_shard(by, *shard, change);
   if (!done)
-    co_return std::unexpected(of_write(done.error()));
+    co_return std::unexpected(to_write_error(done.error()));
   wire::ProduceResponse out;
   out.set_offset(static_cast<std::int64_t>(done->id));
   co_return out;
 }
 
-awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
+awaitable<result<wire::ReadResponse>> read(call_scope by,
+                                           wire::ReadRequest& asked) {
   if (asked.offset() < 0 || asked.count() < 0)
     co_return fail(errc::invalid_argument,
                    "offset and count must not be negative");
@@ -125,7 +128,8 @@ awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
 }
 
 /// The request has no topic field, so it applies to the unnamed topic.
-awaitable<result<wire::SyncResponse>> sync(asker by, wire::SyncRequest& asked) {
+awaitable<result<wire::SyncResponse>> sync(call_scope by,
+                                           wire::SyncRequest& asked) {
   if (!asked.has_entry() || asked.offset() < 0)
     co_return fail(errc::invalid_argument,
                    "an entry and a non-negative offset are required");
@@ -135,7 +139,7 @@ awaitable<result<wire::SyncResponse>> sync(asker by, wire::SyncRequest& asked) {
   change.mutable_append()->set_at(static_cast<std::uint64_t>(asked.offset()));
   const auto done = co_await change_shard(by, shard, change);
   if (!done && done.error().code != errc::aborted)
-    co_return std::unexpected(of_write(done.error()));
+    co_return std::unexpected(to_write_error(done.error()));
   wire::SyncResponse out;
   out.set_success(done.has_value());
   co_return out;
@@ -146,15 +150,15 @@ awaitable<result<wire::SyncResponse>> sync(asker by, wire::SyncRequest& asked) {
 /// Raft runs on the cluster port, so a caller here is not a member. It gets no
 /// vote, nothing is appended, and its term is ignored.
 template <class Answer, class Request>
-awaitable<result<Answer>> turn_down(asker by, Request& /*asked*/) {
+awaitable<result<Answer>> turn_down(call_scope by, Request& /*asked*/) {
   Answer out;
   out.set_term(static_cast<std::int64_t>(by.node.group(partition_id{0}).term));
   co_return out;
 }
 
 awaitable<result<wire::HealthCheckResponse>>
-check_health(asker by, wire::HealthCheckRequest& /*asked*/) {
-  const auto trouble = trouble_of(by.node);
+check_health(call_scope by, wire::HealthCheckRequest& /*asked*/) {
+  const auto trouble = unavailability_reason(by.node);
   wire::HealthCheckResponse out;
   out.set_healthy(!trouble);
   out.set_status(trouble.value_or("healthy"));
@@ -164,7 +168,7 @@ check_health(asker by, wire::HealthCheckRequest& /*asked*/) {
 }
 
 awaitable<result<wire::ClusterStatusResponse>>
-cluster_status(asker by, wire::ClusterStatusRequest& /*asked*/) {
+cluster_status(call_scope by, wire::ClusterStatusRequest& /*asked*/) {
   wire::ClusterStatusResponse out;
   out.set_totalshards(static_cast<std::int32_t>(shard_count(by.node)));
   for (const auto& each : engines_of(by.node)) {
@@ -205,11 +209,12 @@ errc outcome_of(const Answer& answer) {
 }
 
 template <class Answer, class Request, class... Context>
-Request request_of(awaitable<result<Answer>> (*)(asker, Request&, Context...));
+Request request_of(awaitable<result<Answer>> (*)(call_scope, Request&,
+                                                 Context...));
 
 /// Passes `shared` to the handlers that accept it.
 template <auto Handler>
-auto handle(asker by, auto& asked, const api_context& shared) {
+auto handle(call_scope by, auto& asked, const api_context& shared) {
   if constexpr (requires { Handler(by, asked); })
     return Handler(by, asked);
   else
@@ -235,7 +240,7 @@ template <auto Handler>
 awaitable<result<std::string>> respond(pipeline::grpc_call& call,
                                        const rpc::unary_call& /*from*/) {
   auto& asked = call.decoded<decltype(request_of(Handler))>();
-  const asker by{call.node(), call.meta()};
+  const call_scope by{call.node(), call.meta()};
   const auto& shared = call.dependencies<api_context>();
   auto answer = co_await handle<Handler>(by, asked, shared);
   MUSTER_CO_TRY(answer);

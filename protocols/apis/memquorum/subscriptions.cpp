@@ -19,12 +19,12 @@ namespace {
 using model::memory_domain;
 
 constexpr std::uint32_t entries_at_once = 256;
-constexpr milliseconds keep_turn_every{memory_domain::turn_ms / 3};
+constexpr milliseconds keep_turn_every{memory_domain::group_lease_ms / 3};
 /// The poll interval while waiting for the lease, and after a failure.
 constexpr milliseconds subscription_interval{500};
 
 std::uint64_t draw_member() {
-  return std::hash<std::string>{}(common::draw_request_id()) | 1U;
+  return std::hash<std::string>{}(common::generate_request_id()) | 1U;
 }
 
 /// One member of a consumer group. It is used on the connection's thread.
@@ -97,7 +97,7 @@ private:
     if (!me.has_turn_)
       co_return;
     const auto meta = frontend::with_timeout(me.node_);
-    const common::asker by{me.node_, meta};
+    const common::call_scope by{me.node_, meta};
     me.turn().set_leaves(true);
     co_await change_shard(by, me.shard_, me.change_);
   }
@@ -106,7 +106,7 @@ private:
     if (!goes_on())
       co_return std::nullopt;
     const auto meta = frontend::with_timeout(node_);
-    const common::asker by{node_, meta};
+    const common::call_scope by{node_, meta};
     auto work = has_turn_ ? send_some(by, sink) : try_for_turn(by);
     const auto next = co_await std::move(work);
     co_return is_over_ ? now() : next;
@@ -124,7 +124,7 @@ private:
   }
 
   /// Acquires or renews the lease and stores the position. False means failure.
-  awaitable<bool> store_turn(common::asker by) {
+  awaitable<bool> store_turn(common::call_scope by) {
     const auto done = co_await change_shard(by, shard_, change_);
     if (done) {
       has_turn_ = true;
@@ -141,7 +141,7 @@ private:
   }
 
   /// Both return the time of the next step. A waiting member writes nothing.
-  awaitable<steady_time> try_for_turn(common::asker by) {
+  awaitable<steady_time> try_for_turn(common::call_scope by) {
     stored::Read what;
     what.mutable_group()->set_topic(turn().topic());
     what.mutable_group()->set_group(turn().group());
@@ -150,12 +150,12 @@ private:
     const auto now_ms = to_unix_ms(node_.time().wall());
     if (found && !is_over_
         && (found->group().member() == turn().member()
-            || memory_domain::is_turn_free(found->group(), now_ms)))
+            || memory_domain::is_lease_free(found->group(), now_ms)))
       co_await store_turn(by);
     co_return has_turn_ ? now() : now() + subscription_interval;
   }
 
-  awaitable<steady_time> send_some(common::asker by,
+  awaitable<steady_time> send_some(common::call_scope by,
                                    frontend::stream_sink& sink) {
     if (sink.is_full())
       co_return co_await renew_lease(by);
@@ -179,7 +179,7 @@ private:
   }
 
   /// Renews the lease and stores the position if that is due.
-  awaitable<steady_time> renew_lease(common::asker by) {
+  awaitable<steady_time> renew_lease(common::call_scope by) {
     if (now() >= keep_at_) {
       const bool is_stored = co_await store_turn(by);
       if (!is_stored)

@@ -32,14 +32,14 @@ bool peek(const api::node& node, const raft::quick_reader& tables,
 
 } // namespace
 
-error of_write(error why) {
+error to_write_error(error why) {
   if (why.code != errc::unknown && why.code != errc::deadline_exceeded)
     return why;
   return {errc::unknown, "the outcome of the write is unknown: " + why.message};
 }
 
-awaitable<result<bool>> write_value(common::asker by, std::string_view user,
-                                    std::string_view key,
+awaitable<result<bool>> write_value(common::call_scope by,
+                                    std::string_view user, std::string_view key,
                                     std::optional<std::string_view> value) {
   MUSTER_CO_TRY(rules::check_key(user, key));
   stored::Change change;
@@ -50,12 +50,12 @@ awaitable<result<bool>> write_value(common::asker by, std::string_view user,
     write.mutable_value()->assign(*value);
   auto done = co_await change_shard(by, shard_of(by.node, user), change);
   if (!done)
-    co_return std::unexpected(of_write(std::move(done.error())));
+    co_return std::unexpected(to_write_error(std::move(done.error())));
   co_return done->existed;
 }
 
 awaitable<result<std::optional<std::string>>>
-read_value(common::asker by, std::string_view user, std::string_view key,
+read_value(common::call_scope by, std::string_view user, std::string_view key,
            const raft::quick_reader* tables) {
   MUSTER_CO_TRY(rules::check_key(user, key));
   std::optional<std::string> value;
@@ -73,7 +73,8 @@ read_value(common::asker by, std::string_view user, std::string_view key,
 }
 
 awaitable<result<std::vector<std::string>>>
-list_keys(common::asker by, std::string_view user, std::string_view pattern) {
+list_keys(common::call_scope by, std::string_view user,
+          std::string_view pattern) {
   if (pattern.empty())
     pattern = "*";
   auto fine = rules::check_name("userId", user);

@@ -16,21 +16,22 @@ namespace muster::memquorum {
 inline constexpr std::string_view value_was_set = "Value set successfully";
 
 /// Without a value, deletes the key and returns whether it existed.
-awaitable<result<bool>> write_value(common::asker by, std::string_view user,
-                                    std::string_view key,
+awaitable<result<bool>> write_value(common::call_scope by,
+                                    std::string_view user, std::string_view key,
                                     std::optional<std::string_view> value);
 
 /// `tables` reads this node's tables and may be null.
 awaitable<result<std::optional<std::string>>>
-read_value(common::asker by, std::string_view user, std::string_view key,
+read_value(common::call_scope by, std::string_view user, std::string_view key,
            const raft::quick_reader* tables = nullptr);
 
 /// Returns the keys in byte order. An empty pattern means `*`. Fails with
 /// `out_of_range` if they do not fit into one response.
-awaitable<result<std::vector<std::string>>>
-list_keys(common::asker by, std::string_view user, std::string_view pattern);
+awaitable<result<std::vector<std::string>>> list_keys(common::call_scope by,
+                                                      std::string_view user,
+                                                      std::string_view pattern);
 
 /// Converts the error of a write whose outcome is unknown for the client.
-error of_write(error why);
+error to_write_error(error why);
 
 } // namespace muster::memquorum

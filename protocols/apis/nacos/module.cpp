@@ -80,9 +80,10 @@ public:
     MUSTER_TRY(checks);
     checks_ = std::move(*checks);
     context.metrics->add(checks_);
-    questions_.emplace(probes_topic, tells_of_probes(checks_));
+    questions_.emplace(probes_topic, probe_query_handler(checks_));
     questions_.emplace(audit_topic, audit_question_handler(context.audit));
-    questions_.emplace("", clients::surveyed(jobs.node, jobs.pool, api_));
+    questions_.emplace(
+        "", clients::survey_query_handler(jobs.node, jobs.pool, api_));
     return {};
   }
 
@@ -181,8 +182,10 @@ private:
   const std::shared_ptr<http_parts> api_ = std::make_shared<http_parts>();
   const std::shared_ptr<topology_parts> topology_ =
       std::make_shared<topology_parts>();
-  const std::shared_ptr<audit_parts> audit_ = std::make_shared<audit_parts>();
-  const std::shared_ptr<oauth_parts> oauth_ = std::make_shared<oauth_parts>();
+  const std::shared_ptr<audit_dependencies> audit_ =
+      std::make_shared<audit_dependencies>();
+  const std::shared_ptr<oauth_dependencies> oauth_ =
+      std::make_shared<oauth_dependencies>();
   common::topic_handlers questions_;
 };
 

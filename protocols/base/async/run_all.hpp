@@ -17,8 +17,8 @@ namespace muster::common {
 
 /// Limits of the writes that one request has in flight. They share syncs and
 /// messages between nodes, and leave room in the queues for other writers.
-inline constexpr std::size_t wave_writes_max = 256;
-inline constexpr std::size_t wave_bytes_max = std::size_t{1} << 20U;
+inline constexpr std::size_t in_flight_writes_max = 256;
+inline constexpr std::size_t in_flight_write_bytes_max = std::size_t{1} << 20U;
 
 using numbered_step =
     std::function<boost::asio::awaitable<result<void>>(std::size_t)>;

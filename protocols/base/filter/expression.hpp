@@ -52,7 +52,7 @@ public:
   }
 
   /// Whether it matches everything, so that filtering can be skipped.
-  bool takes_all() const noexcept { return !program_; }
+  bool matches_everything() const noexcept { return !program_; }
 
 private:
   explicit expression(std::shared_ptr<const program> compiled)

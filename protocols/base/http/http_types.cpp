@@ -149,8 +149,8 @@ response stream(unsigned status, std::string_view content_type,
   response r;
   r.status = status;
   r.content_type = content_type;
-  r.live =
-      std::make_shared<const live_answer>(live_answer{std::move(source), {}});
+  r.live = std::make_shared<const streamed_response>(
+      streamed_response{std::move(source), {}});
   return r;
 }
 
@@ -164,8 +164,8 @@ response talk(const request& asked,
   }
   response r;
   r.status = 101;
-  r.live =
-      std::make_shared<const live_answer>(live_answer{{}, std::move(with)});
+  r.live = std::make_shared<const streamed_response>(
+      streamed_response{{}, std::move(with)});
   return r;
 }
 

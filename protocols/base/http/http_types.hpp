@@ -129,7 +129,7 @@ public:
 /// Produces a streamed response. Exactly one of the two functions is set, and
 /// it can use the handler's `context`. An exception aborts the connection, so
 /// that the client does not mistake a partial response for a complete one.
-struct live_answer {
+struct streamed_response {
   std::function<asio::awaitable<void>(body_writer&)> body;
   /// The socket is closed when this function ends.
   std::function<asio::awaitable<void>(websocket&)> talk;
@@ -149,7 +149,7 @@ struct response {
   std::shared_ptr<const std::string> rendered;
   /// If set, this produces the body, as for server-sent events, exports and
   /// WebSockets. A route with long-lived responses must be a `long_poll` route.
-  std::shared_ptr<const live_answer> live;
+  std::shared_ptr<const streamed_response> live;
 
   std::string_view body_view() const noexcept;
 };

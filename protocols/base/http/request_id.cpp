@@ -17,7 +17,7 @@ bool is_request_id(std::string_view text) noexcept {
                                 [](char c) { return c > ' ' && c <= '~'; });
 }
 
-std::string draw_request_id() {
+std::string generate_request_id() {
   thread_local auto chance = [] {
     std::random_device device;
     std::seed_seq seed{device(), device(), device(), device()};

@@ -12,6 +12,6 @@ inline constexpr std::string_view request_id_header = "X-Request-Id";
 bool is_request_id(std::string_view text) noexcept;
 
 /// Generates 32 hex digits, which are unique but not secret. It is thread-safe.
-std::string draw_request_id();
+std::string generate_request_id();
 
 } // namespace muster::common

@@ -42,9 +42,9 @@ using rule_number = std::uint8_t;
 /// thread-safe. A key that `keyed_table` evicts starts over.
 class rate_limiter {
 public:
-  static constexpr std::size_t keys_max_usual = 100'000;
+  static constexpr std::size_t default_keys_max = 100'000;
 
-  explicit rate_limiter(std::size_t keys_max = keys_max_usual,
+  explicit rate_limiter(std::size_t keys_max = default_keys_max,
                         std::size_t shards = 64);
   ~rate_limiter();
   rate_limiter(const rate_limiter&) = delete;

@@ -15,7 +15,7 @@
 namespace muster::common {
 
 using access::credential;
-using accounts::password_question;
+using accounts::password_check_request;
 using boost::asio::awaitable;
 
 namespace {
@@ -44,9 +44,10 @@ accounts::password_change last_change(const accounts::user& of) {
 }
 
 /// Builds the password check, which also runs for users that do not exist.
-password_question question_of(const accounts::table_snapshot* table_snapshot,
-                              std::string user, std::string password) {
-  password_question out{std::move(user), {}, std::move(password), {}};
+password_check_request
+question_of(const accounts::table_snapshot* table_snapshot, std::string user,
+            std::string password) {
+  password_check_request out{std::move(user), {}, std::move(password), {}};
   if (const auto known =
           table_snapshot ? table_snapshot->users().find(out.user) : nullptr) {
     out.credentials = known->credentials;
@@ -94,7 +95,7 @@ authenticator::authenticator(const authenticator_settings& s, api::node& node)
       server_header_(s.server_secret.empty() ? "" : s.server_header),
       server_secret_(s.server_secret), configured_(tokens_of(s)),
       checker_(s.checker_limits, node.time()),
-      directory_(s.directory ? std::make_unique<directory_log_ins>(
+      directory_(s.directory ? std::make_unique<directory_login_cache>(
                      s.directory, s.checker_limits, node.time())
                              : nullptr),
       throttle_(s.login_limits) {}
@@ -120,8 +121,8 @@ awaitable<result<std::string>> authenticator::hash(std::string password) {
   co_return co_await wait_for<std::string>(std::move(start));
 }
 
-std::string authenticator::draw_password() {
-  return accounts::draw_password();
+std::string authenticator::generate_password() {
+  return accounts::generate_password();
 }
 
 /// Returns null if no key has been generated yet; no token is valid then.
@@ -133,14 +134,14 @@ std::shared_ptr<const accounts::tokens> authenticator::tokens() const {
       table_snapshot ? table_snapshot->secrets().find(token_key_name) : nullptr;
   if (!secret)
     return nullptr;
-  auto known = drawn_.load();
+  auto known = generated_.load();
   if (!known || known->key != secret->value) {
     auto key = accounts::signing_key::read(token_key_name, secret->value);
     if (!key)
       return nullptr;
-    known = std::make_shared<const drawn_tokens>(drawn_tokens{
+    known = std::make_shared<const generated_key_tokens>(generated_key_tokens{
         secret->value, accounts::tokens(std::move(*key), {}, token_ttl_)});
-    drawn_.store(known);
+    generated_.store(known);
   }
   return {known, &known->with};
 }
@@ -223,7 +224,7 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
   const bool is_try = !by_directory(*table_snapshot, user, password)
                       && (directory_ || checker_.is_new(question));
   if (is_try)
-    MUSTER_CO_TRY(begin_try(user, from));
+    MUSTER_CO_TRY(begin_login_attempt(user, from));
   auto start = [this, question = std::move(question)](auto then) mutable {
     checker_.check(std::move(question), std::move(then));
   };
@@ -242,7 +243,7 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
       && (known.error().code == errc::unauthenticated || !right || has_password
           || (directory_ && directory_->find(user, {})));
   if (is_try && !was_wrong)
-    give_try_back(user, from);
+    refund_login_attempt(user, from);
   co_return known;
 }
 
@@ -252,8 +253,8 @@ bool authenticator::is_throttled(std::string_view user, std::string_view from) {
   return throttle_.is_throttled(name, from, node_.time().steady());
 }
 
-result<void> authenticator::begin_try(const std::string& user,
-                                      const std::string& from) {
+result<void> authenticator::begin_login_attempt(const std::string& user,
+                                                const std::string& from) {
   const auto name = throttle_name(user, directory_ != nullptr);
   const std::lock_guard lock(throttle_lock_);
   if (throttle_.begin(name, from, node_.time().steady()) > milliseconds{0})
@@ -261,8 +262,8 @@ result<void> authenticator::begin_try(const std::string& user,
   return {};
 }
 
-void authenticator::give_try_back(const std::string& user,
-                                  const std::string& from) {
+void authenticator::refund_login_attempt(const std::string& user,
+                                         const std::string& from) {
   const auto name = throttle_name(user, directory_ != nullptr);
   const std::lock_guard lock(throttle_lock_);
   throttle_.give_back(name, from);
@@ -328,7 +329,7 @@ bool authenticator::still_counts(const identity& shown) const {
 }
 
 /// If several nodes generate a key at once, all of them use the first one.
-awaitable<result<void>> authenticator::draw_key() {
+awaitable<result<void>> authenticator::generate_token_key() {
   pb::Command command;
   auto& draw = *command.mutable_secret_draw();
   draw.set_name(std::string(token_key_name));
@@ -350,7 +351,7 @@ awaitable<result<void>> authenticator::change(pb::Command command) {
 awaitable<result<authenticator::tokens_ptr>> authenticator::tokens_with_key() {
   auto with = tokens();
   if (!with) {
-    const auto drawn = co_await draw_key();
+    const auto drawn = co_await generate_token_key();
     MUSTER_CO_TRY(drawn);
     with = tokens();
   }

@@ -10,13 +10,13 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/api/node.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
+#include "actors/core/base/atomic_ptr.hpp"
 #include "actors/support/accounts/login_throttle.hpp"
 #include "actors/support/accounts/password_checker.hpp"
 #include "actors/support/accounts/passwords.hpp"
 #include "actors/support/accounts/tokens.hpp"
-#include "actors/api/node.hpp"
-#include "actors/core/accounts/table_snapshot.hpp"
-#include "actors/core/base/atomic_ptr.hpp"
 #include "protocols/frontend/auth/company_directory.hpp"
 #include "protocols/frontend/auth/credentials.hpp"
 #include "protocols/frontend/auth/directory_log_ins.hpp"
@@ -54,7 +54,7 @@ struct authenticator_settings {
   std::string server_header = {};
   std::string server_secret = {};
   /// Consulted for credentials that are not valid locally. May be null.
-  std::shared_ptr<company_directory> directory = {};
+  std::shared_ptr<external_directory> directory = {};
 };
 
 /// The authenticator of all APIs. It is thread-safe; the node must outlive it.
@@ -103,7 +103,7 @@ public:
   /// if it violates the password policy.
   boost::asio::awaitable<result<std::string>> hash(std::string password);
   /// Generates a random password for a user who provided none.
-  static std::string draw_password();
+  static std::string generate_password();
 
   /// Issues a token for a newly authenticated user. It generates the cluster's
   /// key if there is none yet, which requires a thread with an actor bridge.
@@ -119,7 +119,7 @@ public:
 
 private:
   /// Tokens signed with the key that the cluster generated.
-  struct drawn_tokens {
+  struct generated_key_tokens {
     std::string key;
     accounts::tokens with;
   };
@@ -139,11 +139,12 @@ private:
   /// Must be checked before any cache of passwords. Otherwise a throttled
   /// caller could go on guessing, and be admitted by the one that is cached.
   bool is_throttled(std::string_view user, std::string_view from);
-  result<void> begin_try(const std::string& user, const std::string& from);
-  void give_try_back(const std::string& user, const std::string& from);
+  result<void> begin_login_attempt(const std::string& user,
+                                   const std::string& from);
+  void refund_login_attempt(const std::string& user, const std::string& from);
   /// Proposes an account change. Call it on a thread with an actor bridge.
   boost::asio::awaitable<result<void>> change(pb::Command command);
-  boost::asio::awaitable<result<void>> draw_key();
+  boost::asio::awaitable<result<void>> generate_token_key();
 
   api::node& node_;
   const std::chrono::seconds token_ttl_;
@@ -152,9 +153,9 @@ private:
   const std::string server_secret_;
   /// Tokens signed with the configured key, or null if there is no such key.
   std::shared_ptr<const accounts::tokens> configured_;
-  mutable atomic_ptr<std::shared_ptr<const drawn_tokens>> drawn_;
+  mutable atomic_ptr<std::shared_ptr<const generated_key_tokens>> generated_;
   accounts::password_checker checker_;
-  std::unique_ptr<directory_log_ins> directory_; ///< null: there is none
+  std::unique_ptr<directory_login_cache> directory_; ///< null: there is none
   /// An attempt is checked and counted for its user and its address in one
   /// step, on any event loop. Otherwise parallel guesses could exceed a limit.
   std::mutex throttle_lock_;

@@ -12,14 +12,14 @@ class UserAdopt;
 namespace muster::common {
 
 /// An external directory that verifies users and passwords. It is thread-safe.
-class company_directory {
+class external_directory {
 public:
   /// Receives the user to adopt, or `unauthenticated` for invalid credentials.
   /// `unavailable` and `resource_exhausted` mean that the directory cannot be
   /// queried now; their message is for the client. It must not throw.
   using answer = std::move_only_function<void(result<pb::UserAdopt>)>;
 
-  virtual ~company_directory() = default;
+  virtual ~external_directory() = default;
 
   /// Calls `then` exactly once, on any thread, possibly before returning.
   virtual void log_in(std::string name, std::string password, answer then) = 0;

@@ -10,45 +10,47 @@ namespace muster::common {
 
 using accounts::password_digest;
 
-directory_log_ins::directory_log_ins(std::shared_ptr<company_directory> whom,
-                                     const accounts::checker_limits& limits,
-                                     const clock& time)
-    : whom_(std::move(whom)), cached_for_(limits.remembered_for), time_(time),
-      callers_(limits.callers_max), right_(limits.remembered_max, 1) {
+directory_login_cache::directory_login_cache(
+    std::shared_ptr<external_directory> whom,
+    const accounts::checker_limits& limits, const clock& time)
+    : directory_(std::move(whom)), cached_for_(limits.remembered_for),
+      time_(time), callers_(limits.callers_max),
+      accepted_(limits.remembered_max, 1) {
   // nop
 }
 
-std::optional<directory_log_ins::known_user>
-directory_log_ins::find(std::string_view name, std::string_view password) {
+std::optional<directory_login_cache::known_user>
+directory_login_cache::find(std::string_view name, std::string_view password) {
   const auto id = digester_(name, {}, password);
   const auto now = time_.steady();
-  right_.erase_oldest_while(
+  accepted_.erase_oldest_while(
       [now](const cached_user& each) { return each.until <= now; });
-  return right_.read(id, [now](const cached_user* known) {
+  return accepted_.read(id, [now](const cached_user* known) {
     return known != nullptr && now < known->until ? std::optional(known->who)
                                                   : std::nullopt;
   });
 }
 
-void directory_log_ins::remember(std::string_view name,
-                                 std::string_view password, known_user who) {
+void directory_login_cache::remember(std::string_view name,
+                                     std::string_view password,
+                                     known_user who) {
   const auto id = digester_(name, {}, password);
   const auto until = time_.steady() + cached_for_;
-  right_.update(id, [&](std::optional<cached_user>& known) {
+  accepted_.update(id, [&](std::optional<cached_user>& known) {
     known = cached_user{std::move(who), until};
   });
 }
 
-void directory_log_ins::ask(std::string name, std::string password,
-                            company_directory::answer then) {
+void directory_login_cache::ask(std::string name, std::string password,
+                                external_directory::answer then) {
   const auto id = digester_(name, {}, password);
   const auto has_to_ask = enter(id, then);
   if (has_to_ask && *has_to_ask) {
-    whom_->log_in(std::move(name), std::move(password),
-                  [this, id](const result<pb::UserAdopt>& said) {
-                    for (auto& each : leave(id))
-                      each(said);
-                  });
+    directory_->log_in(std::move(name), std::move(password),
+                       [this, id](const result<pb::UserAdopt>& said) {
+                         for (auto& each : leave(id))
+                           each(said);
+                       });
     return;
   }
   OPENSSL_cleanse(password.data(), password.size());
@@ -56,8 +58,8 @@ void directory_log_ins::ask(std::string name, std::string password,
     then(std::unexpected(has_to_ask.error()));
 }
 
-result<bool> directory_log_ins::enter(const password_digest& id,
-                                      company_directory::answer& then) {
+result<bool> directory_login_cache::enter(const password_digest& id,
+                                          external_directory::answer& then) {
   if (!callers_.take())
     return fail(errc::resource_exhausted,
                 "too many logins in progress; retry later");
@@ -69,7 +71,8 @@ result<bool> directory_log_ins::enter(const password_digest& id,
   });
 }
 
-directory_log_ins::answers directory_log_ins::leave(const password_digest& id) {
+directory_login_cache::answers
+directory_login_cache::leave(const password_digest& id) {
   answers out;
   open_.update(id, [&out](std::optional<answers>& waiting) {
     out.swap(*waiting);

@@ -43,7 +43,7 @@ bool is_outage(errc code) {
 oidc_log_in::oidc_log_in(oidc::configuration from, oidc_transport by,
                          authenticator& authn, const clock& time)
     : authn_(authn), time_(time), provider_(std::move(from), time),
-      send_(std::move(by)), under_way_(under_way_max) {}
+      send_(std::move(by)), in_flight_(under_way_max) {}
 
 void oidc_log_in::stop() {
   stop_.request_stop();
@@ -54,7 +54,7 @@ awaitable<result<T>> oidc_log_in::run_step(const Advance& advance) {
   const auto stop = stop_.get_token();
   if (stop.stop_requested())
     co_return fail(errc::unavailable, "this node is stopping");
-  const held_permit permit(under_way_);
+  const held_permit permit(in_flight_);
   if (!permit)
     co_return fail(errc::resource_exhausted,
                    "too many logins in progress; retry later");

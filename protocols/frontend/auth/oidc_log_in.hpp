@@ -10,15 +10,15 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/support/accounts/oidc/provider.hpp"
-#include "protocols/frontend/auth/authenticator.hpp"
 #include "protocols/base/limits/limits.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
 
 namespace muster::common {
 
 /// Sends a request to the provider, and returns the response whatever its
 /// status. The arguments live until it has ended. Any I/O thread.
 using oidc_transport =
-    std::function<boost::asio::awaitable<result<oidc::http_answer>>(
+    std::function<boost::asio::awaitable<result<oidc::provider_response>>(
         const oidc::http_request&, const std::stop_token&)>;
 
 /// OpenID Connect login for products whose clients are browsers. It can be used
@@ -74,7 +74,7 @@ private:
   const clock& time_;
   oidc::provider provider_;
   const oidc_transport send_;
-  permits under_way_;
+  permits in_flight_;
   std::stop_source stop_;
   std::atomic<steady_time> minute_; ///< when `noted_` was last reset
   std::atomic<std::size_t> noted_{0};

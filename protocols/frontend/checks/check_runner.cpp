@@ -67,13 +67,13 @@ void check_runner::spawn(std::function<awaitable<void>()> work) {
   ++running_tasks_;
   common::io_pool::spawn_here(
       [self = shared_from_this(), own = std::move(work)]() mutable {
-        return run_beside(std::move(self), std::move(own));
+        return run_background_task(std::move(self), std::move(own));
       });
 }
 
 awaitable<void>
-check_runner::run_beside(std::shared_ptr<check_runner> self,
-                         std::function<awaitable<void>()> work) {
+check_runner::run_background_task(std::shared_ptr<check_runner> self,
+                                  std::function<awaitable<void>()> work) {
   try {
     co_await work();
   } catch (const std::exception& thrown) {

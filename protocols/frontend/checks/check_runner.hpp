@@ -72,8 +72,8 @@ private:
   static boost::asio::awaitable<bool>
   run_round(std::weak_ptr<check_runner> weak, job_round& round);
   static boost::asio::awaitable<void>
-  run_beside(std::shared_ptr<check_runner> self,
-             std::function<boost::asio::awaitable<void>()> work);
+  run_background_task(std::shared_ptr<check_runner> self,
+                      std::function<boost::asio::awaitable<void>()> work);
 
   job_context context_;
   std::size_t thread_; ///< in the pool

@@ -12,9 +12,9 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/support/trace/propagation.hpp"
 #include "protocols/base/async/io_pool.hpp"
-#include "protocols/transport/http/http2_answer.hpp"
 #include "protocols/frontend/http/params_check.hpp"
 #include "protocols/frontend/http/request_log.hpp"
+#include "protocols/transport/http/http2_answer.hpp"
 
 namespace muster::http {
 
@@ -43,7 +43,7 @@ http2::session_settings http2_settings(const server_settings& server) {
   s.send_budget = server.send_budget;
   s.streams_max = streams_max;
   s.head_bytes_max = of.head_bytes_max;
-  s.answers_long_heads = true;
+  s.truncates_long_headers = true;
   s.out_bytes_max = of.out_bytes_max;
   s.start_timeout = s.head_timeout = of.head_timeout;
   s.write_timeout = of.write_timeout;
@@ -136,7 +136,7 @@ void http2_exchange::wait_for_body() {
   body_until_ = steady_clock::now() + limits.body_total_timeout;
   to_->expire_after(limits.body_timeout);
   if (equal_ignoring_case(request_.header("expect"), "100-continue"))
-    to_->ask_for_body();
+    to_->send_100_continue();
 }
 
 void http2_exchange::on_data(std::string_view bytes) {
@@ -206,8 +206,8 @@ void http2_exchange::send(response r) {
   phase_ = phase::sending;
   if (to_ == nullptr)
     return;
-  send_answer(*to_, std::move(r), home_->date(steady_clock::now()),
-              request_.verb == method::head);
+  send_http2_response(*to_, std::move(r), home_->date(steady_clock::now()),
+                      request_.verb == method::head);
   watch_progress();
 }
 
@@ -243,7 +243,7 @@ asio::awaitable<void> http2_exchange::send_live(const response& r) {
     co_await r.live->body(parts);
     whole = true;
   } catch (const std::exception& e) {
-    log_cut_off(request_, e.what());
+    log_aborted_response(request_, e.what());
   }
   finish_live(whole);
 }
@@ -264,7 +264,7 @@ void http2_exchange::finish_live(bool whole) {
 /// Returns false if the client has disconnected or stopped reading.
 asio::awaitable<bool> http2_exchange::wait_for_room() {
   while (to_ != nullptr && to_->body().size() > ahead_max) {
-    to_->tell_when_sent(ahead_max / 2);
+    to_->notify_when_sent(ahead_max / 2);
     watch_progress();
     room_->expires_at(io_time::max());
     boost::system::error_code ignored;

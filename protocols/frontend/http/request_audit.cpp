@@ -8,10 +8,10 @@
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/frontend/auth/audit_record.hpp"
-#include "protocols/frontend/routing/audit_overwrite.hpp"
 #include "protocols/base/http/response_writer.hpp"
+#include "protocols/frontend/auth/audit_record.hpp"
 #include "protocols/frontend/http/request_dispatcher.hpp"
+#include "protocols/frontend/routing/audit_overwrite.hpp"
 
 namespace muster::http {
 
@@ -25,9 +25,10 @@ record::Outcome outcome_of(unsigned status, const response& answer,
   constexpr unsigned first_error = 400;
   if (status == 401 || status == 403)
     return record::DENIED;
-  const bool is_done = status < first_error
-                       && (words.says_not_done == nullptr || answer.rendered
-                           || !words.says_not_done(answer.body_view()));
+  const bool is_done =
+      status < first_error
+      && (words.body_reports_failure == nullptr || answer.rendered
+          || !words.body_reports_failure(answer.body_view()));
   return is_done ? record::DONE : record::FAILED;
 }
 

@@ -14,13 +14,13 @@
 #include "protocols/base/http/params.hpp"
 #include "protocols/base/http/request_id.hpp"
 #include "protocols/base/http/response_writer.hpp"
-#include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/http/access_log.hpp"
 #include "protocols/frontend/http/params_check.hpp"
 #include "protocols/frontend/http/request_audit.hpp"
 #include "protocols/frontend/http/request_log.hpp"
 #include "protocols/frontend/http/request_trace.hpp"
 #include "protocols/frontend/http/worker_call.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::http {
 
@@ -212,7 +212,7 @@ asio::awaitable<response> request_call::answer(request& asked, requester& by) {
   if (!refusal_)
     r = co_await call(asked, by);
   if (refusal_)
-    r = say_no(asked);
+    r = render_refusal(asked);
   if (has_large_body_ && home_.core().settings.audit)
     co_await audit_in_worker(asked, r);
   else
@@ -292,7 +292,7 @@ asio::awaitable<response> request_call::call(request& asked, requester& by) {
 }
 
 /// A waiting request counts as a long-lived client. False means too many.
-bool request_call::take_place() {
+bool request_call::acquire_client_slot() {
   const auto& traffic = home_.core().settings.traffic;
   if (!traffic)
     return true;
@@ -306,7 +306,7 @@ bool request_call::take_place() {
 asio::awaitable<response> request_call::handle(request& asked, requester& by) {
   const auto& row = *route_->row;
   auto& core = home_.core();
-  if (row.long_poll && !take_place())
+  if (row.long_poll && !acquire_client_slot())
     co_return response{};
   pipeline::request_access admitted(core.dispatcher.chain(), row,
                                     *route_->owner, asked, who_, by,
@@ -359,14 +359,14 @@ asio::awaitable<void> request_call::delay(requester& by) {
 }
 
 response request_call::reject(const request& asked) {
-  auto r = say_no(asked);
+  auto r = render_refusal(asked);
   take_id(asked);
   add_ids(asked, r);
   record(asked, r, std::chrono::nanoseconds{0});
   return r;
 }
 
-response request_call::say_no(const request& asked) {
+response request_call::render_refusal(const request& asked) {
   const auto why = *std::exchange(refusal_, std::nullopt);
   // No route has the method OPTIONS, so every preflight arrives here.
   if (why.kind == refusal_kind::wrong_method
@@ -399,7 +399,7 @@ void request_call::audit(const request& asked, const response& r) {
   if (!told)
     return;
   if (id_.empty())
-    id_ = common::draw_request_id();
+    id_ = common::generate_request_id();
   told->set_request_id(id_);
   to->add(std::move(*told));
 }
@@ -409,7 +409,7 @@ void request_call::take_id(const request& asked) {
   if (common::is_request_id(given))
     id_ = given;
   else if (access_log::current() != nullptr)
-    id_ = common::draw_request_id();
+    id_ = common::generate_request_id();
 }
 
 /// Adds the IDs with which the client can find its request in logs and traces.

@@ -11,11 +11,11 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "protocols/base/limits/receive_shares.hpp"
 #include "protocols/base/http/http_types.hpp"
-#include "protocols/frontend/routing/route.hpp"
+#include "protocols/base/limits/receive_shares.hpp"
 #include "protocols/frontend/http/request_dispatcher.hpp"
 #include "protocols/frontend/http/worker.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// The steps from a request's head to its response, for all HTTP versions.
 namespace muster::http {
@@ -99,8 +99,8 @@ private:
   bool can_hold(const request& asked) const;
   asio::awaitable<void> hold(request& asked, requester& by);
   void take(admission found);
-  bool take_place();
-  response say_no(const request& asked);
+  bool acquire_client_slot();
+  response render_refusal(const request& asked);
   void record(const request& asked, const response& r,
               std::chrono::nanoseconds took);
   void audit(const request& asked, const response& r);

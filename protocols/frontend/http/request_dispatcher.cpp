@@ -116,8 +116,8 @@ request_dispatcher::find(http::request& request) const {
 
 /// Runs the chain's steps before authentication, and the HTTP-only checks.
 std::optional<refusal>
-request_dispatcher::find_obstacle(const common::route& row,
-                                  const http::request& request) const {
+request_dispatcher::check_route_available(const common::route& row,
+                                          const http::request& request) const {
   if (auto closed = chain().check_state(row.needs))
     return pipeline::refusal_of(std::move(*closed), row, node_);
   if (!compat_switches_[static_cast<std::size_t>(row.switched_by)])
@@ -139,7 +139,7 @@ request_dispatcher::find_obstacle(const common::route& row,
 admission request_dispatcher::check(const common::bound_route& to,
                                     http::request& request) const {
   const auto& row = *to.row;
-  if (auto obstacle = find_obstacle(row, request))
+  if (auto obstacle = check_route_available(row, request))
     return {.refused = std::move(obstacle)};
   const pipeline::http_view view(row, *to.owner, request,
                                  auth_.server_header());

@@ -12,12 +12,12 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "protocols/frontend/auth/authorizer.hpp"
-#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/routing/router.hpp"
-#include "protocols/frontend/pipeline/request_access.hpp"
 
 /// Maps a request's headers to the route that handles it, or to a rejection.
 namespace muster::http {
@@ -87,7 +87,8 @@ private:
 
   void mount(std::span<const common::product> products);
   std::optional<common::refusal>
-  find_obstacle(const common::route& row, const http::request& request) const;
+  check_route_available(const common::route& row,
+                        const http::request& request) const;
   admission take(const common::route& row, http::request& request,
                  pipeline::verdict found) const;
 

@@ -34,7 +34,7 @@ void log_request(const request& asked, const response& answer,
                         : std::string_view{});
 }
 
-void log_cut_off(const request& asked, std::string_view why) {
+void log_aborted_response(const request& asked, std::string_view why) {
   spdlog::error("HTTP {}: the response was aborted: {}",
                 common::loggable_path(asked.path), why);
 }

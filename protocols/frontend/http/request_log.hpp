@@ -13,6 +13,6 @@ namespace muster::http {
 void log_request(const request& asked, const response& answer, unsigned status);
 
 /// Logs that a streamed response was aborted.
-void log_cut_off(const request& asked, std::string_view why);
+void log_aborted_response(const request& asked, std::string_view why);
 
 } // namespace muster::http

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "protocols/base/http/response_writer.hpp"
-#include "protocols/transport/http/connection_line.hpp"
 #include "protocols/frontend/http/request_log.hpp"
 #include "protocols/frontend/http/session.hpp"
+#include "protocols/transport/http/connection_line.hpp"
 #include "protocols/transport/http/websocket.hpp"
 
 /// Streaming responses, which are generated while they are sent.
@@ -105,7 +105,7 @@ asio::awaitable<bool> session::send_parts(const response& r) {
       whole = true;
     }
   } catch (const std::exception& e) {
-    log_cut_off(s.request, e.what());
+    log_aborted_response(s.request, e.what());
   }
   if (whole && co_await to.finish())
     co_return keep;

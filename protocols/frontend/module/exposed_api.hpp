@@ -43,7 +43,7 @@ inline void add_subjects(std::vector<std::string>& to, subjects more) {
 }
 
 /// Anonymous callers can read and change these.
-inline void open_up(exposed_api& api, subjects data) {
+inline void allow_anonymous_access(exposed_api& api, subjects data) {
   add_subjects(api.anonymous_read, data);
   add_subjects(api.anonymous_write, data);
   api.is_open = true;

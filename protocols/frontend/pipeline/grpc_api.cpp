@@ -319,7 +319,7 @@ api::node& grpc_call::node() const noexcept {
   return api_->with.node;
 }
 
-const std::shared_ptr<const common::product_parts>&
+const std::shared_ptr<const common::product_dependencies>&
 grpc_call::parts() const noexcept {
   return api_->api.parts;
 }

@@ -64,7 +64,7 @@ struct grpc_api {
   /// Empty if the names of the services include it.
   std::string_view package;
   std::span<const grpc_method> methods;
-  std::shared_ptr<const common::product_parts> parts = {};
+  std::shared_ptr<const common::product_dependencies> parts = {};
   /// The handlers write their own audit records, so only denials by the chain
   /// are recorded here.
   bool audits_itself = false;
@@ -107,7 +107,8 @@ public:
   ~grpc_call() override;
 
   api::node& node() const noexcept;
-  const std::shared_ptr<const common::product_parts>& parts() const noexcept;
+  const std::shared_ptr<const common::product_dependencies>&
+  parts() const noexcept;
   template <class Dependencies>
   const Dependencies& dependencies() const noexcept {
     return static_cast<const Dependencies&>(*parts());

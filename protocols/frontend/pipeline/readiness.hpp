@@ -21,7 +21,7 @@ struct readiness_needs {
 };
 
 /// The usual `election_time`: an election is no reason to send clients away.
-inline constexpr milliseconds usual_election_time{5'000};
+inline constexpr milliseconds default_election_time{5'000};
 
 struct readiness {
   /// Why clients should use another node; empty if the node is ready.

@@ -143,15 +143,15 @@ traffic_control::find(std::string_view point) const {
 
 std::optional<overload> traffic_control::take(kind of, std::string_view point,
                                               std::string_view key,
-                                              std::uint32_t a_second) {
+                                              std::uint32_t per_second) {
   const auto wait = by_key_.take(static_cast<rule_number>(of), key,
-                                 {a_second, second}, time_.steady());
+                                 {per_second, second}, time_.steady());
   if (wait == milliseconds{0})
     return std::nullopt;
   ++find(point).refused[static_cast<std::size_t>(of)];
   return overload{
       text_of(of == kind::user ? " of this user" : " of this address",
-              a_second),
+              per_second),
       wait};
 }
 

@@ -134,7 +134,7 @@ private:
   void set_rule(counted_point& point, const point_rule* rule);
   std::optional<overload> take_by_rule(counted_point& point);
   std::optional<overload> take(kind of, std::string_view point,
-                               std::string_view key, std::uint32_t a_second);
+                               std::string_view key, std::uint32_t per_second);
   result<place> enter(std::string key);
   void leave(const std::string& key);
 

@@ -37,6 +37,7 @@ struct route;
 struct product_parts {
   virtual ~product_parts() = default;
 };
+using product_dependencies = product_parts;
 
 /// The context of a request. It lives until the handler's coroutine has ended.
 struct context {
@@ -284,7 +285,7 @@ struct audit_words {
   std::span<const std::string_view> params = {};
   /// Detects a response whose body reports a failure despite a success status.
   /// Null if the product has no such responses.
-  bool (*says_not_done)(std::string_view body) = nullptr;
+  bool (*body_reports_failure)(std::string_view body) = nullptr;
   /// Like `params`, for a request that names a resource: the parameters that
   /// select a part of it, such as one instance of a service.
   std::span<const std::string_view> part_params = {};

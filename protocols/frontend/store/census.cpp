@@ -5,7 +5,7 @@
 namespace muster::common {
 
 awaitable<result<std::vector<naming::service_view_ptr>>>
-service_views(asker by, std::string_view only) {
+service_views(call_scope by, std::string_view only) {
   std::vector<naming::service_view_ptr> out;
   auto spaces = by.node.services().spaces();
   for (auto& space : spaces) {
@@ -22,7 +22,7 @@ service_views(asker by, std::string_view only) {
 }
 
 awaitable<result<std::map<std::string, std::uint64_t>>>
-count_configs(asker by) {
+count_configs(call_scope by) {
   pb::Query query;
   query.set_config_counts(true);
   const auto counted = co_await ask_partitions(by, std::move(query));

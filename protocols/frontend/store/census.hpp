@@ -13,9 +13,10 @@ namespace muster::common {
 
 /// Returns the services of the namespace `only`, or of all if it is empty.
 awaitable<result<std::vector<naming::service_view_ptr>>>
-service_views(asker by, std::string_view only = {});
+service_views(call_scope by, std::string_view only = {});
 
 /// Counts the formal configs per namespace, over all partitions.
-awaitable<result<std::map<std::string, std::uint64_t>>> count_configs(asker by);
+awaitable<result<std::map<std::string, std::uint64_t>>>
+count_configs(call_scope by);
 
 } // namespace muster::common

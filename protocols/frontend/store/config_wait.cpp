@@ -38,7 +38,7 @@ awaitable<result<void>> config_wait::watch() {
   return watch_configs(by_, *inbox_, keys_);
 }
 
-awaitable<result<void>> watch_configs(asker by, actor_bridge::inbox& inbox,
+awaitable<result<void>> watch_configs(call_scope by, actor_bridge::inbox& inbox,
                                       std::span<const key_view> keys) {
   std::map<std::pair<std::string_view, std::string_view>,
            std::vector<std::string>>
@@ -78,7 +78,7 @@ awaitable<result<config_wait::items>> config_wait::compare_fired(
 }
 
 /// After a watch was lost or overflowed, all items are compared again.
-awaitable<result<config_wait::items>> config_wait::look_again() {
+awaitable<result<config_wait::items>> config_wait::recheck() {
   auto fired = inbox_->take_configs();
   const auto overflow = inbox_->take_overflow();
   const auto lost = inbox_->take_lost();
@@ -99,7 +99,7 @@ awaitable<result<config_wait::items>> config_wait::hold(steady_time until) {
   auto changed = co_await compare();
   while (changed && changed->empty() && !over_) {
     co_await inbox_->wait(until, client_);
-    changed = co_await look_again();
+    changed = co_await recheck();
   }
   co_return changed;
 }

@@ -14,7 +14,7 @@ namespace muster::common {
 
 /// Subscribes `inbox` to changes of these configs at their group actors.
 /// Compare the configs only after this returns with all subscriptions active.
-awaitable<result<void>> watch_configs(asker by, actor_bridge::inbox& inbox,
+awaitable<result<void>> watch_configs(call_scope by, actor_bridge::inbox& inbox,
                                       std::span<const key_view> keys);
 
 /// Finds the configs that differ from a client's copies, or waits for one to
@@ -24,12 +24,13 @@ class config_wait {
 public:
   /// Whether the client's copy of the item is out of date. The snapshot is null
   /// for a missing config. With many items, a worker thread may call it.
-  using judge = std::function<bool(std::size_t item, const config_snapshot*)>;
+  using stale_predicate =
+      std::function<bool(std::size_t item, const config_snapshot*)>;
   /// Item indexes.
   using items = std::vector<std::size_t>;
 
-  config_wait(asker by, http::client_link& client, std::vector<key_view> keys,
-              judge differs)
+  config_wait(call_scope by, http::client_link& client,
+              std::vector<key_view> keys, stale_predicate differs)
       : by_(by), client_(client), keys_(std::move(keys)),
         differs_(std::move(differs)) {}
 
@@ -45,14 +46,14 @@ private:
   awaitable<result<items>> compare_here();
   awaitable<result<items>> compare_in_worker();
   awaitable<result<void>> watch();
-  awaitable<result<items>> look_again();
+  awaitable<result<items>> recheck();
   awaitable<result<items>>
   compare_fired(std::vector<std::shared_ptr<const api::config_fired>> fired);
 
-  const asker by_;
+  const call_scope by_;
   http::client_link& client_;
   const std::vector<key_view> keys_;
-  const judge differs_;
+  const stale_predicate differs_;
   std::unique_ptr<actor_bridge::inbox> inbox_;
   bool over_ = false; ///< a wait ended without an event
 };

@@ -9,7 +9,7 @@ namespace muster::common {
 
 namespace {
 
-std::shared_ptr<pb::Command> stamped(const asker& by) {
+std::shared_ptr<pb::Command> stamped(const call_scope& by) {
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(to_unix_ms(by.node.time().wall()));
   return command;
@@ -40,7 +40,7 @@ result<void> check_not_remote(const api::node& node, const key_view& key,
                     "muster.federation=off here");
 }
 
-awaitable<result<void>> register_instance(asker by, service_key key,
+awaitable<result<void>> register_instance(call_scope by, service_key key,
                                           std::string client,
                                           naming::instance instance) {
   if (!instance.ephemeral) {
@@ -60,7 +60,7 @@ awaitable<result<void>> register_instance(asker by, service_key key,
   co_return result<void>{};
 }
 
-awaitable<result<void>> remove_instance(asker by, service_key key,
+awaitable<result<void>> remove_instance(call_scope by, service_key key,
                                         std::string client, instance_at where) {
   // Do not create a service just to remove nothing from it. In a cluster,
   // other members may have services that this node has not received yet.
@@ -92,7 +92,7 @@ awaitable<result<void>> remove_instance(asker by, service_key key,
 }
 
 awaitable<result<api::beat_answer>>
-beat_instance(asker by, service_key key, std::string client,
+beat_instance(call_scope by, service_key key, std::string client,
               std::optional<naming::instance> full) {
   const auto slot = by.node.services().find(key.view());
   if (!slot && !full)

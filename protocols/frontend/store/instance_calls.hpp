@@ -24,7 +24,7 @@ result<void> check_not_remote(const api::node& node, const key_view& key,
 
 /// Completes once this node's readers see the instance. Fails with
 /// `failed_precondition` if the service has instances of the other kind.
-awaitable<result<void>> register_instance(asker by, service_key key,
+awaitable<result<void>> register_instance(call_scope by, service_key key,
                                           std::string client,
                                           naming::instance instance);
 
@@ -35,12 +35,12 @@ struct instance_at {
   bool ephemeral = true;
 };
 /// Succeeds if the instance does not exist.
-awaitable<result<void>> remove_instance(asker by, service_key key,
+awaitable<result<void>> remove_instance(call_scope by, service_key key,
                                         std::string client, instance_at where);
 
 /// Records a heartbeat. If the client is unknown, registers `full` if given.
 awaitable<result<api::beat_answer>>
-beat_instance(asker by, service_key key, std::string client,
+beat_instance(call_scope by, service_key key, std::string client,
               std::optional<naming::instance> full);
 
 } // namespace muster::common

@@ -15,7 +15,7 @@ constexpr milliseconds leader_poll_interval{20};
 
 } // namespace
 
-awaitable<result<node_id>> transfer_leadership(asker by,
+awaitable<result<node_id>> transfer_leadership(call_scope by,
                                                leadership_transfer wanted) {
   const auto& time = by.node.time();
   const auto& candidates = wanted.candidates;

@@ -43,7 +43,7 @@ std::uint32_t lock_ttl_ms(std::int64_t wanted) noexcept {
       std::min<std::int64_t>(wanted, lock_domain::ttl_ms_max));
 }
 
-store::async<lock_outcome> change_lock(common::asker by,
+store::async<lock_outcome> change_lock(common::call_scope by,
                                        pb::LockChange change) {
   const store locks(by.node, by.meta, lock_partition);
   const auto done = co_await locks.write<lock_domain>(change);
@@ -56,7 +56,8 @@ store::async<lock_outcome> change_lock(common::asker by,
   co_return out;
 }
 
-store::async<pb::Locks> read_locks(common::asker by, const pb::LocksRead& query,
+store::async<pb::Locks> read_locks(common::call_scope by,
+                                   const pb::LocksRead& query,
                                    consistency level) {
   return store(by.node, by.meta, lock_partition)
       .read<lock_domain>(query, level, "cannot decode the stored lock list");

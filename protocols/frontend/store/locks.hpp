@@ -4,10 +4,10 @@
 #include <optional>
 
 #include "muster/lock.pb.h"
+#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::common {
-struct asker;
 class metrics_registry;
 } // namespace muster::common
 
@@ -25,8 +25,10 @@ struct lock_outcome {
 /// Limits a requested time to live. A negative value selects the default.
 std::uint32_t lock_ttl_ms(std::int64_t wanted) noexcept;
 
-store::async<lock_outcome> change_lock(common::asker by, pb::LockChange change);
-store::async<pb::Locks> read_locks(common::asker by, const pb::LocksRead& query,
+store::async<lock_outcome> change_lock(common::call_scope by,
+                                       pb::LockChange change);
+store::async<pb::Locks> read_locks(common::call_scope by,
+                                   const pb::LocksRead& query,
                                    consistency level);
 
 /// Registers the counters of `change_lock`.

@@ -10,12 +10,12 @@ namespace muster::common {
 
 namespace {
 
-partition_id partition_of(const asker& by, key_view key) {
+partition_id partition_of(const call_scope& by, key_view key) {
   return model::config_partition(key.space, key.group,
                                  by.node.facts().partitions);
 }
 
-api::load_config request_for(const asker& by, key_view key) {
+api::load_config request_for(const call_scope& by, key_view key) {
   return {
       by.meta,
       {std::string{key.space}, std::string{key.group}, std::string{key.name}}};
@@ -30,7 +30,8 @@ result<model::outcome> checked(result<model::outcome> answer) {
 
 } // namespace
 
-awaitable<result<config_snapshot_ptr>> load_config(asker by, key_view key) {
+awaitable<result<config_snapshot_ptr>> load_config(call_scope by,
+                                                   key_view key) {
   if (auto known = by.node.configs().find(key))
     co_return std::move(*known);
   auto wanted = request_for(by, key);
@@ -41,7 +42,7 @@ awaitable<result<config_snapshot_ptr>> load_config(asker by, key_view key) {
 }
 
 awaitable<result<std::vector<std::size_t>>> filter_configs(
-    asker by, std::span<const key_view> keys,
+    call_scope by, std::span<const key_view> keys,
     const std::function<bool(std::size_t, const config_snapshot*)>& matches) {
   // This limits the contents that one request holds in memory.
   constexpr std::size_t concurrent_loads_max = 16;
@@ -75,7 +76,7 @@ awaitable<result<std::vector<std::size_t>>> filter_configs(
   co_return out;
 }
 
-awaitable<result<std::vector<api::answer>>> ask_partitions(asker by,
+awaitable<result<std::vector<api::answer>>> ask_partitions(call_scope by,
                                                            pb::Query what) {
   // Partition 0 holds no configs.
   const auto count = by.node.facts().partitions;
@@ -95,20 +96,21 @@ awaitable<result<std::vector<api::answer>>> ask_partitions(asker by,
 }
 
 awaitable<result<model::outcome>>
-propose(asker by, partition_id to, std::shared_ptr<const pb::Command> command) {
+propose(call_scope by, partition_id to,
+        std::shared_ptr<const pb::Command> command) {
   api::propose message{by.meta, std::move(command)};
   auto answer = co_await ask(by.node.replica(to), std::move(message));
   co_return checked(std::move(answer));
 }
 
 awaitable<result<model::outcome>>
-change_config(asker by, key_view key,
+change_config(call_scope by, key_view key,
               std::shared_ptr<const pb::Command> command) {
   return propose(by, partition_of(by, key), std::move(command));
 }
 
 awaitable<result<model::outcome>>
-change_service(asker by, const service_key& key,
+change_service(call_scope by, const service_key& key,
                std::shared_ptr<const pb::Command> command) {
   const auto make = [&] { return api::change_service{by.meta, command}; };
   // As `ask_service`, but a write that has waited for a leader in vain is not

@@ -26,6 +26,7 @@ struct asker {
   api::node& node;
   const api::request_meta& meta; ///< deadline and trace of the request
 };
+using call_scope = asker;
 
 /// The config as this node has it applied; null if there is none.
 awaitable<result<config_snapshot_ptr>> load_config(asker by, key_view key);

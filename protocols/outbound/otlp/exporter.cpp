@@ -77,7 +77,7 @@ delivery exporter::deliver(const std::string& request,
         by_->send(request, std::min(rules_.try_timeout, until - now()), stop);
     if (done.said != delivery::verdict::try_again)
       return done;
-    complain(done.text);
+    log_export_failure(done.text);
     // Wait even if this batch is then dropped, because the next one must too.
     const auto wait =
         std::min(std::max(done.wait, jittered(pause)), rules_.batch_timeout);
@@ -88,7 +88,7 @@ delivery exporter::deliver(const std::string& request,
 
 void exporter::account(const delivery& done, std::uint64_t spans) {
   if (done.said != delivery::verdict::taken) {
-    complain(done.text);
+    log_export_failure(done.text);
     (done.said == delivery::verdict::refused ? counts_.rejected
                                              : counts_.undelivered) += spans;
     return;
@@ -100,12 +100,12 @@ void exporter::account(const delivery& done, std::uint64_t spans) {
   const auto rejected =
       std::min(static_cast<std::uint64_t>(partly.rejected_spans()), spans);
   if (rejected != 0)
-    complain(partly.error_message());
+    log_export_failure(partly.error_message());
   counts_.rejected += rejected;
   counts_.exported += spans - rejected;
 }
 
-void exporter::complain(const std::string& reason) {
+void exporter::log_export_failure(const std::string& reason) {
   if (quiet_until_ != steady_time{} && now() < quiet_until_)
     return;
   quiet_until_ = now() + complain_every;

@@ -35,7 +35,7 @@ private:
   batch next();
   delivery deliver(const std::string& request, const std::stop_token& stop);
   void account(const delivery& done, std::uint64_t spans);
-  void complain(const std::string& reason);
+  void log_export_failure(const std::string& reason);
 
   const std::unique_ptr<transport> by_;
   const batching rules_;

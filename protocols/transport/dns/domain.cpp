@@ -4,13 +4,13 @@
 
 namespace muster::dns {
 
-record domain_head::soa(const question& asked) const {
+record zone_apex::soa(const question& asked) const {
   const auto mailbox = name::below("hostmaster", domain);
   return record::soa(domain, server, mailbox.value_or(domain), asked.now,
                      times);
 }
 
-reply domain_head::nothing(const question& asked, outcome code) const {
+reply zone_apex::nothing(const question& asked, outcome code) const {
   reply out{.code = code};
   out.authority.push_back(soa(asked));
   return out;

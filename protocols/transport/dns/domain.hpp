@@ -8,10 +8,10 @@
 namespace muster::dns {
 
 /// Builds a domain's SOA record and its negative responses.
-struct domain_head {
+struct zone_apex {
   name domain; ///< as the client spelled it
   name server; ///< in the SOA record
-  zone_times times;
+  soa_timers times;
 
   /// Returns NXDOMAIN or an empty answer, with the SOA record.
   reply nothing(const question& asked, outcome code) const;

@@ -67,15 +67,15 @@ live_hosts::host live_hosts::operator[](std::size_t i) const noexcept {
   return out;
 }
 
-std::vector<std::uint32_t> shuffled(std::size_t size, chance& order) {
+std::vector<std::uint32_t> shuffled(std::size_t size, random_engine& order) {
   std::vector<std::uint32_t> out(size);
   std::iota(out.begin(), out.end(), 0U);
   std::ranges::shuffle(out, order);
   return out;
 }
 
-std::vector<std::uint32_t> drawn_by_weight(const std::vector<double>& weights,
-                                           chance& order) {
+std::vector<std::uint32_t> weighted_shuffle(const std::vector<double>& weights,
+                                            random_engine& order) {
   if (std::ranges::adjacent_find(weights, std::not_equal_to<>{})
       == weights.end())
     return shuffled(weights.size(), order);

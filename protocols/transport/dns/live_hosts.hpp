@@ -42,11 +42,11 @@ private:
 };
 
 /// Returns `0…size-1` in random order.
-std::vector<std::uint32_t> shuffled(std::size_t size, chance& order);
+std::vector<std::uint32_t> shuffled(std::size_t size, random_engine& order);
 
 /// Returns `0…size-1` in weighted random order: each next index is chosen from
 /// the rest in proportion to its weight. All `weights` must be above 0.
-std::vector<std::uint32_t> drawn_by_weight(const std::vector<double>& weights,
-                                           chance& order);
+std::vector<std::uint32_t> weighted_shuffle(const std::vector<double>& weights,
+                                            random_engine& order);
 
 } // namespace muster::dns

@@ -103,7 +103,7 @@ outcome fault_of(const ldns_pkt& sent, std::uint8_t opcode) {
 
 // -- requests -----------------------------------------------------------------
 
-void request::freed::operator()(ldns_struct_pkt* what) const {
+void request::deleter::operator()(ldns_struct_pkt* what) const {
   ldns_pkt_free(what);
 }
 
@@ -168,7 +168,7 @@ std::optional<ip_address> request::subnet() const {
 
 // -- responses ----------------------------------------------------------------
 
-struct answer_writer::buffer {
+struct reply_writer::buffer {
   buffer() : bytes(ldns_buffer_new(message_bytes_max)) {
     if (bytes == nullptr)
       throw std::bad_alloc();
@@ -191,10 +191,10 @@ struct answer_writer::buffer {
   ldns_buffer* bytes;
 };
 
-answer_writer::answer_writer(bool recursion)
+reply_writer::reply_writer(bool recursion)
     : buffer_(std::make_unique<buffer>()), recursion_(recursion) {}
 
-answer_writer::~answer_writer() = default;
+reply_writer::~reply_writer() = default;
 
 namespace {
 
@@ -225,17 +225,18 @@ void push_all(ldns_pkt& onto, reply& what) {
     add_record(onto, LDNS_SECTION_ANSWER, std::move(each));
   for (auto& each : what.authority)
     add_record(onto, LDNS_SECTION_AUTHORITY, std::move(each));
-  std::ranges::stable_sort(what.additional, {},
-                           [](const reply::beside& b) { return b.of + 1; });
+  std::ranges::stable_sort(
+      what.additional, {},
+      [](const reply::additional_record& b) { return b.of + 1; });
   for (auto& each : what.additional)
     add_record(onto, LDNS_SECTION_ADDITIONAL, std::move(each.what));
 }
 
 } // namespace
 
-std::string_view answer_writer::write(const request& to, reply what,
-                                      bool authoritative,
-                                      std::size_t bytes_max) {
+std::string_view reply_writer::write(const request& to, reply what,
+                                     bool authoritative,
+                                     std::size_t bytes_max) {
   const owned_packet made(ldns_pkt_new());
   if (!made)
     throw std::bad_alloc();
@@ -262,12 +263,12 @@ std::string_view answer_writer::write(const request& to, reply what,
   }
   const contents all(what);
   push_all(packet, what);
-  ldns_pkt_set_tc(&packet, what.left_out && what.tells);
+  ldns_pkt_set_tc(&packet, what.left_out && what.sets_truncated_flag);
   auto size = buffer_->write(packet);
   if (size <= bytes_max)
     return buffer_->text(size);
 
-  ldns_pkt_set_tc(&packet, what.tells);
+  ldns_pkt_set_tc(&packet, what.sets_truncated_flag);
   shortened view(packet);
   const auto try_with = [&](std::size_t answers, std::size_t additional) {
     view.show(answers, additional);
@@ -288,7 +289,7 @@ std::string_view answer_writer::write(const request& to, reply what,
   return try_with(0, 0) ? buffer_->text(size) : std::string_view{};
 }
 
-std::string_view answer_writer::write(const request& to, outcome code) {
+std::string_view reply_writer::write(const request& to, outcome code) {
   reply what;
   what.code = code;
   const bool of_zone =

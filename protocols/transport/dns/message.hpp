@@ -41,14 +41,14 @@ public:
   std::optional<ip_address> subnet() const;
 
 private:
-  friend class answer_writer;
+  friend class reply_writer;
   request() = default;
 
-  struct freed {
+  struct deleter {
     void operator()(ldns_struct_pkt* what) const;
   };
   /// Null if parsing failed. Only the header is known then.
-  std::unique_ptr<ldns_struct_pkt, freed> packet_;
+  std::unique_ptr<ldns_struct_pkt, deleter> packet_;
   std::uint16_t id_ = 0;
   std::uint8_t opcode_ = 0;
   bool recursion_desired_ = false;
@@ -59,13 +59,13 @@ private:
 };
 
 /// Serializes responses into a reused buffer. Not thread-safe.
-class answer_writer {
+class reply_writer {
 public:
   /// `recursion` says whether other names are forwarded upstream.
-  explicit answer_writer(bool recursion);
-  ~answer_writer();
-  answer_writer(const answer_writer&) = delete;
-  answer_writer& operator=(const answer_writer&) = delete;
+  explicit reply_writer(bool recursion);
+  ~reply_writer();
+  reply_writer(const reply_writer&) = delete;
+  reply_writer& operator=(const reply_writer&) = delete;
 
   /// Writes as many answers as fit into `bytes_max`, with their additional
   /// records. `authoritative` is for answers from a zone. The result is valid

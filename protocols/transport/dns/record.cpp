@@ -61,7 +61,7 @@ record begin(record_type type, const name& owner, std::uint32_t ttl) {
 
 } // namespace
 
-void record::freed::operator()(ldns_struct_rr* what) const {
+void record::deleter::operator()(ldns_struct_rr* what) const {
   ldns_rr_free(what);
 }
 
@@ -102,7 +102,7 @@ record record::link(record_type type, const name& owner, time_to_live ttl,
 }
 
 record record::soa(const name& owner, const name& server, const name& mailbox,
-                   std::uint32_t serial, const zone_times& times) {
+                   std::uint32_t serial, const soa_timers& times) {
   auto out = begin(record_type::soa, owner, times.minimum);
   push(out, part(server));
   push(out, part(mailbox));

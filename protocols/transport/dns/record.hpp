@@ -32,7 +32,7 @@ enum class record_type : std::uint16_t {
 };
 
 /// The timers of an SOA record, in seconds.
-struct zone_times {
+struct soa_timers {
   std::uint32_t refresh = 3600;
   std::uint32_t retry = 600;
   std::uint32_t expire = 86400;
@@ -58,7 +58,7 @@ public:
   static record link(record_type type, const name& owner, time_to_live ttl,
                      const name& target);
   static record soa(const name& owner, const name& server, const name& mailbox,
-                    std::uint32_t serial, const zone_times& times);
+                    std::uint32_t serial, const soa_timers& times);
   /// The minimal response to ANY from RFC 8482.
   static record minimal_any(const name& owner, time_to_live ttl);
   /// Takes ownership of a record from ldns.
@@ -69,10 +69,10 @@ public:
   ldns_struct_rr* release() noexcept { return rr_.release(); }
 
 private:
-  struct freed {
+  struct deleter {
     void operator()(ldns_struct_rr* what) const;
   };
-  std::unique_ptr<ldns_struct_rr, freed> rr_;
+  std::unique_ptr<ldns_struct_rr, deleter> rr_;
 };
 
 } // namespace muster::dns

@@ -62,15 +62,15 @@ response responder::decide(std::unique_ptr<request> asked, transport by,
     }
     response out{.code = found->code, .product = each->product()};
     if (asks_others && (found->follow || !found->external_targets.empty()))
-      out.open = std::make_unique<open_question>(std::move(asked), by,
-                                                 std::move(found));
+      out.open = std::make_unique<upstream_query>(std::move(asked), by,
+                                                  std::move(found));
     else
       out.bytes = write(*asked, by, std::move(*found));
     return out;
   }
   if (asks_others)
     return {.product = "others",
-            .open = std::make_unique<open_question>(std::move(asked), by)};
+            .open = std::make_unique<upstream_query>(std::move(asked), by)};
   if (first != nullptr)
     return {.bytes = write(*asked, by, first->none(what)),
             .code = outcome::no_such_name,
@@ -87,7 +87,7 @@ std::string_view responder::write(const request& to, transport by, reply what) {
   return writer_.write(to, std::move(what), true, bytes);
 }
 
-std::string_view responder::finish(open_question from,
+std::string_view responder::finish(upstream_query from,
                                    std::vector<record> found) {
   auto what = std::move(*from.begun);
   for (auto& each : found)

@@ -18,7 +18,7 @@ enum class transport : std::uint8_t { datagram, stream };
 using zone_list = std::vector<std::shared_ptr<const zone>>;
 
 /// A query that needs an upstream server.
-struct open_question {
+struct upstream_query {
   std::unique_ptr<request> from;
   transport by = transport::datagram;
   /// The partial reply, with the names to resolve. If it is unset, the whole
@@ -33,7 +33,7 @@ struct response {
   std::string_view bytes = {};
   outcome code = outcome::done;
   std::string_view product = "none"; ///< the owner of the queried name
-  std::unique_ptr<open_question> open = {};
+  std::unique_ptr<upstream_query> open = {};
 };
 
 /// Turns a request into a response without blocking. Not thread-safe.
@@ -51,8 +51,8 @@ public:
                    bool closed = false,
                    const std::optional<ip_address>& sender = {});
   /// Completes an open question with the upstream records, if there are any.
-  std::string_view finish(open_question from, std::vector<record> found);
-  std::string_view fail(const open_question& from) {
+  std::string_view finish(upstream_query from, std::vector<record> found);
+  std::string_view fail(const upstream_query& from) {
     return writer_.write(*from.from, outcome::failed);
   }
 
@@ -62,9 +62,9 @@ private:
   std::string_view write(const request& to, transport by, reply what);
 
   const zone_list zones_;
-  answer_writer writer_;
+  reply_writer writer_;
   const bool recursion_;
-  chance order_;
+  random_engine order_;
 };
 
 } // namespace muster::dns

@@ -26,7 +26,7 @@ namespace muster::dns {
 /// be used on any thread. While one thread rebuilds, the others use the old
 /// table.
 template <class Table>
-class renewed {
+class lazy_index {
 public:
   std::shared_ptr<const Table> current() const { return table_.load(); }
 
@@ -92,8 +92,8 @@ private:
 
   const api::service_directory& all_;
   const clock& time_;
-  renewed<spellings> spellings_;
-  renewed<places> places_;
+  lazy_index<spellings> spellings_;
+  lazy_index<places> places_;
 };
 
 } // namespace muster::dns

@@ -39,7 +39,7 @@ public:
     // ANY returns TXT records after its other answers, and Consul adds them to
     // addresses.
     std::erase_if(out->answers, is_text_record);
-    std::erase_if(out->additional, [](const reply::beside& each) {
+    std::erase_if(out->additional, [](const reply::additional_record& each) {
       return is_text_record(each.what);
     });
     return out;

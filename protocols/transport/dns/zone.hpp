@@ -25,7 +25,7 @@ enum class outcome : std::uint8_t {
 };
 
 /// The random generator that orders answers. Each thread has its own.
-using chance = std::mt19937_64;
+using random_engine = std::mt19937_64;
 
 /// A question as zones see it. Its references are valid until it is answered.
 struct question {
@@ -36,7 +36,7 @@ struct question {
   /// The most answer records that can fit.
   std::size_t answers_max = 1;
   std::uint32_t now = 0; ///< Unix time in seconds, for serial numbers
-  chance& order;
+  random_engine& order;
   /// The client's address, or the client subnet that a resolver sent (RFC
   /// 7871).
   std::optional<ip_address> from = {};
@@ -50,7 +50,7 @@ struct question {
 /// may cache the result.
 struct reply {
   /// An additional record. It is dropped if its answer does not fit.
-  struct beside {
+  struct additional_record {
     record what;
     std::size_t of; ///< index in `answers`; if beyond, for the whole reply
   };
@@ -59,12 +59,12 @@ struct reply {
   outcome code = outcome::done;
   std::vector<record> answers = {};
   std::vector<record> authority = {};
-  std::vector<beside> additional = {};
+  std::vector<additional_record> additional = {};
   /// There are more answers than these.
   bool left_out = false;
   /// Whether TC is set when answers are missing, so that clients retry over
   /// TCP.
-  bool tells = true;
+  bool sets_truncated_flag = true;
   /// The reply may depend on `question::from`, so resolvers cache it only for
   /// that network.
   bool is_client_specific = false;

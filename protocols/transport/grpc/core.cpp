@@ -40,7 +40,7 @@ private:
 } // namespace
 
 void respond(http2::stream& to, const http2::field_list& more) {
-  to.respond(fields(good_head).add(more));
+  to.respond(fields(ok_response_headers).add(more));
 }
 
 void finish_with(http2::stream& to, const error& status,
@@ -53,7 +53,7 @@ void finish_with(http2::stream& to, const error& status,
 }
 
 void refuse(http2::stream& to, const error& status,
-            std::string_view http_status, const answer_metadata* more) {
+            std::string_view http_status, const response_metadata* more) {
   const auto code = code_text(status.code);
   const auto text = encode_status_text(status.message);
   const std::array<http2::field, 5> head{{{":status", http_status},
@@ -76,7 +76,7 @@ void outbox::add(std::shared_ptr<stream_exchange> one) {
 
 void outbox::send_all() {
   for (const auto& each : waiting_.take_all())
-    each->go_on();
+    each->flush_pending();
 }
 
 } // namespace muster::rpc

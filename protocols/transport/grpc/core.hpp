@@ -37,11 +37,11 @@ struct server_core {
 };
 
 /// The headers that start every response.
-inline constexpr std::array<http2::field, 2> good_head{
+inline constexpr std::array<http2::field, 2> ok_response_headers{
     {{":status", "200"}, {"content-type", "application/grpc"}}};
 
 /// The headers and trailers that a product adds to a response.
-struct answer_metadata {
+struct response_metadata {
   http2::field_list head;
   http2::field_list end;
 };
@@ -56,7 +56,7 @@ void finish_with(http2::stream& to, const error& status,
 /// Ends a stream that has no response yet, in a single frame.
 void refuse(http2::stream& to, const error& status,
             std::string_view http_status = "200",
-            const answer_metadata* more = nullptr);
+            const response_metadata* more = nullptr);
 
 class stream_exchange;
 

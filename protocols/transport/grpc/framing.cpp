@@ -90,7 +90,7 @@ void message_reader::forget() {
   // Assignment would keep the memory.
   std::string().swap(kept_);
   std::string().swap(decoded_);
-  given_ = false;
+  was_returned_ = false;
 }
 
 /// Returns true if the message header is complete.
@@ -130,7 +130,7 @@ result<void> message_reader::store(std::string_view piece) {
 
 result<std::optional<std::string_view>>
 message_reader::next(std::string_view& in) {
-  if (given_)
+  if (was_returned_)
     forget();
   if (head_size_ < head_bytes && !read_head(in))
     return std::nullopt;
@@ -144,7 +144,7 @@ message_reader::next(std::string_view& in) {
     if (kept_.size() < size_)
       return std::nullopt;
     whole = kept_;
-    given_ = true;
+    was_returned_ = true;
   }
   head_size_ = 0;
   auto read = decode(whole);
@@ -153,9 +153,9 @@ message_reader::next(std::string_view& in) {
 }
 
 result<std::string_view> message_reader::keep(std::string_view message) {
-  if (given_)
+  if (was_returned_)
     return message;
-  given_ = true;
+  was_returned_ = true;
   MUSTER_TRY(store(message));
   return kept_;
 }
@@ -187,7 +187,7 @@ result<std::string_view> message_reader::decompress(std::string_view whole,
     std::string().swap(decoded_);
     return std::unexpected(std::move(done.error()));
   }
-  given_ = true;
+  was_returned_ = true;
   return decoded_;
 }
 

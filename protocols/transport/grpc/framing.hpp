@@ -54,11 +54,11 @@ public:
                                       std::size_t limit);
   /// Frees the last message, so that an idle stream holds no memory.
   void drop_message() {
-    if (given_)
+    if (was_returned_)
       forget();
   }
   /// Whether the body can end here, between messages.
-  bool at_border() const noexcept { return head_size_ == 0; }
+  bool at_message_boundary() const noexcept { return head_size_ == 0; }
 
 private:
   static constexpr std::size_t head_bytes = 5;
@@ -81,7 +81,7 @@ private:
   std::string decoded_;
   std::size_t permits_ = 0; ///< held for `kept_` and `decoded_`
   bool leaves_compressed_ = false;
-  bool given_ = false; ///< whether a buffered message was returned
+  bool was_returned_ = false; ///< whether a buffered message was returned
 };
 
 /// Appends a message with its length prefix.

@@ -52,14 +52,15 @@ std::string peer_text(const tcp_socket& socket) {
 } // namespace
 
 /// A client that has not sent its first bytes yet.
-struct greeter::guest {
-  guest(std::shared_ptr<greeter> g, net::byte_stream s, net::admission::place p)
+struct greeter::pending_connection {
+  pending_connection(std::shared_ptr<greeter> g, net::byte_stream s,
+                     net::admission::place p)
       : place(std::move(p)), to(std::move(s)),
         start_timer(to.socket().get_executor()), home(std::move(g)) {
-    home->guests_.insert(this);
+    home->handshaking_.insert(this);
   }
-  ~guest() { home->guests_.erase(this); }
-  guest(const guest&) = delete;
+  ~pending_connection() { home->handshaking_.erase(this); }
+  pending_connection(const pending_connection&) = delete;
 
   void close() {
     boost::system::error_code ignored;
@@ -91,8 +92,8 @@ greeter::welcome(tcp_socket socket, net::admission::place place) {
     begin(std::move(to), std::move(place));
     return {};
   }
-  auto one = std::make_shared<guest>(shared_from_this(), std::move(to),
-                                     std::move(place));
+  auto one = std::make_shared<pending_connection>(
+      shared_from_this(), std::move(to), std::move(place));
   return [one = std::move(one)] { return one->home->greet(one); };
 }
 
@@ -103,7 +104,7 @@ void greeter::begin(net::byte_stream to, net::admission::place place) {
       ->start(http1_answer);
 }
 
-asio::awaitable<void> greeter::greet(std::shared_ptr<guest> one) {
+asio::awaitable<void> greeter::greet(std::shared_ptr<pending_connection> one) {
   one->start_timer.expires_after(sessions_->settings.start_timeout);
   one->start_timer.async_wait([one](const auto& ec) {
     if (!ec)
@@ -121,13 +122,13 @@ asio::awaitable<void> greeter::greet(std::shared_ptr<guest> one) {
 }
 
 void greeter::drain() {
-  for (auto* each : guests_)
+  for (auto* each : handshaking_)
     each->close();
   sessions_->drain();
 }
 
 void greeter::abort() {
-  for (auto* each : guests_)
+  for (auto* each : handshaking_)
     each->close();
   sessions_->abort();
 }

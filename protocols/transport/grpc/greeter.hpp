@@ -30,14 +30,15 @@ public:
   void abort();
 
 private:
-  struct guest;
+  struct pending_connection;
 
-  boost::asio::awaitable<void> greet(std::shared_ptr<guest> one);
+  boost::asio::awaitable<void> greet(std::shared_ptr<pending_connection> one);
   void begin(net::byte_stream to, net::admission::place place);
 
   const std::shared_ptr<server_core> core_;
   const std::shared_ptr<http2::worker> sessions_;
-  std::unordered_set<guest*> guests_; ///< connections without a session yet
+  std::unordered_set<pending_connection*>
+      handshaking_; ///< connections without a session yet
 };
 
 } // namespace muster::rpc

@@ -161,7 +161,7 @@ stream_exchange::due stream_exchange::take_due() {
   return out;
 }
 
-void stream_exchange::go_on() {
+void stream_exchange::flush_pending() {
   if (!to_ || finished_)
     return;
   auto [ready, closing, has_room] = take_due();
@@ -174,7 +174,7 @@ void stream_exchange::go_on() {
     write_message(to_->body(), std::move(one));
   if (closing)
     to_->expire_after(core_->settings.streams.stalled_after);
-  to_->tell_when_sent();
+  to_->notify_when_sent();
   to_->send();
   if (has_room && on_writable_)
     std::exchange(on_writable_, nullptr)();

@@ -38,7 +38,7 @@ public:
   void open(const stream_handler& make);
 
   /// Sends pending data or ends the stream. Runs on the connection's thread.
-  void go_on();
+  void flush_pending();
 
   std::string_view peer() const noexcept override { return *peer_; }
   std::string_view header(std::string_view name) const override {
@@ -65,7 +65,7 @@ private:
 
   void on_data(std::string_view bytes) override;
   void on_end() override;
-  void on_sent() override { go_on(); }
+  void on_sent() override { flush_pending(); }
   void on_expired() override;
   void on_close(http2::reset_code why) override;
 
@@ -88,7 +88,7 @@ private:
   /// Guards all following members. An actor that pushes must learn at once
   /// whether the queue had room, while the connection's thread empties it.
   std::mutex mutex_;
-  answer_metadata metadata_; ///< `open` sends and clears its headers
+  response_metadata metadata_; ///< `open` sends and clears its headers
   std::list<message> queue_;
   std::size_t queued_bytes_ = 0;
   clock::time_point began_; ///< when the current send started

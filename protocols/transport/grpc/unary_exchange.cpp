@@ -33,7 +33,7 @@ unary_exchange::unary_exchange(std::shared_ptr<server_core> core,
 }
 
 template <class F>
-void unary_exchange::post_home(F f) {
+void unary_exchange::post_to_connection(F f) {
   ++core_->posting;
   if (!core_->is_stopped)
     boost::asio::post(thread_, std::move(f));
@@ -122,7 +122,7 @@ void unary_exchange::mark_delayed() {
   if (thread_.running_in_this_thread())
     leave_scheduler();
   else
-    post_home([me = shared_from_this()] { me->leave_scheduler(); });
+    post_to_connection([me = shared_from_this()] { me->leave_scheduler(); });
 }
 
 /// Inflates the request if it is small.
@@ -185,7 +185,7 @@ void unary_exchange::answer(F f) {
       f(*to);
     return;
   }
-  post_home([me, f = std::move(f)]() mutable {
+  post_to_connection([me, f = std::move(f)]() mutable {
     me->leave_scheduler();
     if (auto* to = std::exchange(me->to_, nullptr))
       f(*to);
@@ -198,7 +198,7 @@ void unary_exchange::finish(message response) {
     if (more)
       respond(to, more->head);
     else
-      to.respond(good_head);
+      to.respond(ok_response_headers);
     write_message(to.body(), std::move(response));
     if (more)
       finish_with(to, {errc::ok, {}}, more->end);

@@ -64,9 +64,9 @@ private:
     over_ = true;
   }
 
-  answer_metadata& metadata() {
+  response_metadata& metadata() {
     if (!metadata_)
-      metadata_ = std::make_unique<answer_metadata>();
+      metadata_ = std::make_unique<response_metadata>();
     return *metadata_;
   }
   bool is_small();
@@ -78,7 +78,7 @@ private:
   void stop_with(const error& status);
   /// Runs `f()` on the connection's thread, unless the server has stopped.
   template <class F>
-  void post_home(F f);
+  void post_to_connection(F f);
   /// Runs `f(*to_)` on the connection's thread, if the stream still exists.
   template <class F>
   void answer(F f);
@@ -100,7 +100,7 @@ private:
   bool is_running_ = false;       ///< the scheduler counts it as in progress
   bool has_permit_ = false;       ///< of `server_core::calls`
   std::atomic<bool> over_{false}; ///< nobody waits for a response
-  std::unique_ptr<answer_metadata> metadata_; ///< most responses have none
+  std::unique_ptr<response_metadata> metadata_; ///< most responses have none
   std::shared_ptr<unary_exchange> self_;
 };
 

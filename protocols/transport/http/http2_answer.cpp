@@ -77,8 +77,8 @@ void add_body(http2::byte_queue& to, response&& r) {
 
 } // namespace
 
-void send_answer(http2::stream& to, response r, std::string_view date,
-                 bool head_only) {
+void send_http2_response(http2::stream& to, response r, std::string_view date,
+                         bool head_only) {
   http2::field_list head;
   add_start(head, status_of(r), date);
   std::size_t split = 0;

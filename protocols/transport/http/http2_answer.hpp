@@ -10,8 +10,8 @@
 namespace muster::http {
 
 /// Sends a whole response. `head_only` is for HEAD, and `date` as in `framing`.
-void send_answer(http2::stream& to, response r, std::string_view date,
-                 bool head_only);
+void send_http2_response(http2::stream& to, response r, std::string_view date,
+                         bool head_only);
 
 /// Starts a response whose body follows in parts.
 void send_live_head(http2::stream& to, const response& r, std::string_view date,

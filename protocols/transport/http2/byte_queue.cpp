@@ -64,7 +64,7 @@ void byte_queue::move_to(byte_queue& other, std::size_t bytes) {
     if (next.part.empty())
       pop_long();
   }
-  forget_gone();
+  discard_consumed();
 }
 
 std::size_t byte_queue::peek(std::span<iovec> into) const {
@@ -99,10 +99,10 @@ void byte_queue::drop(std::size_t bytes) {
     if (next.part.empty())
       pop_long();
   }
-  forget_gone();
+  discard_consumed();
 }
 
-void byte_queue::forget_gone() {
+void byte_queue::discard_consumed() {
   if (empty()) {
     clear();
     return;

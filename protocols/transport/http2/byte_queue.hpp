@@ -58,7 +58,7 @@ private:
   /// Returns the number of bytes in `text_` before the first long piece.
   std::size_t text_run() const noexcept;
   void pop_long() noexcept;
-  void forget_gone();
+  void discard_consumed();
 
   std::size_t kept_;
   std::string text_;

@@ -159,7 +159,7 @@ int callbacks::on_header(nghttp2_session* h2, const nghttp2_frame* frame,
         one->cut_ || one->head_.weight_with(next) > bounds.head_bytes_max;
     if (!one->cut_)
       one->head_.add(next.name, next.value);
-    return !one->cut_ || bounds.answers_long_heads
+    return !one->cut_ || bounds.truncates_long_headers
                ? 0
                : int{NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE}; // resets it
   });
@@ -277,8 +277,8 @@ int callbacks::send_body(nghttp2_session*, nghttp2_frame* frame,
     me.out_.add(view_of(head, frame_head_size));
     one.body_.move_to(me.out_, size);
     me.recount(one);
-    if (one.telling_ && one.body_.size() <= one.tell_below_) {
-      one.telling_ = false;
+    if (one.notifying_ && one.body_.size() <= one.notify_below_) {
+      one.notifying_ = false;
       me.sent_.push_back(frame->hd.stream_id);
     }
     return 0;
@@ -292,7 +292,7 @@ int callbacks::on_frame_send(nghttp2_session* h2, const nghttp2_frame* frame,
   switch (frame->hd.type) {
   case NGHTTP2_HEADERS:
   case NGHTTP2_DATA:
-    me.on_answer();
+    me.on_response_sent();
     // The response ended before its request, so both sides can discard the
     // stream (RFC 9113, 8.1).
     if (ends_stream(frame)

@@ -41,8 +41,9 @@ session::session(std::shared_ptr<worker> home, net::byte_stream to,
     : place_(std::move(place)), home_(std::move(home)),
       name_(std::make_shared<const std::string>(std::move(name))),
       to_(std::move(to)), timer_(to_.socket().get_executor()),
-      resets_(home_->settings.resets), chatter_(home_->settings.chatter),
-      now_(clock_now()), heard_(now_), idle_(now_),
+      resets_(home_->settings.resets),
+      control_frames_(home_->settings.control_frames), now_(clock_now()),
+      last_received_(now_), idle_(now_),
       unsent_(home_->settings.send_budget.get(), [this] { on_evicted(); }) {}
 
 session::~session() {
@@ -77,7 +78,7 @@ void session::end_turn() {
       phase_ == phase::closed ? 0 : held_ + out_.held(),
       [this](common::unsent_memory& into) { describe_unsent(into); });
   in_turn_ = false;
-  tell_owners();
+  notify_exchanges();
 }
 
 void session::wait_readable() {
@@ -142,9 +143,9 @@ void session::read_all() {
       return;
     if (got.step != io_step::done)
       return close();
-    heard_ = now_;
+    last_received_ = now_;
     if (std::exchange(pinging_, false))
-      wake_at(heard_ + home_->settings.ping_every);
+      wake_at(last_received_ + home_->settings.ping_every);
     if (phase_ != phase::lingering)
       take({in.data(), got.bytes});
     if (phase_ == phase::closed
@@ -155,11 +156,12 @@ void session::read_all() {
 
 void session::take(std::string_view bytes) {
   if (phase_ == phase::greeting) {
-    greeted_ += bytes.size();
-    if (greeted_ >= NGHTTP2_CLIENT_MAGIC_LEN) {
+    preface_bytes_ += bytes.size();
+    if (preface_bytes_ >= NGHTTP2_CLIENT_MAGIC_LEN) {
       phase_ = phase::open;
       idle_ = now_;
-      wake_at(std::min(heard_ + home_->settings.ping_every, check_idle()));
+      wake_at(
+          std::min(last_received_ + home_->settings.ping_every, check_idle()));
     }
   }
   auto dropped =
@@ -330,7 +332,7 @@ void session::end_streams() {
     end_stream(*streams_.back(), reset_code::cancel);
 }
 
-void session::tell_owners() {
+void session::notify_exchanges() {
   for (std::size_t i = 0; i < sent_.size(); ++i)
     if (auto* one = static_cast<stream*>(
             nghttp2_session_get_stream_user_data(h2_, sent_[i]));
@@ -339,11 +341,11 @@ void session::tell_owners() {
   sent_.clear();
   if (ended_.empty())
     return;
-  std::swap(telling_, ended_);
-  for (auto& one : telling_)
+  std::swap(notifying_, ended_);
+  for (auto& one : notifying_)
     if (one->owner_)
       one->owner_->on_close(one->closed_with_);
-  telling_.clear();
+  notifying_.clear();
 }
 
 // -- shutdown ----------------------------------------------------------------
@@ -381,7 +383,7 @@ void session::abort() {
   end_turn();
 }
 
-void session::send_away(reset_code why, std::string_view text) {
+void session::send_goaway(reset_code why, std::string_view text) {
   if (std::exchange(leaving_, true))
     return;
   nghttp2_submit_goaway(
@@ -413,7 +415,7 @@ void session::close() {
 
 void session::count_reset() {
   if (!resets_.take(home_->settings.resets, now_))
-    send_away(reset_code::enhance_your_calm, "too_many_resets");
+    send_goaway(reset_code::enhance_your_calm, "too_many_resets");
 }
 
 void session::on_ping() {
@@ -421,22 +423,22 @@ void session::on_ping() {
   const auto early = now_ - pinged_ < s.client_ping_min;
   pinged_ = now_;
   if ((early && ++early_pings_ > early_pings_max)
-      || !chatter_.take(s.chatter, now_))
-    send_away(reset_code::enhance_your_calm, "too_many_pings");
+      || !control_frames_.take(s.control_frames, now_))
+    send_goaway(reset_code::enhance_your_calm, "too_many_pings");
 }
 
 void session::on_settings(bool confirmed) {
   if (confirmed)
     close_at_ = io_time::max();
-  else if (!chatter_.take(home_->settings.chatter, now_))
-    send_away(reset_code::enhance_your_calm, "too_many_settings");
+  else if (!control_frames_.take(home_->settings.control_frames, now_))
+    send_goaway(reset_code::enhance_your_calm, "too_many_settings");
 }
 
 /// Sending part of a response resets the ping limits.
-void session::on_answer() {
+void session::on_response_sent() {
   early_pings_ = 0;
   pinged_ = {};
-  chatter_.renew(home_->settings.chatter);
+  control_frames_.renew(home_->settings.control_frames);
 }
 
 /// The timer is rearmed only for an earlier time. If it fires too early, it
@@ -474,7 +476,7 @@ io_time session::check_client() {
   const auto& s = home_->settings;
   if (refuse_at_ <= now_)
     refuse_streams();
-  auto due = heard_ + s.ping_every;
+  auto due = last_received_ + s.ping_every;
   if (pinging_)
     due += s.ping_timeout;
   if (due <= now_ && pinging_) {
@@ -494,7 +496,7 @@ io_time session::check_idle() {
     return io_time::max();
   if (idle_ + longest > now_)
     return idle_ + longest;
-  send_away(reset_code::no_error, {});
+  send_goaway(reset_code::no_error, {});
   return io_time::max();
 }
 

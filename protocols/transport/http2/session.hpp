@@ -68,7 +68,7 @@ private:
   void write_all();
   void make_frames();
   bool write_out();
-  void tell_owners();
+  void notify_exchanges();
 
   // The budget of unsent responses.
   void on_queued(stream& one);
@@ -83,7 +83,7 @@ private:
 
   // Shutdown.
   void refuse_streams();
-  void send_away(reset_code why, std::string_view text);
+  void send_goaway(reset_code why, std::string_view text);
   void linger();
   void close();
 
@@ -91,7 +91,7 @@ private:
   void count_reset();
   void on_ping();
   void on_settings(bool confirmed);
-  void on_answer();
+  void on_response_sent();
   void wake_at(net::io_time when);
   void on_time();
   net::io_time check_client();
@@ -109,24 +109,24 @@ private:
   nghttp2_session* h2_ = nullptr;
   std::vector<std::unique_ptr<stream>> streams_;
   std::vector<std::unique_ptr<stream>> ended_; ///< owners not yet notified
-  std::vector<std::unique_ptr<stream>> telling_;
+  std::vector<std::unique_ptr<stream>> notifying_;
   std::vector<std::int32_t> sent_; ///< streams that requested `on_sent`
   byte_queue out_;
   idle_reset_filter filter_;
   allowance resets_;
-  allowance chatter_;
+  allowance control_frames_;
 
-  net::io_time now_;      ///< when this turn began
-  net::io_time heard_;    ///< when data last arrived
-  net::io_time idle_;     ///< when the last stream ended, if none is open
-  net::io_time stuck_;    ///< when the socket became full, if `blocked_`
-  net::io_time pinged_{}; ///< the client's last ping since a response
+  net::io_time now_;           ///< when this turn began
+  net::io_time last_received_; ///< when data last arrived
+  net::io_time idle_;          ///< when the last stream ended, if none is open
+  net::io_time stuck_;         ///< when the socket became full, if `blocked_`
+  net::io_time pinged_{};      ///< the client's last ping since a response
   net::io_time armed_ = net::io_time::max(); ///< the timer
   /// The deadline for the awaited preface, acknowledgment or end of connection.
   net::io_time close_at_ = net::io_time::max();
   net::io_time refuse_at_ = net::io_time::max(); ///< the second GOAWAY
-  std::size_t greeted_ = 0; ///< bytes of the client's preface
-  std::size_t held_ = 0;    ///< by the bodies of all streams
+  std::size_t preface_bytes_ = 0; ///< bytes of the client's preface
+  std::size_t held_ = 0;          ///< by the bodies of all streams
   unsigned early_pings_ = 0;
 
   phase phase_ = phase::greeting;

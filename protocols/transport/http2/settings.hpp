@@ -52,7 +52,7 @@ struct session_settings {
   /// The header size limit, as RFC 9113 counts it. Larger requests are reset.
   std::size_t head_bytes_max = 64U << 10U;
   /// Truncates oversized headers and responds instead (`stream::is_cut`).
-  bool answers_long_heads = false;
+  bool truncates_long_headers = false;
   /// The limit for output that is generated before the socket accepts it.
   std::size_t out_bytes_max = 256U << 10U;
   /// For responses that wait for their client; null means no limit.
@@ -79,7 +79,7 @@ struct session_settings {
   rate resets{5'000, 500};
   /// Limits control frames, such as pings and settings. Each response refills
   /// the allowance, because some clients ping after every response.
-  rate chatter{5'000, 500};
+  rate control_frames{5'000, 500};
 };
 
 } // namespace muster::http2

@@ -25,7 +25,7 @@ net::io_time stream::turn_began() const noexcept {
   return session_.now_;
 }
 
-void stream::ask_for_body() {
+void stream::send_100_continue() {
   if (closed_ || responded_)
     return;
   constexpr std::array<field, 1> head{{{":status", "100"}}};
@@ -72,9 +72,9 @@ void stream::send() {
   session_.send_soon();
 }
 
-void stream::tell_when_sent(std::size_t bytes) {
-  telling_ = true;
-  tell_below_ = bytes;
+void stream::notify_when_sent(std::size_t bytes) {
+  notifying_ = true;
+  notify_below_ = bytes;
 }
 
 void stream::finish(std::span<const field> trailers) {

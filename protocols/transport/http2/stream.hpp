@@ -38,7 +38,7 @@ public:
   virtual void on_data(std::string_view bytes) = 0;
   /// The request is complete.
   virtual void on_end() = 0;
-  /// Called as requested by `stream::tell_when_sent`.
+  /// Called as requested by `stream::notify_when_sent`.
   virtual void on_sent() {}
   /// The time given to `stream::expire_after` has passed.
   virtual void on_expired() {}
@@ -74,7 +74,7 @@ public:
   bool is_cut() const noexcept { return cut_; }
 
   /// Sends 100 Continue, for clients that wait for it before sending the body.
-  void ask_for_body();
+  void send_100_continue();
   /// Sends the response headers, with ":status" first. Call it once.
   void respond(std::span<const field> head);
   void respond(const field_list& head);
@@ -86,7 +86,7 @@ public:
   void send();
   /// Requests `exchange::on_sent` once at most `bytes` of the body are still
   /// queued, unless the stream ends at that point.
-  void tell_when_sent(std::size_t bytes = 0);
+  void notify_when_sent(std::size_t bytes = 0);
   /// Ends the response after the queued data and these trailers.
   void finish(std::span<const field> trailers = {});
   /// Ends the stream immediately and drops the queued data.
@@ -113,16 +113,16 @@ private:
   std::shared_ptr<exchange> owner_;
   net::io_time expires_ = net::io_time::max();
   std::size_t unreleased_ = 0;
-  std::size_t tell_below_ = 0;
+  std::size_t notify_below_ = 0;
   std::size_t held_ = 0; ///< its part of the session's `held_`
   reset_code closed_with_ = reset_code::no_error;
   bool complete_ = false;
   bool cut_ = false;
   bool responded_ = false;
   bool finished_ = false;
-  bool waiting_ = false; ///< nghttp2 was told that there is no data now
-  bool telling_ = false; ///< wants `on_sent`
-  bool dropped_ = false; ///< its body was discarded; a reset is on its way
+  bool waiting_ = false;   ///< nghttp2 was told that there is no data now
+  bool notifying_ = false; ///< wants `on_sent`
+  bool dropped_ = false;   ///< its body was discarded; a reset is on its way
   bool closed_ = false;
 };
 

@@ -22,7 +22,7 @@ io_step refused(io_step blocked) {
 
 } // namespace
 
-void byte_stream::freed::operator()(SSL* what) const {
+void byte_stream::deleter::operator()(SSL* what) const {
   SSL_free(what);
 }
 
@@ -40,7 +40,7 @@ bool byte_stream::begin_tls(const tls_context& with) {
   return true;
 }
 
-io_step byte_stream::judge(int returned) const {
+io_step byte_stream::classify_tls_result(int returned) const {
   if (returned > 0)
     return io_step::done;
   switch (SSL_get_error(ssl_.get(), returned)) {
@@ -55,9 +55,9 @@ io_step byte_stream::judge(int returned) const {
   }
 }
 
-io_step byte_stream::shake() {
+io_step byte_stream::continue_handshake() {
   ERR_clear_error();
-  return judge(SSL_do_handshake(ssl_.get()));
+  return classify_tls_result(SSL_do_handshake(ssl_.get()));
 }
 
 std::string_view byte_stream::protocol() const {
@@ -79,7 +79,8 @@ io_result byte_stream::read(char* into, std::size_t size) {
   if (ssl_) {
     std::size_t got = 0;
     ERR_clear_error();
-    const auto step = judge(SSL_read_ex(ssl_.get(), into, size, &got));
+    const auto step =
+        classify_tls_result(SSL_read_ex(ssl_.get(), into, size, &got));
     return {step, got};
   }
   const auto n = ::recv(socket_.native_handle(), into, size, MSG_DONTWAIT);
@@ -111,7 +112,8 @@ io_result byte_stream::write_tls(std::span<const iovec> parts) {
     for (auto left = part.iov_len; left > 0;) {
       std::size_t put = 0;
       ERR_clear_error();
-      const auto step = judge(SSL_write_ex(ssl_.get(), at, left, &put));
+      const auto step =
+          classify_tls_result(SSL_write_ex(ssl_.get(), at, left, &put));
       if (step != io_step::done)
         return {all > 0 ? io_step::done : step, all};
       at += put;
@@ -127,7 +129,7 @@ io_step byte_stream::peek() {
   if (ssl_) {
     std::size_t got = 0;
     ERR_clear_error();
-    return judge(SSL_peek_ex(ssl_.get(), &byte, 1, &got));
+    return classify_tls_result(SSL_peek_ex(ssl_.get(), &byte, 1, &got));
   }
   const auto n =
       ::recv(socket_.native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);

@@ -50,7 +50,7 @@ public:
   bool begin_tls(const tls_context& with);
   bool is_tls() const noexcept { return ssl_ != nullptr; }
   /// Continues the handshake. It must return `done` before the calls below.
-  io_step shake();
+  io_step continue_handshake();
   /// Returns the protocol negotiated by ALPN, or "".
   std::string_view protocol() const;
 
@@ -68,14 +68,14 @@ public:
   void reset_on_close();
 
 private:
-  struct freed {
+  struct deleter {
     void operator()(SSL* what) const;
   };
-  io_step judge(int returned) const;
+  io_step classify_tls_result(int returned) const;
   io_result write_tls(std::span<const iovec> parts);
 
   tcp_socket socket_;
-  std::unique_ptr<SSL, freed> ssl_;
+  std::unique_ptr<SSL, deleter> ssl_;
 };
 
 } // namespace muster::net

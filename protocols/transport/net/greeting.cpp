@@ -30,9 +30,9 @@ asio::awaitable<std::optional<char>> first_byte(tcp_socket& socket) {
   }
 }
 
-asio::awaitable<bool> shake(byte_stream& with) {
+asio::awaitable<bool> continue_handshake(byte_stream& with) {
   for (;;) {
-    const auto step = with.shake();
+    const auto step = with.continue_handshake();
     if (step == io_step::done)
       co_return true;
     if (step != io_step::wants_read && step != io_step::wants_write)
@@ -59,7 +59,8 @@ asio::awaitable<greeted> greet(byte_stream& with, const tls_policy& port_tls,
   if (*first != tls_handshake)
     co_return port_tls.plain_too ? greeted::open : greeted::not_secure;
   progress();
-  const bool agreed = with.begin_tls(*port_tls.context) && co_await shake(with);
+  const bool agreed =
+      with.begin_tls(*port_tls.context) && co_await continue_handshake(with);
   co_return agreed ? greeted::open : greeted::over;
 }
 

@@ -102,9 +102,9 @@ boost::system::error_code listen_patiently(common::io_pool& pool,
 class listener::accept_loop : public std::enable_shared_from_this<accept_loop> {
 public:
   accept_loop(common::io_pool& pool, std::size_t thread, tcp_acceptor acceptor,
-              std::shared_ptr<admission> guests, bool is_unix = false)
+              std::shared_ptr<admission> connection_slots, bool is_unix = false)
       : pool_(pool), thread_(thread), acceptor_(std::move(acceptor)),
-        guests_(std::move(guests)), is_unix_(is_unix) {}
+        connection_slots_(std::move(connection_slots)), is_unix_(is_unix) {}
 
   void start(const listener_events& events) {
     events_ = events;
@@ -142,8 +142,8 @@ private:
     if (ec || closed_)
       return; // the peer or the listener has closed
     try {
-      if (auto place = guests_->take(is_unix_ ? std::string(unix_peer)
-                                              : client_address(peer))) {
+      if (auto place = connection_slots_->take(
+              is_unix_ ? std::string(unix_peer) : client_address(peer))) {
         if (!is_unix_)
           socket.set_option(tcp::no_delay(true), ec);
         events_.welcome(thread_, std::move(socket), std::move(*place));
@@ -157,7 +157,7 @@ private:
   common::io_pool& pool_;
   const std::size_t thread_;
   tcp_acceptor acceptor_;
-  const std::shared_ptr<admission> guests_;
+  const std::shared_ptr<admission> connection_slots_;
   const bool is_unix_;
   listener_events events_;
   bool closed_ = false;
@@ -173,7 +173,8 @@ listener::~listener() {
 
 result<std::unique_ptr<listener>>
 listener::open(common::io_pool& pool, const std::string& address,
-               std::uint16_t port, std::shared_ptr<admission> guests) {
+               std::uint16_t port,
+               std::shared_ptr<admission> connection_slots) {
   boost::system::error_code ec;
   const auto where = asio::ip::make_address(address, ec);
   std::vector<tcp_acceptor> acceptors;
@@ -186,13 +187,13 @@ listener::open(common::io_pool& pool, const std::string& address,
   accept_loops.reserve(acceptors.size());
   for (std::size_t i = 0; i < acceptors.size(); ++i)
     accept_loops.push_back(std::make_shared<accept_loop>(
-        pool, i, std::move(acceptors[i]), guests));
+        pool, i, std::move(acceptors[i]), connection_slots));
   return std::unique_ptr<listener>(new listener(std::move(accept_loops), port));
 }
 
 result<std::unique_ptr<listener>>
 listener::open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
-                    const std::shared_ptr<admission>& guests) {
+                    const std::shared_ptr<admission>& connection_slots) {
   auto file = std::make_unique<unix_socket>();
   MUSTER_TRY(file->listen(path, mode));
   // Unix sockets have no SO_REUSEPORT, so all threads accept from one socket.
@@ -209,7 +210,7 @@ listener::open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
       return fail(errc::failed_precondition, "cannot listen on the Unix socket "
                                                  + path + ": " + ec.message());
     threads.push_back(std::make_shared<accept_loop>(
-        pool, i, std::move(acceptor), guests, true));
+        pool, i, std::move(acceptor), connection_slots, true));
   }
   std::unique_ptr<listener> out(new listener(std::move(threads), 0));
   out->file_ = std::move(file);

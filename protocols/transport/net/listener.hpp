@@ -37,12 +37,12 @@ public:
   /// families.
   static result<std::unique_ptr<listener>>
   open(common::io_pool& pool, const std::string& address, std::uint16_t port,
-       std::shared_ptr<admission> guests);
+       std::shared_ptr<admission> connection_slots);
   /// The same for a Unix socket. Its connections are passed on as `tcp_socket`,
   /// without endpoints or TCP options, and with the address `unix_peer`.
   static result<std::unique_ptr<listener>>
   open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
-            const std::shared_ptr<admission>& guests);
+            const std::shared_ptr<admission>& connection_slots);
   ~listener();
   listener(const listener&) = delete;
 

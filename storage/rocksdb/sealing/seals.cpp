@@ -88,7 +88,7 @@ result<std::unique_ptr<seals>> seals::open(const data_dir& directory,
   if (!ring || (directory.is_read_only() && !*text))
     return std::unique_ptr<seals>{};
   auto found = *text ? parse_note(**text, *ring)
-                     : result<note>(note{sealing::draw_salt(), {{}, true}});
+                     : result<note>(note{sealing::generate_salt(), {{}, true}});
   MUSTER_TRY(found);
   std::unique_ptr<seals> made{new seals(found->salt, found->in_use)};
   if (directory.is_read_only())

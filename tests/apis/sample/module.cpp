@@ -12,7 +12,7 @@ namespace {
 using boost::asio::awaitable;
 
 /// Shared by the job and the handlers, on all threads.
-struct counter : common::product_parts {
+struct counter : common::product_dependencies {
   std::atomic<std::uint64_t> ticks{0};
   milliseconds period{};
   std::shared_ptr<frontend::watch_group> streams;

@@ -17,8 +17,8 @@
 #include <openssl/rsa.h>
 #include <openssl/sha.h>
 
-#include "actors/support/accounts/oidc/provider.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/support/accounts/oidc/provider.hpp"
 
 /// An OpenID Connect provider in memory.
 namespace muster::test {
@@ -181,19 +181,19 @@ class oidc_provider {
 public:
   explicit oidc_provider(const clock& time = system_clock()) : time_(time) {}
 
-  result<oidc::http_answer> operator()(const oidc::http_request& what) {
+  result<oidc::provider_response> operator()(const oidc::http_request& what) {
     asked.push_back(what);
     if (is_down)
       return fail(errc::unavailable, "login.test:443: Connection refused");
     const auto& path = what.to.path;
     if (path == "/main/.well-known/openid-configuration")
-      return oidc::http_answer{200, serialize(metadata)};
+      return oidc::provider_response{200, serialize(metadata)};
     if (path == "/jwks") {
       boost::json::array all;
       for (const auto& key : keys)
         all.push_back(key.jwk());
-      return oidc::http_answer{200,
-                               serialize(boost::json::object{{"keys", all}})};
+      return oidc::provider_response{
+          200, serialize(boost::json::object{{"keys", all}})};
     }
     REQUIRE(path == "/token");
     return change(fields_of(what.body));
@@ -226,7 +226,7 @@ public:
   bool is_down = false;
 
 private:
-  oidc::http_answer change(std::map<std::string, std::string> form) {
+  oidc::provider_response change(std::map<std::string, std::string> form) {
     const auto begun = begun_.extract(form["code"]);
     const auto& proof = form["code_verifier"];
     std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};

@@ -31,7 +31,7 @@ struct login_request {
 void log_in_at_others(const login_request& wanted, const std::string& password,
                       std::vector<std::string> covered) {
   for (const auto& address : addresses_in(wanted.at.node)) {
-    const auto node = node_client::of_nobody({address, wanted.at.ca});
+    const auto node = node_client::without_login({address, wanted.at.ca});
     if (!node || std::ranges::count(covered, node->name()) > 0)
       continue;
     if (const auto more = log_in_and_save(*node, wanted.user, password))
@@ -42,7 +42,7 @@ void log_in_at_others(const login_request& wanted, const std::string& password,
 }
 
 result<std::string> enter(const login_request& wanted) {
-  const auto node = node_client::of_nobody(wanted.at);
+  const auto node = node_client::without_login(wanted.at);
   MUSTER_TRY(node);
   if (const auto files = login_files::of_user(); !files && !wanted.prints_token)
     return cannot_save_login(files.error());

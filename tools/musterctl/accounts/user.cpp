@@ -48,7 +48,7 @@ result<std::string> add_user(const user_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
   MUSTER_TRY(node);
   const auto password = wanted.asks_password ? read_new_password(wanted.name)
-                                             : accounts::draw_password();
+                                             : accounts::generate_password();
   MUSTER_TRY(password);
   const std::string path = users.path;
   MUSTER_TRY(
@@ -76,7 +76,7 @@ result<std::string> remove_user(const user_request& wanted) {
 result<std::string> set_password(const user_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
   MUSTER_TRY(node);
-  const auto password = wanted.draws_password ? accounts::draw_password()
+  const auto password = wanted.draws_password ? accounts::generate_password()
                                               : read_new_password(wanted.name);
   MUSTER_TRY(password);
   MUSTER_TRY(change(*node, "PUT", users.path,

@@ -70,7 +70,7 @@ result<node_request> request_of(const api_request& wanted) {
                    .path = wanted.target,
                    .bytes = std::move(*body),
                    .at_most = api_call_timeout,
-                   .answer_bytes_max = file_bytes_max};
+                   .response_bytes_max = file_bytes_max};
   for (const auto& text : wanted.fields) {
     auto field = field_in(text);
     MUSTER_TRY(field);
@@ -118,7 +118,7 @@ result<std::string> ask_api(const api_request& wanted) {
   MUSTER_TRY(sent);
   // The Consul API would treat an account token as an ACL token and reject it.
   const auto node = is_consuls(wanted.target)
-                        ? node_client::of_nobody(wanted.at)
+                        ? node_client::without_login(wanted.at)
                         : node_client::of_user(wanted.at);
   MUSTER_TRY(node);
   const auto body = node->ask(*sent);

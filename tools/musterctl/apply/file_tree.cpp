@@ -8,12 +8,12 @@ namespace muster::ctl::gitops {
 
 tree_summary read_tree(const std::string& path, const layout& of,
                        const config_folder::config_visitor& visit) {
-  auto found = walk_tree(path, of, {.warn = &conflux::say}, visit);
+  auto found = walk_tree(path, of, {.warn = &conflux::print_notice}, visit);
   stop_for(found.faults);
   for (const auto& file : found.ignored)
     if (file.has_parent_path()) // A README at the top needs no remark.
-      conflux::say(file.string() + " is ignored: its path is not " + of.text
-                   + ", and no options file refers to it");
+      conflux::print_notice(file.string() + " is ignored: its path is not "
+                            + of.text + ", and no options file refers to it");
   if (found.has_config)
     return found;
   // A path that is one level off must not be taken as "delete everything".

@@ -13,8 +13,8 @@ using config_folder::allow_only;
 using config_folder::can_be_folder;
 using config_folder::file_tree;
 using config_folder::layout;
+using config_folder::optional_bool_at;
 using config_folder::tree_summary;
-using config_folder::truth_at;
 
 /// Visits the configs in the order of their paths. It reports the errors of all
 /// files together, and refuses a folder without configs.

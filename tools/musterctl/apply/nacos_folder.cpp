@@ -66,7 +66,7 @@ struct config_file {
 
 class run {
 public:
-  explicit run(const wishes& wanted)
+  explicit run(const command_options& wanted)
       : tree_(
           read_tree(wanted.file, nacos_layout,
                     [this](file_tree& tree, const std::filesystem::path& file) {
@@ -79,7 +79,7 @@ public:
       check_write_permissions();
   }
 
-  void carry_out() {
+  void execute_command() {
     for (const auto& [name, file] : files_)
       try {
         if (file.action != "none" && !done_.is_dry())
@@ -150,7 +150,7 @@ private:
   json::value fetch(const config_name& name) const {
     node_request request{.path = configs_path,
                          .query = name.key(),
-                         .answer_bytes_max = file_bytes_max};
+                         .response_bytes_max = file_bytes_max};
     request.query.emplace_back("withRevision", "true");
     auto found = ask_data(node_, request);
     if (!found && found.error().reason == error_reason::config_not_found)
@@ -169,7 +169,7 @@ private:
       file.there = fetch(name);
     const bool exists = !file.there.is_null();
     if (!exists)
-      file.metadata.try_emplace("type", nacos::type_by_ending(name.data_id));
+      file.metadata.try_emplace("type", nacos::type_by_extension(name.data_id));
     if (!text_at(file.there, "encryptedDataKey").empty())
       refuse("its clients encrypt it, so they must publish it");
     const auto before = text_at(file.there, "content");
@@ -223,8 +223,8 @@ private:
                          .form = form_of(name, file)});
     if (!verdict && done_.is_dry()
         && verdict.error().code == errc::permission_denied)
-      return say(name.path()
-                 + " was not validated: " + verdict.error().message);
+      return print_notice(name.path()
+                          + " was not validated: " + verdict.error().message);
     // An older node checks only the syntax, and rejects types that have none.
     if (!verdict && !has_syntax
         && verdict.error().code == errc::failed_precondition)
@@ -295,8 +295,8 @@ private:
         continue;
       const auto why = response ? node_.failure(*response) : response.error();
       if (why.code != errc::permission_denied)
-        return say("Write permissions were not checked: "
-                   + without_unknown_outcome(why).message);
+        return print_notice("Write permissions were not checked: "
+                            + without_unknown_outcome(why).message);
       done_.add_denied(name.path());
     }
   }
@@ -390,7 +390,7 @@ private:
 } // namespace nacos_apply
 } // namespace
 
-result<std::string> apply_nacos_folder(conflux::wishes wanted) {
+result<std::string> apply_nacos_folder(conflux::command_options wanted) {
   if (wanted.server.empty())
     wanted.server = variable("MUSTER_ADDR");
   if (wanted.server.empty())
@@ -398,7 +398,7 @@ result<std::string> apply_nacos_folder(conflux::wishes wanted) {
   if (wanted.output.empty())
     wanted.output = "table";
   try {
-    nacos_apply::run(wanted).carry_out();
+    nacos_apply::run(wanted).execute_command();
     return std::string();
   } catch (const conflux::stop& ended) {
     return fail(ended.why.code, printable(ended.why.message));

@@ -74,7 +74,7 @@ void warn_of_groups_without_directory(const std::vector<std::string>& paths) {
 
 void stop_for(const std::vector<std::string>& faults, errc code) {
   for (const auto& fault : faults)
-    say(fault);
+    print_notice(fault);
   if (!faults.empty())
     refuse(std::to_string(faults.size())
                + (faults.size() == 1 ? " error" : " errors")
@@ -128,7 +128,7 @@ void report::finish() const {
                                       + (is_dry_ ? " to change" : " changed");
   if (count("wait") > 0)
     summary += ", " + std::to_string(count("wait")) + " waiting for approval";
-  say(summary + ", " + std::to_string(count("none")) + " unchanged");
+  print_notice(summary + ", " + std::to_string(count("none")) + " unchanged");
   if (!denied_.empty())
     warn("a real run would be denied, because this user lacks the permission "
          "for the changes to "

@@ -154,7 +154,7 @@ result<std::string> backup_client::part(partition_id partition,
   what.query.emplace_back("partition", std::to_string(partition.value));
   what.query.emplace_back("part", std::to_string(number));
   what.at_most = part_timeout;
-  what.answer_bytes_max = archive::frame_bytes_max;
+  what.response_bytes_max = archive::frame_bytes_max;
   return node_.ask(what);
 }
 

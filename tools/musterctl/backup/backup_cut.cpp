@@ -66,7 +66,7 @@ result<void> backup_cut::find_members() {
     if (auto met = each.get())
       members_.push_back(std::move(*met));
     else
-      tell_("continuing without a member: " + met.error().message);
+      on_notice_("continuing without a member: " + met.error().message);
   }
   return {};
 }

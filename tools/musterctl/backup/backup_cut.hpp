@@ -21,10 +21,10 @@ namespace muster::ctl {
 /// pins.
 class backup_cut {
 public:
-  /// `tell` receives a message for each member that is skipped.
+  /// `on_notice` receives a message for each member that is skipped.
   backup_cut(const backup_client& first,
-             std::function<void(const std::string&)> tell)
-      : members_{{first}}, tell_(std::move(tell)) {}
+             std::function<void(const std::string&)> on_notice)
+      : members_{{first}}, on_notice_(std::move(on_notice)) {}
   backup_cut(const backup_cut&) = delete;
   ~backup_cut();
 
@@ -52,7 +52,7 @@ private:
   with_each(const std::function<result<void>(const member&)>& ask) const;
 
   std::vector<member> members_; ///< the node that the user named is first
-  std::function<void(const std::string&)> tell_;
+  std::function<void(const std::string&)> on_notice_;
   std::vector<const member*> sources_; ///< by partition
   archive::manifest about_;
   milliseconds held_{};

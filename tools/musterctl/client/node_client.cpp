@@ -44,18 +44,18 @@ result<std::optional<saved_login>> last_login(const host_port& node) {
 }
 
 /// Uses MUSTER_TOKEN, or else the saved login.
-result<shown_login> login_of(const std::optional<saved_login>& last) {
-  shown_login out;
+result<login_credentials> login_of(const std::optional<saved_login>& last) {
+  login_credentials out;
   if (const char* token = secure_getenv(token_variable);
       token != nullptr && *token != '\0')
-    out = {shown_login::source::environment, {}, token};
+    out = {login_credentials::source::environment, {}, token};
   else if (last)
-    out = {shown_login::source::file, last->user, last->token};
+    out = {login_credentials::source::file, last->user, last->token};
   // The token goes into a header, so it must be visible ASCII only.
   if (std::ranges::all_of(out.token, [](char c) { return c > ' ' && c < 127; }))
     return out;
   return fail(errc::invalid_argument,
-              out.from == shown_login::source::environment
+              out.from == login_credentials::source::environment
                   ? std::string(token_variable) + " is not a valid token"
                   : "the saved login is corrupt; run 'musterctl login' again");
 }
@@ -172,14 +172,14 @@ error_reason reason_of_nacos_text(std::string_view text) {
 constexpr std::string_view unknown_outcome_note =
     "; the change may or may not have been applied";
 
-std::string advice(const shown_login& login, const std::string& node,
+std::string advice(const login_credentials& login, const std::string& node,
                    const std::string& reason, const std::string& flags) {
   const auto again = "musterctl login --node " + flags;
   switch (login.from) {
-  case shown_login::source::environment:
+  case login_credentials::source::environment:
     return node + " rejected the token in " + token_variable + " (" + reason
            + "); replace it, or unset it and log in again: " + again;
-  case shown_login::source::file:
+  case login_credentials::source::file:
     return node + " rejected the saved login (" + reason
            + "); log in again: " + again;
   default:
@@ -189,7 +189,7 @@ std::string advice(const shown_login& login, const std::string& node,
 
 /// For a node that names no permission: it is older, or the route is only for
 /// administrators.
-std::string denied_request(const shown_login& login,
+std::string denied_request(const login_credentials& login,
                            const node_request& request) {
   const auto user =
       login.user.empty() ? user_in_token(login.token) : login.user;
@@ -364,7 +364,7 @@ result<node_client> node_client::open_one(const node_options& wanted,
   return out;
 }
 
-result<node_client> node_client::of_nobody(const node_options& wanted) {
+result<node_client> node_client::without_login(const node_options& wanted) {
   return open(wanted, false);
 }
 
@@ -394,7 +394,7 @@ node_client node_client::at_port(std::uint16_t port, std::string token) const {
   auto out = *this;
   out.where_.port = port;
   out.name_ = cluster::address_text(where_.host, port);
-  out.login_ = {shown_login::source::none, {}, std::move(token)};
+  out.login_ = {login_credentials::source::none, {}, std::move(token)};
   return out;
 }
 
@@ -420,7 +420,7 @@ result<node_response> node_client::send(const node_request& what) const {
     sent.set_header(name, value);
   auto answer = outbound::fetch_blocking(
       std::move(sent), {.timeout = what.at_most,
-                        .body_bytes_max = what.answer_bytes_max,
+                        .body_bytes_max = what.response_bytes_max,
                         .tls = {.trusted = trusted_},
                         .proxies = nullptr});
   if (answer && answer->status == 403) {

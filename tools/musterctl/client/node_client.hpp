@@ -42,7 +42,7 @@ struct node_request {
   parameters headers = {}; ///< sent as is; override the defaults
   milliseconds at_most{30'000};
   /// Enough for one page of a list with the longest possible names.
-  std::size_t answer_bytes_max = 16U << 20;
+  std::size_t response_bytes_max = 16U << 20;
 };
 
 struct node_response {
@@ -54,7 +54,7 @@ struct node_response {
 
 /// The caller's credentials. Without a token the caller is anonymous, which is
 /// enough while the node has authentication disabled.
-struct shown_login {
+struct login_credentials {
   enum class source : std::uint8_t { none, file, environment };
 
   source from = source::none;
@@ -91,7 +91,7 @@ std::pair<std::string, std::string> client_certificate();
 /// in plain text.
 class node_client {
 public:
-  static result<node_client> of_nobody(const node_options& wanted);
+  static result<node_client> without_login(const node_options& wanted);
   /// Authenticates with MUSTER_TOKEN, or else with the node's saved login.
   static result<node_client> of_user(const node_options& wanted);
   /// Ignores saved logins and variables. Without `trusted`, it uses no TLS.
@@ -117,7 +117,7 @@ public:
   const host_port& where() const noexcept { return where_; }
   /// HOST:PORT
   const std::string& name() const noexcept { return name_; }
-  const shown_login& login() const noexcept { return login_; }
+  const login_credentials& login() const noexcept { return login_; }
   /// As `saved_login::ca`.
   const std::optional<std::string>& ca() const noexcept { return ca_; }
   /// Null without TLS.
@@ -132,7 +132,7 @@ private:
 
   host_port where_;
   std::string name_;
-  shown_login login_;
+  login_credentials login_;
   std::optional<std::string> ca_;
   std::shared_ptr<const outbound::trust_store> trusted_;
 };

@@ -45,7 +45,7 @@ std::optional<std::vector<std::size_t>> partitions_in(const json::object& row,
 member_row member_of(const json::object& row) {
   // Older nodes write IPv6 addresses without brackets.
   return {
-      .address = to_ask(cell_text(row, "address")),
+      .address = connectable_address(cell_text(row, "address")),
       .wish = cell_text(row, "wish"),
       .state = cell_text(row, "state"),
       .held = cell_text(row, "held"),
@@ -93,7 +93,7 @@ result<member_table> parse_members(const std::string& body) {
   return out;
 }
 
-std::string to_ask(const std::string& address) {
+std::string connectable_address(const std::string& address) {
   const auto port = address.rfind(':');
   return address.starts_with('[') || address.find(':') == port
              ? address
@@ -103,7 +103,8 @@ std::string to_ask(const std::string& address) {
 void cluster_client::remember(const member_table& seen) {
   others_.clear();
   for (const auto& each : seen.rows)
-    if (const auto other = to_ask(each.address); other != node_.name())
+    if (const auto other = connectable_address(each.address);
+        other != node_.name())
       others_.push_back(other);
 }
 

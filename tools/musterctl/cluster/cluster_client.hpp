@@ -48,7 +48,7 @@ result<member_table> parse_members(const std::string& body);
 /// Converts an address from the member table to one that can be connected to.
 /// Older nodes write IPv6 addresses without the brackets that separate the
 /// port.
-std::string to_ask(const std::string& address);
+std::string connectable_address(const std::string& address);
 
 /// The API request for one membership change.
 struct member_change {

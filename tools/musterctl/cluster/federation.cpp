@@ -23,7 +23,7 @@ namespace federation_commands {
 namespace doc = conflux;
 using boost::json::value;
 
-struct wishes {
+struct command_options {
   node_options at;
   std::string format = "table";
   std::string subject, home, space, shown_id, discarded_id, applied_id;
@@ -34,7 +34,7 @@ struct wishes {
 };
 using output = result<std::string>;
 
-result<value> call(const wishes& wanted, const std::string& method,
+result<value> call(const command_options& wanted, const std::string& method,
                    const std::string& route, parameters given = {}) {
   const auto node = node_client::of_user(wanted.at);
   auto tokens = product_tokens();
@@ -44,7 +44,7 @@ result<value> call(const wishes& wanted, const std::string& method,
                        .path = "/muster/v1/federation/" + route,
                        .headers = std::move(*tokens),
                        .at_most = milliseconds{120'000},
-                       .answer_bytes_max = file_bytes_max};
+                       .response_bytes_max = file_bytes_max};
   (method == "POST" ? request.form : request.query) = std::move(given);
   const auto response = node->send(request);
   MUSTER_TRY(response);
@@ -105,18 +105,18 @@ std::string status_as_text(const value& status) {
   return out;
 }
 
-output print_status(const wishes& wanted) {
+output print_status(const command_options& wanted) {
   const auto status = call(wanted, "GET", "status");
   MUSTER_TRY(status);
   return wanted.format == "table" ? status_as_text(*status)
                                   : doc::shown_as(wanted.format, *status, {});
 }
 
-output print_token(const wishes& wanted) {
+output print_token(const command_options& wanted) {
   return line_of(call(wanted, "POST", "token"), "token");
 }
 
-output add_link(const wishes& wanted) {
+output add_link(const command_options& wanted) {
   constexpr std::size_t token_bytes_max = std::size_t{64} << 10U;
   auto token = wanted.subject.contains("muster-link-")
                        && wanted.subject.size() > 255 // longer than a file name
@@ -128,18 +128,18 @@ output add_link(const wishes& wanted) {
                : token;
 }
 
-output remove_link(const wishes& wanted) {
+output remove_link(const command_options& wanted) {
   return line_of(
       call(wanted, "DELETE", "links", {{"datacenter", wanted.subject}}));
 }
 
-output confirm_peer(const wishes& wanted) {
+output confirm_peer(const command_options& wanted) {
   return line_of(
       call(wanted, "POST", "confirm", {{"datacenter", wanted.subject}}));
 }
 
 template <bool Adds>
-output change_exports(const wishes& wanted) {
+output change_exports(const command_options& wanted) {
   parameters given;
   for (const auto& one : wanted.services)
     given.emplace_back("services", one);
@@ -158,18 +158,18 @@ output change_exports(const wishes& wanted) {
   return line_of(done);
 }
 
-output promote(const wishes& wanted) {
+output promote(const command_options& wanted) {
   return line_of(call(wanted, "POST", "promote",
                       {{"namespace", wanted.subject},
                        {"force", wanted.is_forced ? "true" : "false"}}));
 }
 
-output follow(const wishes& wanted) {
+output follow(const command_options& wanted) {
   return line_of(call(wanted, "POST", "follow",
                       {{"namespace", wanted.subject}, {"home", wanted.home}}));
 }
 
-output unfollow(const wishes& wanted) {
+output unfollow(const command_options& wanted) {
   return line_of(
       call(wanted, "DELETE", "follow", {{"namespace", wanted.subject}}));
 }
@@ -201,13 +201,13 @@ output conflicts_as_text(const value& found, bool shows_content) {
                 : "");
 }
 
-parameters selection(const wishes& wanted, const std::string& id) {
+parameters selection(const command_options& wanted, const std::string& id) {
   const bool is_all = id == "all";
   return {{"namespace", wanted.space},
           {is_all ? "all" : "id", is_all ? "true" : id}};
 }
 
-output apply_conflicts(const wishes& wanted) {
+output apply_conflicts(const command_options& wanted) {
   if (!wanted.discarded_id.empty() || !wanted.shown_id.empty())
     return fail(errc::invalid_argument,
                 "apply cannot be combined with --show or --discard");
@@ -215,7 +215,7 @@ output apply_conflicts(const wishes& wanted) {
                       selection(wanted, wanted.applied_id)));
 }
 
-output conflicts(const wishes& wanted) {
+output conflicts(const command_options& wanted) {
   if (wanted.applies)
     return apply_conflicts(wanted);
   if (!wanted.discarded_id.empty())
@@ -231,7 +231,7 @@ output conflicts(const wishes& wanted) {
   return conflicts_as_text(*found, !wanted.shown_id.empty());
 }
 
-void add_export_options(CLI::App& to, wishes& wanted) {
+void add_export_options(CLI::App& to, command_options& wanted) {
   to.add_option(
       "--services", wanted.services,
       "NAMESPACE or NAMESPACE/[GROUP@@]SERVICE, in which * is any text");
@@ -241,7 +241,7 @@ void add_export_options(CLI::App& to, wishes& wanted) {
               "Forwarded Consul requests, such as those for keys");
 }
 
-void add_conflict_options(CLI::App& to, wishes& wanted) {
+void add_conflict_options(CLI::App& to, command_options& wanted) {
   to.add_option("--namespace", wanted.space, "Only those of this namespace");
   auto* show = to.add_option("--show", wanted.shown_id,
                              "Print the content with this ID");
@@ -266,14 +266,14 @@ void add_conflict_options(CLI::App& to, wishes& wanted) {
 
 void add_federation(CLI::App& app, action& chosen) {
   namespace run = federation_commands;
-  const auto wanted = std::make_shared<run::wishes>();
+  const auto wanted = std::make_shared<run::command_options>();
   auto* group =
       app.add_subcommand("federation", "Link clusters in several datacenters");
   group->require_subcommand(1);
   add_node_options(*group, wanted->at);
   const auto command =
       [&](const char* name, const char* help,
-          run::output (*work)(const run::wishes&)) -> CLI::App& {
+          run::output (*work)(const run::command_options&)) -> CLI::App& {
     auto* made = group->add_subcommand(name, help);
     made->callback([wanted, work, &chosen] {
       chosen = [wanted, work] { return work(*wanted); };

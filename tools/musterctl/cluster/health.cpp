@@ -26,7 +26,7 @@ result<node_client> open_local_node(const std::string& ca) {
   const auto local = find_local_node();
   MUSTER_TRY(local);
   const bool uses_tls = local->requires_tls || !ca.empty();
-  auto node = node_client::of_nobody(
+  auto node = node_client::without_login(
       {(uses_tls ? "https://" : "http://") + local->address, ca});
   // A certificate rarely names the loopback address, and the probe stays on
   // this host and carries no secret.
@@ -36,8 +36,9 @@ result<node_client> open_local_node(const std::string& ca) {
 }
 
 result<std::string> check_health(const health_request& wanted) {
-  const auto node = wanted.at.node.empty() ? open_local_node(wanted.at.ca)
-                                           : node_client::of_nobody(wanted.at);
+  const auto node = wanted.at.node.empty()
+                        ? open_local_node(wanted.at.ca)
+                        : node_client::without_login(wanted.at);
   MUSTER_TRY(node);
   const auto probe =
       node->send({.path = "/health/ready",

@@ -37,7 +37,7 @@ struct command {
   const char* name;
   const char* about;
   member_change change;
-  member_wish wish;
+  desired_member_state wish;
   const char* process; ///< as in "removal started"
 };
 
@@ -67,7 +67,7 @@ result<std::string> list_members(const member_request& wanted) {
 }
 
 /// Waits for the desired state and prints the progress whenever it changes.
-result<void> wait_for(member_wish what, const member_request& wanted,
+result<void> wait_for(desired_member_state what, const member_request& wanted,
                       cluster_client& cluster) {
   const auto address = plain(wanted.address);
   const auto latest =
@@ -77,7 +77,8 @@ result<void> wait_for(member_wish what, const member_request& wanted,
     const auto now = cluster.confirmed_members();
     const auto state =
         now ? state_of(what, address, *now)
-            : wish_state{false, "cannot be checked: " + now.error().message};
+            : membership_progress{false,
+                                  "cannot be checked: " + now.error().message};
     if (state.done)
       return {};
     if (std::exchange(told, state.text) != state.text)
@@ -101,7 +102,7 @@ result<bool> add_once_gone(const member_request& wanted, const command& what,
     return refused;
   if (row != nullptr)
     tell(wanted.address + " is being removed; waiting to add it again");
-  MUSTER_TRY(wait_for(member_wish::removed, wanted, cluster));
+  MUSTER_TRY(wait_for(desired_member_state::removed, wanted, cluster));
   return cluster.change(what.change, wanted.address);
 }
 
@@ -131,16 +132,16 @@ result<std::string> change_member(const member_request& wanted,
   // This also finds other members to poll, in case that node is removed.
   const auto before = cluster.confirmed_members();
   auto changed = cluster.change(what.change, wanted.address);
-  if (!changed && what.wish == member_wish::added)
+  if (!changed && what.wish == desired_member_state::added)
     changed = add_once_gone(wanted, what, cluster, std::move(changed));
   const auto address = plain(wanted.address);
-  if (!changed && before && what.wish == member_wish::removed
+  if (!changed && before && what.wish == desired_member_state::removed
       && has_left_since(*before, address, cluster)) {
     stop_sending_logins_to(address);
     return wanted.address + ": done\n";
   }
   MUSTER_TRY(changed);
-  if (before && what.wish != member_wish::added) {
+  if (before && what.wish != desired_member_state::added) {
     if (before->find(address) == nullptr)
       warn(address + " is not a member");
     else if (const auto risk = quorum_warning(*before, address); !risk.empty())
@@ -150,7 +151,7 @@ result<std::string> change_member(const member_request& wanted,
       if (const auto needed = needed_data_text(*before, *row); !needed.empty())
         warn(address + " " + needed);
   }
-  if (what.wish == member_wish::removed)
+  if (what.wish == desired_member_state::removed)
     stop_sending_logins_to(address);
   if (!*changed && before && state_of(what.wish, address, *before).done)
     return wanted.address + ": no change needed\n";
@@ -158,7 +159,7 @@ result<std::string> change_member(const member_request& wanted,
     // Once a removal has ended, its repetition looks like a mistyped address.
     tell(std::string("This continues in the background. Follow it with "
                      "'musterctl member list', ")
-         + (what.wish == member_wish::removed
+         + (what.wish == desired_member_state::removed
                 ? "until the member is no longer listed."
                 : "or repeat the command with --wait."));
     return wanted.address + ": " + what.process
@@ -187,17 +188,17 @@ void add_member(CLI::App& app, action& chosen) {
       {"add",
        "Add a node, or reactivate a drained member",
        {"POST", ""},
-       member_wish::added,
+       desired_member_state::added,
        "join"},
       {"drain",
        "Move a member's votes and leaderships to the others",
        {"POST", "/drain"},
-       member_wish::drained,
+       desired_member_state::drained,
        "drain"},
       {"remove",
        "Move a member's partitions to the others and remove it",
        {"DELETE", ""},
-       member_wish::removed,
+       desired_member_state::removed,
        "removal"}};
   for (const auto& each : changes) {
     auto* command = member->add_subcommand(each.name, each.about);

@@ -142,17 +142,18 @@ std::string trouble_text(const member_table& from, const std::string& node) {
   return out;
 }
 
-wish_state state_of(member_wish what, const std::string& address,
-                    const member_table& now) {
+membership_progress state_of(desired_member_state what,
+                             const std::string& address,
+                             const member_table& now) {
   const auto* row = now.find(address);
-  if (what == member_wish::removed)
+  if (what == desired_member_state::removed)
     return {row == nullptr, row == nullptr ? "" : removal_progress(now, *row)};
   if (row == nullptr)
     return {false, "is not a member"};
-  if (what == member_wish::drained && !now.without_leader.empty())
+  if (what == desired_member_state::drained && !now.without_leader.empty())
     return {false, "cannot be drained until these partitions have a leader: "
                        + cluster::ranges_of(leaderless_partitions(now))};
-  if (what == member_wish::drained)
+  if (what == desired_member_state::drained)
     return {row->drained == "true", "still votes in " + row->votes
                                         + " partitions and leads "
                                         + row->leads};

@@ -30,16 +30,17 @@ std::string needed_data_text(const member_table& from, const member_row& row);
 std::string trouble_text(const member_table& from, const std::string& node);
 
 /// The desired state of a member.
-enum class member_wish : std::uint8_t { added, drained, removed };
+enum class desired_member_state : std::uint8_t { added, drained, removed };
 
-struct wish_state {
+struct membership_progress {
   bool done = false;
   std::string text; ///< what is still missing
 };
 
 /// Reports the progress toward `what`. `address` must be written as in the
 /// table.
-wish_state state_of(member_wish what, const std::string& address,
-                    const member_table& now);
+membership_progress state_of(desired_member_state what,
+                             const std::string& address,
+                             const member_table& now);
 
 } // namespace muster::ctl

@@ -37,36 +37,37 @@ void remember_server(const client& api_client) {
   const auto file = defaults_file();
   const auto usual = text_at(read_defaults(), "server_endpoint");
   for (const auto& each :
-       addresses_in(with_port(usual.empty() ? usual_server : usual)))
+       addresses_in(with_port(usual.empty() ? default_conflux_server : usual)))
     if (must(address_in(each)) == api_client.node().where())
       return;
   std::error_code unknown;
   std::filesystem::create_directory(file.parent_path(), unknown);
   if (write_file(file,
                  to_yaml(json::object{{"server_endpoint", api_client.url()}})))
-    say("Conflux commands now use this server by default (" + file.string()
-        + ')');
+    print_notice("Conflux commands now use this server by default ("
+                 + file.string() + ')');
   else
-    say("This is not the default server; pass --server, or set server_endpoint "
+    print_notice(
+        "This is not the default server; pass --server, or set server_endpoint "
         "in ~/.conflux/config.yaml");
 }
 
-std::string path_of_tenant(const wishes& wanted) {
+std::string path_of_tenant(const command_options& wanted) {
   return "/api/v1/tenants" + segment(wanted.tenant, "--tenant");
 }
 
 /// Formats the result of an idempotent change. A no-op is not a failure.
-std::string verdict(const wishes& wanted, const json::value& answer) {
+std::string verdict(const command_options& wanted, const json::value& answer) {
   if (wanted.output != "table")
     return shown_as(wanted.output, answer, {});
-  say(text_at(answer, "message"));
+  print_notice(text_at(answer, "message"));
   return {};
 }
 
 } // namespace
 
-std::string log_in(const wishes& wanted) {
-  auto api_client = client::of_nobody(wanted);
+std::string log_in(const command_options& wanted) {
+  auto api_client = client::without_login(wanted);
   const auto user = wanted.user.empty() ? ask_name() : wanted.user;
   const auto password = must(read_password("Password for " + user + " at "
                                            + api_client.node().name()));
@@ -83,29 +84,30 @@ std::string log_in(const wishes& wanted) {
     throw;
   }
   if (text_at(answer, "token") == "AUTH_DISABLED") {
-    say(api_client.url()
-        + " has authentication disabled, so no login is needed");
+    print_notice(api_client.url()
+                 + " has authentication disabled, so no login is needed");
   } else {
     api_client.keep_login(user, answer);
-    say("Login successful for user '" + user + "' at " + api_client.url());
+    print_notice("Login successful for user '" + user + "' at "
+                 + api_client.url());
     if (secure_getenv("MUSTER_TOKEN") != nullptr)
-      say("MUSTER_TOKEN is set and overrides this login");
+      print_notice("MUSTER_TOKEN is set and overrides this login");
   }
   remember_server(api_client);
   return {};
 }
 
-std::string log_out(const wishes& wanted) {
+std::string log_out(const command_options& wanted) {
   const auto server = with_port(wanted.server);
   const auto files = must(login_files::of_user());
   bool was_there = false;
   for (const auto& each : addresses_in(server))
     was_there = must(files.remove(must(address_in(each)))) || was_there;
-  say((was_there ? "Logged out at " : "Not logged in at ") + server);
+  print_notice((was_there ? "Logged out at " : "Not logged in at ") + server);
   return {};
 }
 
-std::string login_status(const wishes& wanted) {
+std::string login_status(const command_options& wanted) {
   const auto api_client = client::of_user(wanted);
   if (api_client.token().empty())
     refuse("not logged in; log in with: musterctl login --server "
@@ -129,7 +131,7 @@ std::string login_status(const wishes& wanted) {
       {"user", "tenant", "server", "expires_at"});
 }
 
-std::string create_tenant(const wishes& wanted) {
+std::string create_tenant(const command_options& wanted) {
   const bool is_json =
       wanted.quotas.size() == 1 && wanted.quotas[0].starts_with('{');
   const json::object given{
@@ -142,7 +144,7 @@ std::string create_tenant(const wishes& wanted) {
       {"name", "status", "quotas"});
 }
 
-std::string create_user(const wishes& wanted) {
+std::string create_user(const command_options& wanted) {
   const auto path = path_of_tenant(wanted) + "/users";
   const auto api_client = client::of_user(wanted);
   json::object given{{"username", wanted.name}};
@@ -155,14 +157,14 @@ std::string create_user(const wishes& wanted) {
     given["password"] = must(password);
   const auto answer = api_client.send("POST", path, given);
   if (member(answer, "created") == false)
-    say("The user already exists; the password was not changed");
+    print_notice("The user already exists; the password was not changed");
   std::vector<std::string> columns{"username", "roles"};
   if (!member(answer, "password").is_null())
     columns.emplace_back("password");
   return shown_as(wanted.output, answer, columns);
 }
 
-std::string grant_role(const wishes& wanted) {
+std::string grant_role(const command_options& wanted) {
   const auto path = path_of_tenant(wanted) + "/users"
                     + segment(wanted.user, "--user") + "/roles";
   return verdict(wanted,
@@ -170,7 +172,7 @@ std::string grant_role(const wishes& wanted) {
                      "POST", path, json::object{{"role", wanted.name}}));
 }
 
-std::string add_permission(const wishes& wanted) {
+std::string add_permission(const command_options& wanted) {
   const auto path =
       "/api/v1/_auth/roles" + segment(wanted.name, "the role") + "/permissions";
   const json::object given{{"tenant", wanted.tenant},
@@ -179,22 +181,23 @@ std::string add_permission(const wishes& wanted) {
   return verdict(wanted, client::of_user(wanted).send("POST", path, given));
 }
 
-std::string cluster_status(const wishes& wanted) {
+std::string cluster_status(const command_options& wanted) {
   const auto api_client = client::of_user(wanted);
   const auto status = api_client.get("/api/v1/_cluster/status");
   if (wanted.output != "table")
     return shown_as(wanted.output, status, {});
   for (const auto& each : list_of(member(status, "errors")))
-    say(text_of(each));
+    print_notice(text_of(each));
   return shown_as(
       "table", member(api_client.get("/api/v1/_cluster/nodes"), "nodes"),
       {"node_id", "address", "status", "is_reachable", "log_index"});
 }
 
-std::string add_node(const wishes& wanted) {
+std::string add_node(const command_options& wanted) {
   const auto answer = client::of_user(wanted).send(
       "POST", "/api/v1/_cluster/nodes", json::object{{"address", wanted.name}});
-  say(member(answer, "changed") == false
+  print_notice(
+      member(answer, "changed") == false
           ? "The node is already a member"
           : "The node is joining; follow it with 'musterctl member list'");
   return shown_as(wanted.output, answer, {"node_id", "address"});

@@ -29,7 +29,7 @@ void check(const std::string& path, report& outcome,
   } catch (const stop& refusal) {
     if (!outcome.is_dry() || refusal.why.code != errc::permission_denied)
       throw;
-    say(path + " was not validated: " + refusal.why.message);
+    print_notice(path + " was not validated: " + refusal.why.message);
     outcome.add_denied(path);
   }
 }
@@ -68,7 +68,8 @@ configs_by_path strays_of(const client& api_client, const wanted_folder& folder,
   }
   // Git removes a directory together with its last file.
   for (const auto& app : unmanaged)
-    say((tenant + '/')
+    print_notice(
+        (tenant + '/')
             .append(app)
             .append(" has configs but no directory, so --prune skips it; to "
                     "delete them, add the directory with a .gitkeep file"));
@@ -103,7 +104,7 @@ configs_by_path deletions_for(const client& api_client,
     if (prunes)
       collect_fault(faults, path, [&] { check(path, outcome, validation); });
     else
-      say(path + " has no file; --prune would delete it");
+      print_notice(path + " has no file; --prune would delete it");
   }
   return prunes ? strays : configs_by_path{};
 }
@@ -128,11 +129,12 @@ void explain(const plan& change, const std::string& action) {
   const auto path = change.wanted->path();
   if (action == "create" && change.needs_approval()
       && change.versions.size() > 1)
-    say(path
+    print_notice(
+        path
         + ": the default release needs no approval, but the other rules become "
           "a proposal");
   if ((action == "propose" || action == "rejected") && !change.settings.empty())
-    say(path + ": the settings change without approval");
+    print_notice(path + ": the settings change without approval");
 }
 
 std::string action_of(const plan& what) {
@@ -170,10 +172,10 @@ void carry_all(const client& api_client, std::vector<plan>& plans,
 
 } // namespace
 
-std::string apply_folder(const wishes& wanted) {
+std::string apply_folder(const command_options& wanted) {
   const auto folder = read_folder(wanted.file);
   auto api_client = client::of_user(wanted);
-  api_client.be_patient();
+  api_client.enable_quota_wait();
   report done(wanted);
   fault_list faults;
   // These are listed first, so that a config created during the run is kept.

@@ -23,7 +23,7 @@ namespace {
 constexpr std::int64_t renewed_within_s = 600;
 constexpr int waits_max = 35; // 2 s each, so longer than a quota's minute
 constexpr int pages_max = 10'000;
-constexpr std::size_t answer_bytes_max = std::size_t{128} << 20U;
+constexpr std::size_t response_bytes_max = std::size_t{128} << 20U;
 
 json::value parsed(std::string_view text) {
   boost::system::error_code broken;
@@ -35,7 +35,7 @@ std::string decoded(base64 form, const std::string& text) {
   return decode(form, text.substr(0, text.find('='))).value_or("");
 }
 
-void add_defaults(wishes& to) {
+void add_defaults(command_options& to) {
   const auto defaults = read_defaults();
   const auto fill = [](std::string& value, const std::string& with) {
     if (value.empty())
@@ -54,7 +54,7 @@ void add_defaults(wishes& to) {
 
 } // namespace
 
-result<std::string> carry_out(command& what, wishes wanted) {
+result<std::string> execute_command(command& what, command_options wanted) {
   try {
     add_defaults(wanted);
     return what(wanted);
@@ -97,7 +97,7 @@ json::value read_defaults() {
 std::string server_or_default(const std::string& server) {
   const auto out =
       server.empty() ? text_at(read_defaults(), "server_endpoint") : server;
-  return out.empty() ? usual_server : out;
+  return out.empty() ? default_conflux_server : out;
 }
 
 std::string with_port(std::string server) {
@@ -123,7 +123,7 @@ std::string with_port(std::string server) {
          + ':' + std::to_string(at->port);
 }
 
-void say(const std::string& line) {
+void print_notice(const std::string& line) {
   std::fprintf(stderr, "%s\n", printable(line).c_str());
 }
 
@@ -135,14 +135,14 @@ std::string segment(const std::string& name, const std::string& what) {
   return '/' + percent_encode(name);
 }
 
-std::string path_by_name(const wishes& of) {
+std::string path_by_name(const command_options& of) {
   auto out = "/api/v1/configs" + segment(of.tenant, "--tenant");
   out += segment(of.app, "--app");
   out += segment(of.env, "--env");
   return out + segment(of.name, "the config's name");
 }
 
-std::string path_to_put(const wishes& of) {
+std::string path_to_put(const command_options& of) {
   auto out = "/api/v1/tenants" + segment(of.tenant, "--tenant");
   out += "/apps" + segment(of.app, "--app");
   out += "/envs" + segment(of.env, "--env");
@@ -161,12 +161,12 @@ client::client(node_client node)
   trusted_ = node_.tls();
 }
 
-client client::of_nobody(const wishes& wanted) {
+client client::without_login(const command_options& wanted) {
   return client(
-      must(node_client::of_nobody({with_port(wanted.server), wanted.ca})));
+      must(node_client::without_login({with_port(wanted.server), wanted.ca})));
 }
 
-client client::of_user(const wishes& wanted) {
+client client::of_user(const command_options& wanted) {
   client out(must(node_client::of_user({with_port(wanted.server), wanted.ca})));
   out.renew();
   return out;
@@ -174,7 +174,7 @@ client client::of_user(const wishes& wanted) {
 
 void client::renew() {
   const auto left = number_at(claims_of(token_), "exp") - std::time(nullptr);
-  if (node_.login().from != shown_login::source::file
+  if (node_.login().from != login_credentials::source::file
       || left > renewed_within_s)
     return;
   const auto saved = must(must(login_files::of_user()).find(node_.where()));
@@ -216,7 +216,7 @@ void client::refused(unsigned status, const std::string& body) const {
     const auto ca = node_.ca().value_or("");
     refuse("Authentication failed: "
                + (token_.empty() ? "not logged in at " + node_.name() : reason)
-               + (node_.login().from == shown_login::source::environment
+               + (node_.login().from == login_credentials::source::environment
                       ? "; replace the token in MUSTER_TOKEN"
                       : "; log in with: musterctl login --server " + url()
                             + (ca.empty() ? "" : " --ca " + ca)),
@@ -254,7 +254,7 @@ json::value client::send(const std::string& method, const std::string& target,
   for (int waits = 0;; ++waits) {
     const auto answer =
         outbound::fetch_blocking(sent, {.timeout = milliseconds(60'000),
-                                        .body_bytes_max = answer_bytes_max,
+                                        .body_bytes_max = response_bytes_max,
                                         .tls = {.trusted = trusted_},
                                         .proxies = nullptr});
     if (!answer) {
@@ -271,10 +271,11 @@ json::value client::send(const std::string& method, const std::string& target,
             errc::unavailable);
       return out;
     }
-    if (answer->status != 429 || !is_patient_ || waits == waits_max)
+    if (answer->status != 429 || !waits_for_quota_ || waits == waits_max)
       refused(answer->status, answer->body);
     if (waits == 0)
-      say("The tenant has reached its request limit for this minute; waiting");
+      print_notice(
+          "The tenant has reached its request limit for this minute; waiting");
     std::this_thread::sleep_for(std::chrono::seconds(2));
   }
 }

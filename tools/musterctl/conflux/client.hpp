@@ -12,7 +12,7 @@
 /// The client that the Conflux commands use for the Conflux API.
 namespace muster::ctl::conflux {
 
-constexpr const char* usual_server = "127.0.0.1:8080";
+constexpr const char* default_conflux_server = "127.0.0.1:8080";
 
 /// Returns `~/.conflux/config.yaml`, or an empty path if HOME is not set.
 std::filesystem::path defaults_file();
@@ -26,7 +26,7 @@ std::string server_or_default(const std::string& server);
 std::string with_port(std::string server);
 
 /// Prints a message to standard error.
-void say(const std::string& line);
+void print_notice(const std::string& line);
 
 /// Returns `/` and the name as one path segment. Throws `stop` if the name is
 /// invalid.
@@ -37,8 +37,8 @@ std::string segment(const std::string& name, const std::string& what);
 class client {
 public:
   /// Renews a saved login that has expired or expires soon.
-  static client of_user(const wishes& wanted);
-  static client of_nobody(const wishes& wanted);
+  static client of_user(const command_options& wanted);
+  static client without_login(const command_options& wanted);
 
   json::value get(const std::string& target) const {
     return send("GET", target, nullptr);
@@ -54,7 +54,7 @@ public:
   /// Saves the login for later commands.
   void keep_login(const std::string& user, const json::value& answer);
   /// Makes later requests wait while the tenant's per-minute quota is used up.
-  void be_patient() noexcept { is_patient_ = true; }
+  void enable_quota_wait() noexcept { waits_for_quota_ = true; }
 
   const node_client& node() const noexcept { return node_; }
   const std::string& token() const noexcept { return token_; }
@@ -68,12 +68,12 @@ private:
   node_client node_;
   std::string token_;
   outbound::trust_store_ptr trusted_;
-  bool is_patient_ = false;
+  bool waits_for_quota_ = false;
 };
 
 /// The paths that look up a config by name, and that create or replace it.
-std::string path_by_name(const wishes& of);
-std::string path_to_put(const wishes& of);
+std::string path_by_name(const command_options& of);
+std::string path_to_put(const command_options& of);
 /// `config` is a config as the node returns it.
 inline std::string path_by_id(const json::value& config) {
   return "/api/v1/mgt/configs/" + std::to_string(number_at(config, "id"));

@@ -19,13 +19,13 @@ std::string not_empty(const std::string& value) {
   return value.empty() ? "must not be empty" : "";
 }
 
-/// Declares commands that all fill the same `wishes` object.
+/// Declares commands that all fill the same `command_options` object.
 struct declarer {
   action& chosen;
-  std::shared_ptr<wishes> wanted = std::make_shared<wishes>();
+  std::shared_ptr<command_options> wanted = std::make_shared<command_options>();
 
   void choose(command& does) const {
-    chosen = [&does, given = wanted] { return carry_out(does, *given); };
+    chosen = [&does, given = wanted] { return execute_command(does, *given); };
   }
 
   CLI::App& add(CLI::App& to, const char* name, const char* about,
@@ -174,7 +174,7 @@ void extend_config(const declarer& as, CLI::App& config) {
                                    "JSON Schema that the content must match");
   create.add_flag("--encrypt", wanted.encrypts, "Store the content encrypted");
   create
-      .add_flag("--no-release", wanted.holds_back,
+      .add_flag("--no-release", wanted.skips_release,
                 "Add the version without releasing it; see 'release apply'")
       ->excludes(schema);
   config.callback([as, &config, &create] {

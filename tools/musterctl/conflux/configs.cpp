@@ -40,10 +40,11 @@ std::string rules_table(const json::value& of) {
 }
 
 /// Formats the result of a rule change, which may have become a proposal.
-std::string released(const wishes& wanted, const json::value& answer) {
+std::string released(const command_options& wanted, const json::value& answer) {
   const auto proposal = text_at(answer, "proposal_id");
   if (!proposal.empty())
-    say("Nothing is released yet: " + proposal + " waits for approval");
+    print_notice("Nothing is released yet: " + proposal
+                 + " waits for approval");
   if (wanted.output != "table")
     return shown_as(wanted.output, answer, {});
   return proposal.empty()
@@ -51,7 +52,7 @@ std::string released(const wishes& wanted, const json::value& answer) {
              : shown_as("table", answer, {"proposal_id", "approval_status"});
 }
 
-json::object content_fields(const wishes& wanted) {
+json::object content_fields(const command_options& wanted) {
   const auto content = must(read_file(wanted.file));
   json::object out{{"description", wanted.description}};
   if (content.starts_with("\xFF\xFE") || content.starts_with("\xFE\xFF"))
@@ -73,7 +74,7 @@ json::object content_fields(const wishes& wanted) {
 
 } // namespace
 
-std::string get_config(const wishes& wanted) {
+std::string get_config(const command_options& wanted) {
   const auto path = path_by_name(wanted);
   const auto labels = pairs_in(wanted.labels, "--labels");
   const auto api_client = client::of_user(wanted);
@@ -94,7 +95,7 @@ std::string get_config(const wishes& wanted) {
   return shown_as(wanted.output, version, {});
 }
 
-std::string list_configs(const wishes& wanted) {
+std::string list_configs(const command_options& wanted) {
   parameters query;
   for (const auto& each : parameters{
            {"tenant", wanted.tenant}, {"app", wanted.app}, {"env", wanted.env}})
@@ -129,7 +130,7 @@ std::string list_configs(const wishes& wanted) {
                    "tenant", "app", "env"});
 }
 
-std::string list_versions(const wishes& wanted) {
+std::string list_versions(const command_options& wanted) {
   const auto path = path_by_name(wanted);
   return shown_as(
       wanted.output,
@@ -137,22 +138,22 @@ std::string list_versions(const wishes& wanted) {
       {"id", "format", "size", "creator", "created_at", "description"});
 }
 
-std::string create_config(const wishes& wanted) {
+std::string create_config(const command_options& wanted) {
   const auto path = path_to_put(wanted);
   const auto given = content_fields(wanted);
   const auto api_client = client::of_user(wanted);
   const auto answer =
-      wanted.holds_back
+      wanted.skips_release
           ? api_client.send("POST", path_by_name(wanted) + "/versions", given)
           : api_client.send("PUT", path, given);
   if (!member(answer, "proposal_id").is_null())
     return released(wanted, answer);
   if (member(answer, "changed") == json::value(false))
-    say("The default release already has this content");
+    print_notice("The default release already has this content");
   return shown_as(wanted.output, answer, {"version_id"});
 }
 
-std::string apply_release(const wishes& wanted) {
+std::string apply_release(const command_options& wanted) {
   const auto path = path_by_name(wanted);
   const auto labels = pairs_in(wanted.labels, "--labels");
   const bool is_canary = wanted.strategy.empty() ? !wanted.labels.empty()
@@ -174,7 +175,7 @@ std::string apply_release(const wishes& wanted) {
                   "POST", path_by_id(api_client.get(path)) + "/publish", plan));
 }
 
-std::string roll_back(const wishes& wanted) {
+std::string roll_back(const command_options& wanted) {
   const auto path = path_by_name(wanted);
   const json::object plan{
       {"version_id", version_in(wanted.version)},
@@ -184,18 +185,18 @@ std::string roll_back(const wishes& wanted) {
   const auto answer = api_client.send(
       "POST", path_by_id(api_client.get(path)) + "/rollback", plan);
   if (list_of(member(answer, "releases")).size() > 1)
-    say("Canary rules remain in place; --mode emergency removes them");
+    print_notice("Canary rules remain in place; --mode emergency removes them");
   return released(wanted, answer);
 }
 
-std::string release_status(const wishes& wanted) {
+std::string release_status(const command_options& wanted) {
   const auto path = path_by_name(wanted);
   const auto config = client::of_user(wanted).get(path);
   if (wanted.output != "table")
     return shown_as(wanted.output, config, {});
   if (const auto& next = member(config, "next_default"); !next.is_null())
-    say("Version " + text_at(next, "version_id") + " becomes the default at "
-        + text_at(next, "at"));
+    print_notice("Version " + text_at(next, "version_id")
+                 + " becomes the default at " + text_at(next, "at"));
   return rules_table(config);
 }
 

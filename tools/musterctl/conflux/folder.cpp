@@ -58,7 +58,7 @@ void read_guards(const json::value& side, wanted_config& to) {
   if (const auto& given = member(side, "approval_settings"); !given.is_null()) {
     allow_only(given, "approval_settings", {"required", "webhook_id"});
     json::object approval{
-        {"required", truth_at(given, "required").value_or(true)},
+        {"required", optional_bool_at(given, "required").value_or(true)},
         {"webhook_id", nullptr}};
     if (!member(given, "webhook_id").is_null())
       approval["webhook_id"] = whole_at<std::uint32_t>(given, "webhook_id");
@@ -66,7 +66,7 @@ void read_guards(const json::value& side, wanted_config& to) {
   }
   if (const auto& given = member(side, "encryption"); !given.is_null()) {
     allow_only(given, "encryption", {"enabled", "kek_id"});
-    to.encrypts = truth_at(given, "enabled").value_or(true);
+    to.encrypts = optional_bool_at(given, "enabled").value_or(true);
     if (*to.encrypts)
       to.kek = text_at(given, "kek_id");
   }
@@ -133,7 +133,7 @@ bool describe(file_tree& files, const json::value& side, const fs::path& at,
   allow_only(side, "an options file",
              {"format", "description", "schema_file", "retention_policy",
               "approval_settings", "encryption", "verbatim", "rules"});
-  const auto is_verbatim = truth_at(side, "verbatim").value_or(false);
+  const auto is_verbatim = optional_bool_at(side, "verbatim").value_or(false);
   to.format = format_of(side);
   to.description = text_at(side, "description");
   if (const auto file = text_at(side, "schema_file"); !file.empty())

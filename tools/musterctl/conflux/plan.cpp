@@ -5,8 +5,8 @@
 #include <map>
 #include <utility>
 
-#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/percent.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "tools/musterctl/conflux/preconditions.hpp"
 #include "tools/musterctl/io/text_diff.hpp"
 
@@ -18,8 +18,8 @@ namespace {
 /// content.
 constexpr int opened_max = 20;
 
-wishes name_of(const wanted_config& config) {
-  wishes out;
+command_options name_of(const wanted_config& config) {
+  command_options out;
   out.tenant = config.tenant;
   out.app = config.app;
   out.env = config.env;

@@ -16,8 +16,8 @@ json::value tenant_status(const client& api_client, const std::string& tenant) {
   } catch (const stop& refusal) {
     if (refusal.why.code != errc::permission_denied)
       throw;
-    say("The quotas of " + tenant
-        + " were not checked: " + refusal.why.message);
+    print_notice("The quotas of " + tenant
+                 + " were not checked: " + refusal.why.message);
     return nullptr;
   }
 }

@@ -10,7 +10,7 @@
 namespace muster::ctl::conflux {
 
 /// A command's arguments. An empty field was not given.
-struct wishes {
+struct command_options {
   std::string server;
   std::string ca;
   std::string output;
@@ -32,7 +32,7 @@ struct wishes {
   std::string resource;
   std::string action;
   bool encrypts = false;
-  bool holds_back = false; ///< a new version is not released
+  bool skips_release = false; ///< a new version is not released
   bool is_dry = false;
   bool prunes = false;
   bool fails_on_drift = false;
@@ -40,7 +40,7 @@ struct wishes {
 };
 
 /// Returns the text to print. Throws `stop` (documents.hpp).
-using command = std::string(const wishes& wanted);
+using command = std::string(const command_options& wanted);
 
 command get_config, list_configs, list_versions, create_config;
 command apply_release, roll_back, release_status;
@@ -51,6 +51,6 @@ command apply_folder;
 
 /// Runs a command, with defaults from ~/.conflux/config.yaml for missing
 /// arguments.
-result<std::string> carry_out(command& what, wishes wanted);
+result<std::string> execute_command(command& what, command_options wanted);
 
 } // namespace muster::ctl::conflux

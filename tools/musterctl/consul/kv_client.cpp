@@ -59,7 +59,7 @@ std::string path_of(const std::string& key) {
 result<std::string> call(const node_client& consul, const kv_request& wanted,
                          node_request what) {
   what.path = path_of(wanted.key);
-  what.answer_bytes_max = file_bytes_max;
+  what.response_bytes_max = file_bytes_max;
   auto response = consul.send(what);
   MUSTER_TRY(response);
   if (response->status == 200)

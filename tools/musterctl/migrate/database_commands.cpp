@@ -59,7 +59,7 @@ class operation {
 public:
   explicit operation(const node_client& node) : node_(node) {
     std::array<unsigned char, 12> bytes{};
-    accounts::fill_with_chance(bytes);
+    accounts::fill_random(bytes);
     id_ = to_hex(std::string(bytes.begin(), bytes.end()));
   }
 

@@ -107,7 +107,7 @@ public:
     return {};
   }
 
-  std::string sums() const {
+  std::string totals_text() const {
     text_table out{{"kind", "added", "updated", "same", "kept", "refused"}, {}};
     for (const auto& [kind, counts] : counts_) {
       auto& row = out.rows.emplace_back();
@@ -212,7 +212,7 @@ result<database_url> url_of(const std::string& flag,
   return url;
 }
 
-std::unexpected<error> broken_off(const error& why, bool has_written) {
+std::unexpected<error> migration_aborted(const error& why, bool has_written) {
   return fail(
       why.code,
       printable(why.message)
@@ -221,9 +221,9 @@ std::unexpected<error> broken_off(const error& why, bool has_written) {
                  : ""));
 }
 
-result<std::string> summed_up(const std::string& sums, std::size_t refused,
-                              bool dry_run) {
-  std::printf("\n%s", sums.c_str());
+result<std::string> migration_summary(const std::string& totals_text,
+                                      std::size_t refused, bool dry_run) {
+  std::printf("\n%s", totals_text.c_str());
   std::fflush(stdout);
   if (refused > 0)
     return fail(errc::invalid_argument,
@@ -250,8 +250,8 @@ result<std::string> migrate(const migration_options& wanted) {
   if (done)
     done = out.finish();
   if (!done)
-    return broken_off(done.error(), out.sent() > 0 && !wanted.dry_run);
-  return summed_up(out.sums(), out.refused(), wanted.dry_run);
+    return migration_aborted(done.error(), out.sent() > 0 && !wanted.dry_run);
+  return migration_summary(out.totals_text(), out.refused(), wanted.dry_run);
 }
 
 } // namespace muster::ctl

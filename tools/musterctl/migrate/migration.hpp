@@ -38,8 +38,8 @@ result<database_url> url_of(const std::string& flag,
                             const secret& password);
 
 /// The results of an aborted and of a completed migration.
-std::unexpected<error> broken_off(const error& why, bool has_written);
-result<std::string> summed_up(const std::string& sums, std::size_t refused,
-                              bool dry_run);
+std::unexpected<error> migration_aborted(const error& why, bool has_written);
+result<std::string> migration_summary(const std::string& totals_text,
+                                      std::size_t refused, bool dry_run);
 
 } // namespace muster::ctl

@@ -54,7 +54,7 @@ std::string name_of(const config_request& wanted) {
 }
 
 result<json::object> ask_object(const node_client& node, node_request what) {
-  what.answer_bytes_max = file_bytes_max;
+  what.response_bytes_max = file_bytes_max;
   auto data = ask_data(node, what);
   MUSTER_TRY(data);
   if (!data->is_object())
@@ -191,7 +191,7 @@ result<json::object> kept_fields(const node_client& node,
   if (count.value_or(0) > 0)
     return fetch(node, wanted);
   json::object fresh;
-  fresh["type"] = nacos::type_by_ending(wanted.data_id);
+  fresh["type"] = nacos::type_by_extension(wanted.data_id);
   return fresh;
 }
 
@@ -429,7 +429,7 @@ result<std::string> export_configs(const node_client& node,
   const node_request sent{.path = std::string{config_path} + "/export",
                           .query = filter_of(wanted),
                           .at_most = long_work,
-                          .answer_bytes_max = file_bytes_max};
+                          .response_bytes_max = file_bytes_max};
   auto bytes = with_progress(
       [&] { return "exporting " + std::to_string(*count) + " configs"; },
       [&] { return node.ask(sent); });

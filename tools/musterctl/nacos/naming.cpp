@@ -55,7 +55,7 @@ result<text_table> instances(const node_client& node,
                                      .query = {{"namespaceId", wanted.space},
                                                {"groupName", wanted.group},
                                                {"serviceName", wanted.service}},
-                                     .answer_bytes_max = list_bytes_max});
+                                     .response_bytes_max = list_bytes_max});
   MUSTER_TRY(items);
   return rows_in(*items, kind);
 }

@@ -39,7 +39,7 @@ std::string first_line_of(const std::string& file) {
 std::string token_for(const watch_request& wanted,
                       const std::vector<std::string>& addresses) {
   for (const auto& address : addresses) {
-    conflux::wishes at;
+    conflux::command_options at;
     at.server = address;
     at.ca = wanted.at.ca;
     auto token =
@@ -165,7 +165,7 @@ public:
     if (!wanted_.command.empty())
       create_marker();
     sdk::replace_file(wanted_.file, now.content);
-    conflux::say(wanted_.file + " now has version " + now.version);
+    conflux::print_notice(wanted_.file + " now has version " + now.version);
     is_command_due_ = !wanted_.command.empty();
   }
 

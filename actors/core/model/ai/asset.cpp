@@ -118,7 +118,7 @@ std::string editor::draft() const {
 std::string editor::required_draft() const {
   auto version = draft();
   if (version.empty())
-    reject(fault::not_found, ticked(name_) + " has no draft");
+    reject(fault::not_found, in_backticks(name_) + " has no draft");
   return version;
 }
 
@@ -145,8 +145,8 @@ void editor::add_version(const std::string& version, object content) {
   if (is_prompt(kind_) && !numbers_of(version))
     reject(fault::invalid, "`version` must be like 1.0.0");
   if (find_version(rows_of(next_.index), version))
-    reject(fault::conflict,
-           ticked(name_) + " has version " + ticked(version) + " already");
+    reject(fault::conflict, in_backticks(name_) + " has version "
+                                + in_backticks(version) + " already");
   auto& row = version_row(array_at(next_.index, "versionDetails"), version);
   row["status"] = "draft";
   row["createTime"] = now_ms_;
@@ -155,7 +155,8 @@ void editor::add_version(const std::string& version, object content) {
 
 std::string editor::add_draft(std::string version, object content) {
   if (!draft().empty())
-    reject(fault::conflict, ticked(name_) + " has a draft already: " + draft());
+    reject(fault::conflict,
+           in_backticks(name_) + " has a draft already: " + draft());
   if (version.empty())
     version = next_version(next_.index);
   add_version(version, std::move(content));
@@ -186,7 +187,8 @@ std::string editor::submit(std::string version) {
   if (version.empty())
     version = required_draft();
   if (text_in(row_of(version), "status") != "draft")
-    reject(fault::invalid, "version " + ticked(version) + " is not a draft");
+    reject(fault::invalid,
+           "version " + in_backticks(version) + " is not a draft");
   publish(version, true, true);
   return version;
 }
@@ -203,7 +205,8 @@ void editor::publish(const std::string& version, bool as_latest, bool forced) {
 void editor::set_online(const std::string& version, bool online) {
   auto& row = row_of(version);
   if (text_in(row, "status") == "draft")
-    reject(fault::invalid, "version " + ticked(version) + " was not submitted");
+    reject(fault::invalid,
+           "version " + in_backticks(version) + " was not submitted");
   row["status"] = online ? "online" : "offline";
 }
 
@@ -211,7 +214,8 @@ void editor::bind(std::string_view label, const std::string& version) {
   check_word("label", label, 64, "._-");
   const auto status = text_in(row_of(version), "status");
   if (status == "draft" || (label == latest_label && status != "online"))
-    reject(fault::invalid, "version " + ticked(version) + " is not online");
+    reject(fault::invalid,
+           "version " + in_backticks(version) + " is not online");
   if (label == latest_label) {
     next_.index["latestVersion"] = version;
     return;
@@ -294,12 +298,12 @@ change editor::finish() && {
 
 const object& choose(const layout& kind, const object& index,
                      std::string_view version, std::string_view label) {
-  const auto name = ticked(text_in(index, kind.name_member));
+  const auto name = in_backticks(text_in(index, kind.name_member));
   std::string chosen(version);
   if (chosen.empty() && !label.empty() && label != latest_label) {
     chosen = text_in(object_in(index, "labels"), label);
     if (chosen.empty() && !is_prompt(kind))
-      reject(fault::not_found, name + " has no label " + ticked(label));
+      reject(fault::not_found, name + " has no label " + in_backticks(label));
   }
   if (chosen.empty())
     chosen = text_in(index, "latestVersion");
@@ -307,7 +311,7 @@ const object& choose(const layout& kind, const object& index,
     reject(fault::not_found, name + " has no version online");
   const auto* row = find_version(rows_of(index), chosen);
   if (!row)
-    reject(fault::not_found, name + " has no version " + ticked(chosen));
+    reject(fault::not_found, name + " has no version " + in_backticks(chosen));
   return *row;
 }
 
@@ -326,7 +330,7 @@ std::vector<std::string> versions_with(const object& index,
 
 void check_remark(std::string_view what, std::string_view text) {
   if (text.size() > remark_bytes_max)
-    reject(fault::invalid, ticked(what) + " has more than "
+    reject(fault::invalid, in_backticks(what) + " has more than "
                                + std::to_string(remark_bytes_max) + " bytes");
 }
 
@@ -341,9 +345,9 @@ void check_access(const layout& kind, const object& index,
   const auto* bundle = is_spec(kind) ? "AgentSpec " : "Skill ";
   if (index.empty() && is_required)
     reject(fault::not_found, (is_prompt(kind) ? "Prompt " : bundle)
-                                 + ticked(name) + " not found");
+                                 + in_backticks(name) + " not found");
   if (!is_visible(index, user, is_admin))
-    reject(fault::denied, ticked(name) + " is private");
+    reject(fault::denied, in_backticks(name) + " is private");
 }
 
 } // namespace muster::model::ai::asset

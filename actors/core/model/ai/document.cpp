@@ -98,18 +98,19 @@ void check_word(std::string_view what, std::string_view word,
                 std::size_t bytes_max, std::string_view signs) {
   if (word.empty())
     reject(fault::missing,
-           "Required parameter " + ticked(what) + " not present");
+           "Required parameter " + in_backticks(what) + " not present");
   if (word.size() > bytes_max || !ascii::is_made_of(word, signs))
-    reject(fault::invalid,
-           ticked(what) + " must have at most " + std::to_string(bytes_max)
-               + " letters, digits or characters from " + ticked(signs));
+    reject(fault::invalid, in_backticks(what) + " must have at most "
+                               + std::to_string(bytes_max)
+                               + " letters, digits or characters from "
+                               + in_backticks(signs));
 }
 
 void check_version(std::string_view version) {
   check_word("version", version, 64, "._-");
 }
 
-std::string ticked(std::string_view name) {
+std::string in_backticks(std::string_view name) {
   std::string out(1, '`');
   return out.append(name).append(1, '`');
 }

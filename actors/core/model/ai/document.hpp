@@ -112,7 +112,7 @@ void check_word(std::string_view what, std::string_view word,
                 std::size_t bytes_max, std::string_view signs);
 void check_version(std::string_view version);
 /// Returns the name in backticks.
-std::string ticked(std::string_view name);
+std::string in_backticks(std::string_view name);
 
 /// Returns the object in `rows` with this `version`, or null.
 const object* find_version(const array& rows, std::string_view version);

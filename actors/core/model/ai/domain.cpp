@@ -80,8 +80,8 @@ applied write_index(const apply_step& step, const entry& current,
     return config_value_domain::apply(step, update);
   }
   if (!request.may_create())
-    return step.refuse(errc::aborted,
-                       "entry " + ticked(request.name()) + " has been deleted");
+    return step.refuse(errc::aborted, "entry " + in_backticks(request.name())
+                                          + " has been deleted");
   pb::ConfigPublish create;
   fill(create);
   create.set_app_name(request.name());
@@ -104,11 +104,11 @@ applied apply_change(const apply_step& step, const layout& kind,
     for (const auto& part : decided.next->parts)
       if (is_card_taken(step.state, request.key(), part.key()))
         return step.refuse(errc::already_exists,
-                           "config " + ticked(part.key())
+                           "config " + in_backticks(part.key())
                                + " belongs to another agent");
   auto journal = journal_of(current, std::move(*decided.next), request);
   if (!journal)
-    return step.refuse(errc::aborted, "entry " + ticked(request.name())
+    return step.refuse(errc::aborted, "entry " + in_backticks(request.name())
                                           + " has pending writes");
   auto out = write_index(step, current, request, std::move(*journal));
   if (out.result.code != errc::ok)

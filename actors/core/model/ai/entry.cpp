@@ -41,7 +41,7 @@ decision put_server(const entry& server, const pb::AiChange& request,
                              "used by another MCP server");
     if (put.mode() == pb::AiPut::CREATE)
       reject(fault::conflict,
-             "mcp server " + ticked(name)
+             "mcp server " + in_backticks(name)
                  + " has existed, please update it rather than create.");
     const auto version = mcp::version_of(given.spec);
     if (has_version(server.index, version))
@@ -59,7 +59,7 @@ decision put_agent(const object& index, const pb::AiChange& request,
                        put.registration(), put.as_latest()};
   if (put.mode() == pb::AiPut::CREATE && !index.empty())
     reject(fault::conflict,
-           "agent " + ticked(request.name()) + " already exists");
+           "agent " + in_backticks(request.name()) + " already exists");
   if (put.mode() == pb::AiPut::UPDATE && index.empty())
     agent::reject_agent(request.name());
   // Every instance of an agent releases its card at startup.
@@ -89,7 +89,7 @@ decision remove_version(const entry& current, const object& index,
       (is_server ? mcp::describe : agent::describe)(next.index,
                                                     object_of(latest));
   } else if (text_in(index, "latestPublishedVersion") == version) {
-    reject(fault::conflict, "entry " + ticked(request.name())
+    reject(fault::conflict, "entry " + in_backticks(request.name())
                                 + " has changed since it was read");
   }
   return {std::move(next)};
@@ -245,8 +245,8 @@ std::optional<std::string> journal_of(const entry& current, change next,
     if (has_earlier)
       return std::nullopt; // it may be a deletion
     reject(fault::conflict,
-           "config " + ticked(current.data_id()) + " of group "
-               + ticked(current.kind->index_group)
+           "config " + in_backticks(current.data_id()) + " of group "
+               + in_backticks(current.kind->index_group)
                + " exists but is not an entry of the AI registry");
   }
   for (const auto& part : next.parts)

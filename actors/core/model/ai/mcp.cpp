@@ -136,9 +136,9 @@ std::string choose_version(const object& index, std::string_view version) {
 }
 
 void reject_version(const object& index, std::string_view version) {
-  reject(fault::no_server_version, "mcp server " + ticked(text_in(index, "id"))
-                                       + " for version " + ticked(version)
-                                       + " not found");
+  reject(fault::no_server_version,
+         "mcp server " + in_backticks(text_in(index, "id")) + " for version "
+             + in_backticks(version) + " not found");
 }
 
 void reject_server(std::string_view space, std::string_view id) {

@@ -45,7 +45,7 @@ namespace muster::model::apollo {
 
 /// The built-in super administrator, who needs no account.
 inline constexpr const char* built_in_user = "apollo";
-inline constexpr std::string_view user_token_front = "apollo_pat_";
+inline constexpr std::string_view user_token_prefix = "apollo_pat_";
 
 /// Validates and stores a consumer with a new ID. Rejects a name or token that
 /// is already in use. Keeps the stamps of `wanted`. Drops roles that are

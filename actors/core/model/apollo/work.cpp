@@ -20,7 +20,7 @@ std::uint64_t work::draw(std::string_view kind, std::uint64_t floor) {
   return next;
 }
 
-std::string work::draw_name() {
+std::string work::generate_name() {
   std::string name;
   std::ranges::copy_if(utc_text(time_ms).substr(0, 19),
                        std::back_inserter(name),

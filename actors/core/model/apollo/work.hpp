@@ -23,7 +23,7 @@ struct work {
   std::uint64_t draw(std::string_view kind, std::uint64_t floor = 1);
   /// Generates a release key or branch name, such as
   /// `20240101120000-0123456789abcdef`.
-  std::string draw_name();
+  std::string generate_name();
   /// Records the author as the last modifier, and as the creator if none is
   /// set.
   void stamp(ap::Stamps& stamps) const;

@@ -7,9 +7,9 @@
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/check.hpp"
-#include "actors/core/model/draft_state.hpp"
 #include "actors/core/model/conflux/changes.hpp"
 #include "actors/core/model/conflux/rules.hpp"
+#include "actors/core/model/draft_state.hpp"
 
 namespace muster::model {
 
@@ -199,7 +199,7 @@ result<void> mirror_again(work& on, std::uint64_t id) {
     return fail(errc::not_found, "there is no config " + to_string(id));
   unmirrored::put(on.state, *key, *row);
   // Wakes the leader's background job without waking any watcher.
-  on.state.put(chore_table, encode("mirror"), encode(on.index));
+  on.state.put(maintenance_table, encode("mirror"), encode(on.index));
   return {};
 }
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "actors/core/model/domain_list.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
+#include "actors/core/model/domain_list.hpp"
 #include "muster/conflux.pb.h"
 
 namespace muster::model {
@@ -31,8 +31,9 @@ struct releases_domain {
   static constexpr std::uint32_t rows_max = 1'000;
   static constexpr std::size_t page_bytes_max = std::size_t{2} << 20U;
 
-  static constexpr std::array watched_tables{
-      releases::release_table, releases::delivery_table, releases::chore_table};
+  static constexpr std::array watched_tables{releases::release_table,
+                                             releases::delivery_table,
+                                             releases::maintenance_table};
   using commands = packed_command<number, pb::conflux::Change>;
   using queries = packed_query<number, pb::conflux::Read, pb::conflux::Found>;
 

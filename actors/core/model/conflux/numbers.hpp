@@ -17,6 +17,6 @@ inline constexpr table_id release_table{140};
 inline constexpr table_id delivery_table{141};
 /// Indexes approved proposals and canaries that await promotion. Row changes
 /// are reported to listeners.
-inline constexpr table_id chore_table{142};
+inline constexpr table_id maintenance_table{142};
 
 } // namespace muster::model::releases

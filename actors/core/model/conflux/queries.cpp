@@ -249,9 +249,10 @@ private:
   }
 
   void list_maintenance() {
-    list_by<proposals>(chore_table, encode("execute"),
+    list_by<proposals>(maintenance_table, encode("execute"),
                        answer_.mutable_proposals());
-    list_by<configs>(chore_table, encode("promote"), answer_.mutable_configs());
+    list_by<configs>(maintenance_table, encode("promote"),
+                     answer_.mutable_configs());
   }
 
   const state_reader& state_;

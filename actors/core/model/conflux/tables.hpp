@@ -44,7 +44,7 @@ inline index_keys promotion_of(std::string_view /*key*/,
 }
 using configs_by_id = lookup_index<table_id{144}, id_of>;
 using configs = table<table_id{143}, cx::Config, configs_by_id,
-                      lookup_index<chore_table, promotion_of>>;
+                      lookup_index<maintenance_table, promotion_of>>;
 
 /// Contents are in a separate table with the same keys, so that lists do not
 /// read them.
@@ -68,7 +68,7 @@ inline index_keys execution_of(std::string_view /*key*/,
 }
 using proposal_index = lookup_index<table_id{149}, places_of>;
 using proposals = table<table_id{148}, cx::Proposal, proposal_index,
-                        lookup_index<chore_table, execution_of>>;
+                        lookup_index<maintenance_table, execution_of>>;
 
 inline index_keys tenant_of(std::string_view /*key*/, const cx::Webhook& row) {
   return {encode(row.tenant(), row.id())};

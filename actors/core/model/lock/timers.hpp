@@ -18,21 +18,23 @@ public:
   /// How long an expired lock stays visible and can still be released.
   static constexpr milliseconds kept_for{60'000};
 
-  std::uint64_t heard_up_to() const noexcept { return heard_; }
+  std::uint64_t last_seen_version() const noexcept {
+    return last_seen_version_;
+  }
 
-  /// Takes the rows after `heard_up_to`, in version order.
+  /// Takes the rows after `last_seen_version`, in version order.
   void hear(const pb::Locks& news, steady_time now) {
     for (const auto& row : news.rows()) {
-      heard_ = row.version();
+      last_seen_version_ = row.version();
       const auto left =
           row.is_expired() ? kept_for : milliseconds{row.ttl_ms()};
-      timers_.emplace(now + left, timer{heard_, row.is_expired()});
+      timers_.emplace(now + left, timer{last_seen_version_, row.is_expired()});
     }
   }
 
   /// Forgets all timers. The rows have to be passed to `hear` again.
   void restart() {
-    heard_ = 0;
+    last_seen_version_ = 0;
     timers_.clear();
     sweep_.Clear();
   }
@@ -80,7 +82,7 @@ private:
   int size() const { return sweep_.expired_size() + sweep_.forgotten_size(); }
 
   outage_detector outage_;
-  std::uint64_t heard_ = 0;
+  std::uint64_t last_seen_version_ = 0;
   /// Timers of released or renewed locks also fire, but have no effect.
   std::multimap<steady_time, timer> timers_;
   pb::LockChange sweep_;

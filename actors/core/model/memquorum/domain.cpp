@@ -207,7 +207,7 @@ applied take_turn(const apply_step& step, const Turn& turn) {
                            + " groups, which is the limit");
   auto group = was.value_or(Group{});
   if (group.member() != turn.member()
-      && !bounds::is_turn_free(group, step.time_ms))
+      && !bounds::is_lease_free(group, step.time_ms))
     return step.refuse(errc::aborted,
                        "another member of the group holds the lease");
   group.set_next(std::max(group.next(), turn.next()));

@@ -23,7 +23,7 @@ struct memory_domain {
   static constexpr std::uint64_t streams_max = 1'000;
   static constexpr std::uint64_t groups_max = 1'000;
   /// A group member that is inactive for this long loses its lease.
-  static constexpr std::uint64_t turn_ms = 10'000;
+  static constexpr std::uint64_t group_lease_ms = 10'000;
   /// A group without a member for this long may be evicted.
   static constexpr std::uint64_t group_kept_ms = 7ULL * 24 * 3'600 * 1'000;
   /// Limits per response. One entry is always allowed, whatever its size.
@@ -42,9 +42,9 @@ struct memory_domain {
   static void query(const state_reader& state, const pb::memory::Read& what,
                     pb::memory::Found& answer);
 
-  static bool is_turn_free(const pb::memory::Group& group,
-                           std::uint64_t now_ms) {
-    return group.member() == 0 || now_ms >= group.seen_ms() + turn_ms;
+  static bool is_lease_free(const pb::memory::Group& group,
+                            std::uint64_t now_ms) {
+    return group.member() == 0 || now_ms >= group.seen_ms() + group_lease_ms;
   }
 };
 

@@ -9,9 +9,9 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 
-#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/invariant.hpp"
+#include "actors/support/accounts/random.hpp"
 
 namespace muster::oidc {
 
@@ -28,7 +28,7 @@ constexpr std::size_t plain_bytes = time_bytes + 3 * drawn_chars;
 template <std::size_t Size>
 std::string draw() {
   std::array<unsigned char, Size> bytes{};
-  accounts::fill_with_chance(bytes);
+  accounts::fill_random(bytes);
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 

@@ -61,7 +61,7 @@ std::optional<result<identity>> login_step::finish(const pending_log_in& what,
   return std::nullopt;
 }
 
-void login_step::receive(const result<http_answer>& response) {
+void login_step::receive(const result<provider_response>& response) {
   if (!response)
     failure_ = response.error();
   else if (const auto accepted = accept(*response); !accepted)
@@ -103,9 +103,9 @@ void login_step::get(wanted what, const http_url& from) {
   request_ = {.to = from, .headers = {{"Accept", "application/json"}}};
 }
 
-result<void> login_step::accept(const http_answer& response) {
+result<void> login_step::accept(const provider_response& response) {
   if (wanted_ == wanted::token) {
-    auto token = read_token_answer(response);
+    auto token = read_token_response(response);
     MUSTER_TRY(token);
     token_ = std::move(*token);
     return {};

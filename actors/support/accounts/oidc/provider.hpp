@@ -6,14 +6,14 @@
 #include <optional>
 #include <string>
 
+#include "actors/core/base/clock.hpp"
+#include "actors/core/base/result.hpp"
 #include "actors/support/accounts/oidc/configuration.hpp"
 #include "actors/support/accounts/oidc/discovery.hpp"
 #include "actors/support/accounts/oidc/id_token.hpp"
 #include "actors/support/accounts/oidc/key_set.hpp"
 #include "actors/support/accounts/oidc/pending_log_in.hpp"
 #include "actors/support/accounts/oidc/requests.hpp"
-#include "actors/core/base/clock.hpp"
-#include "actors/core/base/result.hpp"
 
 /// OpenID Connect login with the authorization code flow.
 namespace muster::oidc {
@@ -70,7 +70,7 @@ public:
 
   const http_request& request() const noexcept { return request_; }
   /// Takes the response to `request()`, whatever its status.
-  void receive(const result<http_answer>& response);
+  void receive(const result<provider_response>& response);
 
 private:
   enum class wanted : std::uint8_t { metadata, token, keys, refreshed_keys };
@@ -80,7 +80,7 @@ private:
   bool has_keys();
   bool may_refresh_keys();
   void get(wanted what, const http_url& from);
-  result<void> accept(const http_answer& response);
+  result<void> accept(const provider_response& response);
 
   provider& at_;
   wanted wanted_ = wanted::metadata;

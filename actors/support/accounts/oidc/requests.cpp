@@ -4,9 +4,9 @@
 
 #include <boost/json/parse.hpp>
 
-#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/percent.hpp"
+#include "actors/support/accounts/sha256.hpp"
 
 namespace muster::oidc {
 
@@ -89,7 +89,7 @@ http_request token_request(const configuration& of, const provider_metadata& at,
   return out;
 }
 
-result<std::string> read_token_answer(const http_answer& from) {
+result<std::string> read_token_response(const provider_response& from) {
   boost::system::error_code broken;
   const auto answer = json::parse(from.body, broken);
   const auto status = std::to_string(from.status);

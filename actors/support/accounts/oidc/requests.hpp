@@ -5,11 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/http_url.hpp"
+#include "actors/core/base/result.hpp"
 #include "actors/support/accounts/oidc/configuration.hpp"
 #include "actors/support/accounts/oidc/discovery.hpp"
 #include "actors/support/accounts/oidc/pending_log_in.hpp"
-#include "actors/core/base/http_url.hpp"
-#include "actors/core/base/result.hpp"
 
 /// Requests to a provider, and its responses.
 namespace muster::oidc {
@@ -20,7 +20,7 @@ struct http_request {
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string body = {};
 };
-struct http_answer {
+struct provider_response {
   unsigned status = 0;
   std::string body;
 };
@@ -36,7 +36,7 @@ http_request token_request(const configuration& of, const provider_metadata& at,
 
 /// Returns the ID token. Fails with `unauthenticated` and the reason if the
 /// provider rejected the request, or `unavailable` if the response is invalid.
-result<std::string> read_token_answer(const http_answer& from);
+result<std::string> read_token_response(const provider_response& from);
 
 /// Sanitizes a provider's error code, such as `invalid_grant`, for the log.
 std::string shown_error(std::string_view code);

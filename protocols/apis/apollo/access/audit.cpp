@@ -63,7 +63,7 @@ step in_the_log(call& in, search look) {
 }
 
 wall_time time_in(call& in, std::string_view name, wall_time otherwise) {
-  const auto ms = moment_in(in, name, in.query(name));
+  const auto ms = parse_timestamp_param(in, name, in.query(name));
   return ms ? wall_time{milliseconds{static_cast<std::int64_t>(*ms)}}
             : otherwise;
 }

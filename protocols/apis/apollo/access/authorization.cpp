@@ -23,7 +23,7 @@ namespace {
 
 using standing_domain = model::apollo_access_domain;
 using model::apollo::built_in_user;
-using model::apollo::user_token_front;
+using model::apollo::user_token_prefix;
 using who_asks = acc::Read::Who;
 
 std::unexpected<error> unknown() {
@@ -82,10 +82,11 @@ std::optional<result<who_asks>> shown_by(const common::context& request,
                                          audience wanted) {
   const auto& shared = api_context_of(request);
   const auto& asked = request.request;
-  if (shared.is_consoles && asked.caller.who && !asked.caller.who->name.empty())
+  if (shared.is_console_context && asked.caller.who
+      && !asked.caller.who->name.empty())
     return user_named(asked.caller.who->name);
-  if (field.empty() || shared.is_consoles) {
-    const bool is_welcome = shared.is_consoles
+  if (field.empty() || shared.is_console_context) {
+    const bool is_welcome = shared.is_console_context
                                 ? !shared.auth.any()
                                 : is_open(shared) && wanted == audience::people;
     if (!is_welcome || common::is_from_other_site(asked))
@@ -97,7 +98,7 @@ std::optional<result<who_asks>> shown_by(const common::context& request,
   if (!shared.admin_token.empty() && is_same_secret(token, shared.admin_token))
     return user_named({});
   who_asks out;
-  if (token.starts_with(user_token_front))
+  if (token.starts_with(user_token_prefix))
     out.set_token_hash(accounts::sha256(token));
   else if (!bearer.empty()
            || common::same_letters(field.substr(0, 6), "Basic "))
@@ -223,7 +224,7 @@ http::response deny(const error& why, std::string_view field,
   // The request had no effect, whatever the outcome of the lookup was.
   if (why.code != errc::unauthenticated)
     return respond({errc::unavailable, why.message});
-  auto out = field.contains(user_token_front)
+  auto out = field.contains(user_token_prefix)
                  ? ok(json::object{{"message", "Unauthorized user token"}})
                  : ok();
   out.status = 401;
@@ -302,8 +303,8 @@ std::vector<std::string> audit_resources(const common::route& /*row*/,
   return {audit::clip(out)};
 }
 
-void tell_audit(const common::context& request, const api_caller& who,
-                std::string_view author, unsigned status) {
+void record_in_audit_log(const common::context& request, const api_caller& who,
+                         std::string_view author, unsigned status) {
   using record = pb::AuditRecord;
   const auto& log = api_context_of(request).audit;
   const auto& asked = request.request;
@@ -337,7 +338,7 @@ void tell_audit(const common::context& request, const api_caller& who,
                                                            : record::CONFIG};
   auto how = common::audit_exchange(asked, request.row->pattern, status);
   how.detail = common::trim(detail);
-  if (api_context_of(request).is_consoles)
+  if (api_context_of(request).is_console_context)
     how.transport = "console";
   log->add(common::audit_record(what, audit_resources(*request.row, asked),
                                 std::move(how)));

@@ -42,8 +42,8 @@ std::vector<std::string> audit_resources(const common::route& row,
 
 /// Records a write request in the audit log; the listener records rejections.
 /// `author` is empty if the request failed before the author was known.
-void tell_audit(const common::context& request, const api_caller& who,
-                std::string_view author, unsigned status);
+void record_in_audit_log(const common::context& request, const api_caller& who,
+                         std::string_view author, unsigned status);
 
 /// A consumer's token is part of one route's path.
 inline constexpr common::secret_path paths_with_secrets[] = {

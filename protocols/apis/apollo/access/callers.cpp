@@ -86,12 +86,12 @@ step create_consumer(call& in) {
   one.set_rate_limit(rate_limit_of(in));
   in.require(is_user(in.node, one.owner_name()),
              "user not exists for userName:" + one.owner_name());
-  one.set_expires_ms(
-      moment_in(in, "expires", in.query("expires")).value_or(year_2099_ms));
+  one.set_expires_ms(parse_timestamp_param(in, "expires", in.query("expires"))
+                         .value_or(year_2099_ms));
   in.require(one.expires_ms() > now_of(in), "expires must be in the future");
   one.set_token(std::string(common::trim(in.text(body, "token"))));
   if (one.token().empty())
-    one.set_token(draw_letters("0123456789abcdef", token_letters));
+    one.set_token(random_letters("0123456789abcdef", token_letters));
   in.require(!is_same_secret(one.token(), in.shared.admin_token),
              "token must differ from apollo.admin-token");
   if (in.flag(body, "allowCreateApplication"))
@@ -155,7 +155,7 @@ std::vector<roles::role> roles_asked(call& in) {
              "type must be AppRole or NamespaceRole");
   place.set_name(
       name_in("namespaceName", "Params(NamespaceName) can not be empty."));
-  auto envs = words_in(in.query("envs"));
+  auto envs = split_comma_list(in.query("envs"));
   for (auto& one : envs)
     one = in.env(one);
   if (envs.empty()) {
@@ -319,7 +319,7 @@ access_domain::change user_change(call& in, bool may_be_oneself) {
 /// Returns repeated digits, digit sequences and runs of adjacent keys.
 std::vector<std::string> usual_weak_parts() {
   constexpr std::string_view digits = "01234567890";
-  auto out = words_in("1q2w,2w3e,3e4r,5t6y,abcd,qwer,asdf,zxcv");
+  auto out = split_comma_list("1q2w,2w3e,3e4r,5t6y,abcd,qwer,asdf,zxcv");
   for (std::size_t at = 0; at + 1 < digits.size(); ++at) {
     out.emplace_back(3, digits[at]);
     if (const auto run = digits.substr(at, 4); run.size() == 4) {
@@ -350,7 +350,7 @@ step save_user(call& in) {
   return ask<access_domain>(weak, [what, password](call& at,
                                                    const found& answer) {
     using model::apollo::lower;
-    const auto own = words_in(lower(answer.setting()));
+    const auto own = split_comma_list(lower(answer.setting()));
     for (const auto& part : own.empty() ? usual_weak_parts() : own)
       at.require(!lower(password).contains(part),
                  "Passwords cannot be consecutive, regular letters or numbers. "
@@ -421,8 +421,8 @@ std::string name_in_query(call& in, std::string_view name) {
   return std::string(common::trim(in.required(name)));
 }
 
-std::optional<std::uint64_t> moment_in(call& in, std::string_view name,
-                                       std::string_view text) {
+std::optional<std::uint64_t>
+parse_timestamp_param(call& in, std::string_view name, std::string_view text) {
   using google::protobuf::util::TimeUtil;
   constexpr std::size_t millisecond_digits = 13;
   text = common::trim(text);

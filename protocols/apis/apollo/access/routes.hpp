@@ -29,8 +29,8 @@ std::string name_in_query(call& in, std::string_view name);
 
 /// Parses `20260131100000`, ISO 8601, `2026-01-31 10:00:00.0` or milliseconds,
 /// as UTC unless a zone is given. Returns nothing if `text` is empty.
-std::optional<std::uint64_t> moment_in(call& in, std::string_view name,
-                                       std::string_view text);
+std::optional<std::uint64_t>
+parse_timestamp_param(call& in, std::string_view name, std::string_view text);
 
 inline std::uint64_t now_of(const call& in) {
   return static_cast<std::uint64_t>(to_unix_ms(in.node.time().wall()));

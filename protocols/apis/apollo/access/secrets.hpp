@@ -22,12 +22,12 @@ inline bool is_same_secret(std::string_view a, std::string_view b) {
 }
 
 /// Returns `count` cryptographically random characters from `letters`.
-inline std::string draw_letters(std::string_view letters, std::size_t count) {
+inline std::string random_letters(std::string_view letters, std::size_t count) {
   std::string out;
   const auto even = 256 / letters.size() * letters.size();
   while (out.size() < count) {
     std::array<unsigned char, 64> bytes{};
-    accounts::fill_with_chance(bytes);
+    accounts::fill_random(bytes);
     for (const auto one : bytes)
       if (one < even && out.size() < count)
         out += letters[one % letters.size()];

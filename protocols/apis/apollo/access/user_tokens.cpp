@@ -3,8 +3,8 @@
 #include <limits>
 #include <utility>
 
-#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/utc_text.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "protocols/apis/apollo/access/actions.hpp"
 #include "protocols/apis/apollo/access/routes.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
@@ -185,7 +185,7 @@ std::uint64_t end_in(call& in) {
   const auto& standing = in.who.more->standing;
   const auto latest = after(standing.token_days_max());
   const auto end =
-      moment_in(in, "expires", in.text(in.body(), "expires"))
+      parse_timestamp_param(in, "expires", in.text(in.body(), "expires"))
           .value_or(std::min(after(standing.token_days_usual()), latest));
   in.require(end > now, "Token expires must be in the future");
   in.require(end <= latest, "Token expires exceeds max allowed days:"
@@ -200,9 +200,9 @@ std::uint64_t end_in(call& in) {
 step propose_with_secret(access_domain::change& what, acc::UserToken& token) {
   constexpr std::string_view letters =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-  token.set_prefix(draw_letters(letters, 8));
-  const auto value = std::string(model::apollo::user_token_front)
-                     + token.prefix() + "_" + draw_letters(letters, 43);
+  token.set_prefix(random_letters(letters, 8));
+  const auto value = std::string(model::apollo::user_token_prefix)
+                     + token.prefix() + "_" + random_letters(letters, 43);
   token.set_hash(accounts::sha256(value));
   return propose<access_domain>(what, [value](call& in, const changed& done) {
     in.who.more->subject = "tokenPrefix=" + done.token().prefix();

@@ -131,8 +131,8 @@ http::response answer(const common::context& c, const cl::Read::Config& asked,
 awaitable<http::response> serve_config(common::context& c, form wanted) {
   const auto& request = c.request;
   const auto& query = request.params();
-  auto who = inquire(c, query, request.path_value("appId"),
-                     request.path_value("cluster"));
+  auto who = parse_client_request(c, query, request.path_value("appId"),
+                                  request.path_value("cluster"));
   if (!who)
     co_return std::move(who.error());
   cl::Read what;
@@ -147,7 +147,7 @@ awaitable<http::response> serve_config(common::context& c, form wanted) {
     auto found = co_await look_up(c.node, what, request.meta.trace);
     if (!found)
       co_return not_ready(found.error());
-    if (auto refusal = turn_away(c, found->guard()))
+    if (auto refusal = check_access_key(c, found->guard()))
       co_return std::move(*refusal);
     // A notified client fetches only once and keeps what it gets.
     const bool lags = newest_in(query.get("messages")) > found->last_notice();

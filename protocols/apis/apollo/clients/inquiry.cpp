@@ -76,7 +76,7 @@ awaitable<result<cl::Found>> refuse_while_closed() {
 
 } // namespace
 
-unless_refused<std::string> env_of(const common::context& c) {
+value_or_rejection<std::string> env_of(const common::context& c) {
   const auto& envs = api_context_of(c).envs;
   const auto written = c.request.path_value("env");
   if (written.empty())
@@ -88,15 +88,14 @@ unless_refused<std::string> env_of(const common::context& c) {
       404, "apollo.envs has no environment " + name, c.request));
 }
 
-unless_refused<inquiry> inquire(const common::context& c,
-                                const common::params& query,
-                                std::string_view app,
-                                std::string_view cluster) {
+value_or_rejection<client_request>
+parse_client_request(const common::context& c, const common::params& query,
+                     std::string_view app, std::string_view cluster) {
   auto env = env_of(c);
   MUSTER_TRY(env);
   if (!model::apollo::is_name(app))
     return std::unexpected(framework_error(400, "InvalidAppId", c.request));
-  inquiry out{std::move(*env), {}};
+  client_request out{std::move(*env), {}};
   out.client.set_app(std::string(app));
   out.client.set_cluster(to_utf8(cluster));
   out.client.set_data_center(std::string(query.get("dataCenter")));
@@ -117,12 +116,12 @@ awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
                                      trace_context trace) {
   if (api::is_closed(node))
     return refuse_while_closed();
-  const auto meta = frontend::with_timeout(node, usual_timeout, trace);
+  const auto meta = frontend::with_timeout(node, client_read_timeout, trace);
   return read<clients_domain>(node, meta, what, consistency::local);
 }
 
-std::optional<http::response> turn_away(const common::context& c,
-                                        const cl::Guard& guard) {
+std::optional<http::response> check_access_key(const common::context& c,
+                                               const cl::Guard& guard) {
   c.admission->is_checked = true;
   // In strict mode the route states a permission.
   const bool requires_key =

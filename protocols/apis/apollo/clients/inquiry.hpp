@@ -16,23 +16,23 @@ using clients_domain = model::apollo_clients_domain;
 
 /// A value, or the response that rejects the request.
 template <class Value>
-using unless_refused = std::expected<Value, http::response>;
+using value_or_rejection = std::expected<Value, http::response>;
 
 inline constexpr std::string_view json_type = "application/json;charset=UTF-8";
 /// The Java client times out after five seconds.
-inline constexpr milliseconds usual_timeout{4'000};
+inline constexpr milliseconds client_read_timeout{4'000};
 
 /// Returns the environment in the path, or else the first configured one.
-unless_refused<std::string> env_of(const common::context& c);
+value_or_rejection<std::string> env_of(const common::context& c);
 
 /// The environment and the client of a request.
-struct inquiry {
+struct client_request {
   std::string env;
   cl::Client client;
 };
-unless_refused<inquiry> inquire(const common::context& c,
-                                const common::params& query,
-                                std::string_view app, std::string_view cluster);
+value_or_rejection<client_request>
+parse_client_request(const common::context& c, const common::params& query,
+                     std::string_view app, std::string_view cluster);
 
 /// Removes one `.properties` suffix, ignoring case.
 std::string_view without_suffix(std::string_view name);
@@ -42,15 +42,15 @@ awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
                                      trace_context trace = {});
 
 /// Returns 401 if the application has access keys and none signed the request.
-std::optional<http::response> turn_away(const common::context& c,
-                                        const cl::Guard& guard);
+std::optional<http::response> check_access_key(const common::context& c,
+                                               const cl::Guard& guard);
 
 /// Returns 503, which makes a client try the next server; a 404 would stop it.
 http::response not_ready(const error& why);
 http::response not_modified();
 
-/// The handler checks the access key with `turn_away`, in the same read that
-/// finds the configs.
+/// The handler checks the access key with `check_access_key`, in the same read
+/// that finds the configs.
 inline constexpr common::permission by_access_key{
     .where = common::scope::product,
     .what = common::action::none,

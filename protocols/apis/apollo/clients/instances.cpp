@@ -125,7 +125,7 @@ step by_release(call& in) {
 }
 
 void take_release_ids(call& in, cl::Read::Instances& into) {
-  for (const auto& text : words_in(in.query("releaseIds"))) {
+  for (const auto& text : split_comma_list(in.query("releaseIds"))) {
     const auto id = parse_number<std::uint64_t>(text);
     in.require(id.has_value(), "releaseIds should be comma separated numbers");
     into.add_not_releases(id.value_or(0));

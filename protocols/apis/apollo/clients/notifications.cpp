@@ -79,12 +79,13 @@ result<name_list> v2_names(const common::params& query) {
 }
 
 /// Keeps only the parameters that a waiting poll needs.
-unless_refused<std::unique_ptr<held_poll>>
+value_or_rejection<std::unique_ptr<held_poll>>
 enter(const common::context& c, version asked_by, cl::Read& what) {
   common::params query;
   if (const auto taken = query.parse(c.request.query); !taken)
     return std::unexpected(respond(taken.error()));
-  auto who = inquire(c, query, query.get("appId"), query.get("cluster"));
+  auto who =
+      parse_client_request(c, query, query.get("appId"), query.get("cluster"));
   MUSTER_TRY(who);
   if (!query.find("cluster"))
     return std::unexpected(
@@ -195,7 +196,7 @@ awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
     co_return held.finish(not_ready(found.error()));
   // The signature is fresh only on the first call.
   if (!held.until) {
-    if (auto refusal = turn_away(c, found->guard()))
+    if (auto refusal = check_access_key(c, found->guard()))
       co_return held.finish(std::move(*refusal));
     held.until =
         c.node.time().steady()

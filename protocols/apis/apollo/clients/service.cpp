@@ -19,7 +19,7 @@ constexpr milliseconds poll_interval{60'000};
 
 result<std::vector<std::string>> urls_in(std::string_view list) {
   std::vector<std::string> out;
-  for (const auto& url : words_in(list)) {
+  for (const auto& url : split_comma_list(list)) {
     if (!url.starts_with("http://") && !url.starts_with("https://"))
       return fail(errc::invalid_argument,
                   "apollo.config-service.url must begin with http:// or "
@@ -31,7 +31,7 @@ result<std::vector<std::string>> urls_in(std::string_view list) {
 }
 
 awaitable<result<cl::Changed>> write(api::node& node, const cl::Change& what) {
-  const auto meta = frontend::with_timeout(node, usual_timeout);
+  const auto meta = frontend::with_timeout(node, client_read_timeout);
   auto done = co_await store_of(node, meta).write<clients_domain>(what);
   co_return parsed<cl::Changed>(data_of(std::move(done)));
 }
@@ -69,7 +69,7 @@ awaitable<bool> has_old_visits(api::node& node) {
              < to_unix_ms(node.time().wall());
 }
 
-awaitable<bool> write_visits(api::node& node, visit_log& visits) {
+awaitable<bool> write_visits(api::node& node, client_fetch_log& visits) {
   cl::Change what;
   *what.mutable_visits() = visits.take();
   const auto done = co_await write(node, what);
@@ -83,7 +83,7 @@ awaitable<bool> write_visits(api::node& node, visit_log& visits) {
 /// Stores this node's address, and the clients that have read from it.
 class instance_writer {
 public:
-  instance_writer(std::string address, std::shared_ptr<visit_log> visits)
+  instance_writer(std::string address, std::shared_ptr<client_fetch_log> visits)
       : address_(std::move(address)), visits_(std::move(visits)) {}
 
   awaitable<bool> run(api::node& node) {
@@ -103,7 +103,7 @@ public:
 
 private:
   const std::string address_;
-  const std::shared_ptr<visit_log> visits_;
+  const std::shared_ptr<client_fetch_log> visits_;
   steady_time check_at_{};
 };
 
@@ -118,7 +118,7 @@ result<void> config_service::start(api::node& node, const settings& chosen,
       chosen.address.find_first_not_of("0.:[]") == std::string::npos;
   shared.own_address = cluster::address_text(
       takes_any ? node.facts().advertised_ip : chosen.address, chosen.port);
-  shared.visits = std::make_shared<visit_log>();
+  shared.visits = std::make_shared<client_fetch_log>();
   return {};
 }
 

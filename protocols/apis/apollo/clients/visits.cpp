@@ -12,7 +12,7 @@ namespace {
 
 using visits_domain = model::apollo_clients_domain;
 
-std::uint64_t visit_key(const visit_log::visit& one) {
+std::uint64_t visit_key(const client_fetch_log::visit& one) {
   const auto& who = one.client();
   const auto& where = one.place();
   std::uint64_t key = 0;
@@ -25,11 +25,11 @@ std::uint64_t visit_key(const visit_log::visit& one) {
 
 } // namespace
 
-void visit_log::add(visit one, bool had_another) {
+void client_fetch_log::add(visit one, bool had_other_release) {
   const auto key = visit_key(one);
-  const sighting now{one.release(), one.seen_ms()};
-  recent_.update(key, [&](std::optional<sighting>& last) {
-    if (!had_another && last && last->release == now.release
+  const recent_fetch now{one.release(), one.seen_ms()};
+  recent_.update(key, [&](std::optional<recent_fetch>& last) {
+    if (!had_other_release && last && last->release == now.release
         && now.time_ms < last->time_ms + visits_domain::quiet_ms)
       return;
     if (visits_domain::fits(one) && enqueue(key, std::move(one), false))
@@ -39,7 +39,7 @@ void visit_log::add(visit one, bool had_another) {
   });
 }
 
-bool visit_log::enqueue(std::uint64_t key, visit one, bool is_retry) {
+bool client_fetch_log::enqueue(std::uint64_t key, visit one, bool is_retry) {
   return waiting_.update(key, [&](std::optional<visit>& queued) {
     if (!queued && !places_.take())
       return false;
@@ -49,7 +49,7 @@ bool visit_log::enqueue(std::uint64_t key, visit one, bool is_retry) {
   });
 }
 
-visit_log::batch visit_log::take() {
+client_fetch_log::batch client_fetch_log::take() {
   batch out;
   waiting_.erase_oldest_while([&](visit& one) {
     if (out.all_size() >= visits_domain::batch_max)
@@ -61,12 +61,13 @@ visit_log::batch visit_log::take() {
   return out;
 }
 
-void visit_log::give_back(const batch& taken) {
+void client_fetch_log::give_back(const batch& taken) {
   for (const auto& one : taken.all()) {
     const auto key = visit_key(one);
     if (enqueue(key, one, true))
       continue;
-    recent_.update(key, [](std::optional<sighting>& last) { last.reset(); });
+    recent_.update(key,
+                   [](std::optional<recent_fetch>& last) { last.reset(); });
     ++dropped;
   }
 }

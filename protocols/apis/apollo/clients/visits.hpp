@@ -12,7 +12,7 @@ namespace muster::apollo {
 
 /// Buffers visits (records of clients' config fetches) until they are written.
 /// It is thread-safe.
-class visit_log {
+class client_fetch_log {
 public:
   using visit = pb::apollo::clients::Visit;
   using batch = pb::apollo::clients::Change::Visits;
@@ -20,9 +20,10 @@ public:
   static constexpr std::size_t waiting_max = 20'000;
   static constexpr std::size_t recent_max = 200'000;
 
-  /// Skips a visit with no new information. `had_another` means that the client
-  /// sent another release's key, which it may have received from another node.
-  void add(visit one, bool had_another);
+  /// Skips a visit with no new information. `had_other_release` means that the
+  /// client sent another release's key, which it may have received from another
+  /// node.
+  void add(visit one, bool had_other_release);
   /// Takes as many visits as fit into one command.
   batch take();
   /// Requeues visits that may not have been written.
@@ -32,7 +33,7 @@ public:
   std::atomic<std::uint64_t> dropped{0};
 
 private:
-  struct sighting {
+  struct recent_fetch {
     std::uint64_t release = 0, time_ms = 0;
   };
 
@@ -45,7 +46,7 @@ private:
   /// visits are written first.
   common::keyed_table<std::uint64_t, visit> waiting_{common::no_eviction, 1};
   /// An eviction costs only one redundant write.
-  common::keyed_table<std::uint64_t, sighting> recent_{recent_max};
+  common::keyed_table<std::uint64_t, recent_fetch> recent_{recent_max};
 };
 
 } // namespace muster::apollo

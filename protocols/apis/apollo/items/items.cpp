@@ -60,8 +60,8 @@ Change change_of(const call& in) {
   return what;
 }
 
-void take_page(call& in, std::uint32_t usual_size, Read::Page& to) {
-  const auto window = in.paging(usual_size);
+void take_page(call& in, std::uint32_t default_page_size, Read::Page& to) {
+  const auto window = in.paging(default_page_size);
   to.set_skip(std::uint64_t{window.page} * window.size);
   to.set_size(window.size);
 }

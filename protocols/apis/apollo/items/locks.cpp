@@ -82,7 +82,7 @@ awaitable<step> read_advisory(call& in, Found found) {
   pb::LocksRead what;
   what.set_space(lock_space);
   what.set_key(lock_key(in.place));
-  const common::asker by{in.node, in.request.meta};
+  const common::call_scope by{in.node, in.request.meta};
   const auto locks =
       co_await frontend::read_locks(by, what, frontend::consistency::local);
   MUSTER_CO_TRY(locks);
@@ -91,7 +91,7 @@ awaitable<step> read_advisory(call& in, Found found) {
 }
 
 awaitable<step> acquire_advisory(call& in, Found found, pb::LockChange what) {
-  const common::asker by{in.node, in.request.meta};
+  const common::call_scope by{in.node, in.request.meta};
   auto done = co_await frontend::change_lock(by, what);
   if (done && !done->is_done && done->holder
       && done->holder->owner() == what.owner()) {
@@ -108,7 +108,7 @@ awaitable<step> acquire_advisory(call& in, Found found, pb::LockChange what) {
 }
 
 awaitable<step> release_advisory(call& in, pb::LockChange what) {
-  const common::asker by{in.node, in.request.meta};
+  const common::call_scope by{in.node, in.request.meta};
   const auto done = co_await frontend::change_lock(by, std::move(what));
   MUSTER_CO_TRY(done);
   if (!done->is_done && done->holder)

@@ -26,7 +26,7 @@ using Walk = Read::Walk;
 
 /// An upload can also carry its parameters in the form.
 std::vector<std::string> envs_asked(call& in) {
-  const auto words = words_in(in.request.params().get("envs"));
+  const auto words = split_comma_list(in.request.params().get("envs"));
   in.require(!words.empty(), "envs is required");
   std::vector<std::string> envs;
   for (const auto& word : words) {

@@ -40,7 +40,7 @@ void follower::stop() {
 }
 
 void follower::drop_watches() {
-  if (const auto old = std::exchange(news_, {}).lock())
+  if (const auto old = std::exchange(change_inbox_, {}).lock())
     old->wake();
 }
 
@@ -49,7 +49,7 @@ awaitable<bool> follower::do_round(const frontend::job_round& round) {
   if (round.is_first())
     drop_watches();
   if (std::exchange(has_other_links_, false) || round.rows_changed()
-      || news_.expired())
+      || change_inbox_.expired())
     if (!co_await read_links(round)) {
       has_other_links_ = true;
       co_return false;
@@ -86,32 +86,32 @@ awaitable<bool> follower::read_links(const frontend::job_round& round) {
         return links_.contains(one.row().id());
       });
   // Watches can only be removed by destroying their inbox.
-  if (news_.expired() || std::cmp_less(still, links_.size())) {
+  if (change_inbox_.expired() || std::cmp_less(still, links_.size())) {
     links_.clear();
     drop_watches();
   }
   for (const auto& one : found->links())
     links_.try_emplace(one.row().id(), link{one});
-  if (news_.expired() && !links_.empty()) {
-    const inbox_ptr news = common::actor_bridge::here().open_inbox();
-    news_ = news;
+  if (change_inbox_.expired() && !links_.empty()) {
+    const inbox_ptr change_inbox = common::actor_bridge::here().open_inbox();
+    change_inbox_ = change_inbox;
     common::io_pool::spawn_here(
-        [self = shared_from_this(), news, stop = round.stop_token()] {
-          return hear(self, news, stop);
+        [self = shared_from_this(), change_inbox, stop = round.stop_token()] {
+          return receive_changes(self, change_inbox, stop);
         });
   }
   co_return true;
 }
 
 awaitable<bool> follower::watch(link& one) {
-  const auto news = news_.lock();
-  if (!news)
+  const auto change_inbox = change_inbox_.lock();
+  if (!change_inbox)
     co_return false;
   const auto config = key_of(one.stored.row().link());
   const auto meta = frontend::with_timeout(node_);
-  const common::asker by{node_, meta};
+  const common::call_scope by{node_, meta};
   const auto done =
-      co_await common::watch_configs(by, *news, std::span(&config, 1));
+      co_await common::watch_configs(by, *change_inbox, std::span(&config, 1));
   one.is_watched = done.has_value();
   co_return one.is_watched;
 }
@@ -149,29 +149,30 @@ awaitable<bool> follower::follow(const frontend::job_round& round, link& one) {
   co_return true;
 }
 
-awaitable<void> follower::hear(std::shared_ptr<follower> self, inbox_ptr news,
-                               std::stop_token term_ended) {
+awaitable<void> follower::receive_changes(std::shared_ptr<follower> self,
+                                          inbox_ptr change_inbox,
+                                          std::stop_token term_ended) {
   auto& io = common::actor_bridge::here().io();
-  const auto wake = [weak = std::weak_ptr(news)] {
+  const auto wake = [weak = std::weak_ptr(change_inbox)] {
     if (const auto waiting = weak.lock())
       waiting->wake();
   };
   const std::stop_callback on_term_end(
       term_ended, [&io, wake] { boost::asio::post(io, wake); });
-  while (self->news_.lock() == news) {
-    for (const auto& fired : news->take_configs())
+  while (self->change_inbox_.lock() == change_inbox) {
+    for (const auto& fired : change_inbox->take_configs())
       for (auto& [_, one] : self->links_)
         if (key_of(one.stored.row().link()) == fired->change.key.view()) {
           one.is_due = true;
           self->job_.wake();
         }
-    if (news->take_lost() || news->take_overflow()
+    if (change_inbox->take_lost() || change_inbox->take_overflow()
         || term_ended.stop_requested()) {
-      self->news_.reset();
+      self->change_inbox_.reset();
       self->job_.wake();
       break;
     }
-    co_await news->wait(self->node_.time().steady() + link_wait_max);
+    co_await change_inbox->wait(self->node_.time().steady() + link_wait_max);
   }
 }
 

@@ -36,15 +36,17 @@ private:
   awaitable<bool> watch(link& one);
   awaitable<bool> follow(const frontend::job_round& round, link& one);
   void drop_watches();
-  static awaitable<void> hear(std::shared_ptr<follower> self, inbox_ptr news,
-                              std::stop_token term_ended);
+  static awaitable<void> receive_changes(std::shared_ptr<follower> self,
+                                         inbox_ptr change_inbox,
+                                         std::stop_token term_ended);
 
   api::node& node_;
   frontend::job job_;
   bool has_other_links_ = false;
   std::map<std::uint64_t, link> links_; ///< by the id of the namespace
-  /// Holds the watches. `hear` owns it so that it is destroyed on that thread.
-  std::weak_ptr<common::actor_bridge::inbox> news_;
+  /// Holds the watches. `receive_changes` owns it so that it is destroyed on
+  /// that thread.
+  std::weak_ptr<common::actor_bridge::inbox> change_inbox_;
 };
 
 } // namespace muster::apollo

@@ -53,7 +53,7 @@ result<nx::Rules> rules_of(const api_context& shared,
 /// Nacos also serves configs of namespaces that are not in its list.
 awaitable<result<bool>> has_configs(api::node& node, std::string space) {
   const auto meta = frontend::with_timeout(node);
-  const common::asker by{node, meta};
+  const common::call_scope by{node, meta};
   muster::pb::Query what;
   what.set_config_counts(true);
   const auto all = co_await common::ask_partitions(by, std::move(what));

@@ -27,7 +27,7 @@ pb::LockChange lock_for(const ap::Place& place) {
   // The Nacos lock API rejects a colon, so it cannot change these locks.
   lock.set_space("apollo:writes");
   lock.set_key(model::apollo::lower(place.app() + "/" + place.name()));
-  lock.set_owner(common::draw_request_id());
+  lock.set_owner(common::generate_request_id());
   lock.set_ttl_ms(frontend::lock_ttl_ms(ttl_ms));
   return lock;
 }
@@ -61,7 +61,7 @@ awaitable<step> check_and_write(call& in, step write, conditions expected) {
 }
 
 awaitable<step> write_under_lock(call& in, step write, conditions expected) {
-  const common::asker caller{in.node, in.request.meta};
+  const common::call_scope caller{in.node, in.request.meta};
   auto lock = lock_for(in.place);
   const auto acquired = co_await frontend::change_lock(caller, lock);
   MUSTER_CO_TRY(acquired);

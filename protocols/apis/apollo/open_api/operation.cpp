@@ -8,8 +8,8 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/permissions/apollo.hpp"
 #include "protocols/base/async/offload.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/base/fields/field_reader.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/frontend/pipeline/unchecked.hpp"
 
@@ -36,7 +36,7 @@ constexpr frontend::field_dialect body_dialect{
     .converts_from_text = true};
 
 awaitable<step> run_read(call& in, std::uint32_t domain, std::string what,
-                         sequel then) {
+                         continuation then) {
   const auto client = store_of(in.node, in.request.meta);
   const auto bytes =
       co_await client.read_bytes(domain, std::move(what), consistency::local);
@@ -44,14 +44,14 @@ awaitable<step> run_read(call& in, std::uint32_t domain, std::string what,
 }
 
 awaitable<step> run_write(call& in, std::uint32_t domain, std::string what,
-                          sequel then) {
+                          continuation then) {
   const auto client = store_of(in.node, in.request.meta);
   auto done = co_await client.write_bytes(domain, std::move(what));
   co_return then(in, data_of(std::move(done)));
 }
 
 step trip(decltype(&run_read) there, std::uint32_t domain, std::string what,
-          sequel then) {
+          continuation then) {
   return step::later([there, domain, bytes = std::move(what),
                       go_on = std::move(then)](call& in) mutable {
     return there(in, domain, std::move(bytes), std::move(go_on));
@@ -119,10 +119,10 @@ std::int64_t call::number(std::string_view name, std::int64_t otherwise) {
                                      "a whole number");
 }
 
-call::window call::paging(std::uint32_t usual_size) {
+call::window call::paging(std::uint32_t default_page_size) {
   constexpr std::int64_t most = std::numeric_limits<std::int32_t>::max();
   const auto page = number("page", 0);
-  const auto size = number("size", usual_size);
+  const auto size = number("size", default_page_size);
   require(page >= 0 && page <= most, "page should be positive or 0");
   require(size > 0 && size <= most, "size should be positive number");
   return {static_cast<std::uint32_t>(page), static_cast<std::uint32_t>(size)};
@@ -196,13 +196,13 @@ ap::Author call::author(std::string_view named) {
   return author_named(author_);
 }
 
-step read_step(std::uint32_t domain, std::string what, sequel then) {
+step read_step(std::uint32_t domain, std::string what, continuation then) {
   auto out = trip(&run_read, domain, std::move(what), std::move(then));
   out.is_read = true;
   return out;
 }
 
-step change_step(std::uint32_t domain, std::string what, sequel then) {
+step change_step(std::uint32_t domain, std::string what, continuation then) {
   return trip(&run_write, domain, std::move(what), std::move(then));
 }
 
@@ -242,7 +242,7 @@ awaitable<http::response> run(caller_check* check, operation& what,
           name.is(common::json_kind::text))
         request.request.change_details.add(member, name.text());
   if (!in.only_reads)
-    tell_audit(request, in.who, in.last_author(), answer.status);
+    record_in_audit_log(request, in.who, in.last_author(), answer.status);
   co_return answer;
 }
 

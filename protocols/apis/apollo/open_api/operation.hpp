@@ -52,7 +52,7 @@ public:
   struct window {
     std::uint32_t page = 0, size = 0;
   };
-  window paging(std::uint32_t usual_size);
+  window paging(std::uint32_t default_page_size);
 
   /// These read object members. An absent or null member is empty, false or 0.
   std::string text(const json_value& of, std::string_view name);
@@ -113,13 +113,13 @@ struct step {
 };
 
 using operation = step(call&);
-using sequel = std::function<step(call&, const result<std::string>&)>;
+using continuation = std::function<step(call&, const result<std::string>&)>;
 
-step read_step(std::uint32_t domain, std::string what, sequel then);
-step change_step(std::uint32_t domain, std::string what, sequel then);
+step read_step(std::uint32_t domain, std::string what, continuation then);
+step change_step(std::uint32_t domain, std::string what, continuation then);
 
 template <class Answer, class Then>
-sequel sequel_of(Then then) {
+continuation make_continuation(Then then) {
   return [go_on = std::move(then)](call& in,
                                    const result<std::string>& bytes) -> step {
     const auto answer = parsed<Answer>(bytes);
@@ -132,14 +132,15 @@ sequel sequel_of(Then then) {
 template <class Domain, class Then>
 step ask(const typename Domain::read& what, Then then) {
   return read_step(Domain::number, what.SerializeAsString(),
-                   sequel_of<typename Domain::found>(std::move(then)));
+                   make_continuation<typename Domain::found>(std::move(then)));
 }
 
 /// Calls `then(call&, const Domain::changed&)`, or responds with the error.
 template <class Domain, class Then>
 step propose(const typename Domain::change& what, Then then) {
-  return change_step(Domain::number, what.SerializeAsString(),
-                     sequel_of<typename Domain::changed>(std::move(then)));
+  return change_step(
+      Domain::number, what.SerializeAsString(),
+      make_continuation<typename Domain::changed>(std::move(then)));
 }
 /// This overload responds with an empty body.
 template <class Domain>

@@ -403,7 +403,7 @@ rp::Change::SetRules gray_rules_in(call& in) {
   rule.set_client_app(in.place.app());
   for (const auto& item : list.items()) {
     const auto type = in.text(item, "ruleType");
-    const auto values = words_in(in.text(item, "value"));
+    const auto values = split_comma_list(in.text(item, "value"));
     in.require(type == "ip" || type == "label",
                "ruleType '" + type
                    + "' is not supported; select clients by ip or label");

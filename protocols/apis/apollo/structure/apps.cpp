@@ -17,7 +17,7 @@ using model::apollo::place_of;
 
 std::string new_secret() {
   std::array<unsigned char, 16> bytes{};
-  accounts::fill_with_chance(bytes);
+  accounts::fill_random(bytes);
   std::string out;
   common::append_hex(out, bytes.data(), bytes.size());
   return out;
@@ -154,7 +154,7 @@ step find_apps(call& in) {
   const auto list = in.query("appIds");
   if (common::blank(list))
     return look(question(in, st::Read::APPS), &tell_apps);
-  const auto names = words_in(list);
+  const auto names = split_comma_list(list);
   for (const auto& app : names)
     in.need(right::read, place_of({}, app));
   return list_apps(in, names);

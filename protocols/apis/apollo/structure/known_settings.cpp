@@ -18,14 +18,14 @@ using model::apollo::find_setting;
 using model::apollo::known_setting;
 using model::apollo::takes;
 
-std::string why_unknown(bool is_portals, std::string_view name) {
+std::string why_unknown(bool is_portal_setting, std::string_view name) {
   std::string out(name);
-  if (find_setting(!is_portals, name) != nullptr)
+  if (find_setting(!is_portal_setting, name) != nullptr)
     return out + " is a setting of "
-           + (is_portals ? "an environment (config-db)"
-                         : "the portal (portal-db)");
+           + (is_portal_setting ? "an environment (config-db)"
+                                : "the portal (portal-db)");
   out += " has no effect in Muster. Supported settings:";
-  for (const auto& one : model::apollo::known_settings(is_portals))
+  for (const auto& one : model::apollo::known_settings(is_portal_setting))
     out.append(" ").append(one.name);
   return out;
 }
@@ -83,8 +83,9 @@ std::string wish_of(const known_setting& one, std::string_view value) {
     return unless(is_numbers_by_name(one, value),
                   "a JSON object of whole numbers" + range);
   case takes::names:
-    return unless(std::ranges::all_of(words_in(value), &model::apollo::is_name),
-                  "a comma-separated list of names");
+    return unless(
+        std::ranges::all_of(split_comma_list(value), &model::apollo::is_name),
+        "a comma-separated list of names");
   case takes::words:
     return {};
   case takes::organizations:
@@ -96,11 +97,12 @@ std::string wish_of(const known_setting& one, std::string_view value) {
 
 } // namespace
 
-result<std::string> checked_setting(bool is_portals, std::string_view name,
+result<std::string> checked_setting(bool is_portal_setting,
+                                    std::string_view name,
                                     std::string_view value) {
-  const auto* one = find_setting(is_portals, name);
+  const auto* one = find_setting(is_portal_setting, name);
   if (one == nullptr)
-    return fail(errc::invalid_argument, why_unknown(is_portals, name));
+    return fail(errc::invalid_argument, why_unknown(is_portal_setting, name));
   if (constexpr std::string_view mark = "\xEF\xBB\xBF"; value.starts_with(mark))
     value.remove_prefix(mark.size());
   value = common::trim(value);

@@ -10,7 +10,8 @@ namespace muster::apollo::structure {
 /// Returns the value to store. A setting that Muster does not use is rejected
 /// with the list of supported ones, because storing it would suggest that it
 /// works.
-result<std::string> checked_setting(bool is_portals, std::string_view name,
+result<std::string> checked_setting(bool is_portal_setting,
+                                    std::string_view name,
                                     std::string_view value);
 
 } // namespace muster::apollo::structure

@@ -200,7 +200,7 @@ step release_status(call& in) {
                                                    const st::Found& portal) {
     auto what = question(by, st::Read::UNRELEASED);
     what.clear_envs();
-    auto chosen = words_in(model::apollo::text_in(
+    auto chosen = split_comma_list(model::apollo::text_in(
         portal.settings(), "namespace.publish.tips.supported.envs"));
     std::ranges::transform(chosen, chosen.begin(), &model::apollo::env_named);
     for (const auto& env : by.shared.envs)

@@ -10,7 +10,7 @@ namespace {
 namespace address_api {
 
 awaitable<http::response> show(common::context& request) {
-  const auto& address = request.dependencies<address_parts>();
+  const auto& address = request.dependencies<address_dependencies>();
   json::object out;
   out["host"] = address.host;
   out["port"] = address.port;
@@ -29,7 +29,8 @@ constexpr common::route rows[] = {
 } // namespace address_api
 } // namespace
 
-common::product address_product(std::shared_ptr<const address_parts> parts) {
+common::product
+address_product(std::shared_ptr<const address_dependencies> parts) {
   return {.name = "muster",
           .context_path = "/muster",
           .routes = address_api::rows,

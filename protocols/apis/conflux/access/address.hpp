@@ -8,13 +8,14 @@
 
 namespace muster::conflux {
 
-struct address_parts final : common::product_parts {
+struct address_dependencies final : common::product_dependencies {
   std::string host; ///< empty if the API listens wherever the main port does
   std::uint16_t port = 0;
 };
 
 /// Reports on the main port where this API listens. `musterctl login` uses it,
 /// so that it never sends a token to another program's port on the same host.
-common::product address_product(std::shared_ptr<const address_parts> parts);
+common::product
+address_product(std::shared_ptr<const address_dependencies> parts);
 
 } // namespace muster::conflux

@@ -20,21 +20,24 @@ pb::Name whole(std::string_view tenant);
 
 /// Returns the tenant if the caller may perform the action on all of it. Its
 /// rate limit and suspension do not apply to Conflux-wide administrators.
-awaitable<result<pb::Tenant>> enter(const call& by, act wants,
-                                    std::string tenant);
+awaitable<result<pb::Tenant>> authorize_tenant(const call& by, act wants,
+                                               std::string tenant);
 
 /// A user who is about to get a role.
-struct newcomer {
+struct role_grantee {
   std::string name;
-  std::string hash = {};  ///< empty if the user already exists
-  std::string drawn = {}; ///< the password, if none was given
+  std::string hash = {};               ///< empty if the user already exists
+  std::string generated_password = {}; ///< the password, if none was given
 };
 /// Validates `{username, password?}`. It changes nothing, and its result never
 /// causes an existing user to be modified.
-awaitable<result<newcomer>> check_newcomer(const call& by, json::object given);
+awaitable<result<role_grantee>> validate_grantee(const call& by,
+                                                 json::object given);
 /// Creates the user if needed, grants the role and returns the response body.
-awaitable<result<json::object>> welcome(const call& by, newcomer who,
-                                        std::string tenant, std::string role);
+awaitable<result<json::object>> create_user_with_role(const call& by,
+                                                      role_grantee who,
+                                                      std::string tenant,
+                                                      std::string role);
 
 /// Returns the user's roles that start with `front`, without that prefix.
 json::array roles_of(const api::node& node, std::string_view user,
@@ -46,7 +49,8 @@ awaitable<http::response> refresh(common::context& request);
 operation create_tenant, list_tenants, get_tenant, put_quotas, suspend_tenant,
     resume_tenant, tenant_status, add_application, list_applications,
     read_audit;
-operation add_user, list_users, list_roles, user_roles, give_role, take_role;
+operation add_user, list_users, list_roles, user_roles, grant_user_role,
+    revoke_user_role;
 operation list_permissions, add_permission, remove_permission, check_permission,
     reload_permissions;
 

@@ -76,7 +76,7 @@ result<void> admit(const call& by, act wants, const pb::Name& what,
   if (verdict)
     by.mark_checked();
   else
-    tell_audit(by, wants, what, &verdict.error());
+    record_in_audit_log(by, wants, what, &verdict.error());
   return verdict;
 }
 
@@ -91,12 +91,12 @@ awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
     detail += " proposal=" + std::to_string(done->proposal().id());
   if (done && done->is_repeated())
     detail += " repeated";
-  tell_audit(by, does, of, done ? nullptr : &done.error(), detail);
+  record_in_audit_log(by, does, of, done ? nullptr : &done.error(), detail);
   co_return done;
 }
 
-void tell_audit(const call& by, act does, const pb::Name& of,
-                const error* failure, std::string_view detail) {
+void record_in_audit_log(const call& by, act does, const pb::Name& of,
+                         const error* failure, std::string_view detail) {
   if (!by.shared.audit)
     return;
   const common::permission needs{common::scope::accounts, common::action::none};

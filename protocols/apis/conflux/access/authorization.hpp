@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "actors/core/permissions/conflux.hpp"
-#include "protocols/base/limits/rate_limiter.hpp"
 #include "protocols/apis/conflux/context.hpp"
+#include "protocols/base/limits/rate_limiter.hpp"
 
 /// Authorization and rate limiting for tenants.
 namespace muster::conflux {
@@ -27,8 +27,8 @@ awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
 
 /// Audits an action that does not go through `change`. `failure` is null on
 /// success. `detail` must not contain content or secrets.
-void tell_audit(const call& by, act does, const pb::Name& of,
-                const error* failure, std::string_view detail = {});
+void record_in_audit_log(const call& by, act does, const pb::Name& of,
+                         const error* failure, std::string_view detail = {});
 
 /// Counts the requests that tenants send to this node. It is thread-safe.
 class rate_meter {

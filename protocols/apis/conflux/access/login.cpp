@@ -57,7 +57,7 @@ http::response token_answer(const common::context& c, std::string_view token,
       {"expires_in", ttl.count()},
       {"expires_at", time_text(to_unix_ms(c.node.time().wall() + ttl))},
       {"username", user},
-      {"roles", roles_of(c.node, user, roles_front({}))}};
+      {"roles", roles_of(c.node, user, roles_prefix({}))}};
   if (!refresh_token.empty())
     body["refresh_token"] = refresh_token;
   auto out = respond(200, body);

@@ -51,17 +51,18 @@ awaitable<result<bool>> propose(const call& by, Command command) {
 awaitable<result<bool>> propose(const call& by, Command command,
                                 std::string tenant, std::string detail) {
   auto done = co_await propose(by, std::move(command));
-  tell_audit(by, act::admin, whole(tenant), done ? nullptr : &done.error(),
-             detail);
+  record_in_audit_log(by, act::admin, whole(tenant),
+                      done ? nullptr : &done.error(), detail);
   co_return done;
 }
 
-answer verdict(bool is_changed, std::string_view yes, std::string_view no) {
+api_response verdict(bool is_changed, std::string_view yes,
+                     std::string_view no) {
   return {200, json::object{{"success", is_changed},
                             {"message", is_changed ? yes : no}}};
 }
 
-answer one_list(std::string_view name, json::array all) {
+api_response one_list(std::string_view name, json::array all) {
   json::object body;
   body[name] = std::move(all);
   return {200, std::move(body)};
@@ -78,7 +79,7 @@ result<std::string> role_to_give(const call& by, std::string_view tenant,
 result<void> check_assignments(const call& by, const std::string& tenant) {
   const auto table_snapshot = snapshot_for(by);
   MUSTER_TRY(table_snapshot);
-  const auto front = roles_front(tenant);
+  const auto front = roles_prefix(tenant);
   std::size_t count = 0;
   (*table_snapshot)
       ->roles_of_users()
@@ -182,7 +183,8 @@ awaitable<result<grant>> grant_of(const call& by, json::object given) {
   auto name = tenant_named(given);
   if (name.empty())
     co_return fail(errc::invalid_argument, "tenant is missing");
-  const auto tenant = co_await enter(by, act::admin, std::move(name));
+  const auto tenant =
+      co_await authorize_tenant(by, act::admin, std::move(name));
   MUSTER_CO_TRY(tenant);
   const auto word = text_in(given, "role");
   if (is_global_role(word))
@@ -203,7 +205,7 @@ result<void> check_room(const call& by, const std::string& tenant) {
   MUSTER_TRY(table_snapshot);
   std::size_t count = 0;
   visit_roles(
-      **table_snapshot, roles_front(tenant),
+      **table_snapshot, roles_prefix(tenant),
       [&](const accounts::role& one) { count += one.permissions.size(); });
   if (count >= permissions_max)
     return fail(errc::resource_exhausted,
@@ -230,7 +232,8 @@ awaitable<result<void>> may_ask_about(const call& by, std::string user,
     by.mark_checked();
     co_return result<void>{};
   }
-  const auto found = co_await enter(by, act::admin, std::move(tenant));
+  const auto found =
+      co_await authorize_tenant(by, act::admin, std::move(tenant));
   MUSTER_CO_TRY(found);
   co_return result<void>{};
 }
@@ -265,10 +268,11 @@ json::array roles_of(const api::node& node, std::string_view user,
   return found ? names_below(*found, front) : json::array{};
 }
 
-awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
+awaitable<result<role_grantee>> validate_grantee(const call& by,
+                                                 json::object given) {
   const auto table_snapshot = snapshot_for(by);
   MUSTER_CO_TRY(table_snapshot);
-  newcomer out{text_in(given, "username")};
+  role_grantee out{text_in(given, "username")};
   if (out.name.empty())
     out.name = text_in(given, "name");
   const bool has_password = !given["password"].is_null();
@@ -285,16 +289,19 @@ awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
     co_return fail(errc::failed_precondition,
                    "accounts are not enabled on this node");
   if (!has_password)
-    out.drawn = common::authenticator::draw_password();
-  auto password = has_password ? text_in(given, "password") : out.drawn;
+    out.generated_password = common::authenticator::generate_password();
+  auto password =
+      has_password ? text_in(given, "password") : out.generated_password;
   auto hash = co_await by.shared.authn->hash(std::move(password));
   MUSTER_CO_TRY(hash);
   out.hash = std::move(*hash);
   co_return out;
 }
 
-awaitable<result<json::object>> welcome(const call& by, newcomer who,
-                                        std::string tenant, std::string role) {
+awaitable<result<json::object>> create_user_with_role(const call& by,
+                                                      role_grantee who,
+                                                      std::string tenant,
+                                                      std::string role) {
   auto full_name = role_to_give(by, tenant, role);
   MUSTER_CO_TRY(full_name);
   MUSTER_CO_TRY(check_assignments(by, tenant));
@@ -313,14 +320,15 @@ awaitable<result<json::object>> welcome(const call& by, newcomer who,
   json::object view;
   view["username"] = who.name;
   view["created"] = !who.hash.empty();
-  view["roles"] = roles_of(by.node, who.name, roles_front(tenant));
-  if (!who.drawn.empty())
-    view["password"] = who.drawn;
+  view["roles"] = roles_of(by.node, who.name, roles_prefix(tenant));
+  if (!who.generated_password.empty())
+    view["password"] = who.generated_password;
   co_return view;
 }
 
-awaitable<result<answer>> add_user(const call& by, json::object given) {
-  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+awaitable<result<api_response>> add_user(const call& by, json::object given) {
+  const auto tenant =
+      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
   MUSTER_CO_TRY(tenant);
   if (given.contains("roles"))
     co_return fail(
@@ -328,21 +336,22 @@ awaitable<result<answer>> add_user(const call& by, json::object given) {
         "`roles` is not supported for a new user; set a single `role`");
   auto role =
       given["role"].is_null() ? std::string("viewer") : text_in(given, "role");
-  auto who = co_await check_newcomer(by, std::move(given));
+  auto who = co_await validate_grantee(by, std::move(given));
   MUSTER_CO_TRY(who);
   const unsigned status = who->hash.empty() ? 200 : 201;
-  auto view =
-      co_await welcome(by, std::move(*who), tenant->name(), std::move(role));
+  auto view = co_await create_user_with_role(by, std::move(*who),
+                                             tenant->name(), std::move(role));
   MUSTER_CO_TRY(view);
-  co_return answer{status, std::move(*view)};
+  co_return api_response{status, std::move(*view)};
 }
 
-awaitable<result<answer>> list_users(const call& by, json::object given) {
-  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+awaitable<result<api_response>> list_users(const call& by, json::object given) {
+  const auto tenant =
+      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
   const auto table_snapshot = snapshot_for(by);
   if (!tenant || !table_snapshot)
     co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
-  const auto front = roles_front(tenant->name());
+  const auto front = roles_prefix(tenant->name());
   json::array all;
   (*table_snapshot)
       ->roles_of_users()
@@ -356,12 +365,13 @@ awaitable<result<answer>> list_users(const call& by, json::object given) {
   co_return one_list("users", std::move(all));
 }
 
-awaitable<result<answer>> list_roles(const call& by, json::object given) {
-  const auto tenant = co_await enter(by, act::list, text_in(given, "tenant"));
+awaitable<result<api_response>> list_roles(const call& by, json::object given) {
+  const auto tenant =
+      co_await authorize_tenant(by, act::list, text_in(given, "tenant"));
   const auto table_snapshot = snapshot_for(by);
   if (!tenant || !table_snapshot)
     co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
-  const auto front = roles_front(tenant->name());
+  const auto front = roles_prefix(tenant->name());
   std::set<std::string_view> names(built_in_roles.begin(),
                                    built_in_roles.end());
   visit_roles(**table_snapshot, front, [&](const accounts::role& one) {
@@ -370,20 +380,22 @@ awaitable<result<answer>> list_roles(const call& by, json::object given) {
   co_return one_list("roles", json::array(names.begin(), names.end()));
 }
 
-awaitable<result<answer>> user_roles(const call& by, json::object given) {
+awaitable<result<api_response>> user_roles(const call& by, json::object given) {
   const auto user = text_in(given, "user");
   const auto tenant = text_in(given, "tenant");
   MUSTER_CO_TRY(co_await may_ask_about(by, user, tenant));
-  auto all = roles_of(by.node, user, roles_front(tenant));
+  auto all = roles_of(by.node, user, roles_prefix(tenant));
   if (user == by.caller.who->name || may(by.caller, act::admin, {}))
-    for (const auto& one : roles_of(by.node, user, roles_front({})))
+    for (const auto& one : roles_of(by.node, user, roles_prefix({})))
       if (is_global_role(one.get_string()))
         all.push_back(one);
   co_return one_list("roles", std::move(all));
 }
 
-awaitable<result<answer>> give_role(const call& by, json::object given) {
-  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+awaitable<result<api_response>> grant_user_role(const call& by,
+                                                json::object given) {
+  const auto tenant =
+      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
   MUSTER_CO_TRY(tenant);
   auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
   MUSTER_CO_TRY(role);
@@ -395,8 +407,10 @@ awaitable<result<answer>> give_role(const call& by, json::object given) {
                     "that assignment already exists");
 }
 
-awaitable<result<answer>> take_role(const call& by, json::object given) {
-  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+awaitable<result<api_response>> revoke_user_role(const call& by,
+                                                 json::object given) {
+  const auto tenant =
+      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
   MUSTER_CO_TRY(tenant);
   const auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
   MUSTER_CO_TRY(role);
@@ -413,8 +427,10 @@ awaitable<result<answer>> take_role(const call& by, json::object given) {
                     "the user does not have that role");
 }
 
-awaitable<result<answer>> list_permissions(const call& by, json::object given) {
-  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+awaitable<result<api_response>> list_permissions(const call& by,
+                                                 json::object given) {
+  const auto tenant =
+      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
   const auto table_snapshot = snapshot_for(by);
   if (!tenant || !table_snapshot)
     co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
@@ -422,7 +438,7 @@ awaitable<result<answer>> list_permissions(const call& by, json::object given) {
   MUSTER_CO_TRY(name);
   json::array all;
   const auto role = (*table_snapshot)->roles().find(*name);
-  if (role && name->starts_with(roles_front(tenant->name())))
+  if (role && name->starts_with(roles_prefix(tenant->name())))
     for (const auto& one : role->permissions)
       if (const auto line = line_of(one.resource)) {
         auto& view = all.emplace_back(json::object()).get_object();
@@ -432,7 +448,8 @@ awaitable<result<answer>> list_permissions(const call& by, json::object given) {
   co_return one_list("permissions", std::move(all));
 }
 
-awaitable<result<answer>> add_permission(const call& by, json::object given) {
+awaitable<result<api_response>> add_permission(const call& by,
+                                               json::object given) {
   const auto wanted = co_await grant_of(by, std::move(given));
   MUSTER_CO_TRY(wanted);
   MUSTER_CO_TRY(check_room(by, wanted->tenant));
@@ -447,8 +464,8 @@ awaitable<result<answer>> add_permission(const call& by, json::object given) {
                     "that permission already exists");
 }
 
-awaitable<result<answer>> remove_permission(const call& by,
-                                            json::object given) {
+awaitable<result<api_response>> remove_permission(const call& by,
+                                                  json::object given) {
   const auto wanted = co_await grant_of(by, std::move(given));
   MUSTER_CO_TRY(wanted);
   Command command;
@@ -460,7 +477,8 @@ awaitable<result<answer>> remove_permission(const call& by,
                     "the role does not have that permission");
 }
 
-awaitable<result<answer>> check_permission(const call& by, json::object given) {
+awaitable<result<api_response>> check_permission(const call& by,
+                                                 json::object given) {
   const auto user = text_in(given, "user_id");
   const auto tenant = tenant_named(given);
   if (user.empty() || tenant.empty())
@@ -481,11 +499,11 @@ awaitable<result<answer>> check_permission(const call& by, json::object given) {
   body["tenant"] = tenant;
   body["resource"] = given["resource"];
   body["action"] = given["action"];
-  co_return answer{200, std::move(body)};
+  co_return api_response{200, std::move(body)};
 }
 
-awaitable<result<answer>> reload_permissions(const call& by,
-                                             json::object /*given*/) {
+awaitable<result<api_response>> reload_permissions(const call& by,
+                                                   json::object /*given*/) {
   MUSTER_CO_TRY(admit(by, act::admin, {}, nullptr));
   const frontend::store client(by.node, by.meta, model::releases::home);
   MUSTER_CO_TRY(co_await client.barrier());

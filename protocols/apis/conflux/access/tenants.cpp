@@ -133,14 +133,15 @@ awaitable<result<pb::Tenant>> put_tenant(const call& by,
   co_return std::move(*done->mutable_tenant());
 }
 
-awaitable<result<answer>> alter_tenant(const call& by, std::string name,
-                                       result<pb::Change::PutTenant> put) {
+awaitable<result<api_response>>
+alter_tenant(const call& by, std::string name,
+             result<pb::Change::PutTenant> put) {
   MUSTER_CO_TRY(admit_to_api(by));
   MUSTER_CO_TRY(put);
   put->set_name(std::move(name));
   const auto done = co_await put_tenant(by, std::move(*put));
   MUSTER_CO_TRY(done);
-  co_return answer{200, tenant_view(by, *done)};
+  co_return api_response{200, tenant_view(by, *done)};
 }
 
 pb::Change::PutTenant suspension(bool is_suspended) {
@@ -241,8 +242,8 @@ pb::Name whole(std::string_view tenant) {
   return out;
 }
 
-awaitable<result<pb::Tenant>> enter(const call& by, act wants,
-                                    std::string tenant) {
+awaitable<result<pb::Tenant>> authorize_tenant(const call& by, act wants,
+                                               std::string tenant) {
   const auto what = whole(tenant);
   auto found = co_await find_tenant(by, std::move(tenant));
   const bool counts = found && !may(by.caller, act::admin, {});
@@ -250,21 +251,22 @@ awaitable<result<pb::Tenant>> enter(const call& by, act wants,
   co_return found;
 }
 
-awaitable<result<answer>> create_tenant(const call& by, json::object given) {
+awaitable<result<api_response>> create_tenant(const call& by,
+                                              json::object given) {
   MUSTER_CO_TRY(admit_to_api(by));
   auto put = new_tenant(given);
   MUSTER_CO_TRY(put);
-  result<newcomer> admin;
+  result<role_grantee> admin;
   if (!given["admin_user"].is_null())
-    admin = co_await check_newcomer(by, as_user(given["admin_user"]));
+    admin = co_await validate_grantee(by, as_user(given["admin_user"]));
   MUSTER_CO_TRY(admin);
   const auto made = co_await put_tenant(by, std::move(*put));
   MUSTER_CO_TRY(made);
   auto view = tenant_view(by, *made);
   if (!admin->name.empty()) {
     std::string role = "admin";
-    auto user =
-        co_await welcome(by, std::move(*admin), made->name(), std::move(role));
+    auto user = co_await create_user_with_role(by, std::move(*admin),
+                                               made->name(), std::move(role));
     if (!user)
       co_return fail(
           user.error().code,
@@ -272,10 +274,11 @@ awaitable<result<answer>> create_tenant(const call& by, json::object given) {
               + user.error().message);
     view["admin_user"] = std::move(*user);
   }
-  co_return answer{201, std::move(view)};
+  co_return api_response{201, std::move(view)};
 }
 
-awaitable<result<answer>> list_tenants(const call& by, json::object given) {
+awaitable<result<api_response>> list_tenants(const call& by,
+                                             json::object given) {
   MUSTER_CO_TRY(admit_to_api(by));
   const auto size = count_or(given, "limit", page_size_max, page_size_max);
   MUSTER_CO_TRY(size);
@@ -299,17 +302,17 @@ awaitable<result<answer>> list_tenants(const call& by, json::object given) {
   json::object body;
   body["tenants"] = std::move(all);
   body["pagination"] = std::move(pagination);
-  co_return answer{200, std::move(body)};
+  co_return api_response{200, std::move(body)};
 }
 
-awaitable<result<answer>> get_tenant(const call& by, json::object given) {
+awaitable<result<api_response>> get_tenant(const call& by, json::object given) {
   MUSTER_CO_TRY(admit_to_api(by));
   const auto found = co_await find_tenant(by, text_in(given, "tenant"));
   MUSTER_CO_TRY(found);
-  co_return answer{200, tenant_view(by, *found)};
+  co_return api_response{200, tenant_view(by, *found)};
 }
 
-awaitable<result<answer>> put_quotas(const call& by, json::object given) {
+awaitable<result<api_response>> put_quotas(const call& by, json::object given) {
   auto name = text_in(given, "tenant");
   given.erase("tenant");
   const auto* inner = given.if_contains("quotas");
@@ -322,25 +325,30 @@ awaitable<result<answer>> put_quotas(const call& by, json::object given) {
   return alter_tenant(by, std::move(name), std::move(put));
 }
 
-awaitable<result<answer>> suspend_tenant(const call& by, json::object given) {
+awaitable<result<api_response>> suspend_tenant(const call& by,
+                                               json::object given) {
   return alter_tenant(by, text_in(given, "tenant"), suspension(true));
 }
 
-awaitable<result<answer>> resume_tenant(const call& by, json::object given) {
+awaitable<result<api_response>> resume_tenant(const call& by,
+                                              json::object given) {
   return alter_tenant(by, text_in(given, "tenant"), suspension(false));
 }
 
 /// This works while the tenant's other requests are rejected, and explains why.
-awaitable<result<answer>> tenant_status(const call& by, json::object given) {
+awaitable<result<api_response>> tenant_status(const call& by,
+                                              json::object given) {
   const auto what = whole(text_in(given, "tenant"));
   MUSTER_CO_TRY(admit(by, act::list, what, nullptr));
   const auto found = co_await find_tenant(by, what.tenant());
   MUSTER_CO_TRY(found);
-  co_return answer{200, tenant_view(by, *found)};
+  co_return api_response{200, tenant_view(by, *found)};
 }
 
-awaitable<result<answer>> add_application(const call& by, json::object given) {
-  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+awaitable<result<api_response>> add_application(const call& by,
+                                                json::object given) {
+  const auto tenant =
+      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
   MUSTER_CO_TRY(tenant);
   pb::Change::PutTenant put;
   put.set_name(tenant->name());
@@ -350,19 +358,21 @@ awaitable<result<answer>> add_application(const call& by, json::object given) {
   MUSTER_CO_TRY(done);
   auto view = applications_view(*done);
   view["name"] = given["name"];
-  co_return answer{201, std::move(view)};
+  co_return api_response{201, std::move(view)};
 }
 
-awaitable<result<answer>> list_applications(const call& by,
-                                            json::object given) {
-  const auto tenant = co_await enter(by, act::list, text_in(given, "tenant"));
+awaitable<result<api_response>> list_applications(const call& by,
+                                                  json::object given) {
+  const auto tenant =
+      co_await authorize_tenant(by, act::list, text_in(given, "tenant"));
   MUSTER_CO_TRY(tenant);
-  co_return answer{200, applications_view(*tenant)};
+  co_return api_response{200, applications_view(*tenant)};
 }
 
-awaitable<result<answer>> read_audit(const call& by, json::object given) {
+awaitable<result<api_response>> read_audit(const call& by, json::object given) {
   constexpr std::uint64_t id_max = std::uint64_t{1} << 53;
-  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  const auto tenant =
+      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
   MUSTER_CO_TRY(tenant);
   if (!by.shared.audit)
     co_return fail(
@@ -377,7 +387,7 @@ awaitable<result<answer>> read_audit(const call& by, json::object given) {
   auto found = co_await look_up(by.shared.audit, std::move(asked));
   MUSTER_CO_TRY(found);
   (*found)["tenant_id"] = tenant->name();
-  co_return answer{200, std::move(*found)};
+  co_return api_response{200, std::move(*found)};
 }
 
 } // namespace muster::conflux

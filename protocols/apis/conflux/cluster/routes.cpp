@@ -96,29 +96,31 @@ awaitable<http::response> status(common::context& c) {
   co_return respond(200, body);
 }
 
-result<answer> leader_answer(const api::node& node) {
+result<api_response> leader_answer(const api::node& node) {
   const auto members = node.members();
   const auto* one = members->find(leader_of(node));
   if (one == nullptr)
     return fail(errc::unavailable, "no leader is known");
-  return answer{200, with_addresses({{"leader_id", one->id.value},
-                                     {"current_term", node.group(home).term}},
-                                    *one)};
+  return api_response{200,
+                      with_addresses({{"leader_id", one->id.value},
+                                      {"current_term", node.group(home).term}},
+                                     *one)};
 }
 
-awaitable<result<answer>> leader(const call& by, json::object /*given*/) {
+awaitable<result<api_response>> leader(const call& by, json::object /*given*/) {
   MUSTER_CO_TRY(admit(by, cluster_act::view_metrics));
   co_return leader_answer(by.node);
 }
 
-awaitable<result<answer>> list_nodes(const call& by, json::object /*given*/) {
+awaitable<result<api_response>> list_nodes(const call& by,
+                                           json::object /*given*/) {
   MUSTER_CO_TRY(admit(by, cluster_act::view_metrics));
   const auto members = by.node.members();
   json::object body;
   auto& all = body["nodes"].emplace_array();
   for (const auto& one : members->all)
     all.push_back(with_addresses(member_view(by.node, one), one));
-  co_return answer{200, std::move(body)};
+  co_return api_response{200, std::move(body)};
 }
 
 /// Finds a member by its ID or its address.
@@ -163,8 +165,8 @@ result<void> admit_change(const call& by, cluster_act wants) {
   return {};
 }
 
-awaitable<result<answer>> change_member(const call& by, kind what,
-                                        result<api::member> who) {
+awaitable<result<api_response>> change_member(const call& by, kind what,
+                                              result<api::member> who) {
   MUSTER_CO_TRY(who);
   api::change_member message{by.meta, what, *who};
   const auto done =
@@ -176,15 +178,16 @@ awaitable<result<answer>> change_member(const call& by, kind what,
   body["success"] = true;
   body["changed"] = !done->existed;
   // The change is committed; replicas and voters are adjusted afterward.
-  co_return answer{202, with_addresses(std::move(body), *who)};
+  co_return api_response{202, with_addresses(std::move(body), *who)};
 }
 
-awaitable<result<answer>> add_node(const call& by, json::object given) {
+awaitable<result<api_response>> add_node(const call& by, json::object given) {
   MUSTER_CO_TRY(admit_change(by, cluster_act::add_node));
   co_return co_await change_member(by, kind::add, newcomer_of(by.node, given));
 }
 
-awaitable<result<answer>> remove_node(const call& by, json::object given) {
+awaitable<result<api_response>> remove_node(const call& by,
+                                            json::object given) {
   MUSTER_CO_TRY(admit_change(by, cluster_act::remove_node));
   co_return co_await change_member(by, kind::remove,
                                    member_named(by.node, given["node_id"]));
@@ -208,11 +211,11 @@ result<api::member> successor(const api::node& node, const json::value& name) {
   return fail(errc::failed_precondition, "no other member can become leader");
 }
 
-awaitable<result<answer>> transfer(const call& by, json::object given) {
+awaitable<result<api_response>> transfer(const call& by, json::object given) {
   MUSTER_CO_TRY(admit_change(by, cluster_act::change_config));
   const auto next = successor(by.node, given["target_node_id"]);
   MUSTER_CO_TRY(next);
-  const common::asker caller{by.node, by.meta};
+  const common::call_scope caller{by.node, by.meta};
   common::leadership_transfer wanted{
       {*next},
       by.node.time().steady() + hand_over_max,
@@ -224,23 +227,26 @@ awaitable<result<answer>> transfer(const call& by, json::object given) {
   co_return leader_answer(by.node);
 }
 
-awaitable<result<answer>> done_otherwise(const call& by, const char* how) {
+awaitable<result<api_response>> done_otherwise(const call& by,
+                                               const char* how) {
   MUSTER_CO_TRY(admit(by, cluster_act::admin));
   co_return fail(errc::unimplemented, how);
 }
 
-awaitable<result<answer>> initialize(const call& by, json::object /*given*/) {
+awaitable<result<api_response>> initialize(const call& by,
+                                           json::object /*given*/) {
   return done_otherwise(by, "clusters are not initialized through this API; "
                             "start the first nodes with the same --members");
 }
 
-awaitable<result<answer>> backup(const call& by, json::object /*given*/) {
+awaitable<result<api_response>> backup(const call& by, json::object /*given*/) {
   return done_otherwise(by,
                         "nodes cannot write backups to a URI; use `musterctl "
                         "backup FILE` to back up the whole cluster");
 }
 
-awaitable<result<answer>> restore(const call& by, json::object /*given*/) {
+awaitable<result<api_response>> restore(const call& by,
+                                        json::object /*given*/) {
   return done_otherwise(by, "a running node cannot be restored; use `musterctl "
                             "restore FILE --data DIR` with an empty directory");
 }
@@ -268,7 +274,7 @@ awaitable<http::response> health(common::context& c) {
 
 awaitable<http::response> ready(common::context& c) {
   const pipeline::readiness_needs needs{
-      .leaders = {&home, 1}, .election_time = pipeline::usual_election_time};
+      .leaders = {&home, 1}, .election_time = pipeline::default_election_time};
   co_return health_response(c.node, needs, "ready", "not_ready");
 }
 

@@ -500,7 +500,7 @@ json::object error_of(const fault& what) {
   return out;
 }
 
-void answer_maker::add(const field& root, const json::value& found) {
+void response_builder::add(const field& root, const json::value& found) {
   path_.emplace_back(root.key);
   auto value = complete(root, root.declared->type.wrappers, found);
   path_.clear();
@@ -511,16 +511,16 @@ void answer_maker::add(const field& root, const json::value& found) {
   data_[root.key] = value ? std::move(*value) : json::value();
 }
 
-void answer_maker::add_failure(const field& root, std::string_view code,
-                               std::string_view message) {
+void response_builder::add_failure(const field& root, std::string_view code,
+                                   std::string_view message) {
   path_.emplace_back(root.key);
-  complain(root, code, message);
+  add_field_error(root, code, message);
   path_.clear();
   data_[root.key] = nullptr;
   is_null_ = is_null_ || root.declared->type.wrappers.starts_with('!');
 }
 
-json::object answer_maker::finish() {
+json::object response_builder::finish() {
   json::object out;
   if (!errors_.empty())
     out["errors"] = std::move(errors_);
@@ -528,17 +528,18 @@ json::object answer_maker::finish() {
   return out;
 }
 
-void answer_maker::complain(const field& asked, std::string_view code,
-                            std::string_view message) {
+void response_builder::add_field_error(const field& asked,
+                                       std::string_view code,
+                                       std::string_view message) {
   auto out = error_of({std::string(message), asked.at});
   out["path"] = path_;
   out["extensions"].emplace_object()["code"] = code;
   errors_.push_back(std::move(out));
 }
 
-std::optional<json::value> answer_maker::complete(const field& asked,
-                                                  std::string_view wrappers,
-                                                  const json::value& found) {
+std::optional<json::value>
+response_builder::complete(const field& asked, std::string_view wrappers,
+                           const json::value& found) {
   bytes_ += value_bytes + asked.key.size();
   if (is_full())
     return std::nullopt;
@@ -546,7 +547,7 @@ std::optional<json::value> answer_maker::complete(const field& asked,
   wrappers.remove_prefix(is_required ? 1 : 0);
   std::optional<json::value> out;
   if (found.is_null() && is_required)
-    complain(asked, "INTERNAL", "a non-nullable field is null");
+    add_field_error(asked, "INTERNAL", "a non-nullable field is null");
   else if (found.is_null())
     return json::value();
   else if (!wrappers.empty())
@@ -561,8 +562,8 @@ std::optional<json::value> answer_maker::complete(const field& asked,
 }
 
 std::optional<json::value>
-answer_maker::complete_list(const field& asked, std::string_view wrappers,
-                            const json::array& found) {
+response_builder::complete_list(const field& asked, std::string_view wrappers,
+                                const json::array& found) {
   json::array out;
   for (const auto& each : found) {
     path_.push_back(out.size());
@@ -576,7 +577,8 @@ answer_maker::complete_list(const field& asked, std::string_view wrappers,
 }
 
 std::optional<json::value>
-answer_maker::complete_object(const field& asked, const json::value& found) {
+response_builder::complete_object(const field& asked,
+                                  const json::value& found) {
   const auto& type = asked.declared->type.name;
   const auto* members = &found.as_object();
   if (const auto* name = members->if_contains("name"); name && type == "__Type")
@@ -599,8 +601,8 @@ answer_maker::complete_object(const field& asked, const json::value& found) {
   return json::value(std::move(out));
 }
 
-json::value answer_maker::complete_leaf(const field& asked,
-                                        const json::value& found) {
+json::value response_builder::complete_leaf(const field& asked,
+                                            const json::value& found) {
   const auto& type = *find_type(asked.declared->type.name);
   if (!found.is_string()) {
     const auto text = json::serialize(found);

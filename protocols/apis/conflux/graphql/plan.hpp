@@ -48,7 +48,7 @@ std::expected<plan, fault> make_plan(std::string_view query,
 json::object error_of(const fault& what);
 
 /// Builds the response by selecting the requested fields from the root results.
-class answer_maker {
+class response_builder {
 public:
   void add(const field& root, const json::value& found);
   /// `code` goes into the error's extensions.
@@ -69,8 +69,8 @@ private:
   std::optional<json::value> complete_object(const field& asked,
                                              const json::value& found);
   json::value complete_leaf(const field& asked, const json::value& found);
-  void complain(const field& asked, std::string_view code,
-                std::string_view message);
+  void add_field_error(const field& asked, std::string_view code,
+                       std::string_view message);
 
   json::object data_;
   json::array errors_;

@@ -32,7 +32,8 @@ std::string text_of(const json::value& value) {
                            : json::serialize(value);
 }
 
-awaitable<result<answer>> fetch_content(const call& by, json::object all) {
+awaitable<result<api_response>> fetch_content(const call& by,
+                                              json::object all) {
   auto name = given::name_parts(all);
   auto labels = given::labels(all);
   if (!name || !labels)
@@ -43,7 +44,7 @@ awaitable<result<answer>> fetch_content(const call& by, json::object all) {
   out["version_id"] = got->version.id();
   out["rule"] = view_of(got->rule);
   add_content(out, got->version.content());
-  co_return answer{.body = std::move(out)};
+  co_return api_response{.body = std::move(out)};
 }
 
 operation* operation_of(std::string_view field) {
@@ -93,7 +94,7 @@ result<void> split_key(json::object& given) {
   return {};
 }
 
-void add_failure(graphql::answer_maker& to, const graphql::field& root,
+void add_failure(graphql::response_builder& to, const graphql::field& root,
                  const error& why) {
   const bool is_open =
       why.code == errc::unknown || why.code == errc::deadline_exceeded;
@@ -102,7 +103,7 @@ void add_failure(graphql::answer_maker& to, const graphql::field& root,
   to.add_failure(root, code, to_utf8(why.message));
 }
 
-void add_introspection(graphql::answer_maker& to, graphql::field& root,
+void add_introspection(graphql::response_builder& to, graphql::field& root,
                        bool is_mutation) {
   if (root.declared->name == "__schema")
     to.add(root, graphql::described_schema());
@@ -113,7 +114,7 @@ void add_introspection(graphql::answer_maker& to, graphql::field& root,
 }
 
 awaitable<json::object> carry_out(common::context& c, graphql::plan wanted) {
-  graphql::answer_maker out;
+  graphql::response_builder out;
   auto meta = c.request.meta;
   const auto key = c.request.header("X-Idempotency-Key");
   std::size_t count = 0;
@@ -181,7 +182,7 @@ plan_of(const http::request& request) {
   } else if (has_type(request, "application/graphql")) {
     add_target(request, given);
     given["query"] = request.body;
-  } else if (auto read = given_of(request)) {
+  } else if (auto read = request_fields_of(request)) {
     given = std::move(*read);
   } else {
     return bad(read.error().message);

@@ -250,7 +250,7 @@ private:
          !has_request_;) {
       if (is_over_ || time.steady() >= last)
         co_return error{errc::invalid_argument, "no WatchRequest was received"};
-      if (const auto allowed = watches_->may_go_on(); !allowed)
+      if (const auto allowed = watches_->check_can_continue(); !allowed)
         co_return allowed.error();
       co_await watches_->wait(last);
     }
@@ -271,7 +271,7 @@ private:
       unsent_ = co_await watches_->take();
     if (is_over_)
       co_return std::nullopt;
-    if (auto allowed = watches_->may_go_on(); !allowed) {
+    if (auto allowed = watches_->check_can_continue(); !allowed) {
       ended_by_ = std::move(allowed.error());
       co_return std::nullopt;
     }

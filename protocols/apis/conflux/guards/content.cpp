@@ -123,7 +123,7 @@ result<void> check_schema(std::string_view schema) {
     return {};
   auto rules = read_schema(schema);
   MUSTER_TRY(rules);
-  return fit_schema(*rules, {});
+  return validate_against_schema(*rules, {});
 }
 
 result<void> check_content(std::string_view format, std::string_view content,
@@ -140,7 +140,7 @@ result<void> check_content(std::string_view format, std::string_view content,
   if (!documents)
     return fail(errc::invalid_argument,
                 "cannot validate the content: " + documents.error().message);
-  return fit_schema(*rules, *documents);
+  return validate_against_schema(*rules, *documents);
 }
 
 } // namespace muster::conflux

@@ -44,9 +44,9 @@ result<sealing::key_ring> read_keys(const std::string& path) {
   return keys;
 }
 
-std::string first_error_of(const common::json_value& answer) {
+std::string first_error_of(const common::json_value& api_response) {
   constexpr std::size_t bytes_max = 200;
-  const auto errors = answer["errors"].items();
+  const auto errors = api_response["errors"].items();
   if (errors.empty())
     return {};
   return ": " + to_utf8(errors[0].text().substr(0, bytes_max));
@@ -59,12 +59,13 @@ result<std::string> kms_field(const result<outbound::response>& got,
   if (!got)
     return fail(errc::unavailable,
                 "the KMS is not available: " + got.error().message);
-  const auto answer = common::parse_json(got->body);
+  const auto api_response = common::parse_json(got->body);
   if (got->status != 200)
     return fail(got->status == 400 ? errc::invalid_argument : errc::unavailable,
                 "the KMS returned HTTP " + std::to_string(got->status)
-                    + (answer ? first_error_of(**answer) : ""));
-  const auto* found = answer ? (**answer)["data"].find(wanted) : nullptr;
+                    + (api_response ? first_error_of(**api_response) : ""));
+  const auto* found =
+      api_response ? (**api_response)["data"].find(wanted) : nullptr;
   if (found == nullptr || !found->is(common::json_kind::text)
       || found->text().empty() || found->text().size() > wrapped_bytes_max)
     return fail(errc::unavailable,

@@ -50,7 +50,8 @@ struct order {
 };
 
 result<order> order_of(const json::object& all) {
-  MUSTER_TRY(given::check_words(all, " kek_id from_kek_id cursor limit "));
+  MUSTER_TRY(
+      given::check_known_fields(all, " kek_id from_kek_id cursor limit "));
   if (all.contains("id"))
     return fail(errc::invalid_argument, "\"id\" is not supported here; select "
                                         "configs by tenant, app, env and name");
@@ -101,7 +102,7 @@ public:
 
   std::uint64_t rewrapped() const { return rewrapped_; }
 
-  answer outcome() const {
+  api_response outcome() const {
     json::object out;
     out["success"] = failed_.empty();
     out["rewrapped"] = rewrapped_;
@@ -202,7 +203,7 @@ private:
   json::array failed_;
 };
 
-awaitable<result<answer>> rewrap_all(const call& by, json::object all) {
+awaitable<result<api_response>> rewrap_all(const call& by, json::object all) {
   auto what = order_of(all);
   MUSTER_CO_TRY(what);
   const auto below = what->below;
@@ -210,15 +211,15 @@ awaitable<result<answer>> rewrap_all(const call& by, json::object all) {
   MUSTER_CO_TRY(admit(by, act::admin, below, nullptr));
   rewrapping work(by, std::move(*what));
   const auto ended = co_await work.run();
-  tell_audit(by, act::admin, below, ended ? nullptr : &ended.error(),
-             "rewrap versions=" + std::to_string(work.rewrapped()));
+  record_in_audit_log(by, act::admin, below, ended ? nullptr : &ended.error(),
+                      "rewrap versions=" + std::to_string(work.rewrapped()));
   MUSTER_CO_TRY(ended);
   co_return work.outcome();
 }
 
 constexpr common::route rows[] = {{.verb = http::method::post,
                                    .pattern = "/_config/rewrap",
-                                   .needs = gated,
+                                   .needs = audited_in_handler,
                                    .call = &serve<rewrap_all>}};
 
 } // namespace guard_api

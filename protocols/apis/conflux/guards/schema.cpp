@@ -340,7 +340,8 @@ std::string told(const faults& found) {
 
 } // namespace
 
-result<void> fit_schema(json::value& schema, std::span<json::value> documents) {
+result<void> validate_against_schema(json::value& schema,
+                                     std::span<json::value> documents) {
   std::string about = "the schema is not valid: ";
   try {
     prepare_schema(schema);

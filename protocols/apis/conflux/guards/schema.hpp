@@ -12,7 +12,7 @@ namespace muster::conflux {
 /// on any thread, and takes a limited number of steps. `invalid_argument` names
 /// the first violations with their locations, or the error in the schema.
 /// Numbers in both arguments are normalized in place.
-result<void> fit_schema(boost::json::value& schema,
-                        std::span<boost::json::value> documents);
+result<void> validate_against_schema(boost::json::value& schema,
+                                     std::span<boost::json::value> documents);
 
 } // namespace muster::conflux

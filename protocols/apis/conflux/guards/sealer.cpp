@@ -375,7 +375,7 @@ awaitable<result<pb::Version>> seal(sealer& with, pb::Name of,
                                     pb::Version clear, std::string kek) {
   const auto named = with.kek_named(kek);
   MUSTER_CO_TRY(named);
-  const auto data_key = sealing::draw_salt() + sealing::draw_salt();
+  const auto data_key = sealing::generate_salt() + sealing::generate_salt();
   auto envelope = co_await wrap(with, *named, data_key);
   MUSTER_CO_TRY(envelope);
   std::string sealed;

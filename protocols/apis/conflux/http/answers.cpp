@@ -148,7 +148,9 @@ void describe_change(common::context& request, const json::object& given) {
 awaitable<http::response> run_with_large_body(operation& what,
                                               common::context& request) {
   result<json::object> given;
-  std::function<void()> parse = [&] { given = given_of(request.request); };
+  std::function<void()> parse = [&] {
+    given = request_fields_of(request.request);
+  };
   const auto ran = co_await common::offload(std::move(parse));
   if (!ran)
     co_return respond(ran.error());
@@ -200,7 +202,7 @@ void add_target(const http::request& request, json::object& given) {
     given[name] = value;
 }
 
-result<json::object> given_of(const http::request& request) {
+result<json::object> request_fields_of(const http::request& request) {
   json::object given;
   if (!common::blank(request.body)) {
     auto body = read_json(request.body);
@@ -242,7 +244,7 @@ awaitable<http::response> run(operation& what, common::context& request,
 awaitable<http::response> run(operation& what, common::context& request) {
   if (request.request.body.size() > common::large_input_bytes)
     return run_with_large_body(what, request);
-  return run(what, request, given_of(request.request));
+  return run(what, request, request_fields_of(request.request));
 }
 
 common::product product_of(std::string_view context_path,

@@ -35,15 +35,15 @@ inline constexpr auto writes_accounts =
     in_tenant(common::action::write, common::audited::by_action,
               common::audit_subject::accounts);
 /// For changes that `change` or `tell_audit` records in the audit log.
-inline constexpr auto gated =
+inline constexpr auto audited_in_handler =
     in_tenant(common::action::write, common::audited::nothing,
               common::audit_subject::config);
 
 call call_of(const common::context& request);
 /// Merges the body's members, the query parameters and the path values. If
 /// names collide, the later source takes precedence.
-result<json::object> given_of(const http::request& request);
-/// The two steps of `given_of`.
+result<json::object> request_fields_of(const http::request& request);
+/// The two steps of `request_fields_of`.
 result<json::value> read_json(std::string_view text);
 void add_target(const http::request& request, json::object& given);
 

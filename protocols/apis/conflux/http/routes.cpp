@@ -171,7 +171,8 @@ bool is_request(const json::value& body) {
   return all != nullptr
          && (all->contains("content")
              || (!all->empty()
-                 && given::check_words(*all, given::content_words)));
+                 && given::check_known_fields(*all,
+                                              given::content_field_names)));
 }
 
 body_read as_file(const http::request& request, std::string_view if_format) {
@@ -195,12 +196,12 @@ body_read read_body(const http::request& request, other_json is) {
     return as_file(request, {});
   // A missing file must not release an empty config.
   if (request.body.empty())
-    return {given_of(request)};
+    return {request_fields_of(request)};
   if (!same_letters(type, "application/json")
       && !(says_no_format(type) && begins_as_object(request.body)))
     return as_file(request, {});
   if (is == other_json::request)
-    return {given_of(request)};
+    return {request_fields_of(request)};
   auto body = read_json(request.body);
   if (!body)
     return {std::unexpected(body.error())};
@@ -289,7 +290,7 @@ public:
            std::size_t body_bytes_max = 0) {
     rows_.push_back({.verb = verb,
                      .pattern = patterns_.emplace_back(std::move(pattern)),
-                     .needs = verb == method::get ? reads : gated,
+                     .needs = verb == method::get ? reads : audited_in_handler,
                      .call = call,
                      .body_bytes_max = body_bytes_max});
   }

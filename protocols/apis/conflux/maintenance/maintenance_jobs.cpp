@@ -287,14 +287,14 @@ maintenance_jobs::maintenance_jobs(frontend::job_context context,
       mirrors_(context,
                {.name = "conflux-nacos-mirror",
                 .scope = jobs::scope::leader,
-                .tables = {releases::release_table, releases::chore_table,
+                .tables = {releases::release_table, releases::maintenance_table,
                            model::federated::home_table_id},
                 // A round has to skip the deleted rows of earlier ones until
                 // the storage compacts them, so a burst shares few rounds.
                 .timing = {.spacing = milliseconds{50}}}),
       maintenance_(context, {.name = "conflux-rollouts",
                              .scope = jobs::scope::leader,
-                             .tables = {releases::chore_table}}),
+                             .tables = {releases::maintenance_table}}),
       // This runs on every node, because any node collects on request.
       collection_(context, {.name = "conflux-collection"}) {}
 

@@ -83,15 +83,15 @@ awaitable<result<pb::Found>> read_config(const call& by, pb::Read what) {
   co_return found;
 }
 
-awaitable<result<answer>> collect(const call& by, json::object all) {
-  MUSTER_CO_TRY(given::check_words(all, ""));
+awaitable<result<api_response>> collect(const call& by, json::object all) {
+  MUSTER_CO_TRY(given::check_known_fields(all, ""));
   MUSTER_CO_TRY(admit(by, act::admin, {}, nullptr));
   by.shared.background_jobs->collect_soon();
-  answer out{202, json::object{{"service_status", "RUNNING"}}};
+  api_response out{202, json::object{{"service_status", "RUNNING"}}};
   co_return out;
 }
 
-awaitable<result<answer>> status(const call& by, json::object /*all*/) {
+awaitable<result<api_response>> status(const call& by, json::object /*all*/) {
   MUSTER_CO_TRY(admit(by, act::admin, {}, nullptr));
   // Read this first, so that IDLE is never reported with an outdated last run.
   const bool is_running = by.shared.background_jobs->is_collecting();
@@ -102,14 +102,14 @@ awaitable<result<answer>> status(const call& by, json::object /*all*/) {
   MUSTER_CO_TRY(found);
   const auto next_ms = by.shared.background_jobs->next_collection_ms(
       found->collected().time_ms());
-  answer out;
+  api_response out;
   out.body = json::object{{"service_status", is_running ? "RUNNING" : "IDLE"},
                           {"last_run", last_run_view(*found)},
                           {"next_run_scheduled_at", time_or_null(next_ms)}};
   co_return out;
 }
 
-awaitable<result<answer>> preview(const call& by, json::object all) {
+awaitable<result<api_response>> preview(const call& by, json::object all) {
   auto what = given::config_named(all);
   MUSTER_CO_TRY(what);
   MUSTER_CO_TRY(given::page(all, *what));
@@ -119,16 +119,16 @@ awaitable<result<answer>> preview(const call& by, json::object all) {
   what->set_now_ms(to_unix_ms(by.node.time().wall()));
   const auto found = co_await read_config(by, std::move(*what));
   MUSTER_CO_TRY(found);
-  answer out{200, preview_of(*found)};
+  api_response out{200, preview_of(*found)};
   co_return out;
 }
 
-awaitable<result<answer>> in_nacos(const call& by, json::object all) {
+awaitable<result<api_response>> in_nacos(const call& by, json::object all) {
   auto what = given::config_named(all);
   MUSTER_CO_TRY(what);
   const auto found = co_await read_config(by, std::move(*what));
   MUSTER_CO_TRY(found);
-  answer out{200, nacos_view(found->configs(0))};
+  api_response out{200, nacos_view(found->configs(0))};
   co_return out;
 }
 

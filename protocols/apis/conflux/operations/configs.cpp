@@ -4,10 +4,10 @@
 #include "actors/core/model/conflux/domain.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
+#include "protocols/base/async/offload.hpp"
 
 /// Operations on configs and their versions.
 namespace muster::conflux {
@@ -26,8 +26,9 @@ struct whole_config {
 };
 
 result<whole_config> whole_config_of(const json::object& asked) {
-  const auto known = given::check_words(
-      asked, std::string(given::content_words).append(given::settings_words));
+  const auto known = given::check_known_fields(
+      asked, std::string(given::content_field_names)
+                 .append(given::settings_field_names));
   if (!known)
     return why(known);
   auto name = given::name_parts(asked);
@@ -128,8 +129,9 @@ std::string format_by_ending(std::string_view name) {
   return name.contains('.') ? format_named(name).value_or("text") : "text";
 }
 
-awaitable<result<answer>> make(const call& by, whole_config it,
-                               const pb::Tenant* tenant, pb::Change what) {
+awaitable<result<api_response>> make(const call& by, whole_config it,
+                                     const pb::Tenant* tenant,
+                                     pb::Change what) {
   auto& config = *what.mutable_create()->mutable_config();
   *config.mutable_name() = it.name;
   config.set_format(format_by_ending(it.name.name()));
@@ -146,7 +148,7 @@ awaitable<result<answer>> make(const call& by, whole_config it,
     co_return why(done);
   auto out = view_of(done->config());
   out["version_id"] = done->version();
-  co_return answer{201, std::move(out)};
+  co_return api_response{201, std::move(out)};
 }
 
 /// Whether the default release already equals `wanted`.
@@ -178,7 +180,7 @@ awaitable<result<bool>> is_released(const call& by, const pb::Config& config,
   co_return clear->content() == wanted.version.content();
 }
 
-answer put_answer(const pb::Config& config, bool has_changed) {
+api_response put_answer(const pb::Config& config, bool has_changed) {
   const auto* rule = model::releases::default_rule(config.rules());
   auto out = view_of(config);
   out["version_id"] = rule != nullptr ? rule->version() : 0;
@@ -188,8 +190,9 @@ answer put_answer(const pb::Config& config, bool has_changed) {
 
 /// Validates both changes before making the first. The settings go first, so
 /// that newly enabled approval applies to the content.
-awaitable<result<answer>> replace(const call& by, whole_config it,
-                                  const pb::Found& found, pb::Change what) {
+awaitable<result<api_response>> replace(const call& by, whole_config it,
+                                        const pb::Found& found,
+                                        pb::Change what) {
   auto config = found.configs(0);
   const bool has_news = keep_news(it.wanted, config);
   if (const auto authorized = check_rights(by, it.wanted, config); !authorized)
@@ -250,7 +253,7 @@ bool sift_configs(const access::caller& who, pb::Found& page) {
   return !all.empty();
 }
 
-result<answer> validate_deletion(const result<pb::Found>& found) {
+result<api_response> validate_deletion(const result<pb::Found>& found) {
   if (!found)
     return why(found);
   if (found->configs(0).approval().is_required())
@@ -260,7 +263,7 @@ result<answer> validate_deletion(const result<pb::Found>& found) {
   return valid();
 }
 
-answer done_with(unsigned status, std::string_view message) {
+api_response done_with(unsigned status, std::string_view message) {
   return {status, json::object{{"success", true}, {"message", message}}};
 }
 
@@ -300,7 +303,8 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
   co_return out;
 }
 
-awaitable<result<answer>> create_config(const call& by, json::object asked) {
+awaitable<result<api_response>> create_config(const call& by,
+                                              json::object asked) {
   auto it = whole_config_of(asked);
   if (!it)
     co_return why(it);
@@ -312,7 +316,7 @@ awaitable<result<answer>> create_config(const call& by, json::object asked) {
                           std::move(what));
 }
 
-awaitable<result<answer>> put_config(const call& by, json::object asked) {
+awaitable<result<api_response>> put_config(const call& by, json::object asked) {
   auto it = whole_config_of(asked);
   if (!it)
     co_return why(it);
@@ -329,7 +333,8 @@ awaitable<result<answer>> put_config(const call& by, json::object asked) {
   co_return made;
 }
 
-awaitable<result<answer>> list_configs(const call& by, json::object asked) {
+awaitable<result<api_response>> list_configs(const call& by,
+                                             json::object asked) {
   const auto below = given::name_parts(asked);
   if (!below)
     co_return why(below);
@@ -337,16 +342,17 @@ awaitable<result<answer>> list_configs(const call& by, json::object asked) {
   *what.mutable_configs_below() = *below;
   if (const auto good = given::page(asked, what); !good)
     co_return why(good);
-  std::function<bool(pb::Found&)> sift = [&by](pb::Found& page) {
+  std::function<bool(pb::Found&)> filter_page = [&by](pb::Found& page) {
     return sift_configs(by.caller, page);
   };
-  const auto found = co_await sifted_page(by, std::move(what), std::move(sift));
+  const auto found =
+      co_await filtered_page(by, std::move(what), std::move(filter_page));
   if (!found)
     co_return why(found);
   std::vector<const pb::Name*> names;
   for (const auto& one : found->configs())
     names.push_back(&one.name());
-  const auto closed = co_await closed_tenants(by, *found, std::move(names));
+  const auto closed = co_await suspended_tenants(by, *found, std::move(names));
   if (!closed)
     co_return why(closed);
   json::array items;
@@ -356,16 +362,17 @@ awaitable<result<answer>> list_configs(const call& by, json::object asked) {
   co_return page_of("configs", std::move(items), found->next());
 }
 
-awaitable<result<answer>> get_config(const call& by, json::object asked) {
+awaitable<result<api_response>> get_config(const call& by, json::object asked) {
   const auto found = co_await locate(by, asked, act::read);
   if (!found)
     co_return why(found);
-  co_return answer{200, view_of(found->configs(0))};
+  co_return api_response{200, view_of(found->configs(0))};
 }
 
-awaitable<result<answer>> update_config(const call& by, json::object asked) {
+awaitable<result<api_response>> update_config(const call& by,
+                                              json::object asked) {
   if (const auto known =
-          given::check_change_words(asked, given::settings_words);
+          given::check_change_fields(asked, given::settings_field_names);
       !known)
     co_return why(known);
   auto wanted = given::settings(asked);
@@ -376,7 +383,7 @@ awaitable<result<answer>> update_config(const call& by, json::object asked) {
     co_return why(found);
   const auto& config = found->configs(0);
   if (!keep_news(*wanted, config) && by.idempotency_key.empty())
-    co_return answer{200, view_of(config)};
+    co_return api_response{200, view_of(config)};
   if (const auto authorized = check_rights(by, *wanted, config); !authorized)
     co_return why(authorized);
   if (const auto good = co_await examine_schema(wanted->schema()); !good)
@@ -388,11 +395,12 @@ awaitable<result<answer>> update_config(const call& by, json::object asked) {
       co_await change(by, act::write, config.name(), std::move(what));
   if (!done)
     co_return why(done);
-  co_return answer{200, view_of(done->config())};
+  co_return api_response{200, view_of(done->config())};
 }
 
-awaitable<result<answer>> delete_config(const call& by, json::object asked) {
-  if (const auto known = given::check_change_words(asked, "validate_only");
+awaitable<result<api_response>> delete_config(const call& by,
+                                              json::object asked) {
+  if (const auto known = given::check_change_fields(asked, "validate_only");
       !known)
     co_return why(known);
   const auto is_only_checked = given::flag(asked, "validate_only");
@@ -424,8 +432,10 @@ awaitable<result<answer>> delete_config(const call& by, json::object asked) {
   co_return done_with(200, "deleted");
 }
 
-awaitable<result<answer>> create_version(const call& by, json::object asked) {
-  if (const auto known = given::check_change_words(asked, given::content_words);
+awaitable<result<api_response>> create_version(const call& by,
+                                               json::object asked) {
+  if (const auto known =
+          given::check_change_fields(asked, given::content_field_names);
       !known)
     co_return why(known);
   auto content = given::content_of(asked);
@@ -461,7 +471,8 @@ awaitable<result<answer>> create_version(const call& by, json::object asked) {
   co_return out;
 }
 
-awaitable<result<answer>> list_versions(const call& by, json::object asked) {
+awaitable<result<api_response>> list_versions(const call& by,
+                                              json::object asked) {
   pb::Read what;
   what.set_versions(true);
   if (const auto good = given::page(asked, what); !good)
@@ -475,7 +486,8 @@ awaitable<result<answer>> list_versions(const call& by, json::object asked) {
   co_return page_of("versions", std::move(items), found->next());
 }
 
-awaitable<result<answer>> get_version(const call& by, json::object asked) {
+awaitable<result<api_response>> get_version(const call& by,
+                                            json::object asked) {
   const auto id = given::number(asked, "version_id");
   if (!id)
     co_return why(id);
@@ -496,7 +508,7 @@ awaitable<result<answer>> get_version(const call& by, json::object asked) {
     co_return why(clear);
   out["content_hash"] = clear->hash();
   add_content(out, clear->content());
-  co_return answer{200, std::move(out)};
+  co_return api_response{200, std::move(out)};
 }
 
 } // namespace muster::conflux

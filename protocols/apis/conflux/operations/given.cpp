@@ -314,7 +314,8 @@ std::string fingerprint(const json::object& all) {
   return out;
 }
 
-result<void> check_words(const json::object& all, std::string_view known) {
+result<void> check_known_fields(const json::object& all,
+                                std::string_view known) {
   constexpr std::string_view always = "id tenant app application env "
                                       "environment name namespace creator_id "
                                       "updater_id comment";

@@ -7,11 +7,11 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/base/text/words.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
+#include "protocols/base/text/words.hpp"
 
 /// Converts request fields to record fields, without I/O. Numbers and booleans
 /// may be given as strings. Errors are `invalid_argument` and name the field.
@@ -25,16 +25,17 @@ std::string fingerprint(const json::object& all);
 /// Rejects unknown fields, so that a typo cannot change what a request does.
 /// `known` is a space-delimited list. Fields that name a config or the caller
 /// are always allowed.
-result<void> check_words(const json::object& all, std::string_view known);
+result<void> check_known_fields(const json::object& all,
+                                std::string_view known);
 /// The same for a change of an existing config, which can be conditional.
-inline result<void> check_change_words(const json::object& all,
-                                       std::string_view known) {
-  return check_words(all, std::string(known).append(" if_etag"));
+inline result<void> check_change_fields(const json::object& all,
+                                        std::string_view known) {
+  return check_known_fields(all, std::string(known).append(" if_etag"));
 }
-inline constexpr std::string_view content_words =
+inline constexpr std::string_view content_field_names =
     " content content_encoding encoding format description encryption"
     " validate_only if_format ";
-inline constexpr std::string_view settings_words =
+inline constexpr std::string_view settings_field_names =
     " schema retention_policy approval_settings ";
 
 /// Returns nullopt unless the number or string is an integer that fits.

@@ -28,7 +28,7 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
                                  std::vector<pb::Label> labels,
                                  consistency how = consistency::local);
 
-struct answer {
+struct api_response {
   unsigned status = 200; ///< HTTP status: 201 created, 202 proposed
   json::value body;
 };
@@ -36,7 +36,8 @@ struct answer {
 /// `asked` has the fields that REST takes from the path, query and body, under
 /// the same names. A config is named by `id`, or by `tenant`, `app`, `env` and
 /// `name`.
-using operation = awaitable<result<answer>>(const call& by, json::object asked);
+using operation = awaitable<result<api_response>>(const call& by,
+                                                  json::object asked);
 
 // Each operation below is described as "input -> response", in the shapes of
 // views.hpp and with these abbreviations:

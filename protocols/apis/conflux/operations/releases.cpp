@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "actors/core/model/conflux/rules.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
+#include "protocols/base/text/words.hpp"
 
 /// Operations on release rules and proposals.
 namespace muster::conflux {
@@ -33,9 +33,9 @@ constexpr way by_publish{
     "if_revision",
     &given::publish};
 
-awaitable<result<answer>> change_rules(const call& by, const way& how,
-                                       json::object asked) {
-  if (const auto known = given::check_change_words(asked, how.words); !known)
+awaitable<result<api_response>> change_rules(const call& by, const way& how,
+                                             json::object asked) {
+  if (const auto known = given::check_change_fields(asked, how.words); !known)
     co_return why(known);
   auto plan = how.read_plan(asked);
   if (!plan)
@@ -132,8 +132,8 @@ find_proposal(const call& by, const json::object& asked, act wants) {
   co_return std::move(it);
 }
 
-awaitable<result<answer>> decide(const call& by, json::object asked,
-                                 status to) {
+awaitable<result<api_response>> decide(const call& by, json::object asked,
+                                       status to) {
   const auto comment = given::text(asked, "comment");
   if (!comment)
     co_return why(comment);
@@ -154,12 +154,13 @@ awaitable<result<answer>> decide(const call& by, json::object asked,
       co_await change(by, act::publish, it->name(), std::move(what));
   if (!done)
     co_return why(done);
-  co_return answer{200, view_of(done->proposal())};
+  co_return api_response{200, view_of(done->proposal())};
 }
 
 } // namespace
 
-awaitable<result<answer>> get_releases(const call& by, json::object asked) {
+awaitable<result<api_response>> get_releases(const call& by,
+                                             json::object asked) {
   const auto found = co_await locate(by, asked, act::read);
   if (!found)
     co_return why(found);
@@ -168,23 +169,25 @@ awaitable<result<answer>> get_releases(const call& by, json::object asked) {
   out["config_id"] = config.id();
   out["revision"] = config.release_revision();
   out["releases"] = rules_view(config.rules());
-  co_return answer{200, std::move(out)};
+  co_return api_response{200, std::move(out)};
 }
 
-awaitable<result<answer>> put_releases(const call& by, json::object asked) {
+awaitable<result<api_response>> put_releases(const call& by,
+                                             json::object asked) {
   return change_rules(by, by_rules, std::move(asked));
 }
 
-awaitable<result<answer>> publish(const call& by, json::object asked) {
+awaitable<result<api_response>> publish(const call& by, json::object asked) {
   return change_rules(by, by_publish, std::move(asked));
 }
 
-awaitable<result<answer>> rollback(const call& by, json::object asked) {
+awaitable<result<api_response>> rollback(const call& by, json::object asked) {
   return change_rules(by, by_rollback, std::move(asked));
 }
 
-awaitable<result<answer>> resolve(const call& by, json::object asked) {
-  if (const auto known = given::check_words(asked, "labels label."); !known)
+awaitable<result<api_response>> resolve(const call& by, json::object asked) {
+  if (const auto known = given::check_known_fields(asked, "labels label.");
+      !known)
     co_return fail(errc::invalid_argument,
                    known.error().message
                        + "; pass labels as label.<name>=<value>");
@@ -208,10 +211,11 @@ awaitable<result<answer>> resolve(const call& by, json::object asked) {
   auto& echo = out["labels"].emplace_object();
   for (const auto& label : shown)
     echo[label.name()] = label.value();
-  co_return answer{200, std::move(out)};
+  co_return api_response{200, std::move(out)};
 }
 
-awaitable<result<answer>> list_proposals(const call& by, json::object asked) {
+awaitable<result<api_response>> list_proposals(const call& by,
+                                               json::object asked) {
   const auto wanted = wanted_of(asked);
   if (!wanted)
     co_return why(wanted);
@@ -219,16 +223,18 @@ awaitable<result<answer>> list_proposals(const call& by, json::object asked) {
   what.set_proposals_of(wanted->tenant);
   if (const auto good = given::page(asked, what); !good)
     co_return why(good);
-  std::function<bool(pb::Found&)> sift = [&by, &wanted](pb::Found& page) {
+  std::function<bool(pb::Found&)> filter_page = [&by,
+                                                 &wanted](pb::Found& page) {
     return sift_proposals(by.caller, *wanted, page);
   };
-  const auto found = co_await sifted_page(by, std::move(what), std::move(sift));
+  const auto found =
+      co_await filtered_page(by, std::move(what), std::move(filter_page));
   if (!found)
     co_return why(found);
   std::vector<const pb::Name*> names;
   for (const auto& one : found->proposals())
     names.push_back(&one.name());
-  const auto closed = co_await closed_tenants(by, *found, std::move(names));
+  const auto closed = co_await suspended_tenants(by, *found, std::move(names));
   if (!closed)
     co_return why(closed);
   json::array items;
@@ -238,22 +244,23 @@ awaitable<result<answer>> list_proposals(const call& by, json::object asked) {
   co_return page_of("proposals", std::move(items), found->next());
 }
 
-awaitable<result<answer>> get_proposal(const call& by, json::object asked) {
+awaitable<result<api_response>> get_proposal(const call& by,
+                                             json::object asked) {
   const auto it = co_await find_proposal(by, asked, act::read);
   if (!it)
     co_return why(it);
-  co_return answer{200, view_of(*it)};
+  co_return api_response{200, view_of(*it)};
 }
 
-awaitable<result<answer>> approve(const call& by, json::object asked) {
+awaitable<result<api_response>> approve(const call& by, json::object asked) {
   return decide(by, std::move(asked), pb::Proposal::APPROVED);
 }
 
-awaitable<result<answer>> reject(const call& by, json::object asked) {
+awaitable<result<api_response>> reject(const call& by, json::object asked) {
   return decide(by, std::move(asked), pb::Proposal::REJECTED);
 }
 
-awaitable<result<answer>> cancel(const call& by, json::object asked) {
+awaitable<result<api_response>> cancel(const call& by, json::object asked) {
   return decide(by, std::move(asked), pb::Proposal::CANCELED);
 }
 

@@ -5,9 +5,9 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/model/conflux/domain.hpp"
-#include "protocols/base/async/offload.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
+#include "protocols/base/async/offload.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::conflux::steps {
@@ -125,14 +125,15 @@ awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
   co_return found;
 }
 
-awaitable<result<pb::Found>> sifted_page(const call& by, pb::Read what,
-                                         std::function<bool(pb::Found&)> sift) {
+awaitable<result<pb::Found>>
+filtered_page(const call& by, pb::Read what,
+              std::function<bool(pb::Found&)> filter_page) {
   by.mark_checked();
   for (std::size_t pages = 0;; ++pages) {
     const auto how =
         pages == 0 ? consistency::linearizable : consistency::local;
     auto found = co_await read(by.node, by.meta, what, how);
-    if (!found || sift(*found) || found->next().empty()
+    if (!found || filter_page(*found) || found->next().empty()
         || pages == empty_pages_max)
       co_return found;
     what.set_from(found->next());
@@ -140,8 +141,8 @@ awaitable<result<pb::Found>> sifted_page(const call& by, pb::Read what,
 }
 
 awaitable<result<std::set<std::string>>>
-closed_tenants(const call& by, const pb::Found& page,
-               std::vector<const pb::Name*> shown) {
+suspended_tenants(const call& by, const pb::Found& page,
+                  std::vector<const pb::Name*> shown) {
   std::set<std::string> closed;
   if (const auto* only = tenant_in(page); only != nullptr && !shown.empty()) {
     if (const auto authorized = admit(by, act::list, *shown.front(), only);
@@ -164,8 +165,8 @@ closed_tenants(const call& by, const pb::Found& page,
   co_return closed;
 }
 
-answer page_of(std::string_view name, json::array items,
-               std::string_view next) {
+api_response page_of(std::string_view name, json::array items,
+                     std::string_view next) {
   json::object out;
   out["count"] = items.size();
   out[name] = std::move(items);
@@ -233,14 +234,14 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
                           std::move(what.kek));
 }
 
-answer valid() {
+api_response valid() {
   return {200,
           json::object{{"success", true},
                        {"valid", true},
                        {"message", "validation passed; nothing was stored"}}};
 }
 
-answer released(const pb::Changed& done) {
+api_response released(const pb::Changed& done) {
   json::object out;
   out["config_id"] = done.config().id();
   out["version_id"] = nullptr;

@@ -28,16 +28,18 @@ awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
                                     act wants, pb::Read what = {});
 
 /// Returns the first page, starting at `what.from`, that is not empty after
-/// `sift`, which must remove what the caller cannot list. It returns whether it
-/// kept anything.
-awaitable<result<pb::Found>> sifted_page(const call& by, pb::Read what,
-                                         std::function<bool(pb::Found&)> sift);
+/// `filter_page`, which must remove what the caller cannot list. It returns
+/// whether it kept anything.
+awaitable<result<pb::Found>>
+filtered_page(const call& by, pb::Read what,
+              std::function<bool(pb::Found&)> filter_page);
 /// Returns the suspended tenants among those of a list's entries. Listing one
 /// tenant counts as a request of that tenant, and is rejected like its others.
 awaitable<result<std::set<std::string>>>
-closed_tenants(const call& by, const pb::Found& page,
-               std::vector<const pb::Name*> shown);
-answer page_of(std::string_view name, json::array items, std::string_view next);
+suspended_tenants(const call& by, const pb::Found& page,
+                  std::vector<const pb::Name*> shown);
+api_response page_of(std::string_view name, json::array items,
+                     std::string_view next);
 
 /// Starts a change with this caller and its idempotency key. `kind`
 /// distinguishes requests that have the same fields.
@@ -50,9 +52,9 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
                                        const pb::Tenant* tenant,
                                        given::content what);
 /// The response to `validate_only`.
-answer valid();
+api_response valid();
 
 /// The response to a rule change, which may have become a proposal.
-answer released(const pb::Changed& done);
+api_response released(const pb::Changed& done);
 
 } // namespace muster::conflux::steps

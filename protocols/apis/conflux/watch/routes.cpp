@@ -175,7 +175,7 @@ awaitable<frontend::next_call> http_watch::step(frontend::stream_sink& to) {
     to.offer(std::move(answered));
   }
   const auto taken = co_await watches_.take();
-  auto allowed = watches_.may_go_on();
+  auto allowed = watches_.check_can_continue();
   if (is_flooded_)
     allowed = fail(errc::resource_exhausted, "too many messages at once");
   if (!allowed) {

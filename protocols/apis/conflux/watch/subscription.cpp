@@ -165,7 +165,7 @@ result<void> subscription::may_read_keys(const access::caller& who) {
   return {};
 }
 
-result<void> subscription::may_go_on() {
+result<void> subscription::check_can_continue() {
   if (shared_.watchers->is_stopped())
     return fail(errc::unavailable,
                 "this node is stopping; watch on another node");

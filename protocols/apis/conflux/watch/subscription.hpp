@@ -38,7 +38,7 @@ public:
   awaitable<std::vector<notice_ptr>> take();
   /// Fails if the stream must end because the node is stopping or the caller
   /// lost a permission. Call it after each `take`, before sending anything.
-  result<void> may_go_on();
+  result<void> check_can_continue();
 
 private:
   void on_change(const frontend::row_change& change, std::size_t tag) override;

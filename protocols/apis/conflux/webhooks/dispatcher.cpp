@@ -152,28 +152,28 @@ private:
   /// Returns when the next call can start. The page is ordered by due time.
   std::uint64_t begin_due(const pb::Found& page) {
     const auto now = now_ms();
-    for (const auto& owed : page.deliveries()) {
-      if (owed.due_ms() > now)
-        return owed.due_ms();
+    for (const auto& pending_delivery : page.deliveries()) {
+      if (pending_delivery.due_ms() > now)
+        return pending_delivery.due_ms();
       // The end of a call triggers another pass.
       if (job_.is_stopped() || flights_.size() - postponed_ >= calls_max
-          || flights_.contains(owed.webhook()))
+          || flights_.contains(pending_delivery.webhook()))
         continue;
-      const auto hook =
-          std::ranges::find(page.webhooks(), owed.webhook(), &pb::Webhook::id);
+      const auto hook = std::ranges::find(
+          page.webhooks(), pending_delivery.webhook(), &pb::Webhook::id);
       if (hook == page.webhooks().end())
         continue;
-      flights_.try_emplace(owed.webhook());
-      const auto breaker = breaker_of(owed.webhook());
+      flights_.try_emplace(pending_delivery.webhook());
+      const auto breaker = breaker_of(pending_delivery.webhook());
       const auto wait = breaker ? breaker->retry_in() : milliseconds{0};
       postponed_ += wait.count() > 0 ? 1 : 0;
       // The lambda, and with it `self`, lives until its coroutine has ended.
-      common::io_pool::spawn_here(
-          [self = shared_from_this(), to = *hook, owed, breaker, wait] {
-            if (wait.count() > 0)
-              return self->postpone(to.id(), wait);
-            return self->deliver(to, owed, breaker);
-          });
+      common::io_pool::spawn_here([self = shared_from_this(), to = *hook,
+                                   pending_delivery, breaker, wait] {
+        if (wait.count() > 0)
+          return self->postpone(to.id(), wait);
+        return self->deliver(to, pending_delivery, breaker);
+      });
     }
     return never;
   }
@@ -211,13 +211,13 @@ private:
       job_.wake();
   }
 
-  awaitable<void> deliver(pb::Webhook hook, pb::Delivery owed,
+  awaitable<void> deliver(pb::Webhook hook, pb::Delivery pending_delivery,
                           std::shared_ptr<breakers::breaker> breaker) {
     const outbound::call_options how{.stop = stop_.get_token(),
                                      .breaker = breaker};
     result<void> sent;
     try {
-      sent = co_await reach_.send(hook, owed, how);
+      sent = co_await reach_.send(hook, pending_delivery, how);
     } catch (const std::exception& thrown) { // out of memory
       sent = fail(errc::unavailable, thrown.what());
     }
@@ -227,12 +227,13 @@ private:
     if (sent && breaker && breaker->state() == breaker_state::closed)
       breakers_.erase(hook.id());
     pb::Change::Delivered end;
-    end.set_delivery(owed.id());
+    end.set_delivery(pending_delivery.id());
     if (!sent) {
-      const auto pause = webhooks::pause_ms(hook, owed.tries());
+      const auto pause = webhooks::pause_ms(hook, pending_delivery.tries());
       end.set_again_at_ms(pause ? now_ms() + *pause : 0);
       spdlog::warn("webhook {}: {} of {} was not delivered, {}: {}", hook.id(),
-                   owed.event_type(), proposal_text(owed.proposal().id()),
+                   pending_delivery.event_type(),
+                   proposal_text(pending_delivery.proposal().id()),
                    pause ? "will retry" : "giving up", sent.error().message);
     }
     flights_[hook.id()].end = std::move(end);

@@ -44,13 +44,13 @@ bool is_signed(std::string_view secret, std::string_view body,
          && CRYPTO_memcmp(said.data(), right.data(), right.size()) == 0;
 }
 
-std::string body_of(const pb::Delivery& owed) {
+std::string body_of(const pb::Delivery& pending_delivery) {
   json::object out;
-  out["event_type"] = owed.event_type();
-  out["delivery_id"] = owed.id();
-  out["webhook_id"] = owed.webhook();
-  out["proposal_id"] = proposal_text(owed.proposal().id());
-  out["proposal"] = view_of(owed.proposal());
+  out["event_type"] = pending_delivery.event_type();
+  out["delivery_id"] = pending_delivery.id();
+  out["webhook_id"] = pending_delivery.webhook();
+  out["proposal_id"] = proposal_text(pending_delivery.proposal().id());
+  out["proposal"] = view_of(pending_delivery.proposal());
   return json::serialize(out);
 }
 

@@ -21,7 +21,7 @@ bool is_signed(std::string_view secret, std::string_view body,
 
 /// The body is the same for each attempt. It has no `decision`, so it cannot be
 /// replayed as an approval.
-std::string body_of(const pb::Delivery& owed);
+std::string body_of(const pb::Delivery& pending_delivery);
 
 /// Returns the delay after a failed attempt that followed `tries_before`
 /// others, or nullopt if it was the last.

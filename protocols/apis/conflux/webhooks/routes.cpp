@@ -98,7 +98,7 @@ result<void> take_retries(const json::value* policy, pb::Webhook& into) {
 
 result<pb::Webhook> webhook_of(const json::object& all,
                                const api_context& shared) {
-  MUSTER_TRY(given::check_words(
+  MUSTER_TRY(given::check_known_fields(
       all, " target_url event_types secret_token retry_policy "));
   pb::Webhook out;
   for (const auto& [word, into] : {std::pair{"tenant", out.mutable_tenant()},
@@ -123,7 +123,7 @@ result<pb::Webhook> webhook_of(const json::object& all,
   return out;
 }
 
-awaitable<result<answer>> add_webhook(const call& by, json::object all) {
+awaitable<result<api_response>> add_webhook(const call& by, json::object all) {
   auto hook = webhook_of(all, by.shared);
   MUSTER_CO_TRY(hook);
   const auto of = tenant_named(hook->tenant());
@@ -134,8 +134,8 @@ awaitable<result<answer>> add_webhook(const call& by, json::object all) {
   MUSTER_CO_TRY(admit(by, act::admin, of, tenant_in(*found)));
   const bool is_drawn = hook->secret().empty();
   if (is_drawn)
-    hook->set_secret(
-        encode(base64::url, sealing::draw_salt() + sealing::draw_salt()));
+    hook->set_secret(encode(base64::url, sealing::generate_salt()
+                                             + sealing::generate_salt()));
   auto asked = change_by(by, "add_webhook", all);
   *asked.mutable_add_webhook() = std::move(*hook);
   const auto done = co_await change(by, act::admin, of, std::move(asked));
@@ -143,11 +143,11 @@ awaitable<result<answer>> add_webhook(const call& by, json::object all) {
   auto view = webhook_view(done->webhook());
   if (is_drawn)
     view["secret_token"] = done->webhook().secret();
-  co_return answer{201, std::move(view)};
+  co_return api_response{201, std::move(view)};
 }
 
-answer visible(const call& by, const pb::Found& found,
-               const std::string& tenant) {
+api_response visible(const call& by, const pb::Found& found,
+                     const std::string& tenant) {
   by.mark_checked();
   json::array shown;
   for (const auto& hook : found.webhooks())
@@ -157,7 +157,8 @@ answer visible(const call& by, const pb::Found& found,
   return page_of("webhooks", std::move(shown), found.next());
 }
 
-awaitable<result<answer>> list_webhooks(const call& by, json::object all) {
+awaitable<result<api_response>> list_webhooks(const call& by,
+                                              json::object all) {
   pb::Read what;
   what.set_webhooks(true);
   MUSTER_CO_TRY(given::page(all, what));
@@ -173,7 +174,8 @@ awaitable<result<answer>> list_webhooks(const call& by, json::object all) {
   co_return visible(by, *found, *tenant);
 }
 
-awaitable<result<answer>> remove_webhook(const call& by, json::object all) {
+awaitable<result<api_response>> remove_webhook(const call& by,
+                                               json::object all) {
   const auto id = given::number(all, "id");
   MUSTER_CO_TRY(id);
   pb::Read what;
@@ -192,12 +194,12 @@ awaitable<result<answer>> remove_webhook(const call& by, json::object all) {
   json::object out;
   out["success"] = true;
   out["message"] = "the webhook was deleted";
-  co_return answer{200, std::move(out)};
+  co_return api_response{200, std::move(out)};
 }
 
 constexpr common::route rows[] = {{.verb = http::method::post,
                                    .pattern = "/_config/webhooks",
-                                   .needs = gated,
+                                   .needs = audited_in_handler,
                                    .call = &serve<add_webhook>,
                                    .body_bytes_max = body_bytes_max},
                                   {.verb = http::method::get,
@@ -206,7 +208,7 @@ constexpr common::route rows[] = {{.verb = http::method::post,
                                    .call = &serve<list_webhooks>},
                                   {.verb = http::method::del,
                                    .pattern = "/_config/webhooks/{id}",
-                                   .needs = gated,
+                                   .needs = audited_in_handler,
                                    .call = &serve<remove_webhook>}};
 
 // -- decisions of external systems --------------------------------------------
@@ -280,10 +282,10 @@ result<pb::Change> signed_decision(std::string_view body, std::uint64_t signer,
   return out;
 }
 
-awaitable<result<answer>> decide_signed(const call& by,
-                                        const http::request& request,
-                                        const pb::Proposal& about,
-                                        bool approves) {
+awaitable<result<api_response>> decide_signed(const call& by,
+                                              const http::request& request,
+                                              const pb::Proposal& about,
+                                              bool approves) {
   const auto signer = co_await signer_of(by, request, about);
   MUSTER_CO_TRY(signer);
   by.mark_checked();
@@ -300,7 +302,7 @@ awaitable<result<answer>> decide_signed(const call& by,
   const auto done =
       co_await change(as, act::publish, about.name(), std::move(*asked));
   MUSTER_CO_TRY(done);
-  co_return answer{200, view_of(done->proposal())};
+  co_return api_response{200, view_of(done->proposal())};
 }
 
 awaitable<http::response> decide(common::context& request, bool approves) {

@@ -21,7 +21,7 @@ struct finding {
 };
 
 /// Returns how many bytes of a target's output are kept.
-inline std::size_t words_max(const pb::Probe& of) {
+inline std::size_t check_output_limit(const pb::Probe& of) {
   constexpr std::uint32_t usual = 4U << 10;
   constexpr std::uint32_t most = 64U << 10;
   return of.output_bytes_max() == 0 ? usual

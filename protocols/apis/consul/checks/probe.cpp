@@ -113,7 +113,7 @@ result<probes::request> http_request_of(const pb::Probe& probe) {
                    .credentials = url->credentials,
                    .body = probe.body(),
                    .follow_redirects = !probe.disable_redirects(),
-                   .body_bytes_max = words_max(probe)};
+                   .body_bytes_max = check_output_limit(probe)};
   for (const auto& one : probe.headers())
     how.headers.emplace_back(one.name(), one.value());
   if (outbound::find_header(how.headers, "User-Agent") == nullptr)

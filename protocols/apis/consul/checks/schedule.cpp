@@ -144,7 +144,7 @@ schedule::effects schedule::step(table_snapshot_ptr table_snapshot,
     const auto ticket = shared_.take_expired(now);
     if (!ticket)
       break;
-    attend(entries_.at(*ticket), out);
+    process_due_check(entries_.at(*ticket), out);
   }
   for (const auto ticket : shared_.take_due(now)) {
     const auto& record = entries_.at(ticket).record;
@@ -396,7 +396,7 @@ void schedule::run(entry& one) {
     want(one, mirror(*table_snapshot_, *one.record));
 }
 
-void schedule::attend(entry& one, effects& out) {
+void schedule::process_due_check(entry& one, effects& out) {
   const auto& check = *one.record;
   if (one.runs_at <= now_)
     run(one);
@@ -424,7 +424,8 @@ void schedule::attend(entry& one, effects& out) {
 
 void schedule::want(entry& one, finding what) {
   auto& text = what.output;
-  text = to_utf8(text).substr(0, words_max(one.record->probe()) + preface_max);
+  text = to_utf8(text).substr(0, check_output_limit(one.record->probe())
+                                     + preface_max);
   text.resize(utf8_prefix(text));
   if (!one.wanted || one.wanted->status != what.status)
     one.repeats_at = {};

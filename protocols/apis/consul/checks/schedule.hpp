@@ -93,7 +93,7 @@ private:
   void plan_removal(entry& one) const;
   void wake(const entry& one, steady_time at);
   void run(entry& one);
-  void attend(entry& one, effects& out);
+  void process_due_check(entry& one, effects& out);
   static void want(entry& one, finding what);
   static steady_time proposes_at(const entry& one);
 

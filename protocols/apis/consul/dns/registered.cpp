@@ -64,7 +64,7 @@ public:
 
   std::shared_ptr<const instance_list>
   service(std::string_view name) const override {
-    auto view = known_->find(muster::catalog::meant_service(name));
+    auto view = known_->find(muster::catalog::parse_catalog_name(name));
     return view ? std::make_shared<registered_list>(std::move(view)) : nullptr;
   }
 

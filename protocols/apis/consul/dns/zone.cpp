@@ -8,8 +8,8 @@
 
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/dns/names.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/transport/dns/domain.hpp"
 #include "protocols/transport/dns/live_hosts.hpp"
 
@@ -75,7 +75,7 @@ private:
         domains_, [&](const name& each) { return asked.is_in(each); });
     return it == domains_.end() ? nullptr : &*it;
   }
-  dns::domain_head head(const name& domain) const {
+  dns::zone_apex head(const name& domain) const {
     return {domain,
             name::below("ns", domain).value_or(domain),
             {.minimum = settings_.negative_ttl}};
@@ -346,7 +346,7 @@ reply consul_zone::of_service(const question& what, const name& domain,
   }
   if (out.answers.empty())
     return head(domain).nothing(what, outcome::done);
-  out.tells = settings_.tell_cut;
+  out.sets_truncated_flag = settings_.sets_tc_flag;
   out.is_client_specific = asked.kind == name_kind::query;
   return out;
 }
@@ -460,8 +460,9 @@ reply consul_zone::alias(const question& what, std::uint32_t ttl,
 
 // -- settings -----------------------------------------------------------------
 
-std::optional<service_times> service_times::parse(std::string_view text) {
-  service_times out;
+std::optional<service_ttl_rules>
+service_ttl_rules::parse(std::string_view text) {
+  service_ttl_rules out;
   while (!common::blank(text)) {
     const auto rule = common::trim(take_until(text, ','));
     const auto equal = rule.rfind('=');
@@ -481,7 +482,7 @@ std::optional<service_times> service_times::parse(std::string_view text) {
   return out;
 }
 
-std::uint32_t service_times::of(std::string_view service) const noexcept {
+std::uint32_t service_ttl_rules::of(std::string_view service) const noexcept {
   for (const auto& [rule, seconds] : rules_) {
     const std::string_view begin = rule;
     if (begin.ends_with('*')

@@ -16,10 +16,10 @@
 namespace muster::consul {
 
 /// The TTLs of service answers: by name, by prefix (`web*`), and for all (`*`).
-class service_times {
+class service_ttl_rules {
 public:
   /// Parses `web=10,web*=5,*=1`. Returns nullopt for invalid text.
-  static std::optional<service_times> parse(std::string_view text);
+  static std::optional<service_ttl_rules> parse(std::string_view text);
   std::uint32_t of(std::string_view service) const noexcept;
 
 private:
@@ -30,7 +30,7 @@ struct dns_settings {
   std::string domain = "consul";
   std::string other_domain = {}; ///< optional; serves the same names
   std::string datacenter = "dc1";
-  service_times services = {};
+  service_ttl_rules services = {};
   std::uint32_t node_ttl = 0;
   std::uint32_t negative_ttl = 0; ///< for negative responses
   bool only_passing = false;
@@ -38,7 +38,7 @@ struct dns_settings {
   std::size_t small_answers_max = 3;
   /// Limits A and AAAA records on any transport. 0 means unlimited.
   std::size_t addresses_max = 0;
-  bool tell_cut = false;      ///< set TC when records are omitted
+  bool sets_tc_flag = false;  ///< set TC when records are omitted
   std::string near_zone = {}; ///< see `frontend::dns_zones`
 };
 

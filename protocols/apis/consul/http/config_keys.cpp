@@ -38,7 +38,7 @@ partition_id partition_of(const effects& by, const config_path& path) {
 }
 
 [[noreturn]] void refuse_unanswered(const error& why) {
-  auto said = unanswered(why);
+  auto said = cluster_error_reply(why);
   refuse(said.status, std::move(said.body));
 }
 
@@ -50,7 +50,7 @@ const T& answered(const result<T>& got) {
 }
 
 frontend::store store_of(const effects& by, partition_id partition) {
-  return {by.node, one_ask(by.node, by.trace), partition};
+  return {by.node, make_request_meta(by.node, by.trace), partition};
 }
 
 /// Waits until this node has all acknowledged writes of the partition.
@@ -87,8 +87,8 @@ awaitable<result<std::vector<api::answer>>>
 query_names(const effects& by, std::string_view space) {
   pb::Query what;
   what.set_config_names_in(std::string(space));
-  const auto meta = one_ask(by.node, by.trace);
-  const common::asker asker{by.node, meta};
+  const auto meta = make_request_meta(by.node, by.trace);
+  const common::call_scope asker{by.node, meta};
   co_return co_await common::ask_partitions(asker, std::move(what));
 }
 

@@ -78,9 +78,9 @@ awaitable<result<model::outcome>> propose_rules(const effects& by,
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(to_unix_ms(by.node.time().wall()));
   model::pack(model::consul_domain::number, what, *command);
-  return common::ask(
-      by.node.catalog_manager(),
-      api::change_catalog{one_ask(by.node, by.trace), std::move(command)});
+  return common::ask(by.node.catalog_manager(),
+                     api::change_catalog{make_request_meta(by.node, by.trace),
+                                         std::move(command)});
 }
 
 void log_if_failed(const result<model::outcome>& done) {
@@ -93,7 +93,8 @@ void log_if_failed(const result<model::outcome>& done) {
 /// The rounds of two jobs, which use separate members.
 class catalog_maintenance {
 public:
-  catalog_maintenance(api::node& node, std::shared_ptr<const http_parts> parts)
+  catalog_maintenance(api::node& node,
+                      std::shared_ptr<const http_dependencies> parts)
       : node_(node), parts_(std::move(parts)),
         expire_at_(node.time().steady() + token_expiry_interval),
         sync_at_(node.time().steady() + sync_interval()) {}
@@ -155,7 +156,7 @@ private:
   }
 
   api::node& node_;
-  const std::shared_ptr<const http_parts> parts_;
+  const std::shared_ptr<const http_dependencies> parts_;
   bool are_configs_hidden_ = false;
   bool has_id_conflict_ = false;
   bool is_indexed_ = false;
@@ -198,7 +199,8 @@ void refresh(v1::call& c, const api::node& node) {
   };
 }
 
-api::request_meta one_ask(const api::node& node, const trace_context& trace) {
+api::request_meta make_request_meta(const api::node& node,
+                                    const trace_context& trace) {
   return {trace, node.time().steady() + leader_wait};
 }
 
@@ -212,14 +214,14 @@ std::shared_ptr<const pb::Command> command_of(const api::node& node,
 
 awaitable<result<api::done>> effects::catch_up() const {
   return common::ask(node.catalog_manager(),
-                     api::catch_up_catalog{one_ask(node, trace)});
+                     api::catch_up_catalog{make_request_meta(node, trace)});
 }
 
 awaitable<result<model::outcome>>
 effects::change(const pb::CatalogChange& what) const {
-  return common::ask(
-      node.catalog_manager(),
-      api::change_catalog{one_ask(node, trace), command_of(node, what)});
+  return common::ask(node.catalog_manager(),
+                     api::change_catalog{make_request_meta(node, trace),
+                                         command_of(node, what)});
 }
 
 awaitable<bool> effects::confirm(const pb::CheckUpdate& heartbeat) const {
@@ -249,15 +251,16 @@ effects::write(const v1::record_write& what) const {
   co_return done;
 }
 
-awaitable<v1::outcome> effects::order(const v1::member_order& what) const {
+awaitable<v1::outcome>
+effects::order(const v1::membership_command& what) const {
   using kind = api::change_member::what;
   if (node.facts().standalone)
     co_return v1::outcome{
         errc::failed_precondition,
         "this node is standalone, so it has no Raft peers to change"};
-  const auto meta = one_ask(node, trace);
+  const auto meta = make_request_meta(node, trace);
   if (what.leads) {
-    const common::asker by{node, meta};
+    const common::call_scope by{node, meta};
     common::leadership_transfer wanted{
         {what.who},
         meta.deadline,
@@ -342,7 +345,7 @@ awaitable<void> effects::announce() const {
 
 std::shared_ptr<const void>
 start_catalog_jobs(frontend::job_context context,
-                   const std::shared_ptr<const http_parts>& parts) {
+                   const std::shared_ptr<const http_dependencies>& parts) {
   const auto state = std::make_shared<catalog_maintenance>(context.node, parts);
   auto out = std::make_shared<catalog_jobs>(context);
   out->own_entries.start(
@@ -405,7 +408,7 @@ awaitable<std::string> send_heartbeats(api::node& node,
   co_return std::move(got->answers.front());
 }
 
-v1::reply unanswered(const error& why) {
+v1::reply cluster_error_reply(const error& why) {
   switch (why.code) {
   case errc::unavailable:
     return v1::text_reply("No cluster leader: " + why.message, 500);

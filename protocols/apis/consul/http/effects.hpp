@@ -22,7 +22,8 @@ using boost::asio::awaitable;
 void refresh(v1::call& c, const api::node& node);
 
 /// The deadline is the time that Consul waits for a leader.
-api::request_meta one_ask(const api::node& node, const trace_context& trace);
+api::request_meta make_request_meta(const api::node& node,
+                                    const trace_context& trace);
 
 std::shared_ptr<const pb::Command> command_of(const api::node& node,
                                               const pb::CatalogChange& change);
@@ -31,7 +32,7 @@ std::shared_ptr<const pb::Command> command_of(const api::node& node,
 /// bridge. The object and all arguments must outlive the coroutines.
 struct effects {
   api::node& node;
-  const http_parts& parts;
+  const http_dependencies& parts;
   trace_context trace = {};
 
   /// Waits until this node has applied every write acknowledged by any node.
@@ -41,7 +42,7 @@ struct effects {
   awaitable<bool> confirm(const pb::CheckUpdate& heartbeat) const;
   /// Proposes the form of the write that all members apply.
   awaitable<result<model::outcome>> write(const v1::record_write& what) const;
-  awaitable<v1::outcome> order(const v1::member_order& what) const;
+  awaitable<v1::outcome> order(const v1::membership_command& what) const;
   awaitable<v1::outcome> work(v1::slow_work what) const;
   awaitable<v1::outcome> download(const v1::download& what) const;
 
@@ -54,7 +55,7 @@ struct effects {
 /// is destroyed, which must happen before the pool stops.
 std::shared_ptr<const void>
 start_catalog_jobs(frontend::job_context context,
-                   const std::shared_ptr<const http_parts>& parts);
+                   const std::shared_ptr<const http_dependencies>& parts);
 
 /// Proposes what the health checks found. Expired timers are proposed only if a
 /// majority responds now, because otherwise heartbeats may be waiting for it.
@@ -74,6 +75,6 @@ awaitable<std::string> send_heartbeats(api::node& node,
                                        std::string heartbeats);
 
 /// Returns the response for a request that the cluster did not complete.
-v1::reply unanswered(const error& why);
+v1::reply cluster_error_reply(const error& why);
 
 } // namespace muster::consul

@@ -150,8 +150,9 @@ bool is_bare_transfer(const v1::endpoint& to, const v1::call& c) {
 class exchange {
 public:
   exchange(common::context& from, const v1::endpoint& to)
-      : from_(from), to_(to), by_{from.node, from.dependencies<http_parts>(),
-                                  from.request.meta.trace},
+      : from_(from), to_(to),
+        by_{from.node, from.dependencies<http_dependencies>(),
+            from.request.meta.trace},
         call_{*by_.parts.api_context, query_} {}
 
   /// Parses the request, and returns a rejection if it is invalid.
@@ -222,7 +223,7 @@ private:
   v1::query_options options_;
   bool is_of_configs_ = false;
   bool is_expensive_ = false;
-  std::shared_ptr<const http::live_answer> live_;
+  std::shared_ptr<const http::streamed_response> live_;
   /// Replaces the inbox of a query that waits for another datacenter's copy.
   std::unique_ptr<frontend::watcher> of_copy_;
 };
@@ -351,7 +352,7 @@ awaitable<reply> exchange::decide_in_worker() {
     ran = co_await common::run_in_worker_loop(std::move(task));
   }
   if (!ran)
-    co_return unanswered(ran.error());
+    co_return cluster_error_reply(ran.error());
   co_return said;
 }
 
@@ -362,7 +363,7 @@ awaitable<reply> exchange::serve_in_worker(decltype(&serve_config) serve) {
   };
   const auto ran = co_await common::run_in_worker_loop(std::move(task));
   if (!ran)
-    co_return unanswered(ran.error());
+    co_return cluster_error_reply(ran.error());
   co_return said;
 }
 
@@ -372,7 +373,7 @@ awaitable<reply> exchange::prepare_and_decide() {
   if (needs_leader()) {
     const auto done = co_await by_.catch_up();
     if (!done && done.error().code == errc::resource_exhausted)
-      co_return unanswered(done.error());
+      co_return cluster_error_reply(done.error());
     if (!done)
       co_return v1::text_reply("No cluster leader", 500);
   }
@@ -392,7 +393,7 @@ reply exchange::go_on(const reply& after, const v1::outcome& done) {
 reply exchange::after_change(const reply& said, result<model::outcome> done,
                              steady_time deadline) {
   if (!done)
-    return unanswered(done.error());
+    return cluster_error_reply(done.error());
   if (done->code == errc::aborted && now() < deadline)
     return decide();
   return go_on(said, {done->code, std::move(done->message), done->existed,
@@ -417,7 +418,7 @@ awaitable<void> exchange::settle(reply& said) {
       describe(write->guarded, done);
       said = after_change(said, std::move(done), deadline);
     } else if (const auto* order =
-                   std::get_if<v1::member_order>(&said.effect)) {
+                   std::get_if<v1::membership_command>(&said.effect)) {
       from_.request.change_details.add("member", order->who.address());
       const auto done = co_await by_.order(*order);
       said = go_on(said, done);
@@ -473,8 +474,8 @@ awaitable<bool> exchange::watch(inbox& with, std::vector<std::string> names) {
     co_return done.has_value();
   }
   const config_path path(call_);
-  api::open_config_group open{one_ask(from_.node, by_.trace), path.space,
-                              path.group};
+  api::open_config_group open{make_request_meta(from_.node, by_.trace),
+                              path.space, path.group};
   const auto opened =
       co_await common::ask(from_.node.namespaces(), std::move(open));
   if (!opened)
@@ -499,13 +500,14 @@ awaitable<bool> exchange::wait(inbox& with, steady_time until) {
 
 awaitable<void> exchange::hold(reply& said) {
   const v1::blocking_query query(options_.index, said, now());
-  if (query.is_news(said, now()))
+  if (query.should_return(said, now()))
     co_return;
   // Jitter keeps clients from all returning at once.
   const auto spread =
       static_cast<std::uint64_t>(options_.wait.count()) / jitter_part;
-  const auto until = now() + options_.wait
-                     + milliseconds(1 + v1::draw_number() % (spread + 1));
+  const auto until =
+      now() + options_.wait
+      + milliseconds(1 + v1::generate_random_number() % (spread + 1));
   const auto news = common::actor_bridge::here().open_inbox();
   if (call_.remote)
     of_copy_ = std::make_unique<frontend::watcher>(by_.parts.watchers);
@@ -525,7 +527,7 @@ awaitable<void> exchange::hold(reply& said) {
     });
   bool is_watching = false;
   do {
-    auto latest = std::min(until, query.news_at(said).value_or(until));
+    auto latest = std::min(until, query.returns_at(said).value_or(until));
     // A waiting request retains neither its response nor the snapshots.
     auto names = std::exchange(said, {}).watches;
     call_.stored = nullptr;
@@ -551,10 +553,11 @@ awaitable<void> exchange::hold(reply& said) {
     }
     if (said.effect.index() != 0)
       co_await settle(said);
-  } while (!query.is_news(said, now()) && now() < until && !from_.client_gone()
+  } while (!query.should_return(said, now()) && now() < until
+           && !from_.client_gone()
            && !(of_copy_ && of_copy_->group().is_stopped()));
   of_copy_.reset();
-  said.index = query.index_to_tell(said);
+  said.index = query.index_to_report(said);
 }
 
 void exchange::add_query_headers(reply& to) const {
@@ -586,7 +589,7 @@ http::response exchange::respond(reply said) {
     from_.request.caller.who = call_.who->caller.who;
   if (to_.is(v1::blocks) && said.index != 0)
     add_query_headers(said);
-  if (call_.tells_filtered())
+  if (call_.reports_filtered())
     said.headers.emplace_back("X-Consul-Results-Filtered-By-ACLs", "true");
   if (said.type == v1::json_type && call_.has("pretty")) {
     said.body = v1::pretty(said.kept ? *said.kept : said.body);
@@ -610,7 +613,7 @@ awaitable<http::response> exchange::respond_in_worker(reply said) {
   std::function<void()> job = [&] { out = respond(std::move(said)); };
   const auto ran = co_await common::offload(std::move(job));
   if (!ran)
-    co_return respond(unanswered(ran.error()));
+    co_return respond(cluster_error_reply(ran.error()));
   co_return out;
 }
 

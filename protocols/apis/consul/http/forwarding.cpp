@@ -85,7 +85,7 @@ boost::asio::awaitable<v1::reply> forward(common::context& from,
   message.headers.emplace_back(token_header, secret_of(request, c.query));
   std::stop_source gone;
   from.client.on_gone([gone]() mutable { gone.request_stop(); });
-  const auto& parts = from.dependencies<http_parts>();
+  const auto& parts = from.dependencies<http_dependencies>();
   auto pending = parts.datacenters->forward(c.remote->name, std::move(message),
                                             gone.get_token());
   auto response = co_await std::move(pending);

@@ -14,16 +14,16 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/keys.hpp"
-#include "protocols/base/async/run_all.hpp"
-#include "protocols/base/text/json.hpp"
-#include "protocols/base/text/json_out.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/http/audit_details.hpp"
 #include "protocols/apis/consul/http/config_keys.hpp"
 #include "protocols/apis/consul/http/value_encoding.hpp"
 #include "protocols/apis/consul/v1/base/lengths.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 #include "protocols/apis/consul/v1/keys/kv.hpp"
+#include "protocols/base/async/run_all.hpp"
+#include "protocols/base/text/json.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul {
 
@@ -222,7 +222,7 @@ v1::reply imported(std::size_t count) {
 
 v1::reply interrupted(std::size_t written, std::size_t count,
                       const error& why) {
-  auto out = unanswered(why);
+  auto out = cluster_error_reply(why);
   out.body = "The import stopped after " + std::to_string(written) + " of "
              + std::to_string(count)
              + " entries and can be repeated: " + out.body;
@@ -242,8 +242,8 @@ using config_write = std::shared_ptr<const pb::Command>;
 std::size_t wave_size(std::span<const config_write> rest) {
   std::size_t count = 0;
   for (std::size_t bytes = 0;
-       count < std::min(rest.size(), common::wave_writes_max)
-       && bytes < common::wave_bytes_max;
+       count < std::min(rest.size(), common::in_flight_writes_max)
+       && bytes < common::in_flight_write_bytes_max;
        ++count)
     bytes += rest[count]->config_value().content().size();
   return count;

@@ -114,7 +114,7 @@ std::function<std::string()> log_source(const common::context& from,
         if (levels.find(level.front()) >= levels.find(least.front()))
           lines->add(log_line(time.wall(), level, text, as_json));
       });
-  from.dependencies<http_parts>().listen_to_log(listener);
+  from.dependencies<http_dependencies>().listen_to_log(listener);
   return [lines, listener] { return lines->take(); };
 }
 

@@ -8,10 +8,10 @@
 
 #include <boost/asio/thread_pool.hpp>
 
-#include "protocols/frontend/store/datacenters.hpp"
+#include "protocols/apis/consul/v1/base/context.hpp"
 #include "protocols/base/limits/limits.hpp"
 #include "protocols/frontend/routing/route.hpp"
-#include "protocols/apis/consul/v1/base/context.hpp"
+#include "protocols/frontend/store/datacenters.hpp"
 #include "protocols/outbound/probing/networks.hpp"
 
 namespace muster::frontend {
@@ -28,7 +28,7 @@ using log_listener =
     std::function<void(std::string_view level, std::string_view text)>;
 
 /// The dependencies of all requests to the Consul port.
-struct http_parts : common::product_parts {
+struct http_dependencies : common::product_dependencies {
   std::shared_ptr<const v1::api_context> api_context;
   /// Refuses requests without a valid token, whatever the anonymous token and
   /// the default token allow.

@@ -3,11 +3,11 @@
 #include <limits>
 #include <vector>
 
-#include "protocols/base/http/loggable_path.hpp"
 #include "protocols/apis/consul/http/exchange.hpp"
 #include "protocols/apis/consul/http/parts.hpp"
 #include "protocols/apis/consul/http/wire.hpp"
 #include "protocols/apis/consul/v1/endpoints.hpp"
+#include "protocols/base/http/loggable_path.hpp"
 
 namespace muster::consul {
 
@@ -48,8 +48,9 @@ common::route route_of(const v1::endpoint& one) {
                              ? common::audited::log_in
                              : common::audited::change;
   out.call = &serve<Port>;
-  out.body_bytes_max =
-      one.is(v1::bulky) ? std::numeric_limits<std::size_t>::max() : 0;
+  out.body_bytes_max = one.is(v1::accepts_large_body)
+                           ? std::numeric_limits<std::size_t>::max()
+                           : 0;
   out.long_poll = one.is(v1::blocks) || one.is(v1::lasts);
   if (one.is(v1::frequent))
     out.traits |= common::route_trait::io_thread;
@@ -100,7 +101,7 @@ std::vector<std::string> name_resources(const common::route& row,
 
 } // namespace
 
-common::product http_product(std::shared_ptr<const http_parts> parts,
+common::product http_product(std::shared_ptr<const http_dependencies> parts,
                              port_kind port) {
   const auto& at = *parts->api_context;
   const bool denies =
@@ -113,7 +114,7 @@ common::product http_product(std::shared_ptr<const http_parts> parts,
           .parts = std::move(parts),
           .paths = {.slashes_in_values = true, .head_like_get = false},
           .name_resources = &name_resources,
-          .audit = {.says_not_done =
+          .audit = {.body_reports_failure =
                         [](std::string_view body) { return body == "false"; },
                     .is_deletion = &deletes_with_put}};
 }

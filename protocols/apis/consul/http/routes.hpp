@@ -9,13 +9,13 @@
 
 namespace muster::consul {
 
-struct http_parts;
+struct http_dependencies;
 
 /// Where the API is served.
 enum class port_kind : std::uint8_t { own, main };
 
 /// The listener must not parse form bodies for this product.
-common::product http_product(std::shared_ptr<const http_parts> parts,
+common::product http_product(std::shared_ptr<const http_dependencies> parts,
                              port_kind port = port_kind::own);
 
 /// The routes without their dependencies, for listing them.

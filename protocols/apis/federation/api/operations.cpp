@@ -182,7 +182,7 @@ async<std::string> make_token(site& here) {
   const auto state = co_await operating::state_with_site(here, stored);
   MUSTER_CO_TRY(state);
   std::array<unsigned char, 32> secret{};
-  accounts::fill_with_chance(secret);
+  accounts::fill_random(secret);
   wire::Token token;
   token.mutable_secret()->assign(secret.begin(), secret.end());
   token.mutable_link()->set_name(here.name);

@@ -3,12 +3,12 @@
 #include <functional>
 #include <memory>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/federation/site.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::federation {
 
-struct api_context final : common::product_parts {
+struct api_context final : common::product_dependencies {
   site_ptr here;
   /// A link can export any data, so it needs the credentials of a backup.
   std::function<result<void>(const http::request&)> admit;

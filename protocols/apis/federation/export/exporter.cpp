@@ -106,7 +106,7 @@ void exporter::find_catalog_changes() {
 std::shared_ptr<const catalog::service>
 exporter::find_exported(std::string_view name) const {
   const auto is_wanted = [this](std::string_view spelled) {
-    return is_exported(patterns_, catalog::meant_service(spelled));
+    return is_exported(patterns_, catalog::parse_catalog_name(spelled));
   };
   const auto is_view_wanted = [&](const naming::service_view_ptr& view) {
     return is_wanted(catalog::name_in_catalog(view->key.view()));

@@ -17,9 +17,10 @@ template <class Message>
 std::size_t end_of_wave(const std::vector<Message>& all, std::size_t first) {
   std::size_t bytes = all[first].ByteSizeLong();
   auto end = first + 1;
-  for (; end < all.size() && end - first < common::wave_writes_max; ++end) {
+  for (; end < all.size() && end - first < common::in_flight_writes_max;
+       ++end) {
     bytes += all[end].ByteSizeLong();
-    if (bytes > common::wave_bytes_max)
+    if (bytes > common::in_flight_write_bytes_max)
       break;
   }
   return end;

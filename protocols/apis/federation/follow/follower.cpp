@@ -255,7 +255,7 @@ boost::asio::awaitable<bool> follower::run(frontend::job_round& round) {
   }
   // The link's state tells of failures, so they are not the job's.
   if (!done)
-    co_await tend_outage(stored, done.error());
+    co_await handle_outage(stored, done.error());
   known_->retries.started(began);
   const auto delay = known_->retries.died(here_->now());
   round.wake_after(done ? std::min(delay, backoff::first) : delay);
@@ -327,7 +327,7 @@ async<void> follower::remove_link(const records& stored) const {
   co_return result<void>{};
 }
 
-async<void> follower::tend_outage(const records& stored, const error& cause) {
+async<void> follower::handle_outage(const records& stored, const error& cause) {
   auto& known = known_.value();
   auto& progress = known.progress;
   if (progress.is_connected() || progress.error().empty())

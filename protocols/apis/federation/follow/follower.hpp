@@ -42,7 +42,7 @@ private:
                           const wire::Link& link,
                           const wire::Welcome& from) const;
   async<void> remove_link(const records& stored) const;
-  async<void> tend_outage(const records& stored, const error& cause);
+  async<void> handle_outage(const records& stored, const error& cause);
   async<void> note_progress(const records& stored);
 
   const site_ptr here_;

@@ -25,19 +25,20 @@ constexpr std::size_t error_body_bytes_max = std::size_t{64} << 10U;
 std::shared_ptr<follower>
 follower::start(const boost::asio::any_io_executor& executor,
                 std::shared_ptr<api_client> client, watched_objects what,
-                std::shared_ptr<object_store> into, listener tell) {
+                std::shared_ptr<object_store> into, listener callbacks) {
   auto out =
       std::make_shared<follower>(executor, std::move(client), std::move(what),
-                                 std::move(into), std::move(tell));
+                                 std::move(into), std::move(callbacks));
   boost::asio::co_spawn(executor, run(out), boost::asio::detached);
   return out;
 }
 
 follower::follower(const boost::asio::any_io_executor& executor,
                    std::shared_ptr<api_client> client, watched_objects what,
-                   std::shared_ptr<object_store> into, listener tell)
+                   std::shared_ptr<object_store> into, listener callbacks)
     : client_(std::move(client)), store_(std::move(into)),
-      tell_(std::move(tell)), kind_(what.path.substr(what.path.rfind('/') + 1)),
+      callbacks_(std::move(callbacks)),
+      kind_(what.path.substr(what.path.rfind('/') + 1)),
       state_(std::move(what), *store_,
              stable_hash(kind_, to_unix_ms(client_->time().wall()))),
       pause_(executor) {}
@@ -78,8 +79,8 @@ awaitable<void> follower::run(std::shared_ptr<follower> self) {
       continue;
     if (!self->failing_since_)
       self->failing_since_ = self->client_->time().steady();
-    self->tell_.on_failure((is_watch ? "cannot watch " : "cannot list ")
-                           + self->kind_ + ": " + done.failure);
+    self->callbacks_.on_failure((is_watch ? "cannot watch " : "cannot list ")
+                                + self->kind_ + ": " + done.failure);
     self->pause_.expires_after(delay);
     boost::system::error_code ignored;
     if (!self->is_stopped_)
@@ -103,7 +104,7 @@ awaitable<follower::attempt> follower::list() {
   if (!ran || !read)
     co_return attempt{(ran ? read : ran).error().message};
   if (state_.end_page() && !is_stopped_)
-    tell_.on_change();
+    callbacks_.on_change();
   co_return attempt{};
 }
 
@@ -129,7 +130,7 @@ awaitable<follower::attempt> follower::watch() {
   }
   is_watch_open_ = true;
   if (std::exchange(failing_since_, std::nullopt) && !is_stopped_)
-    tell_.on_change();
+    callbacks_.on_change();
   const auto began = client_->time().steady();
   for (std::string received;;) {
     stream.expires_after(watch_silence_max);
@@ -141,7 +142,7 @@ awaitable<follower::attempt> follower::watch() {
       state_.on_stable();
     auto events = state_.read_events(received);
     if (events.has_changes)
-      tell_.on_change();
+      callbacks_.on_change();
     if (!events.failure.empty())
       co_return attempt{std::move(events.failure), events.status};
     if (!got && got.error().what != outbound::failure::kind::timeout)

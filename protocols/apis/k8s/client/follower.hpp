@@ -28,12 +28,12 @@ public:
   static std::shared_ptr<follower>
   start(const boost::asio::any_io_executor& executor,
         std::shared_ptr<api_client> client, watched_objects what,
-        std::shared_ptr<object_store> into, listener tell);
+        std::shared_ptr<object_store> into, listener callbacks);
 
   /// Use `start`.
   follower(const boost::asio::any_io_executor& executor,
            std::shared_ptr<api_client> client, watched_objects what,
-           std::shared_ptr<object_store> into, listener tell);
+           std::shared_ptr<object_store> into, listener callbacks);
 
   /// The listener is not called afterwards.
   void stop();
@@ -57,7 +57,7 @@ private:
 
   const std::shared_ptr<api_client> client_;
   const std::shared_ptr<object_store> store_;
-  const listener tell_;
+  const listener callbacks_;
   const std::string kind_; ///< for messages
   watch_state state_;
   boost::asio::steady_timer pause_;

@@ -16,8 +16,8 @@ namespace muster::k8s {
 using boost::asio::awaitable;
 
 struct clusters::slot {
-  slot(frontend::job_context context, task_parts with,
-       std::shared_ptr<task> (*maker)(task_parts))
+  slot(frontend::job_context context, task_dependencies with,
+       std::shared_ptr<task> (*maker)(task_dependencies))
       : parts(std::move(with)), make(maker),
         job(context, {.name = "k8s-" + parts.rules->cluster + '-'
                               + std::string(parts.name),
@@ -33,8 +33,8 @@ struct clusters::slot {
       ended->stop();
   }
 
-  const task_parts parts;
-  std::shared_ptr<task> (*const make)(task_parts);
+  const task_dependencies parts;
+  std::shared_ptr<task> (*const make)(task_dependencies);
   frontend::job job;
 
   std::shared_ptr<task> running; ///< null unless this node leads
@@ -48,7 +48,7 @@ clusters::clusters(frontend::job_context context, api::row_watches& watches,
     : context_(context), thread_(context.pool.next()),
       watchers_(std::make_shared<frontend::watch_group>(watches)) {
   for (const auto& [rules, credentials] : all) {
-    const task_parts shared{
+    const task_dependencies shared{
         .node = context.node,
         .name = {},
         .rules = std::make_shared<const sync_rules>(rules),
@@ -71,8 +71,8 @@ clusters::clusters(frontend::job_context context, api::row_watches& watches,
 
 clusters::~clusters() = default;
 
-void clusters::add(const task_parts& shared, std::string_view name,
-                   std::shared_ptr<task> (*make)(task_parts)) {
+void clusters::add(const task_dependencies& shared, std::string_view name,
+                   std::shared_ptr<task> (*make)(task_dependencies)) {
   auto own = shared;
   own.name = name;
   own.counters = std::make_shared<task_counters>();
@@ -134,7 +134,7 @@ bool clusters::leads() const {
 }
 
 void clusters::visit_counters(
-    const std::function<void(const task_parts&)>& visit) const {
+    const std::function<void(const task_dependencies&)>& visit) const {
   for (const auto& one : slots_)
     visit(one->parts);
 }

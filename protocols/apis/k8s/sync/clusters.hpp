@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/k8s/sync/task.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::api {
 class row_watches;
@@ -37,8 +37,8 @@ public:
 
   /// Whether the cluster has the task of that name, or else any. Any thread.
   bool has(std::string_view cluster, std::string_view name = {}) const;
-  void
-  visit_counters(const std::function<void(const task_parts& of)>& visit) const;
+  void visit_counters(
+      const std::function<void(const task_dependencies& of)>& visit) const;
 
   /// These run on the module's loop, and call `done` there. Its argument is
   /// empty on a node that is not the leader. Any thread.
@@ -51,8 +51,8 @@ public:
 
 private:
   struct slot;
-  void add(const task_parts& shared, std::string_view name,
-           std::shared_ptr<task> (*make)(task_parts));
+  void add(const task_dependencies& shared, std::string_view name,
+           std::shared_ptr<task> (*make)(task_dependencies));
   boost::asio::awaitable<bool> run(slot& one, frontend::job_round& round);
   void on_loop(std::function<void()> call);
   bool leads() const;

@@ -20,7 +20,8 @@ constexpr std::size_t projected_bytes_max = std::size_t{1} << 20U;
 /// An object's ID here is `configmaps/NAMESPACE/NAME` or `secrets/…`.
 class config_export final : public export_task {
 public:
-  explicit config_export(task_parts with) : export_task(std::move(with)) {
+  explicit config_export(task_dependencies with)
+      : export_task(std::move(with)) {
     for (const auto& rule : rules().config_namespaces) {
       add("configmaps", rule.from);
       if (rules().projects_secrets)
@@ -150,7 +151,7 @@ config_export::plan(frontend::job_round& round, std::string id) {
 
 } // namespace
 
-std::shared_ptr<task> make_config_export(task_parts parts) {
+std::shared_ptr<task> make_config_export(task_dependencies parts) {
   return std::make_shared<config_export>(std::move(parts));
 }
 

@@ -15,7 +15,8 @@ namespace {
 
 class config_import final : public import_task {
 public:
-  explicit config_import(task_parts with) : import_task(std::move(with), true) {
+  explicit config_import(task_dependencies with)
+      : import_task(std::move(with), true) {
     for (const auto& rule : rules().config_namespaces)
       if (auto& maps = maps_[rule.from]; !maps)
         maps =
@@ -221,7 +222,7 @@ awaitable<result<void>> config_import::reconcile(frontend::job_round& round) {
 
 } // namespace
 
-std::shared_ptr<task> make_config_import(task_parts parts) {
+std::shared_ptr<task> make_config_import(task_dependencies parts) {
   return std::make_shared<config_import>(std::move(parts));
 }
 

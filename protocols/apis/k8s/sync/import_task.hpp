@@ -18,7 +18,7 @@ namespace muster::k8s {
 ///   rebuilds the ledger from linearizable reads.
 class import_task : public task {
 public:
-  import_task(task_parts parts, bool of_configs)
+  import_task(task_dependencies parts, bool of_configs)
       : task(std::move(parts)), of_configs_(of_configs) {}
 
   result<void> release() override;

@@ -15,7 +15,8 @@ namespace {
 
 class service_export final : public export_task {
 public:
-  explicit service_export(task_parts with) : export_task(std::move(with)) {
+  explicit service_export(task_dependencies with)
+      : export_task(std::move(with)) {
     const auto own = std::string(owner_label) + '=' + rules().owner;
     for (const auto& rule : rules().exports)
       if (auto& to = targets_[rule.to]; !to.services)
@@ -129,7 +130,7 @@ service_export::plan(frontend::job_round& round, std::string id) {
 
 } // namespace
 
-std::shared_ptr<task> make_service_export(task_parts parts) {
+std::shared_ptr<task> make_service_export(task_dependencies parts) {
   return std::make_shared<service_export>(std::move(parts));
 }
 

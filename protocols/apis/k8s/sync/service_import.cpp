@@ -83,7 +83,7 @@ public:
 
 class service_import final : public import_task {
 public:
-  explicit service_import(task_parts with)
+  explicit service_import(task_dependencies with)
       : import_task(std::move(with), false) {
     if (rules().watched_namespaces.empty())
       follow_namespace({});
@@ -353,7 +353,7 @@ awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
 
 } // namespace
 
-std::shared_ptr<task> make_service_import(task_parts parts) {
+std::shared_ptr<task> make_service_import(task_dependencies parts) {
   return std::make_shared<service_import>(std::move(parts));
 }
 

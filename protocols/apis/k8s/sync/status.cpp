@@ -131,7 +131,7 @@ public:
 
   std::vector<prometheus::MetricFamily> Collect() const override {
     common::metric_list out;
-    of_->visit_counters([&out](const task_parts& task) {
+    of_->visit_counters([&out](const task_dependencies& task) {
       const common::metric_labels labels{{"cluster", task.rules->cluster},
                                          {"task", std::string(task.name)}};
       const auto number = [](std::uint64_t value) {
@@ -174,7 +174,8 @@ common::product status_product(std::shared_ptr<const api_context> shared) {
           .audit = {.params = audited_params}};
 }
 
-common::topic_handlers leader_questions(const std::shared_ptr<clusters>& sync) {
+common::topic_handlers
+leader_topic_handlers(const std::shared_ptr<clusters>& sync) {
   common::topic_handlers out;
   for (const auto what :
        {status_api::status_question, status_api::release_question})

@@ -56,7 +56,7 @@ steady_time task::now() const {
 void task::add_follower(watched_objects what,
                         std::shared_ptr<object_store> into,
                         std::function<std::uint64_t()> lists) {
-  follower::listener tell{
+  follower::listener callbacks{
       [this] { on_change(); },
       [this, index = followers_.size()](const std::string& reason) {
         followers_[index].last_failure = reason;
@@ -65,7 +65,7 @@ void task::add_follower(watched_objects what,
   followers_.push_back({nullptr, std::move(lists), what.path, {}});
   followers_.back().runs =
       follower::start(parts_.executor, parts_.client, std::move(what),
-                      std::move(into), std::move(tell));
+                      std::move(into), std::move(callbacks));
 }
 
 std::vector<std::uint64_t> task::lists() const {

@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "protocols/frontend/jobs/job.hpp"
 #include "protocols/apis/k8s/client/follower.hpp"
 #include "protocols/apis/k8s/rules/sync_rules.hpp"
 #include "protocols/apis/k8s/sync/events.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::common {
 class json_out;
@@ -32,7 +32,7 @@ struct task_counters {
   std::atomic<std::uint64_t> synced{0}, held{0}, problems{0}, lag_ms{0};
 };
 
-struct task_parts {
+struct task_dependencies {
   api::node& node;
   std::string_view name; ///< static
   std::shared_ptr<const sync_rules> rules;
@@ -54,7 +54,7 @@ struct task_parts {
 /// - A failure to create a Kubernetes event never fails a round.
 class task : public std::enable_shared_from_this<task> {
 public:
-  explicit task(task_parts parts) : parts_(std::move(parts)) {}
+  explicit task(task_dependencies parts) : parts_(std::move(parts)) {}
   task(const task&) = delete;
   task& operator=(const task&) = delete;
   virtual ~task();
@@ -111,7 +111,7 @@ protected:
   steady_time now() const;
 
   const sync_rules& rules() const noexcept { return *parts_.rules; }
-  const task_parts& parts() const noexcept { return parts_; }
+  const task_dependencies& parts() const noexcept { return parts_; }
 
 private:
   struct followed {
@@ -130,7 +130,7 @@ private:
   milliseconds lag() const;
   void update_counters() const;
 
-  const task_parts parts_;
+  const task_dependencies parts_;
   std::vector<followed> followers_;
   std::uint64_t lists_seen_ = 0;
   std::optional<steady_time> resync_at_;
@@ -149,9 +149,9 @@ private:
   steady_time next_events_at_{}, repeat_events_at_{};
 };
 
-std::shared_ptr<task> make_service_import(task_parts parts);
-std::shared_ptr<task> make_service_export(task_parts parts);
-std::shared_ptr<task> make_config_import(task_parts parts);
-std::shared_ptr<task> make_config_export(task_parts parts);
+std::shared_ptr<task> make_service_import(task_dependencies parts);
+std::shared_ptr<task> make_service_export(task_dependencies parts);
+std::shared_ptr<task> make_config_import(task_dependencies parts);
+std::shared_ptr<task> make_config_export(task_dependencies parts);
 
 } // namespace muster::k8s

@@ -79,23 +79,23 @@ result<void> set(rd_kafka_conf_t* conf, const std::string& name,
 void log_line(const rd_kafka_t* handle, int level, const char* facility,
               const char* text) {
   constexpr int warning = 4;
-  auto* told = static_cast<complaints*>(rd_kafka_opaque(handle));
+  auto* warning_sink = static_cast<warning_log*>(rd_kafka_opaque(handle));
   // Failed connections are also reported as events.
-  if (told != nullptr && level <= warning
+  if (warning_sink != nullptr && level <= warning
       && std::string_view(facility) != "FAIL")
-    told->post(text);
+    warning_sink->post(text);
 }
 
 /// Later layers override earlier ones.
 result<rd_kafka_t*> make_handle(std::initializer_list<const properties*> layers,
-                                complaints* told) {
+                                warning_log* warning_sink) {
   conf_ptr conf(rd_kafka_conf_new());
   for (const auto* layer : layers)
     for (const auto& [name, value] : *layer)
       MUSTER_TRY(set(conf.get(), name, value));
-  rd_kafka_conf_set_opaque(conf.get(), told);
+  rd_kafka_conf_set_opaque(conf.get(), warning_sink);
   rd_kafka_conf_set_log_cb(conf.get(), log_line);
-  if (told != nullptr)
+  if (warning_sink != nullptr)
     rd_kafka_conf_set_events(conf.get(), RD_KAFKA_EVENT_REBALANCE
                                              | RD_KAFKA_EVENT_OFFSET_COMMIT
                                              | RD_KAFKA_EVENT_ERROR);
@@ -147,7 +147,7 @@ std::int64_t position_of(rd_kafka_t* handle, const std::string& topic,
 /// deleted, so a thread that can be abandoned does it. That thread keeps
 /// `log` alive for the handle's log callback.
 void destroy_consumer(rd_kafka_t* handle,
-                      const std::shared_ptr<complaints>& log) {
+                      const std::shared_ptr<warning_log>& log) {
   std::packaged_task<void()> task([handle, log] {
     rd_kafka_destroy_flags(handle, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
   });
@@ -223,15 +223,15 @@ void warn_about_limitations(const properties& given) {
                    name, found->second, rd_kafka_version_str());
 }
 
-void complaints::add(std::string_view what) {
+void warning_log::add(std::string_view what) {
   log(what, ordinary_);
 }
 
-void complaints::add_important(std::string_view what) {
+void warning_log::add_important(std::string_view what) {
   log(what, important_);
 }
 
-void complaints::log(std::string_view what, log_limit& limit) {
+void warning_log::log(std::string_view what, log_limit& limit) {
   ++count_;
   if (const auto now = steady_clock::now();
       now - limit.since > milliseconds{60'000})
@@ -247,23 +247,25 @@ void complaints::log(std::string_view what, log_limit& limit) {
                    : "");
 }
 
-void complaints::post(std::string what) {
+void warning_log::post(std::string what) {
   if (posted_.push(std::move(what)) == common::push_result::full)
     ++count_;
 }
 
-void complaints::flush() {
+void warning_log::flush() {
   for (const auto& each : posted_.take_all())
     add(each);
 }
 
 result<std::unique_ptr<consumer>>
 consumer::join(const properties& given, const std::string& topic,
-               std::shared_ptr<complaints> told) {
-  const auto handle = make_handle({&defaults(), &given, &fixed()}, told.get());
+               std::shared_ptr<warning_log> warning_sink) {
+  const auto handle =
+      make_handle({&defaults(), &given, &fixed()}, warning_sink.get());
   MUSTER_TRY(handle);
   rd_kafka_poll_set_consumer(*handle);
-  std::unique_ptr<consumer> made(new consumer(*handle, topic, std::move(told)));
+  std::unique_ptr<consumer> made(
+      new consumer(*handle, topic, std::move(warning_sink)));
   const auto wanted =
       list_of(topic, {{RD_KAFKA_PARTITION_UA, RD_KAFKA_OFFSET_INVALID}});
   MUSTER_TRY(checked(rd_kafka_subscribe(*handle, wanted.get())));
@@ -271,9 +273,9 @@ consumer::join(const properties& given, const std::string& topic,
 }
 
 consumer::consumer(rd_kafka_s* handle, std::string topic,
-                   std::shared_ptr<complaints> told)
+                   std::shared_ptr<warning_log> warning_sink)
     : handle_(handle), queue_(rd_kafka_queue_get_consumer(handle)),
-      topic_(std::move(topic)), told_(std::move(told)) {}
+      topic_(std::move(topic)), warning_sink_(std::move(warning_sink)) {}
 
 consumer::~consumer() {
   // A blocking close would wait for brokers that may be gone.
@@ -290,12 +292,12 @@ consumer::~consumer() {
     rd_kafka_error_destroy(refusal);
   rd_kafka_queue_destroy(last);
   rd_kafka_queue_destroy(queue_);
-  destroy_consumer(handle_, told_);
+  destroy_consumer(handle_, warning_sink_);
 }
 
-consumer::news consumer::poll(milliseconds wait) {
-  told_->flush();
-  news out;
+consumer::polled_events consumer::poll(milliseconds wait) {
+  warning_sink_->flush();
+  polled_events out;
   std::size_t bytes = 0;
   for (std::size_t taken = 0;
        taken < batch_records && bytes < batch_bytes && !out.share; ++taken) {
@@ -304,7 +306,7 @@ consumer::news consumer::poll(milliseconds wait) {
     if (!event)
       break;
     if (rd_kafka_event_type(event.get()) != RD_KAFKA_EVENT_FETCH) {
-      hear(event.get(), out);
+      handle_event(event.get(), out);
     } else if (const auto* message = rd_kafka_event_message_next(event.get())) {
       bytes += message->key_len + message->len;
       out.records.push_back(record_of(*message));
@@ -314,7 +316,7 @@ consumer::news consumer::poll(milliseconds wait) {
   return out;
 }
 
-void consumer::hear(rd_kafka_op_s* event, news& into) {
+void consumer::handle_event(rd_kafka_op_s* event, polled_events& into) {
   const auto kind = rd_kafka_event_type(event);
   const auto code = rd_kafka_event_error(event);
   if (kind == RD_KAFKA_EVENT_REBALANCE) {
@@ -328,10 +330,11 @@ void consumer::hear(rd_kafka_op_s* event, news& into) {
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR)
       return;
     into.commit_failed = true;
-    told_->add(std::string("cannot commit offsets: ") + rd_kafka_err2str(code));
+    warning_sink_->add(std::string("cannot commit offsets: ")
+                       + rd_kafka_err2str(code));
   } else if (kind == RD_KAFKA_EVENT_ERROR
              && code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
-    told_->add(rd_kafka_event_error_string(event));
+    warning_sink_->add(rd_kafka_event_error_string(event));
     into.is_broken |= rd_kafka_event_error_is_fatal(event) != 0;
   }
 }
@@ -413,9 +416,10 @@ prober::~prober() {
   rd_kafka_destroy(handle_);
 }
 
-result<bool> prober::is_another(std::int32_t partition, std::int64_t offset,
-                                std::uint64_t mark,
-                                const std::stop_token& stop) {
+result<bool> prober::is_partition_replaced(std::int32_t partition,
+                                           std::int64_t offset,
+                                           std::uint64_t mark,
+                                           const std::stop_token& stop) {
   if (rd_kafka_consume_start(topic_, partition, offset) != 0)
     return fail(errc::unavailable, rd_kafka_err2str(rd_kafka_last_error()));
   result<bool> verdict = fail(errc::unavailable, "no broker responded");
@@ -481,7 +485,7 @@ result<bool> prober::is_marker(std::int32_t partition, std::int64_t offset,
   return verdict;
 }
 
-void prober::tidy() {
+void prober::discard_events() {
   rd_kafka_poll(handle_, 0);
 }
 

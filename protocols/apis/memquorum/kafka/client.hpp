@@ -40,7 +40,7 @@ void warn_about_limitations(const properties& given);
 
 /// A warning log that is limited to a few lines per minute. The Kafka thread
 /// writes it; `post`, `silence` and `count` may be called on any thread.
-class complaints {
+class warning_log {
 public:
   void add(std::string_view what);
   /// Has its own limit, so that a flood of other warnings cannot hide it.
@@ -71,7 +71,7 @@ private:
 /// thread owns and uses it.
 class consumer {
 public:
-  struct news {
+  struct polled_events {
     std::vector<record> records;
     /// After a rebalance, this member's new partitions. The caller must call
     /// `assign` after processing the records.
@@ -82,11 +82,11 @@ public:
 
   static result<std::unique_ptr<consumer>>
   join(const properties& given, const std::string& topic,
-       std::shared_ptr<complaints> told);
+       std::shared_ptr<warning_log> warning_sink);
   ~consumer();
 
   /// Waits only for the first event, and returns a limited batch.
-  news poll(milliseconds wait);
+  polled_events poll(milliseconds wait);
   result<void> assign(const offsets& from);
   result<void> rewind(std::int32_t partition);
   /// Does not wait for the broker's response.
@@ -99,13 +99,13 @@ public:
 
 private:
   consumer(rd_kafka_s* handle, std::string topic,
-           std::shared_ptr<complaints> told);
-  void hear(rd_kafka_op_s* event, news& into);
+           std::shared_ptr<warning_log> warning_sink);
+  void handle_event(rd_kafka_op_s* event, polled_events& into);
 
   rd_kafka_s* const handle_;
   rd_kafka_queue_s* const queue_;
   const std::string topic_;
-  const std::shared_ptr<complaints> told_;
+  const std::shared_ptr<warning_log> warning_sink_;
   offsets polled_; ///< offsets of the last records that `poll` returned
   bool is_revoked_ = false; ///< whether the last `share` was a revocation
 };
@@ -121,10 +121,11 @@ public:
   /// Whether the partition differs from the one that had a record with this
   /// mark at this offset. It is false if retention or compaction removed the
   /// record.
-  result<bool> is_another(std::int32_t partition, std::int64_t offset,
-                          std::uint64_t mark, const std::stop_token& stop);
+  result<bool> is_partition_replaced(std::int32_t partition,
+                                     std::int64_t offset, std::uint64_t mark,
+                                     const std::stop_token& stop);
   /// Discards librdkafka's events, because the consumer reports the same ones.
-  void tidy();
+  void discard_events();
 
 private:
   prober(rd_kafka_s* handle, rd_kafka_topic_s* topic)

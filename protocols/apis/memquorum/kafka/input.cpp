@@ -37,7 +37,8 @@ constexpr milliseconds stop_within{2'000};
 
 /// The state that the input thread shares with those that monitor and stop it.
 struct shared_state {
-  const std::shared_ptr<complaints> told = std::make_shared<complaints>();
+  const std::shared_ptr<warning_log> warning_sink =
+      std::make_shared<warning_log>();
   std::atomic<std::uint64_t> read{0}, applied{0}, refused{0}, beginnings{0};
   std::atomic<std::uint64_t> partitions{0}, lag{0};
 };
@@ -48,14 +49,14 @@ using result_queue =
     common::batch_queue<std::pair<std::size_t, result<Answer>>>;
 
 template <class Answer>
-using shard_call = std::function<awaitable<result<Answer>>(common::asker)>;
+using shard_call = std::function<awaitable<result<Answer>>(common::call_scope)>;
 
 template <class Answer>
 awaitable<void> gather(api::node& node, shard_call<Answer> call,
                        std::shared_ptr<result_queue<Answer>> into,
                        std::size_t index) {
   const auto meta = frontend::with_timeout(node);
-  const common::asker by{node, meta};
+  const common::call_scope by{node, meta};
   auto answer = co_await call(by);
   into->push({index, std::move(answer)});
 }
@@ -119,7 +120,7 @@ struct shard_access {
     std::vector<shard_call<stored::Found>> calls;
     calls.reserve(count);
     for (std::uint32_t shard = 0; shard < count; ++shard)
-      calls.emplace_back([shard, what](common::asker by) {
+      calls.emplace_back([shard, what](common::call_scope by) {
         return read_shard(by, shard, what, consistency::linearizable);
       });
     return call_all(calls);
@@ -131,7 +132,7 @@ struct shard_access {
     calls.reserve(changes.size());
     for (auto& each : changes)
       calls.emplace_back([one = std::make_shared<shard_change>(
-                              std::move(each))](common::asker by) {
+                              std::move(each))](common::call_scope by) {
         return change_shard(by, one->shard, one->what);
       });
     const auto outcomes = call_all(calls);
@@ -155,13 +156,13 @@ public:
   result<void> run() {
     result<void> fine;
     while (fine && !shards_.stop.stop_requested()) {
-      auto news = member_.poll(poll_for);
-      if (news.commit_failed)
+      auto polled_events = member_.poll(poll_for);
+      if (polled_events.commit_failed)
         committed_.clear();
-      fine = take(std::move(news.records));
-      if (news.share)
-        fine = take_share(fine, *news.share);
-      if (fine && news.is_broken)
+      fine = take(std::move(polled_events.records));
+      if (polled_events.share)
+        fine = take_share(fine, *polled_events.share);
+      if (fine && polled_events.is_broken)
         fine = fail(errc::unavailable, "librdkafka reported a fatal error");
       if (fine)
         fine = keep_house();
@@ -219,7 +220,7 @@ private:
       auto& its = found->second;
       const auto& run = its_runs.front();
       const auto was_reset =
-          its.doubts(run.front().offset, came) ? check(its) : false;
+          its.needs_verification(run.front().offset, came) ? check(its) : false;
       MUSTER_TRY(was_reset);
       if (*was_reset)
         continue;
@@ -242,7 +243,7 @@ private:
       its->applied(plan);
       shared_.refused += plan.refusals.size();
       for (const auto& why : plan.refusals)
-        shared_.told->add(why);
+        shared_.warning_sink->add(why);
     }
     return {};
   }
@@ -251,8 +252,8 @@ private:
   result<bool> check(progress& its) {
     const auto at = its.newest();
     const auto which = "partition " + std::to_string(at.partition());
-    const auto verdict =
-        looks_.is_another(at.partition(), at.offset(), at.mark(), shards_.stop);
+    const auto verdict = looks_.is_partition_replaced(
+        at.partition(), at.offset(), at.mark(), shards_.stop);
     its.checked(shard_access::now(), verdict.has_value());
     if (!verdict)
       return fail(errc::unavailable, which + ": " + verdict.error().message);
@@ -274,7 +275,7 @@ private:
 
   result<void> keep_house() {
     const auto now = shard_access::now();
-    looks_.tidy();
+    looks_.discard_events();
     // Check one at a time. An unreachable broker must not stop the others.
     const auto due = std::ranges::find_if(
         mine_, [now](const auto& one) { return one.second.is_check_due(now); });
@@ -332,14 +333,14 @@ bool read_topic(const shard_access& shards, shared_state& shared,
                 prober& looks) {
   if (!shards.positions(topic))
     return false;
-  const auto joined = consumer::join(given, topic, shared.told);
+  const auto joined = consumer::join(given, topic, shared.warning_sink);
   const auto ended =
       joined ? membership(shards, shared, topic, **joined, looks).run()
              : std::unexpected(joined.error());
-  shared.told->flush();
+  shared.warning_sink->flush();
   if (!ended && !shards.stop.stop_requested())
-    shared.told->add_important("leaving and rejoining the consumer group: "
-                               + ended.error().message);
+    shared.warning_sink->add_important(
+        "leaving and rejoining the consumer group: " + ended.error().message);
   return ended.has_value();
 }
 
@@ -358,7 +359,7 @@ struct running_input {
 
   ~running_input() {
     // An abandoned thread may outlive the log.
-    shared->told->silence();
+    shared->warning_sink->silence();
     job.stop_within(stop_within);
   }
 
@@ -420,7 +421,7 @@ void show(const std::shared_ptr<shared_state>& shared,
   metrics.add_value(
       "memquorum_kafka_problems_total",
       "Errors and warnings of the Kafka consumer", "counter",
-      [shared] { return static_cast<double>(shared->told->count()); });
+      [shared] { return static_cast<double>(shared->warning_sink->count()); });
 }
 
 } // namespace

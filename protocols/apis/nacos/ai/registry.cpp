@@ -2,11 +2,11 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "protocols/frontend/store/instance_calls.hpp"
-#include "protocols/base/text/digest.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/words.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
 
 namespace muster::nacos::ai {
 
@@ -46,7 +46,7 @@ void check_direct(const session& s, const change& next) {
         s.by.node, {s.space, mcp::stored_as.service_group, service.key()});
     if (view && view->kind_fixed && view->definition.ephemeral)
       reject(fault::conflict, "clients have registered instances of service "
-                                  + ticked(service.key())
+                                  + in_backticks(service.key())
                                   + ", so it cannot have a DIRECT address");
   }
 }
@@ -96,7 +96,7 @@ awaitable<void> check_card_is_free(const session& s, const entry& of,
   const auto there = co_await read_part(s, of, part);
   if (!there.empty() && text_in(there, "name") != name)
     reject(fault::conflict,
-           "config " + ticked(part) + " belongs to another agent");
+           "config " + in_backticks(part) + " belongs to another agent");
 }
 
 awaitable<entry> find_asset(const session& s, action what, const layout& kind,
@@ -309,7 +309,7 @@ awaitable<object> asset_detail(const session& s, const layout& kind,
     auto out = asset::choose(kind, found.index, wanted.version, wanted.label);
     const auto version = text_in(out, "version");
     const auto what =
-        "version " + ticked(version) + " of " + ticked(wanted.name);
+        "version " + in_backticks(version) + " of " + in_backticks(wanted.name);
     if (wanted.only_served && !asset::is_served(found.index, out))
       reject(fault::not_found, what + " is not online");
     if (has(out, "md5") && text_in(out, "md5") == wanted.known_md5)

@@ -9,16 +9,16 @@
 #include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/ai/mcp.hpp"
 #include "actors/core/model/ai/registry_index.hpp"
-#include "protocols/frontend/store/instance_calls.hpp"
-#include "protocols/frontend/store/naming_command.hpp"
-#include "protocols/base/http/request_id.hpp"
-#include "protocols/base/text/digest.hpp"
-#include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
 #include "protocols/apis/nacos/configs/store.hpp"
+#include "protocols/base/http/request_id.hpp"
+#include "protocols/base/text/digest.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
+#include "protocols/frontend/store/naming_command.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::nacos::ai {
 
@@ -413,7 +413,7 @@ pb::AiChange request_for(const session& s, const entry& of,
   out.mutable_key()->set_group(std::string(of.kind->index_group));
   out.mutable_key()->set_data_id(of.data_id());
   out.set_name(std::string(name));
-  out.set_id(common::draw_request_id());
+  out.set_id(common::generate_request_id());
   out.set_user(s.user());
   out.set_source_ip(std::string(s.who.from));
   out.set_is_admin(access::may_everything(s.who));

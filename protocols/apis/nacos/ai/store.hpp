@@ -7,9 +7,9 @@
 
 #include "actors/core/access/caller.hpp"
 #include "actors/core/model/ai/entry.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/apis/nacos/ai/model/document.hpp"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 /// Reads and writes the entries of the AI registries, which are stored in
 /// configs and services.
@@ -35,7 +35,7 @@ std::string resource_of(std::string_view space, std::string_view name);
 /// One request's view of a namespace. The handler owns it and uses it on the
 /// request's thread.
 struct session {
-  common::asker by;
+  common::call_scope by;
   const request_rules& rules;
   const access::caller& who;
   std::string space;

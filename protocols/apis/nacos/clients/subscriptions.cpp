@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "actors/core/catalog/check_warnings.hpp"
-#include "protocols/frontend/store/census.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/store/census.hpp"
 
 namespace muster::nacos::clients {
 
@@ -191,7 +191,7 @@ awaitable<or_error<std::string>> subscriptions(context& c) {
   const auto watchers = co_await survey(c, std::move(asked));
   if (!watchers)
     co_return refuse(watchers.error());
-  const common::asker by{c.node, c.request.meta};
+  const common::call_scope by{c.node, c.request.meta};
   auto views = co_await common::service_views(by, space);
   if (!views)
     co_return refuse(to_api_error(views.error()));

@@ -294,8 +294,9 @@ awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked asked) {
   co_return std::move(*found);
 }
 
-api::question_handler surveyed(api::node& node, common::io_pool& pool,
-                               std::shared_ptr<const http_parts> parts) {
+api::question_handler
+survey_query_handler(api::node& node, common::io_pool& pool,
+                     std::shared_ptr<const http_parts> parts) {
   return [&node, &pool, with = std::move(parts)](
              const std::string& question,
              const std::function<void(result<std::string>)>& say) {

@@ -4,8 +4,8 @@
 
 #include "actors/api/clients.hpp"
 #include "muster/watchers.pb.h"
-#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
+#include "protocols/base/async/io_pool.hpp"
 
 /// Finds the clients that watch by stream, long poll or UDP on any member.
 /// There is no index for this, so a survey costs one message per candidate
@@ -18,8 +18,9 @@ awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked asked);
 
 /// Returns the handler for other members' surveys. `node` and `pool` must
 /// outlive it.
-api::question_handler surveyed(api::node& node, common::io_pool& pool,
-                               std::shared_ptr<const http_parts> parts);
+api::question_handler
+survey_query_handler(api::node& node, common::io_pool& pool,
+                     std::shared_ptr<const http_parts> parts);
 
 inline key_view key_of(const pb::WatchedName& name) {
   return {name.space(), name.group(), name.name()};

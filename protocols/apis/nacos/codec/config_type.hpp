@@ -9,7 +9,7 @@
 namespace muster::nacos {
 
 /// Returns the type that a dataId's extension implies, or else `text`.
-inline std::string_view type_by_ending(std::string_view data_id) noexcept {
+inline std::string_view type_by_extension(std::string_view data_id) noexcept {
   constexpr std::pair<std::string_view, std::string_view> types[] = {
       {".yml", "yaml"},  {".yaml", "yaml"},
       {".json", "json"}, {".xml", "xml"},

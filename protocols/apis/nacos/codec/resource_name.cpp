@@ -15,8 +15,9 @@ std::string resource_name(std::string_view type, const key_view& what) {
                                         or_all(what.group), or_all(what.name)});
 }
 
-std::vector<std::string> whole_spaces(std::string_view type,
-                                      std::vector<std::string_view> spaces) {
+std::vector<std::string>
+namespace_wildcards(std::string_view type,
+                    std::vector<std::string_view> spaces) {
   if (spaces.empty())
     spaces.push_back(public_namespace);
   for (auto& space : spaces)

@@ -19,7 +19,8 @@ std::string resource_name(std::string_view type, const key_view& what);
 
 /// Returns one wildcard resource of this type per distinct namespace, or one
 /// for `public` if `spaces` is empty.
-std::vector<std::string> whole_spaces(std::string_view type,
-                                      std::vector<std::string_view> spaces);
+std::vector<std::string>
+namespace_wildcards(std::string_view type,
+                    std::vector<std::string_view> spaces);
 
 } // namespace muster::nacos

@@ -30,7 +30,7 @@ struct bound {
   pb::CapacityRecord limits;
 };
 
-awaitable<result<bound>> read_bound(common::asker by, bool is_namespace,
+awaitable<result<bound>> read_bound(common::call_scope by, bool is_namespace,
                                     std::string_view name) {
   bound out;
   out.of.set_is_namespace(is_namespace);
@@ -38,7 +38,7 @@ awaitable<result<bound>> read_bound(common::asker by, bool is_namespace,
   question what;
   what.set_kind(question::CAPACITY);
   *what.mutable_capacity() = out.of;
-  const auto found = co_await inquire(by, what);
+  const auto found = co_await run_config_query(by, what);
   MUSTER_CO_TRY(found);
   if (!found->rows().empty())
     out.limits = found->rows(0).group_capacity();
@@ -63,8 +63,8 @@ void add_defaults(bound& to, const capacity_rules& rules) {
 
 /// Returns the capacities that apply to a config, widest first. Each inherits
 /// its unset sizes from the previous one.
-awaitable<result<std::vector<bound>>> bounds_of(common::asker by, key_view key,
-                                                const capacity_rules& rules) {
+awaitable<result<std::vector<bound>>>
+bounds_of(common::call_scope by, key_view key, const capacity_rules& rules) {
   std::vector<std::pair<bool, std::string_view>> names;
   names.emplace_back(false, "");
   names.emplace_back(true, key.space);
@@ -93,8 +93,8 @@ bool has_quota_domain(const api::node& node) {
 }
 
 /// Adds up the usage in the partitions from `first` on.
-awaitable<result<pb::QuotaUsage>> query_usage(common::asker by, key_view key,
-                                              std::uint64_t first) {
+awaitable<result<pb::QuotaUsage>>
+query_usage(common::call_scope by, key_view key, std::uint64_t first) {
   pb::QuotaQuery wanted;
   wanted.set_space(std::string(key.space));
   wanted.set_group(std::string(key.group));
@@ -124,7 +124,8 @@ awaitable<result<pb::QuotaUsage>> query_usage(common::asker by, key_view key,
 }
 
 /// During an upgrade, the result has only the counts.
-awaitable<result<pb::QuotaUsage>> usage_of(common::asker by, key_view key) {
+awaitable<result<pb::QuotaUsage>> usage_of(common::call_scope by,
+                                           key_view key) {
   if (has_quota_domain(by.node))
     co_return co_await query_usage(by, key, 1);
   const auto counts = co_await common::count_configs(by);
@@ -150,7 +151,7 @@ awaitable<result<pb::QuotaUsage>> usage_of(common::asker by, key_view key) {
 }
 
 /// Includes every write that was acknowledged before the call.
-awaitable<result<pb::QuotaUsage>> current_usage(common::asker by,
+awaitable<result<pb::QuotaUsage>> current_usage(common::call_scope by,
                                                 key_view key) {
   std::vector<api::replica_actor> replicas;
   for (std::uint64_t p = 1; p <= by.node.facts().partitions; ++p)
@@ -175,7 +176,7 @@ std::unexpected<error> over(model::quota::scope full,
   return over(faults.at(i), quotas.at(i));
 }
 
-awaitable<result<model::outcome>> propose_quota(common::asker by,
+awaitable<result<model::outcome>> propose_quota(common::call_scope by,
                                                 const pb::QuotaChange& what) {
   const auto partition =
       model::config_partition(what.key().namespace_id(), what.key().group(),
@@ -184,7 +185,7 @@ awaitable<result<model::outcome>> propose_quota(common::asker by,
       .write<model::quota_domain>(what);
 }
 
-awaitable<result<model::outcome>> release_ticket(common::asker by,
+awaitable<result<model::outcome>> release_ticket(common::call_scope by,
                                                  const pb::ConfigKey& key,
                                                  std::uint64_t ticket) {
   pb::QuotaChange what;
@@ -196,7 +197,7 @@ awaitable<result<model::outcome>> release_ticket(common::asker by,
 
 /// Makes `write` fit the quotas. Its ticket is set as soon as a slot is
 /// reserved, so that the caller can release the slot after an error.
-awaitable<result<void>> acquire_slot(common::asker by, key_view key,
+awaitable<result<void>> acquire_slot(common::call_scope by, key_view key,
                                      const model::quota::limits& quotas,
                                      pb::QuotaChange& write) {
   for (;;) {
@@ -233,7 +234,7 @@ awaitable<result<void>> acquire_slot(common::asker by, key_view key,
 }
 
 awaitable<result<model::outcome>>
-write_reserved(common::asker by, key_view key,
+write_reserved(common::call_scope by, key_view key,
                const model::quota::limits& quotas, pb::QuotaChange write,
                bool exists) {
   for (;; exists = false) {
@@ -255,7 +256,7 @@ write_reserved(common::asker by, key_view key,
   }
 }
 
-awaitable<result<bool>> has_formal(common::asker by, key_view key) {
+awaitable<result<bool>> has_formal(common::call_scope by, key_view key) {
   const auto known = co_await common::load_config(by, key);
   MUSTER_CO_TRY(known);
   co_return *known != nullptr && (*known)->formal;
@@ -263,7 +264,7 @@ awaitable<result<bool>> has_formal(common::asker by, key_view key) {
 
 /// `write` and `plain` are the same write, with and without a reservation.
 awaitable<result<model::outcome>>
-write_within_quotas(common::asker by, key_view key,
+write_within_quotas(common::call_scope by, key_view key,
                     const std::vector<bound>& bounds, pb::QuotaChange write,
                     std::shared_ptr<const pb::Command> plain) {
   MUSTER_CO_TRY(model::check_command(*plain));
@@ -296,7 +297,7 @@ write_within_quotas(common::asker by, key_view key,
 
 } // namespace
 
-awaitable<result<pb::CapacityRecord>> capacity_of(common::asker by,
+awaitable<result<pb::CapacityRecord>> capacity_of(common::call_scope by,
                                                   const pb::CapacityName& of,
                                                   const capacity_rules& rules) {
   key_view example{public_namespace, default_group, {}};
@@ -320,7 +321,7 @@ awaitable<result<pb::CapacityRecord>> capacity_of(common::asker by,
 }
 
 awaitable<result<model::outcome>>
-publish_within_capacity(common::asker by, key_view key,
+publish_within_capacity(common::call_scope by, key_view key,
                         std::shared_ptr<const pb::Command> command,
                         const capacity_rules& rules) {
   if (!is_enforced(rules))
@@ -341,7 +342,7 @@ publish_within_capacity(common::asker by, key_view key,
 }
 
 awaitable<result<model::outcome>>
-change_part_within_capacity(common::asker by, key_view key,
+change_part_within_capacity(common::call_scope by, key_view key,
                             pb::ConfigChange what,
                             const capacity_rules& rules) {
   auto& part = *what.mutable_part();
@@ -363,7 +364,7 @@ change_part_within_capacity(common::asker by, key_view key,
                                          std::move(plain));
 }
 
-awaitable<result<namespace_summary>> summary_of(common::asker by,
+awaitable<result<namespace_summary>> summary_of(common::call_scope by,
                                                 std::string_view space) {
   if (!has_quota_domain(by.node))
     co_return fail(errc::unimplemented, "a member runs an older version");

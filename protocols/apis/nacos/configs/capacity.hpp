@@ -35,20 +35,20 @@ inline bool is_enforced(const capacity_rules& rules) noexcept {
 }
 
 /// Returns the limits, with defaults for unset ones, and the current usage.
-awaitable<result<pb::CapacityRecord>> capacity_of(common::asker by,
+awaitable<result<pb::CapacityRecord>> capacity_of(common::call_scope by,
                                                   const pb::CapacityName& of,
                                                   const capacity_rules& rules);
 
 /// Proposes a formal or gray publish. If it exceeds a capacity, the error is
 /// `failed_precondition` with the text and reason of a `capacity_fault`.
 awaitable<result<model::outcome>>
-publish_within_capacity(common::asker by, key_view key,
+publish_within_capacity(common::call_scope by, key_view key,
                         std::shared_ptr<const pb::Command> command,
                         const capacity_rules& rules);
 
 /// The same for a change to a part of an aggregated config.
 awaitable<result<model::outcome>>
-change_part_within_capacity(common::asker by, key_view key,
+change_part_within_capacity(common::call_scope by, key_view key,
                             pb::ConfigChange what, const capacity_rules& rules);
 
 struct namespace_summary {
@@ -57,7 +57,7 @@ struct namespace_summary {
 };
 
 /// Fails with `unimplemented` until all members are upgraded.
-awaitable<result<namespace_summary>> summary_of(common::asker by,
+awaitable<result<namespace_summary>> summary_of(common::call_scope by,
                                                 std::string_view space);
 
 } // namespace muster::nacos::configs

@@ -9,7 +9,7 @@ namespace muster::nacos::configs {
 namespace {
 
 /// Without a content, the command deletes the config.
-std::shared_ptr<pb::Command> conditional_command(const common::asker& by,
+std::shared_ptr<pb::Command> conditional_command(const common::call_scope& by,
                                                  const config_form& form,
                                                  std::uint64_t revision) {
   auto command = std::make_shared<pb::Command>();
@@ -35,7 +35,7 @@ bool changes_only_content(const config_form& form,
 } // namespace
 
 awaitable<result<model::outcome>>
-publish_if_revision(common::asker by, config_form form,
+publish_if_revision(common::call_scope by, config_form form,
                     const request_rules& rules, std::uint64_t revision) {
   const error changed{
       errc::aborted,
@@ -63,7 +63,7 @@ publish_if_revision(common::asker by, config_form form,
   co_return co_await common::change_config(by, form.key, std::move(command));
 }
 
-awaitable<result<model::outcome>> remove_if_revision(common::asker by,
+awaitable<result<model::outcome>> remove_if_revision(common::call_scope by,
                                                      const config_form& form,
                                                      std::uint64_t revision) {
   return common::change_config(by, form.key,

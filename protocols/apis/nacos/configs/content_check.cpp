@@ -15,7 +15,7 @@ std::optional<common::syntax> syntax_to_check(const config_form& form,
   const auto named = common::syntax_named(form.type);
   if (named || !is_asked)
     return named;
-  return common::syntax_named(type_by_ending(form.key.name));
+  return common::syntax_named(type_by_extension(form.key.name));
 }
 
 awaitable<result<std::optional<common::syntax_fault>>>

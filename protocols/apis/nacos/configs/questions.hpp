@@ -20,14 +20,15 @@ question question_about(question::Kind kind, const key_view& key);
 
 /// Queries the partition of the key, or partition 0 if there is no key, and
 /// repeats until the result is complete.
-awaitable<result<findings>> inquire(common::asker by, const question& what);
+awaitable<result<findings>> run_config_query(common::call_scope by,
+                                             const question& what);
 
-/// Proposes the change to the partition that `inquire` would choose.
-awaitable<result<model::outcome>> change(common::asker by,
+/// Proposes the change to the partition that `run_config_query` would choose.
+awaitable<result<model::outcome>> change(common::call_scope by,
                                          const pb::ConfigChange& what);
 
 /// Returns the total, and rows without contents, newest first.
-awaitable<result<findings>> history_page(common::asker by, key_view key,
+awaitable<result<findings>> history_page(common::call_scope by, key_view key,
                                          std::uint64_t offset,
                                          std::size_t limit);
 
@@ -35,7 +36,7 @@ awaitable<result<findings>> history_page(common::asker by, key_view key,
 std::optional<partition_id> origin_of(const api::node& node, std::uint64_t id);
 
 /// This is not atomic: after an error, some configs may have been removed.
-awaitable<result<void>> remove_all(common::asker by,
+awaitable<result<void>> remove_all(common::call_scope by,
                                    const std::vector<stored_config>& those,
                                    std::string_view user,
                                    std::string_view source_ip);
@@ -46,12 +47,12 @@ struct gray_rule {
   std::int32_t priority = 0;
 };
 
-awaitable<result<model::outcome>> publish_gray(common::asker by,
+awaitable<result<model::outcome>> publish_gray(common::call_scope by,
                                                config_form form,
                                                const gray_rule& rule,
                                                const request_rules& rules);
 
 /// Returns `deadline_exceeded` after the request's deadline. Use it in loops.
-result<void> check_time(const common::asker& by);
+result<void> check_time(const common::call_scope& by);
 
 } // namespace muster::nacos::configs

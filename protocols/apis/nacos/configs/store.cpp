@@ -22,13 +22,13 @@ constexpr std::string_view nobodys_md5 = "absent";
 
 using questions = std::map<partition_id, question>;
 
-partition_id home_of(const common::asker& by, std::string_view space,
+partition_id home_of(const common::call_scope& by, std::string_view space,
                      std::string_view group) {
   return model::config_partition(space, group, by.node.facts().partitions);
 }
 
 template <class Message>
-partition_id home_of(const common::asker& by, const Message& what) {
+partition_id home_of(const common::call_scope& by, const Message& what) {
   return what.has_key()
              ? home_of(by, what.key().namespace_id(), what.key().group())
              : partition_id{0};
@@ -56,7 +56,7 @@ bool goes_on(question& what, const findings& found) {
 
 /// Runs the queries in parallel, repeats each until it is complete, and returns
 /// the merged results.
-awaitable<result<findings>> inquire_all(common::asker by, questions open) {
+awaitable<result<findings>> inquire_all(common::call_scope by, questions open) {
   findings sum;
   std::size_t bytes = 0;
   while (!open.empty()) {
@@ -147,8 +147,9 @@ merged_page(const findings& found, std::uint64_t offset, std::size_t limit) {
   return ids;
 }
 
-awaitable<result<model::outcome>>
-publish_new(common::asker by, config_form form, const request_rules& rules) {
+awaitable<result<model::outcome>> publish_new(common::call_scope by,
+                                              config_form form,
+                                              const request_rules& rules) {
   form.cas_md5 = nobodys_md5;
   auto done = co_await publish(by, form, rules);
   if (!done && done.error().code == errc::aborted)
@@ -158,7 +159,7 @@ publish_new(common::asker by, config_form form, const request_rules& rules) {
 
 } // namespace
 
-result<void> check_time(const common::asker& by) {
+result<void> check_time(const common::call_scope& by) {
   if (by.meta.deadline != steady_time{}
       && by.node.time().steady() > by.meta.deadline)
     return fail(errc::deadline_exceeded,
@@ -180,11 +181,12 @@ question question_about(question::Kind kind, const key_view& key) {
   return out;
 }
 
-awaitable<result<findings>> inquire(common::asker by, const question& what) {
+awaitable<result<findings>> run_config_query(common::call_scope by,
+                                             const question& what) {
   return inquire_all(by, {{home_of(by, what), what}});
 }
 
-awaitable<result<model::outcome>> change(common::asker by,
+awaitable<result<model::outcome>> change(common::call_scope by,
                                          const pb::ConfigChange& what) {
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(to_unix_ms(by.node.time().wall()));
@@ -199,10 +201,10 @@ std::optional<partition_id> origin_of(const api::node& node, std::uint64_t id) {
   return partition_id{id % step};
 }
 
-awaitable<result<std::optional<stored_config>>> find(common::asker by,
+awaitable<result<std::optional<stored_config>>> find(common::call_scope by,
                                                      key_view key) {
   const auto what = question_about(question::CONFIG, key);
-  auto found = co_await inquire(by, what);
+  auto found = co_await run_config_query(by, what);
   MUSTER_CO_TRY(found);
   if (found->rows().empty())
     co_return std::nullopt;
@@ -210,7 +212,7 @@ awaitable<result<std::optional<stored_config>>> find(common::asker by,
 }
 
 awaitable<result<std::vector<stored_config>>>
-find_by_ids(common::asker by, const std::vector<std::uint64_t>& ids,
+find_by_ids(common::call_scope by, const std::vector<std::uint64_t>& ids,
             bool with_content) {
   if (ids.size() > rows_max)
     co_return fail(errc::out_of_range,
@@ -236,7 +238,7 @@ find_by_ids(common::asker by, const std::vector<std::uint64_t>& ids,
   co_return out;
 }
 
-awaitable<result<search_page>> search(common::asker by,
+awaitable<result<search_page>> search(common::call_scope by,
                                       const search_request& wanted) {
   auto what = question_for(wanted);
   MUSTER_CO_TRY(what);
@@ -260,25 +262,25 @@ awaitable<result<search_page>> search(common::asker by,
   co_return out;
 }
 
-awaitable<result<findings>> history_page(common::asker by, key_view key,
+awaitable<result<findings>> history_page(common::call_scope by, key_view key,
                                          std::uint64_t offset,
                                          std::size_t limit) {
   auto what = question_about(question::HISTORY, key);
   what.set_offset(offset);
   what.set_limit(limit);
-  auto listed = co_await inquire(by, what);
+  auto listed = co_await run_config_query(by, what);
   if (!listed)
     co_return listed;
   what.set_kind(question::CHANGES);
   what.set_with_content(false);
   *what.mutable_ids() = listed->ids();
-  auto found = co_await inquire(by, what);
+  auto found = co_await run_config_query(by, what);
   if (found)
     found->set_total(listed->total());
   co_return found;
 }
 
-awaitable<result<void>> remove_all(common::asker by,
+awaitable<result<void>> remove_all(common::call_scope by,
                                    const std::vector<stored_config>& those,
                                    std::string_view user,
                                    std::string_view source_ip) {
@@ -304,7 +306,7 @@ awaitable<result<void>> remove_all(common::asker by,
 }
 
 // This is not a coroutine, which saves the common case a coroutine frame.
-awaitable<result<model::outcome>> publish(common::asker by,
+awaitable<result<model::outcome>> publish(common::call_scope by,
                                           const config_form& form,
                                           const request_rules& rules,
                                           if_present mode) {
@@ -317,7 +319,7 @@ awaitable<result<model::outcome>> publish(common::asker by,
   return common::change_config(by, form.key, std::move(command));
 }
 
-awaitable<result<model::outcome>> publish_gray(common::asker by,
+awaitable<result<model::outcome>> publish_gray(common::call_scope by,
                                                config_form form,
                                                const gray_rule& rule,
                                                const request_rules& rules) {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "muster/record.pb.h"
-#include "protocols/frontend/store/node_calls.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 /// Finds, searches and publishes configs, for HTTP and gRPC. Nothing here
 /// checks permissions. References and views must stay valid until the call
@@ -52,16 +52,16 @@ struct search_page {
   std::vector<stored_config> rows;
 };
 
-awaitable<result<std::optional<stored_config>>> find(common::asker by,
+awaitable<result<std::optional<stored_config>>> find(common::call_scope by,
                                                      key_view key);
 
 /// Returns configs of any namespace in the order of `ids`. Duplicate and
 /// unknown ids are skipped.
 awaitable<result<std::vector<stored_config>>>
-find_by_ids(common::asker by, const std::vector<std::uint64_t>& ids,
+find_by_ids(common::call_scope by, const std::vector<std::uint64_t>& ids,
             bool with_content);
 
-awaitable<result<search_page>> search(common::asker by,
+awaitable<result<search_page>> search(common::call_scope by,
                                       const search_request& wanted);
 
 enum class if_present : std::uint8_t { overwrite, refuse };
@@ -71,7 +71,7 @@ enum class if_present : std::uint8_t { overwrite, refuse };
 /// and with `aborted` if `cas_md5` does not match. To remove a config, call
 /// `common::change_config` with `remove_command`.
 awaitable<result<model::outcome>>
-publish(common::asker by, const config_form& form, const request_rules& rules,
-        if_present mode = if_present::overwrite);
+publish(common::call_scope by, const config_form& form,
+        const request_rules& rules, if_present mode = if_present::overwrite);
 
 } // namespace muster::nacos::configs

@@ -81,7 +81,7 @@ or_error<api::change_member> read_order(const context& c) {
 
 awaitable<result<void>> carry_out(context& c, api::change_member order) {
   if (order.kind == member_change::lead) {
-    const common::asker by{c.node, order.meta};
+    const common::call_scope by{c.node, order.meta};
     common::leadership_transfer wanted{
         {order.who},
         order.meta.deadline,

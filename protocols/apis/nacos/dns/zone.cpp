@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
+#include "protocols/base/text/words.hpp"
 #include "protocols/transport/dns/domain.hpp"
 #include "protocols/transport/dns/live_hosts.hpp"
 
@@ -75,7 +75,7 @@ private:
     return out.value_or(domain);
   }
 
-  dns::domain_head head(const name& domain) const {
+  dns::zone_apex head(const name& domain) const {
     return {domain, server(domain), {.minimum = ttl_}};
   }
 
@@ -253,7 +253,7 @@ reply service_zone::of_service(const question& what, const name& domain,
       members.push_back(i);
       weights.push_back(one.weight);
     }
-  auto order = dns::drawn_by_weight(weights, what.order);
+  auto order = dns::weighted_shuffle(weights, what.order);
   for (auto& at : order)
     at = members[at];
   if (!near_zone_.empty())

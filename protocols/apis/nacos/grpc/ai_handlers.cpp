@@ -2,12 +2,12 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "protocols/frontend/store/instance_calls.hpp"
 #include "protocols/apis/nacos/ai/registry.hpp"
 #include "protocols/apis/nacos/codec/instance_json.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/grpc/node_calls.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
 
 namespace muster::nacos::remote {
 
@@ -32,8 +32,8 @@ struct ai_call {
 
   std::string required(std::string_view name) const {
     if (blank(text(name)))
-      reject(fault::missing,
-             "parameters " + ai::ticked(name) + " can't be empty or null");
+      reject(fault::missing, "parameters " + ai::in_backticks(name)
+                                 + " can't be empty or null");
     return text(name);
   }
 
@@ -57,8 +57,9 @@ awaitable<reply> serve(request& r, awaitable<reply> (*work)(const ai_call&)) {
     if (why.kind != fault::no_server)
       co_return bad(r, why.cause);
     co_return bad(r, code::not_found,
-                  "MCP server " + ai::ticked(in.text("mcpName"))
-                      + " not found in namespaceId: " + ai::ticked(in.s.space));
+                  "MCP server " + ai::in_backticks(in.text("mcpName"))
+                      + " not found in namespaceId: "
+                      + ai::in_backticks(in.s.space));
   }
 }
 

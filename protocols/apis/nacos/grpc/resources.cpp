@@ -16,12 +16,12 @@ std::vector<std::string> listened_of(json_fields& in) {
     for (const auto& one : contexts->items())
       if (one.is(common::json_kind::object))
         spaces.push_back(json_fields(one).text_or("tenant"));
-  return whole_spaces(config_type, std::move(spaces));
+  return namespace_wildcards(config_type, std::move(spaces));
 }
 
 std::vector<std::string> matched_of(std::string_view type, json_fields& in) {
   const auto pattern = parse_pattern(in.text_or("groupKeyPattern"));
-  return whole_spaces(type, {pattern.space});
+  return namespace_wildcards(type, {pattern.space});
 }
 
 /// Returns the service's resource, or its whole group's if `name` is empty.

@@ -3,13 +3,13 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "protocols/frontend/auth/authenticator.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/accounts.hpp"
 #include "protocols/apis/nacos/http/credentials.hpp"
 #include "protocols/apis/nacos/http/handlers.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
 
 /// Login, and the creation of the first administrator.
 namespace muster::nacos {
@@ -169,8 +169,9 @@ awaitable<response> first_admin(context& c) {
   if (nacos::has_admin(**table_snapshot))
     co_return admin_is_there(c);
   const auto given = c.request.params().get("password");
-  const auto password = blank(given) ? common::authenticator::draw_password()
-                                     : std::string(given);
+  const auto password = blank(given)
+                            ? common::authenticator::generate_password()
+                            : std::string(given);
   const auto hash = co_await hash_password(c, password);
   if (!hash)
     co_return accounts_error(c, hash.error());

@@ -262,7 +262,7 @@ response refusal_of(const context& c, const api_error& why) {
 /// Runs `look` on the audit table, on the thread that is allowed to read files.
 template <class T, class Look>
 awaitable<result<T>> look_up(const context& c, Look look) {
-  const auto log = c.dependencies<audit_parts>().log;
+  const auto log = c.dependencies<audit_dependencies>().log;
   if (!log)
     co_return fail(errc::failed_precondition,
                    "this node keeps no audit log; set audit.enabled=true");
@@ -281,7 +281,7 @@ awaitable<response> audit_list(context& c) {
     co_return refusal_of(c, asked.error());
   if (asked->of_all_members) {
     const auto merged = co_await search_all_members(
-        c, c.dependencies<audit_parts>(), asked->what);
+        c, c.dependencies<audit_dependencies>(), asked->what);
     co_return page_reply(*asked, merged);
   }
   auto look = [what = asked->what](audit::table& in) {
@@ -353,7 +353,7 @@ constexpr common::route table[] = {
 } // namespace audit_api
 } // namespace
 
-common::product audit_product(std::shared_ptr<const audit_parts> parts,
+common::product audit_product(std::shared_ptr<const audit_dependencies> parts,
                               std::string context_path) {
   return product_beside(audit_api::table, std::move(parts),
                         std::move(context_path));

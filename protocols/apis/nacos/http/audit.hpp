@@ -12,14 +12,14 @@
 /// separate product on the listener, because it has other dependencies.
 namespace muster::nacos {
 
-struct audit_parts final : common::product_parts {
+struct audit_dependencies final : common::product_dependencies {
   std::shared_ptr<audit::recorder> log; ///< null if there is no audit log
   std::function<api::balancer_actor()> balancer;
 };
 
 /// Errors are formatted as in `http_product`, which has the same context path,
 /// comes first and handles the requests that match no route here either.
-common::product audit_product(std::shared_ptr<const audit_parts> parts,
+common::product audit_product(std::shared_ptr<const audit_dependencies> parts,
                               std::string context_path = "/nacos");
 
 } // namespace muster::nacos

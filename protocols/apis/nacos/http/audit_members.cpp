@@ -136,7 +136,7 @@ struct source {
 
 class cluster_search {
 public:
-  cluster_search(const common::context& c, const audit_parts& parts,
+  cluster_search(const common::context& c, const audit_dependencies& parts,
                  const audit::question& filter)
       : context_(c), parts_(parts), filter_(filter) {
     for (const auto members = c.node.members();
@@ -291,7 +291,7 @@ private:
   }
 
   const common::context& context_;
-  const audit_parts& parts_;
+  const audit_dependencies& parts_;
   const audit::question& filter_;
   std::vector<source> sources_;
   std::uint64_t after_ = 0; ///< only greater IDs count
@@ -301,7 +301,7 @@ private:
 } // namespace
 
 boost::asio::awaitable<merged_audit_page>
-search_all_members(const common::context& c, const audit_parts& parts,
+search_all_members(const common::context& c, const audit_dependencies& parts,
                    const audit::question& filter) {
   audit_members::cluster_search running(c, parts, filter);
   co_return co_await running.run();

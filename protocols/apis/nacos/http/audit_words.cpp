@@ -27,7 +27,7 @@ constexpr std::string_view part_params[] = {
     "datumId", "nid",  "mcpId",       "version", "label"};
 
 /// Whether the body is `false` or has an error code.
-bool says_not_done(std::string_view body) {
+bool body_reports_failure(std::string_view body) {
   if (body == "false")
     return true;
   constexpr std::string_view before = R"({"code":)";
@@ -42,7 +42,7 @@ bool says_not_done(std::string_view body) {
 
 common::audit_words audit_words() noexcept {
   return {.params = audited_params,
-          .says_not_done = &says_not_done,
+          .body_reports_failure = &body_reports_failure,
           .part_params = part_params};
 }
 

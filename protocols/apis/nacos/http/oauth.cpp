@@ -22,9 +22,9 @@ using http::response;
 /// selects between two ways of giving the same browser its token.
 constexpr std::string_view console_mark = "console~";
 
-const oauth_parts& oauth_of(const context& c) noexcept {
-  static const oauth_parts none;
-  return c.parts ? c.dependencies<oauth_parts>() : none;
+const oauth_dependencies& oauth_of(const context& c) noexcept {
+  static const oauth_dependencies none;
+  return c.parts ? c.dependencies<oauth_dependencies>() : none;
 }
 
 response refuse_log_in(unsigned status, std::string_view why) {
@@ -154,7 +154,7 @@ std::string console_login_url(const common::oidc_log_in& by) {
   return by.settings().login_url() + "?then=console";
 }
 
-common::product oauth_product(std::shared_ptr<const oauth_parts> parts,
+common::product oauth_product(std::shared_ptr<const oauth_dependencies> parts,
                               std::string context_path) {
   return product_beside(oauth_api::table, std::move(parts),
                         std::move(context_path));

@@ -14,7 +14,7 @@
 namespace muster::nacos {
 
 /// The handlers' dependencies. They are set up at startup and immutable after.
-struct oauth_parts final : common::product_parts {
+struct oauth_dependencies final : common::product_dependencies {
   /// Null if no provider is configured, which disables this kind of login.
   std::shared_ptr<common::oidc_log_in> oidc;
   std::shared_ptr<common::authenticator> authn;
@@ -29,7 +29,7 @@ std::string console_login_url(const common::oidc_log_in& by);
 
 /// Errors are formatted as in `http_product`, which has the same context path,
 /// comes first and handles the requests that match no route here either.
-common::product oauth_product(std::shared_ptr<const oauth_parts> parts,
+common::product oauth_product(std::shared_ptr<const oauth_dependencies> parts,
                               std::string context_path = "/nacos");
 
 } // namespace muster::nacos

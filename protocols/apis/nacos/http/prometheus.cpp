@@ -9,17 +9,17 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/frontend/auth/basic_credentials.hpp"
-#include "protocols/frontend/store/census.hpp"
-#include "protocols/base/metrics/metrics.hpp"
-#include "protocols/base/text/json_out.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/http/credentials.hpp"
 #include "protocols/apis/nacos/http/handlers.hpp"
 #include "protocols/apis/nacos/http/metric_names.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
+#include "protocols/base/metrics/metrics.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/words.hpp"
+#include "protocols/frontend/auth/basic_credentials.hpp"
+#include "protocols/frontend/store/census.hpp"
 
 namespace muster::nacos {
 
@@ -176,7 +176,7 @@ common::shown_credentials read_basic(const http::request& request) {
 /// Routes with absolute paths, because `/prometheus` is Batata's metrics at the
 /// root and Nacos' discovery under the context path. The first route added for
 /// a path wins.
-struct whole_paths final : common::product_parts {
+struct whole_paths final : common::product_dependencies {
   void add(std::string path, const common::permission& needs,
            common::handler call) {
     if (const auto [kept, is_new] = taken.insert(std::move(path)); is_new)

@@ -1,11 +1,11 @@
 #include "protocols/apis/nacos/http/resources.hpp"
 
-#include "protocols/base/http/params.hpp"
 #include "protocols/apis/nacos/codec/listening.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
 #include "protocols/apis/nacos/http/transfer/routes.hpp"
+#include "protocols/base/http/params.hpp"
 
 namespace muster::nacos {
 
@@ -55,7 +55,7 @@ std::vector<std::string> listened_of(const common::params& params) {
   if (items)
     for (const auto& item : *items)
       spaces.push_back(item.tenant);
-  return whole_spaces(config_type, std::move(spaces));
+  return namespace_wildcards(config_type, std::move(spaces));
 }
 
 } // namespace

@@ -306,7 +306,7 @@ private:
     what.set_persistent(probes_ && lists_services);
     what.set_overridden(!has_read_tables_);
     const api::request_meta meta{};
-    const common::asker by{node(), meta};
+    const common::call_scope by{node(), meta};
     const auto found = co_await naming_admin::read_stored(by, what, *switches_);
     if (!found) {
       are_switches_stale_ = true;

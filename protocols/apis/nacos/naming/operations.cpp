@@ -1,9 +1,9 @@
 #include "actors/api/tallies.hpp"
-#include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/handlers.hpp"
 #include "protocols/apis/nacos/naming/handlers.hpp"
 #include "protocols/apis/nacos/naming/stored.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 /// The naming switches and the other routes under `/ns/operator`.
 namespace muster::nacos::naming_admin {
@@ -191,8 +191,9 @@ awaitable<result<pb::ChecksFound>> catch_up(context& c) {
 
 } // namespace
 
-awaitable<result<pb::ChecksFound>>
-read_stored(common::asker by, pb::ChecksRead what, naming_switches& switches) {
+awaitable<result<pb::ChecksFound>> read_stored(common::call_scope by,
+                                               pb::ChecksRead what,
+                                               naming_switches& switches) {
   const frontend::store client(by.node, by.meta, naming_partition);
   auto found = co_await client.read<model::checks_domain>(
       what, frontend::consistency::local, "the switches cannot be read");

@@ -20,7 +20,7 @@ using common::json_out;
 /// Indexed by `check_kind`.
 constexpr std::array kind_names{"TCP", "HTTP", "MYSQL", "NONE"};
 
-struct probe_parts final : common::product_parts {
+struct probe_parts final : common::product_dependencies {
   std::shared_ptr<const http_parts> nacos;
   std::shared_ptr<instance_checks> known;
 };
@@ -137,7 +137,8 @@ constexpr common::route rows[] = {
 
 } // namespace
 
-api::question_handler tells_of_probes(std::shared_ptr<instance_checks> known) {
+api::question_handler
+probe_query_handler(std::shared_ptr<instance_checks> known) {
   return [from = std::move(known)](
              const std::string& question,
              const std::function<void(result<std::string>)>& say) {

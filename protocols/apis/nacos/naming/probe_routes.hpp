@@ -16,7 +16,8 @@ class instance_checks;
 inline constexpr std::string_view probes_topic = "probes";
 
 /// Handles other members' queries on `probes_topic`.
-api::question_handler tells_of_probes(std::shared_ptr<instance_checks> known);
+api::question_handler
+probe_query_handler(std::shared_ptr<instance_checks> known);
 
 common::product probes_product(std::shared_ptr<const http_parts> parts,
                                std::shared_ptr<instance_checks> known,

@@ -3,9 +3,9 @@
 #include <memory>
 
 #include "actors/core/model/checks/domain.hpp"
-#include "protocols/frontend/store/node_calls.hpp"
-#include "protocols/frontend/jobs/job.hpp"
 #include "protocols/apis/nacos/http/naming_switches.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/store/node_calls.hpp"
 
 /// Access to the stored domain of checks and switches.
 namespace muster::nacos::naming_admin {
@@ -20,6 +20,7 @@ command_of(const api::node& node, const pb::ChecksChange& change) {
 
 /// Queries this node's tables and updates `switches` from the result.
 common::awaitable<result<pb::ChecksFound>>
-read_stored(common::asker by, pb::ChecksRead what, naming_switches& switches);
+read_stored(common::call_scope by, pb::ChecksRead what,
+            naming_switches& switches);
 
 } // namespace muster::nacos::naming_admin

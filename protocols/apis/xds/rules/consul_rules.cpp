@@ -7,9 +7,9 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/catalog/names.hpp"
-#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/rules/rule_reader.hpp"
+#include "protocols/base/filter/literals.hpp"
 
 namespace muster::xds::consul_fields {
 
@@ -49,7 +49,7 @@ namespace entries {
 using kind = text_match::kind;
 
 service_key service_named(std::string_view name) {
-  const auto meant = catalog::meant_service(name);
+  const auto meant = catalog::parse_catalog_name(name);
   return {std::string(meant.space), std::string(meant.group),
           std::string(meant.name)};
 }

@@ -13,9 +13,9 @@
 
 #include "actors/api/clients.hpp"
 #include "actors/api/handle_cell.hpp"
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/xds/mapping/registry_view.hpp"
 #include "protocols/apis/xds/server/codec.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::common {
 class io_pool;
@@ -98,7 +98,7 @@ private:
 };
 
 /// What the handlers get from the module.
-struct api_context final : common::product_parts {
+struct api_context final : common::product_dependencies {
   std::shared_ptr<hub> streams;
   std::function<api::balancer_actor()> balancer;
 };

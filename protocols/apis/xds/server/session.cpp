@@ -168,7 +168,7 @@ bool session::should_move(steady_time now) const {
   if (client().scope.kind == client_kind::grpc || now - opened_at_ < stay_min)
     return false;
   const auto outage = api::leaderless_for(call_->node(), partition_id{0});
-  return outage >= pipeline::usual_election_time
+  return outage >= pipeline::default_election_time
          && now - opened_at_ >= std::min(outage / 2, stay_max);
 }
 

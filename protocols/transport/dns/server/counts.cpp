@@ -56,8 +56,8 @@ std::vector<prometheus::MetricFamily> counts::Collect() const {
         sum([&](const part& p) -> const cell& { return p.answers[i]; });
     one.label = {
         {"product", products_[i / codes / transports]},
-        {"transport", std::string(transport_words[i / codes % transports])},
-        {"code", std::string(code_words[i % codes])}};
+        {"transport", std::string(transport_names[i / codes % transports])},
+        {"code", std::string(rcode_names[i % codes])}};
     if (one.counter.value != 0)
       answers.metric.push_back(std::move(one));
   }

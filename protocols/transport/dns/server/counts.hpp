@@ -16,9 +16,9 @@
 namespace muster::dns {
 
 /// Indexed by response code, and spelled as `dig` shows them.
-inline constexpr std::array<std::string_view, 6> code_words{
+inline constexpr std::array<std::string_view, 6> rcode_names{
     "NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"};
-inline constexpr std::array<std::string_view, 2> transport_words{"udp", "tcp"};
+inline constexpr std::array<std::string_view, 2> transport_names{"udp", "tcp"};
 
 /// Why a message got no response.
 enum class dropped : std::uint8_t {

@@ -45,7 +45,7 @@ trace::span begin_span(std::string_view message, transport by,
   const auto sent = request::read(message);
   out.name(span_name(sent ? sent->type() : record_type{}))
       .set("muster.door", "dns")
-      .set("network.transport", transport_words[static_cast<std::size_t>(by)])
+      .set("network.transport", transport_names[static_cast<std::size_t>(by)])
       .set("client.address", sender.text());
   if (sent)
     out.set_sensitive("dns.question.name",
@@ -57,7 +57,7 @@ void end_span(trace::span& traced, std::string_view answer) {
   constexpr std::size_t code_at = 3; // in the lower half of that byte
   if (traced && answer.size() > code_at) {
     const auto code = static_cast<std::uint8_t>(answer[code_at]) & 0x0FU;
-    const auto word = code < code_words.size() ? code_words[code] : "OTHER";
+    const auto word = code < rcode_names.size() ? rcode_names[code] : "OTHER";
     traced.set("dns.response_code", word);
     if (static_cast<outcome>(code) == outcome::failed)
       traced.fail(word);

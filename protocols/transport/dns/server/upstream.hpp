@@ -37,7 +37,7 @@ public:
   explicit upstream(settings s)
       : settings_(std::move(s)), open_(settings_.open_max) {}
 
-  bool is_there() const noexcept { return !settings_.servers.empty(); }
+  bool has_servers() const noexcept { return !settings_.servers.empty(); }
 
   /// Returns the upstream response to a client's message, with the client's ID,
   /// or "" if there is none.

@@ -106,7 +106,7 @@ bool worker::answer_one() {
     common::io_pool::spawn_here(
         [me = shared_from_this(), message = std::string(message), from,
          span = std::make_shared<trace::span>(std::move(traced)),
-         open = std::make_shared<std::unique_ptr<open_question>>(
+         open = std::make_shared<std::unique_ptr<upstream_query>>(
              std::move(answer.open))]() mutable -> awaitable<void> {
           return me->complete(std::move(message), from, std::move(*open),
                               std::move(*span));
@@ -125,16 +125,18 @@ void worker::send(std::string_view what, const envelope& to) {
 }
 
 awaitable<void> worker::complete(std::string message, envelope from,
-                                 std::unique_ptr<open_question> open,
+                                 std::unique_ptr<upstream_query> open,
                                  trace::span traced) {
-  const auto answer = co_await ask_others(std::move(message), std::move(open));
+  const auto answer =
+      co_await resolve_upstream(std::move(message), std::move(open));
   if (!closed_)
     send(answer, from);
   end_span(traced, answer);
 }
 
-awaitable<std::string> worker::ask_others(std::string message,
-                                          std::unique_ptr<open_question> open) {
+awaitable<std::string>
+worker::resolve_upstream(std::string message,
+                         std::unique_ptr<upstream_query> open) {
   const auto by = open->by;
   if (open->begun) {
     std::vector<record> found;
@@ -190,7 +192,7 @@ awaitable<std::string> worker::answer_stream(std::string message,
   auto answer = respond(message, transport::stream, sender);
   std::string out(answer.bytes);
   if (answer.open)
-    out = co_await ask_others(std::move(message), std::move(answer.open));
+    out = co_await resolve_upstream(std::move(message), std::move(answer.open));
   end_span(traced, out);
   co_return out;
 }

@@ -43,7 +43,7 @@ public:
   worker(std::shared_ptr<server_core> core, std::size_t thread, zone_list zones,
          std::uint64_t seed, datagram_socket socket)
       : core_(std::move(core)), thread_(thread),
-        responder_(std::move(zones), core_->others.is_there(), seed),
+        responder_(std::move(zones), core_->others.has_servers(), seed),
         socket_(std::move(socket)) {}
 
   /// Answers datagrams until `close`.
@@ -70,11 +70,11 @@ private:
   response respond(std::string_view message, transport by,
                    const ip_address& sender);
   boost::asio::awaitable<void> complete(std::string message, envelope from,
-                                        std::unique_ptr<open_question> open,
+                                        std::unique_ptr<upstream_query> open,
                                         trace::span traced);
   /// Completes a query with the help of the upstream servers.
   boost::asio::awaitable<std::string>
-  ask_others(std::string message, std::unique_ptr<open_question> open);
+  resolve_upstream(std::string message, std::unique_ptr<upstream_query> open);
   boost::asio::awaitable<std::string> answer_stream(std::string message,
                                                     ip_address sender);
   void send(std::string_view what, const envelope& to);

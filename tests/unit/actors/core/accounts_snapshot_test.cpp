@@ -25,7 +25,7 @@ constexpr std::array asked_actions{action::read, action::list, action::write};
 bool allows(const accounts::permission& granted, action what,
             std::string_view resource) {
   const std::array all{granted};
-  return accounts::rights_of("r", all)->find(what, resource).says
+  return accounts::build_access_role("r", all)->find(what, resource).says
          == access::verdict::allowed;
 }
 
@@ -168,7 +168,7 @@ TEST_CASE("accounts: random permissions match a reference model") {
     for (auto left = chance.below(6); left > 0; --left)
       granted.push_back(
           {chance.resource(), std::array{"r", "w", "rw"}[chance.below(3)]});
-    const auto rights = accounts::rights_of("r", granted);
+    const auto rights = accounts::build_access_role("r", granted);
     for (int n = 0; n < 30; ++n) {
       const auto resource = chance.resource();
       const auto what = asked_actions[chance.below(asked_actions.size())];
@@ -185,7 +185,7 @@ TEST_CASE("accounts: random permissions match a reference model") {
 TEST_CASE("accounts: a changed role matches a reference model") {
   account_commands chance(1);
   std::vector<accounts::permission> granted;
-  auto rights = *accounts::rights_of("r", granted);
+  auto rights = *accounts::build_access_role("r", granted);
   for (int step = 0; step < 1'000; ++step) {
     CAPTURE(step);
     if (granted.size() > chance.below(10)) {

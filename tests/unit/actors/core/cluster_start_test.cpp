@@ -14,8 +14,8 @@ using namespace muster;
 using cluster::directory_knowledge;
 using cluster::plan_start;
 using cluster::start_plan;
-using cluster::start_wish;
-using mode = cluster::start_wish::mode;
+using cluster::start_preferences;
+using mode = cluster::start_preferences::mode;
 
 namespace {
 
@@ -89,7 +89,7 @@ TEST_CASE("start: as the directory knows and the settings allow") {
   struct row {
     const char* name;
     directory_knowledge directory;
-    start_wish wish;
+    start_preferences wish;
     host_port here;
     /// With whom, this node included; empty: alone.
     std::vector<host_port> members;
@@ -168,7 +168,7 @@ TEST_CASE("start: refused with the reason and what to do") {
   struct row {
     const char* name;
     directory_knowledge directory;
-    start_wish wish;
+    start_preferences wish;
     host_port here;
     std::vector<std::string> words;
   };
@@ -255,7 +255,7 @@ TEST_CASE("start: refused with the reason and what to do") {
 
 TEST_CASE("start: members that have moved keep their ids") {
   const host_port moved_b{"10.1.0.2", 9000};
-  const start_wish wish{
+  const start_preferences wish{
       mode::unsaid, {}, {{a, moved_a}, {b, moved_b}, {{"gone", 1}, {"x", 1}}}};
   // Again and again, as the setting may stay: the record knows by then.
   for (const auto& first : {a, moved_a}) {

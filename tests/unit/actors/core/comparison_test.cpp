@@ -37,7 +37,7 @@ ids digits(const std::string& text) {
 }
 
 /// "a" is one state of the tables, "b" another one.
-tables_sum sum_of(char state, std::uint64_t index = 7) {
+tables_checksum sum_of(char state, std::uint64_t index = 7) {
   return {.at = {term_id{1}, log_index{index}},
           .rows = 3,
           .bytes = 30,
@@ -70,8 +70,8 @@ struct open_tables final : state_store::exporter {
   raft::log_position at{term_id{2}, log_index{9}};
 };
 
-tables_sum add_up(rows r, std::size_t at_once = 1'000) {
-  tables_adder adder{std::make_shared<open_tables>(std::move(r))};
+tables_checksum add_up(rows r, std::size_t at_once = 1'000) {
+  checksum_builder adder{std::make_shared<open_tables>(std::move(r))};
   for (;;) {
     const auto all = adder.go_on(at_once);
     REQUIRE(all);
@@ -138,30 +138,32 @@ TEST_CASE("comparison: nothing is judged before the own tables are known") {
   comparisons c;
   c.heard(node_id{2}, sum_of('a'));
   c.heard(node_id{3}, sum_of('a'));
-  CHECK(c.take_news(start).empty());
-  c.added_up(node_id{1}, sum_of('b'), {nodes({1, 2, 3}), {}}, start + 1s);
-  const auto news = c.take_news(start);
+  CHECK(c.take_findings(start).empty());
+  c.on_checksum_computed(node_id{1}, sum_of('b'), {nodes({1, 2, 3}), {}},
+                         start + 1s);
+  const auto news = c.take_findings(start);
   REQUIRE(news.size() == 1);
   CHECK(news[0].at == log_index{7});
   CHECK(news[0].differing == nodes({1}));
   CHECK(news[0].is_over);
-  CHECK(c.take_news(start + 2s).empty());
+  CHECK(c.take_findings(start + 2s).empty());
 }
 
 TEST_CASE("comparison: mismatches are reported at once, silent nodes last") {
   comparisons c;
-  c.added_up(node_id{1}, sum_of('a'), {nodes({1, 2, 3, 4}), {}}, start + 1s);
+  c.on_checksum_computed(node_id{1}, sum_of('a'), {nodes({1, 2, 3, 4}), {}},
+                         start + 1s);
   c.heard(node_id{2}, sum_of('a'));
-  CHECK(c.take_news(start).empty());
+  CHECK(c.take_findings(start).empty());
   c.heard(node_id{3}, sum_of('a'));
-  CHECK(c.take_news(start).empty()); // member 4 has time
-  const auto end = c.take_news(start + 1s);
+  CHECK(c.take_findings(start).empty()); // member 4 has time
+  const auto end = c.take_findings(start + 1s);
   REQUIRE(end.size() == 1);
   CHECK(end[0].is_over);
   CHECK(end[0].now.silent == nodes({4}));
   // Late, but wrong all the same.
   c.heard(node_id{4}, sum_of('b'));
-  const auto late = c.take_news(start + 2s);
+  const auto late = c.take_findings(start + 2s);
   REQUIRE(late.size() == 1);
   CHECK_FALSE(late[0].is_over);
   CHECK(late[0].differing == nodes({4}));
@@ -171,10 +173,10 @@ TEST_CASE("comparison: the oldest ends early if too many are open") {
   comparisons c;
   const members all{nodes({1, 2}), {}};
   for (std::uint64_t i = 1; i <= comparisons::open_max; ++i)
-    c.added_up(node_id{1}, sum_of('a', i), all, start + 1s);
-  CHECK(c.take_news(start).empty());
-  c.added_up(node_id{1}, sum_of('a', 9), all, start + 1s);
-  const auto news = c.take_news(start);
+    c.on_checksum_computed(node_id{1}, sum_of('a', i), all, start + 1s);
+  CHECK(c.take_findings(start).empty());
+  c.on_checksum_computed(node_id{1}, sum_of('a', 9), all, start + 1s);
+  const auto news = c.take_findings(start);
   REQUIRE(news.size() == 1);
   CHECK(news[0].at == log_index{1});
   CHECK(news[0].is_over);
@@ -182,9 +184,9 @@ TEST_CASE("comparison: the oldest ends early if too many are open") {
   // Whatever others say, no more is kept.
   for (std::uint64_t i = 100; i < 200; ++i) {
     c.heard(node_id{2}, sum_of('a', i));
-    c.take_news(start);
+    c.take_findings(start);
   }
-  CHECK(c.take_news(start + 2s).empty());
+  CHECK(c.take_findings(start + 2s).empty());
 }
 
 TEST_CASE("comparison: it is due after writes, and when a member started") {
@@ -196,7 +198,7 @@ TEST_CASE("comparison: it is due after writes, and when a member started") {
   CHECK_FALSE(s.is_due({.every = 0}, log_index{1'000}, all, start));
 
   s.begun(log_index{10}, start, all);
-  s.added_up(20ms);
+  s.on_checksum_computed(20ms);
   SUBCASE("an idle group is left alone") {
     for (const auto& m : all)
       s.found_equal(m);

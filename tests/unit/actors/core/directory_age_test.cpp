@@ -22,7 +22,7 @@ struct directory {
     return older();
   }
   directory& older() {
-    cluster::grow_older(age, process);
+    cluster::advance_age(age, process);
     return *this;
   }
   pb::PeerHello hello() const {
@@ -39,8 +39,7 @@ struct directory {
 
 } // namespace
 
-TEST_CASE(
-    "directory age: a directory behind its reported age is a copy") {
+TEST_CASE("directory age: a directory behind its reported age is a copy") {
   directory original;
   original.used_by(1).older();
   const auto copy = original;

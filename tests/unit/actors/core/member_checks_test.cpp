@@ -26,7 +26,7 @@ pb::PeerHello hello(std::uint64_t node, bool is_strict) {
   out.set_incarnation("disk");
   out.mutable_address()->set_host("n" + std::to_string(node));
   out.mutable_address()->set_http_port(8848);
-  cluster::grow_older(*out.mutable_age(), 1);
+  cluster::advance_age(*out.mutable_age(), 1);
   auto& security = *out.mutable_security();
   *(is_strict ? security.add_enforced() : security.add_open()) = "strict";
   return out;
@@ -98,13 +98,13 @@ TEST_CASE("member checks: a second process is refused while the first runs") {
   auto original = hello(2, true);
   auto clone = original;
   clone.set_boot(2);
-  cluster::grow_older(*clone.mutable_age(), 2);
+  cluster::advance_age(*clone.mutable_age(), 2);
   at.accept(original);
   CHECK(at.check(original, 1) == refusal_cause::none);
   CHECK(at.check(clone, 1) == refusal_cause::second_process);
   CHECK_MESSAGE(at.check(clone) == refusal_cause::none, "a restart");
 
-  cluster::grow_older(*original.mutable_age(), 1);
+  cluster::advance_age(*original.mutable_age(), 1);
   at.accept(original);
   CHECK(at.check(clone) == refusal_cause::outdated_copy);
   CHECK_MESSAGE(at.check(clone, 1) == refusal_cause::second_process,

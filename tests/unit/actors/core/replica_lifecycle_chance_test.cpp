@@ -69,7 +69,7 @@ public:
       catch_up(p);
       break;
     case 7:
-      core_.stands_in(p);
+      core_.on_proxy_ready(p);
       break;
     default:
       answer(p, draw(3) > 0);
@@ -92,10 +92,10 @@ public:
         if (members_speak)
           call(p);
         catch_up(p);
-        core_.stands_in(p);
+        core_.on_proxy_ready(p);
         carry_out();
       }
-      if (const auto next = core_.next_look())
+      if (const auto next = core_.next_poll_time())
         now_ = std::max(now_, *next);
       core_.look(now_);
       carry_out();
@@ -119,13 +119,13 @@ private:
     needs_ = {stores_work_ && there(), {there(), there()}, there(), {}};
     if (calm_ || draw(4) > 0)
       needs_.is_first_voter = true;
-    core_.needs_are(needs_, now_);
+    core_.set_needs(needs_, now_);
   }
   /// The log writer ends with the stores.
   void set_stores(bool work) {
     stores_work_ = work;
     if (work)
-      core_.stores_back(now_);
+      core_.stores_recovered(now_);
     else
       core_.stores_stopped();
     needs();
@@ -156,8 +156,8 @@ private:
     const auto asked = std::exchange(at.asked, {});
     if (!asked)
       return;
-    const bool to_replica =
-        asked->todo == what::ask_to_leave || asked->todo == what::ask_to_learn;
+    const bool to_replica = asked->todo == what::ask_to_leave
+                            || asked->todo == what::ask_to_rebuild;
     if (!well || (to_replica && !at.runs)) {
       core_.failed(*asked, {errc::unavailable, "drawn"}, now_);
       return;
@@ -167,8 +167,8 @@ private:
       raft::stored_group found;
       found.last = log_index{draw(2)};
       core_.loaded(p, found, now_);
-    } else if (asked->todo == what::ask_to_learn) {
-      core_.made_way(p, {term_id{1}, log_index{++index_}}, now_);
+    } else if (asked->todo == what::ask_to_rebuild) {
+      core_.on_rebuild_accepted(p, {term_id{1}, log_index{++index_}}, now_);
     } else {
       core_.done(*asked, now_);
     }
@@ -183,7 +183,7 @@ private:
       at.is_read = true;
       break;
     case what::ask_to_leave:
-    case what::ask_to_learn:
+    case what::ask_to_rebuild:
       at.stands_still = true;
       break;
     case what::forget_log:
@@ -257,7 +257,7 @@ private:
       require(at.runs || (!members_speak && !at.has_log && !at.has_tables),
               "neither runs nor is gone", p);
     }
-    require(!core_.next_look(), "still waits", {});
+    require(!core_.next_poll_time(), "still waits", {});
   }
 
   std::mt19937_64 chance_;

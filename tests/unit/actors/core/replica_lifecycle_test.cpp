@@ -54,7 +54,7 @@ struct node {
     return text;
   }
   void needs(bool all, std::optional<bool> is_first_voter = true) {
-    core.needs_are({all, {all}, all, is_first_voter}, now);
+    core.set_needs({all, {all}, all, is_first_voter}, now);
   }
   /// The first of the newest orders is carried out.
   std::string done() {
@@ -94,7 +94,7 @@ struct node {
       load(p, {});
       core.caught_up(p, now);
     }
-    core.stands_in(one);
+    core.on_proxy_ready(one);
     told();
     REQUIRE(usable);
   }
@@ -125,7 +125,7 @@ TEST_CASE("replica life: starts once all its dependencies are ready") {
   n.core.caught_up(meta, n.now);
   CHECK(n.told().empty());
   CHECK(!n.usable);
-  n.core.stands_in(one);
+  n.core.on_proxy_ready(one);
   n.told();
   CHECK(n.usable);
 }
@@ -148,7 +148,7 @@ TEST_CASE("replica life: a stopped replica restarts with backoff") {
   n.serve();
   CHECK(n.ended(one) == "start replica 1");
   CHECK(n.ended(one).empty());
-  CHECK(n.core.next_look() == n.now + milliseconds{50});
+  CHECK(n.core.next_poll_time() == n.now + milliseconds{50});
   CHECK(n.after(49).empty());
   CHECK(n.after(1) == "start replica 1");
   CHECK(n.ended(one).empty());
@@ -167,7 +167,7 @@ TEST_CASE("replica life: nothing starts while the stores take no writes") {
   CHECK(n.ended(meta).empty());
   CHECK(n.ended(one).empty());
   CHECK(n.after(60'000).empty());
-  n.core.stores_back(n.now);
+  n.core.stores_recovered(n.now);
   CHECK(n.told() == "start replica 0, start replica 1");
   n.core.caught_up(one, n.now);
   n.told();
@@ -219,10 +219,10 @@ TEST_CASE("replica life: a removed replica is cleaned up in order") {
   CHECK(n.after(500) == "forget tables 1");
   CHECK(n.done().empty());
   CHECK(n.usable);
-  CHECK(!n.core.next_look());
+  CHECK(!n.core.next_poll_time());
   // By itself it never comes back.
   n.core.stores_stopped();
-  n.core.stores_back(n.now);
+  n.core.stores_recovered(n.now);
   n.needs(true);
   CHECK(n.after(1'000'000).empty());
   CHECK(n.called(one, 4) == "begin log 1");
@@ -245,7 +245,7 @@ TEST_CASE("replica life: a replica whose rows differ is rebuilt") {
   n.core.caught_up(one, n.now);
   CHECK(n.told().empty()); // with the wrong rows
   CHECK(n.after(500) == "ask to learn 1");
-  n.core.made_way(one, at(5, 50), n.now);
+  n.core.on_rebuild_accepted(one, at(5, 50), n.now);
   CHECK(n.told() == "answer at once 1");
   CHECK(n.after(5'000) == "end replica 1");
   CHECK(n.ended(one) == "forget log disowned 1");
@@ -267,7 +267,7 @@ TEST_CASE("replica life: partition 0 is hidden, and shown again") {
   CHECK(n.told() == "hide tables disowned 0");
   CHECK(n.done() == "ask to learn 0");
   CHECK(!n.usable);
-  n.core.made_way(meta, at(5, 50), n.now);
+  n.core.on_rebuild_accepted(meta, at(5, 50), n.now);
   CHECK(n.told() == "answer at once 0");
   CHECK(n.after(50) == "end replica 0");
   CHECK(n.ended(meta) == "forget log disowned 0");
@@ -299,7 +299,7 @@ TEST_CASE(
   CHECK(!n.usable);
   n.ended(meta);
   n.ended(one);
-  n.core.stores_back(n.now);
+  n.core.stores_recovered(n.now);
   CHECK(n.told() == "start replica 0, start replica 1");
   n.core.caught_up(one, n.now);
   n.core.caught_up(meta, n.now);
@@ -308,7 +308,7 @@ TEST_CASE(
   CHECK(n.usable);
   // The same while its successor learns.
   n.after(500);
-  n.core.made_way(one, at(5, 50), n.now);
+  n.core.on_rebuild_accepted(one, at(5, 50), n.now);
   n.told();
   n.after(5'000);
   n.ended(one);
@@ -320,7 +320,7 @@ TEST_CASE(
   n.told();
   n.ended(meta);
   n.ended(one);
-  n.core.stores_back(n.now);
+  n.core.stores_recovered(n.now);
   CHECK(n.after(50) == "start replica 0, start replica 1");
   n.core.caught_up(meta, n.now);
   n.told();
@@ -345,7 +345,7 @@ TEST_CASE("replica life: a rebuild ends when the group removes the node") {
     node n;
     begin(n);
     n.core.removed(one, at(5, 51), n.now);
-    n.core.made_way(one, at(5, 50), n.now);
+    n.core.on_rebuild_accepted(one, at(5, 50), n.now);
     go(n);
     n.done();
     CHECK(!n.core.is_rebuilding(one));
@@ -353,7 +353,7 @@ TEST_CASE("replica life: a rebuild ends when the group removes the node") {
   SUBCASE("notified after the log is deleted") {
     node n;
     begin(n);
-    n.core.made_way(one, at(5, 50), n.now);
+    n.core.on_rebuild_accepted(one, at(5, 50), n.now);
     go(n);
     n.done();
     n.core.removed(one, at(5, 49), n.now); // of an earlier time
@@ -364,16 +364,16 @@ TEST_CASE("replica life: a rebuild ends when the group removes the node") {
   SUBCASE("never notified") {
     node n;
     begin(n);
-    n.core.made_way(one, at(5, 50), n.now);
+    n.core.on_rebuild_accepted(one, at(5, 50), n.now);
     go(n);
     n.done();
     n.done();
     CHECK(n.core.is_rebuilding(one));
-    REQUIRE(n.core.next_look());
-    n.now = *n.core.next_look();
+    REQUIRE(n.core.next_poll_time());
+    n.now = *n.core.next_poll_time();
     n.core.look(n.now);
     CHECK(!n.core.is_rebuilding(one));
-    CHECK(!n.core.next_look());
+    CHECK(!n.core.next_poll_time());
   }
 }
 

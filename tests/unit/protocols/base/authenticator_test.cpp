@@ -266,7 +266,7 @@ TEST_CASE("authenticator: new passwords are hashed, simple ones refused") {
   const auto hash = wait_for(f.by.hash("Wide 0pen"));
   REQUIRE(hash);
   CHECK(accounts::verify_password("Wide 0pen", *hash));
-  CHECK(wait_for(f.by.hash(authenticator::draw_password())));
+  CHECK(wait_for(f.by.hash(authenticator::generate_password())));
   const auto simple = wait_for(f.by.hash("simple"));
   REQUIRE_FALSE(simple);
   CHECK(simple.error().code == errc::invalid_argument);

@@ -21,7 +21,7 @@ namespace {
 using names = std::vector<std::string>;
 
 /// Knows everybody, by one password.
-class fake_directory final : public company_directory {
+class fake_directory final : public external_directory {
 public:
   void log_in(std::string name, std::string password, answer then) override {
     {
@@ -217,7 +217,7 @@ TEST_CASE("directory: a cached password cannot be guessed during an outage") {
 TEST_CASE("directory: identical concurrent logins send one request") {
   const auto directory = std::make_shared<fake_directory>();
   directory->hold();
-  directory_log_ins by(directory, {.callers_max = 10}, system_clock());
+  directory_login_cache by(directory, {.callers_max = 10}, system_clock());
   names told;
   const auto ask = [&](const std::string& name) {
     by.ask(name, "secret", [&](const result<pb::UserAdopt>& said) {

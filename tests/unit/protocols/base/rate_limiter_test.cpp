@@ -118,8 +118,8 @@ TEST_CASE("a limiter: a million keys stay within the size limit") {
   const rate one{1, milliseconds{1000}};
   for (int i = 0; i < 1'000'000; ++i)
     l.take(0, std::to_string(i), one, at(1));
-  CHECK(l.keys() <= rate_limiter::keys_max_usual);
-  CHECK(l.keys() > rate_limiter::keys_max_usual / 2);
+  CHECK(l.keys() <= rate_limiter::default_keys_max);
+  CHECK(l.keys() > rate_limiter::default_keys_max / 2);
   // Who came last is still known.
   CHECK(l.take(0, "999999", one, at(1)) > taken);
 }

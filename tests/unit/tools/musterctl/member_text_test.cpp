@@ -68,27 +68,27 @@ TEST_CASE("musterctl member list: missing members, and since when") {
 }
 
 TEST_CASE("musterctl member: listed addresses convert to request addresses") {
-  CHECK(to_ask("10.0.0.1:8848") == "10.0.0.1:8848");
-  CHECK(to_ask("n1.example:8848") == "n1.example:8848");
-  CHECK(to_ask("fd00::1:8848") == "[fd00::1]:8848");
-  CHECK(to_ask("[fd00::1]:8848") == "[fd00::1]:8848");
+  CHECK(connectable_address("10.0.0.1:8848") == "10.0.0.1:8848");
+  CHECK(connectable_address("n1.example:8848") == "n1.example:8848");
+  CHECK(connectable_address("fd00::1:8848") == "[fd00::1]:8848");
+  CHECK(connectable_address("[fd00::1]:8848") == "[fd00::1]:8848");
 }
 
 TEST_CASE("musterctl member --wait: detects that the desired state is "
           "reached") {
   const auto table = read(healthy);
-  const auto is = [&](member_wish what, const char* address) {
+  const auto is = [&](desired_member_state what, const char* address) {
     return state_of(what, address, table).done;
   };
-  CHECK(is(member_wish::added, "10.0.0.1:8848"));
-  CHECK_FALSE(is(member_wish::added, "10.0.0.2:8848"));
-  CHECK_FALSE(is(member_wish::added, "10.0.0.3:8848"));
-  CHECK(is(member_wish::drained, "10.0.0.2:8848"));
-  CHECK_FALSE(is(member_wish::drained, "10.0.0.1:8848"));
-  CHECK(is(member_wish::removed, "10.0.0.3:8848"));
-  CHECK_FALSE(is(member_wish::removed, "10.0.0.1:8848"));
+  CHECK(is(desired_member_state::added, "10.0.0.1:8848"));
+  CHECK_FALSE(is(desired_member_state::added, "10.0.0.2:8848"));
+  CHECK_FALSE(is(desired_member_state::added, "10.0.0.3:8848"));
+  CHECK(is(desired_member_state::drained, "10.0.0.2:8848"));
+  CHECK_FALSE(is(desired_member_state::drained, "10.0.0.1:8848"));
+  CHECK(is(desired_member_state::removed, "10.0.0.3:8848"));
+  CHECK_FALSE(is(desired_member_state::removed, "10.0.0.1:8848"));
   const auto expected =
-      state_of(member_wish::added, "10.0.0.2:8848", read(cut_off));
+      state_of(desired_member_state::added, "10.0.0.2:8848", read(cut_off));
   CHECK(expected.text.find("--members") != std::string::npos);
 }
 
@@ -100,12 +100,12 @@ TEST_CASE("musterctl member --wait: a silent member may still be needed") {
     {"address":"c:1","state":"DOWN","held":0,"votes":0},
     {"address":"d:1","state":"UP","held":2,"entered":true,"awaitedIn":[1,2]}]})");
   const auto text = [&](const char* address) {
-    return state_of(member_wish::removed, address, table).text;
+    return state_of(desired_member_state::removed, address, table).text;
   };
   CHECK(text("a:1").contains("without a leader (5); keep its data"));
   CHECK(text("b:1").ends_with("until these partitions have a leader: 3, 5"));
   CHECK(text("c:1").contains("without a leader (3, 5); keep its data"));
-  const auto added = state_of(member_wish::added, "d:1", table);
+  const auto added = state_of(desired_member_state::added, "d:1", table);
   CHECK_FALSE(added.done);
   CHECK(added.text.ends_with("in partitions 1-2"));
 }

@@ -85,10 +85,11 @@ TEST_CASE("musterctl: a node is named by host and port") {
     CAPTURE(text);
     CHECK_FALSE(address_in(text));
   }
-  CHECK(node_client::of_nobody({.node = "[fd00::1]:1"})->name()
+  CHECK(node_client::without_login({.node = "[fd00::1]:1"})->name()
         == "[fd00::1]:1");
   CHECK(addresses_in("https://a:1, b,http://c")
         == std::vector<std::string>{"https://a:1", "https://b", "http://c"});
   // Without TLS there is nobody to vouch for.
-  CHECK_FALSE(node_client::of_nobody({.node = "http://a:1", .ca = "ca.crt"}));
+  CHECK_FALSE(
+      node_client::without_login({.node = "http://a:1", .ca = "ca.crt"}));
 }

@@ -52,7 +52,7 @@ void require(result<void> sound) {
 
 } // namespace
 
-void leave_out(const mg::Unit& unit, const std::string& why) {
+void report_skipped_unit(const mg::Unit& unit, const std::string& why) {
   report("left out", unit, why);
 }
 
@@ -196,12 +196,12 @@ void sender::finish() {
   // Clean up after an interrupted run.
   if (!wanted_.dry_run)
     sweep();
-  name_extras(false);
+  report_extra_units(false);
   if (!wanted_.apollo.portal.empty())
-    name_extras(true);
+    report_extra_units(true);
 }
 
-void sender::name_extras(bool of_portal) const {
+void sender::report_extra_units(bool of_portal) const {
   mg::Read question;
   question.set_of_portal(of_portal);
   do {
@@ -213,7 +213,7 @@ void sender::name_extras(bool of_portal) const {
   } while (!question.from().empty());
 }
 
-std::string sender::sums() const {
+std::string sender::totals_text() const {
   text_table out{{"kind", "added", "updated", "same", "kept", "refused"}, {}};
   for (const auto& [kind, of_kind] : counts_) {
     auto& line = out.rows.emplace_back();

@@ -13,7 +13,7 @@
 namespace muster::ctl::apollo {
 
 /// Reports that a unit of the source is not migrated.
-void leave_out(const mg::Unit& unit, const std::string& why);
+void report_skipped_unit(const mg::Unit& unit, const std::string& why);
 
 /// Sends units to the node's Apollo API, prints each difference and counts the
 /// outcomes. Throws `state_error`.
@@ -34,7 +34,7 @@ public:
   /// Reports units from earlier runs that the source no longer has.
   void finish();
 
-  std::string sums() const;
+  std::string totals_text() const;
   std::size_t refused() const { return refused_; }
   bool has_written() const { return has_written_; }
 
@@ -48,7 +48,7 @@ private:
   mg::Answer offer(const std::vector<mg::Unit>& units, bool to_take);
   mg::Verdict bring(const mg::Unit& unit, space& rows);
   void sweep();
-  void name_extras(bool of_portal) const;
+  void report_extra_units(bool of_portal) const;
   void count(const mg::Unit& unit, const mg::Verdict& said);
 
   const node_client to_;

@@ -29,11 +29,13 @@ void send_settings(const database& from, bool of_portal, sender& out) {
     unit.mutable_setting()->set_of_portal(of_portal);
     const auto& name = unit.setting().name();
     if (name == "namespace.value.length.limit.override")
-      leave_out(unit, "it refers to namespaces by IDs, which differ in Muster");
+      report_skipped_unit(
+          unit, "it refers to namespaces by IDs, which differ in Muster");
     else if (model::apollo::find_setting(of_portal, name) == nullptr)
-      leave_out(unit, "Muster does not use it");
+      report_skipped_unit(unit, "Muster does not use it");
     else if (!of_portal && text_at(one, "Cluster") != "default")
-      leave_out(unit, "it is for the cluster " + text_at(one, "Cluster"));
+      report_skipped_unit(unit,
+                          "it is for the cluster " + text_at(one, "Cluster"));
     else
       all.push_back(std::move(unit));
   }
@@ -64,7 +66,7 @@ private:
     if (out_.has(mg::Unit::kApp, app))
       all.push_back(std::move(unit));
     else
-      leave_out(unit, "its application does not exist");
+      report_skipped_unit(unit, "its application does not exist");
   }
 
   void send_keys(const units& apps) {
@@ -146,11 +148,12 @@ private:
         continue;
       const auto path = path_of(one, text_at(one, "ClusterName"));
       if (!out_.has(mg::Unit::kCluster, cluster_of(one)))
-        leave_out(namespace_named(one), "its cluster does not exist");
+        report_skipped_unit(namespace_named(one), "its cluster does not exist");
       else if (!is_defined(one))
-        leave_out(namespace_named(one), "its definition does not exist");
+        report_skipped_unit(namespace_named(one),
+                            "its definition does not exist");
       else if (!sent.insert(path).second)
-        leave_out(namespace_named(one), "duplicate name");
+        report_skipped_unit(namespace_named(one), "duplicate name");
       else
         out_.send(from_, one, branches[path]);
     }
@@ -197,8 +200,8 @@ void send_portal(const database& from, sender& out) {
     unit.mutable_consumer()->mutable_roles()->Add(roles[id].begin(),
                                                   roles[id].end());
     if (its.size() != 1)
-      leave_out(unit, its.empty() ? "it has no token"
-                                  : "all tokens except the newest");
+      report_skipped_unit(unit, its.empty() ? "it has no token"
+                                            : "all tokens except the newest");
     if (!its.empty())
       all.push_back(std::move(unit));
   }
@@ -274,10 +277,10 @@ result<std::string> migrate(const migration_options& wanted) {
     if (portal_url)
       send_portal(open_portal(), to);
     to.finish();
-    return summed_up(to.sums(), to.refused(), wanted.dry_run);
+    return migration_summary(to.totals_text(), to.refused(), wanted.dry_run);
   });
   if (!done)
-    return broken_off(done.error(), out && out->has_written());
+    return migration_aborted(done.error(), out && out->has_written());
   return *done;
 }
 

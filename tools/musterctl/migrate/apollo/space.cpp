@@ -134,7 +134,8 @@ void space::read_items(packer& out, bool of_branch) {
   const auto add = [&](const row& one) {
     auto item = item_of(one);
     out.item_bytes += checks::bytes_of(item);
-    if (auto fits = checks::check_item_sums(++out.items, out.item_bytes); !fits)
+    if (auto fits = checks::check_item_totals(++out.items, out.item_bytes);
+        !fits)
       throw unreadable{std::move(fits.error().message)};
     // Apollo's table allows duplicate keys. A release uses the last value.
     const auto [known, is_new] = places.emplace(item.key(), all.size());

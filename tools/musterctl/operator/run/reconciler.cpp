@@ -30,7 +30,7 @@ constexpr std::uint16_t node_port = 8848;
 
 std::string new_entropy() {
   std::array<unsigned char, entropy_bytes> bytes{};
-  accounts::fill_with_chance(bytes);
+  accounts::fill_random(bytes);
   return {bytes.begin(), bytes.end()};
 }
 
@@ -143,7 +143,7 @@ void reconciler::observe_members(const cluster_resource& cluster,
     const auto body =
         node ? ask(*node, {.path = "/muster/v1/cluster/members",
                            .at_most = node_timeout,
-                           .answer_bytes_max = member_list_bytes_max})
+                           .response_bytes_max = member_list_bytes_max})
              : std::unexpected(node.error());
     json::error_code ignored;
     if (auto list = json::parse(body.value_or(""), ignored); list.is_object()) {

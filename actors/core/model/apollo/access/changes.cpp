@@ -47,7 +47,7 @@ result<void> check_list(const char* name, const Texts& all) {
 bool is_consumer_token(std::string_view text) {
   constexpr std::size_t bytes_max = 128;
   return !text.empty() && text.size() <= bytes_max
-         && !text.starts_with(user_token_front)
+         && !text.starts_with(user_token_prefix)
          && std::ranges::all_of(text,
                                 [](char c) { return c > ' ' && c <= '~'; });
 }

@@ -276,7 +276,7 @@ void apollo_clients_domain::query(const state_reader& state, const read& what,
   if (what.has_config())
     apollo::serving::find_config(state, what.config(), answer);
   else if (what.has_news())
-    apollo::serving::find_news(state, what.news(), answer);
+    apollo::serving::find_notifications(state, what.news(), answer);
   else if (what.has_instances())
     apollo::find_for_operators(state, what.instances(), answer);
   else if (what.doors())

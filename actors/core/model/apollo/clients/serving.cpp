@@ -209,8 +209,8 @@ void find_config(const state_reader& state, const cl::Read::Config& what,
       turn_into_differences(held, out);
 }
 
-void find_news(const state_reader& state, const cl::Read::News& what,
-               cl::Found& answer) {
+void find_notifications(const state_reader& state, const cl::Read::News& what,
+                        cl::Found& answer) {
   const auto settings = settings_of(state, what.env());
   add_guard(state, what.env(), what.client(), settings, answer);
   answer.set_last_notice(last_notice(state));

@@ -14,7 +14,7 @@ inline constexpr const char* renewal_key = "renewal";
 
 void find_config(const state_reader& state, const cl::Read::Config& what,
                  cl::Found& answer);
-void find_news(const state_reader& state, const cl::Read::News& what,
-               cl::Found& answer);
+void find_notifications(const state_reader& state, const cl::Read::News& what,
+                        cl::Found& answer);
 
 } // namespace muster::model::apollo::serving

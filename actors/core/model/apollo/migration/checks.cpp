@@ -209,7 +209,7 @@ result<void> check_piece(const mg::Piece& piece) {
   return looks.outcome;
 }
 
-result<void> check_item_sums(std::uint64_t count, std::uint64_t bytes) {
+result<void> check_item_totals(std::uint64_t count, std::uint64_t bytes) {
   if (count > namespace_items_max || bytes > namespace_bytes_max)
     return refuse("it has more than " + std::to_string(namespace_items_max)
                   + " items, or more than "

@@ -18,7 +18,7 @@ result<void> check_piece(const mg::Piece& piece);
 
 /// Checks the item totals of a namespace and its branch, measured by
 /// `bytes_of`.
-result<void> check_item_sums(std::uint64_t count, std::uint64_t bytes);
+result<void> check_item_totals(std::uint64_t count, std::uint64_t bytes);
 inline std::size_t bytes_of(const pb::apollo::Item& row) {
   return row.key().size() + row.value().size() + row.comment().size();
 }

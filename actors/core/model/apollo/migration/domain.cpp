@@ -218,7 +218,7 @@ private:
       if (!row.is_abandoned())
         of.set_release(std::max(of.release(), row.id()));
     }
-    return check_item_sums(stage.items(), stage.item_bytes());
+    return check_item_totals(stage.items(), stage.item_bytes());
   }
 
   result<void> add_histories(const mg::Stage& stage, const mg::Piece& piece) {

@@ -137,7 +137,7 @@ applied apollo_nacos_domain::apply(const apply_step& step, const change& what) {
 void apollo_nacos_domain::query(const state_reader& state, const read& what,
                                 found& answer) {
   if (what.has_owed())
-    *answer.mutable_owed() = apollo::owed_to_mirror(state, what.owed());
+    *answer.mutable_owed() = apollo::pending_for_mirror(state, what.owed());
   else if (what.has_links())
     apollo::list_links(state, what.links(), answer);
   else if (what.has_versions())

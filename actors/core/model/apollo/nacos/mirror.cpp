@@ -245,7 +245,7 @@ void announce_keys(work& on, const ap::Place& of) {
       announce(on, row);
 }
 
-nx::Owed owed_to_mirror(const state_reader& state, const nx::Rules& rules) {
+nx::Owed pending_for_mirror(const state_reader& state, const nx::Rules& rules) {
   nx::Owed out;
   const auto progress = progress_of(state);
   if (auto wanted = with_homes(state, rules, progress.rules());

@@ -11,7 +11,7 @@ namespace muster::model::apollo {
 /// because they decide whether its releases are mirrored.
 void announce_keys(work& on, const ap::Place& of);
 
-nx::Owed owed_to_mirror(const state_reader& state, const nx::Rules& rules);
+nx::Owed pending_for_mirror(const state_reader& state, const nx::Rules& rules);
 
 void adopt_rules(work& on, const nx::Rules& rules);
 /// Creates the Nacos namespace. Returns false if it exists and has another

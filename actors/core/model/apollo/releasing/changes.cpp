@@ -180,7 +180,7 @@ private:
     if (is_gray())
       return {};
     rp::Note note;
-    note.set_title(on_.draw_name().substr(0, 14)
+    note.set_title(on_.generate_name().substr(0, 14)
                    + "-master-rollback-merge-to-gray");
     return rebase(on_, main_, note, ap::History::MASTER_ROLLBACK_MERGE_TO_GRAY);
   }
@@ -189,7 +189,7 @@ private:
     // Apollo uses this text for a namespace that already has a branch.
     if (!main_.branch().empty())
       return refuse("namespace not exist for " + in_words(what_.place()));
-    main_.set_branch(on_.draw_name());
+    main_.set_branch(on_.generate_name());
     branch_.set_id(on_.draw("namespace"));
     *branch_.mutable_place() = main_.place();
     branch_.mutable_place()->set_cluster(main_.branch());
@@ -202,7 +202,8 @@ private:
   }
 
   result<void> set_rules(const rp::Change::SetRules& how) {
-    deed what{ap::History::APPLY_GRAY_RULES, json_member("rules", how.rules())};
+    release_action what{ap::History::APPLY_GRAY_RULES,
+                        json_member("rules", how.rules())};
     if (branch_.has_rule_stamps())
       what.context += ',' + json_member("oldRules", branch_.rules());
     *branch_.mutable_rules() = how.rules();

@@ -70,12 +70,13 @@ void forget_old(work& on, const ap::Namespace& main, const ap::Namespace& of) {
 /// Makes `row`, whose values are already set, the current release of `of`.
 result<ap::Release> add_release(work& on, const ap::Namespace& main,
                                 ap::Namespace& of, ap::Release row,
-                                const rp::Note& note, const deed& what) {
+                                const rp::Note& note,
+                                const release_action& what) {
   if (row.ByteSizeLong() > release_bytes_max)
     return refuse("a release may have at most "
                   + std::to_string(release_bytes_max >> 20U) + " MiB");
   row.set_id(on.draw("release"));
-  row.set_key(on.draw_name());
+  row.set_key(on.generate_name());
   *row.mutable_place() = of.place();
   row.set_namespace_id(of.id());
   row.set_title(note.title());
@@ -145,7 +146,7 @@ std::string json_member(std::string_view name, const rule_list& rules) {
 }
 
 void record(work& on, const ap::Namespace& main, const ap::Namespace& of,
-            std::uint64_t previous_release, const deed& what) {
+            std::uint64_t previous_release, const release_action& what) {
   ap::History line;
   line.set_id(on.draw("history"));
   line.set_branch(of.place().cluster());
@@ -160,7 +161,7 @@ void record(work& on, const ap::Namespace& main, const ap::Namespace& of,
 
 result<ap::Release> release_main(work& on, ap::Namespace& main,
                                  value_list values, const rp::Note& note,
-                                 deed what) {
+                                 release_action what) {
   ap::Release row;
   *row.mutable_values() = std::move(values);
   what.context += (what.context.empty() ? "" : ",") + emergency_member(note);
@@ -179,8 +180,8 @@ result<ap::Release> release_branch(work& on, const ap::Namespace& main,
                                    const key_list& deleted,
                                    const rp::Note& note) {
   auto row = laid_over(on.state, main, own, deleted);
-  const deed what{ap::History::GRAY_RELEASE,
-                  gray_context(main, branch, row, note)};
+  const release_action what{ap::History::GRAY_RELEASE,
+                            gray_context(main, branch, row, note)};
   branch.clear_locked_by();
   return add_release(on, main, branch, std::move(row), note, what);
 }
@@ -203,7 +204,7 @@ result<void> rebase(work& on, const ap::Namespace& main, const rp::Note& note,
   if (are_alike(row.values(), was->values()))
     return {};
   // The branch stays locked, because this release omits its unreleased edits.
-  const deed what{operation, gray_context(main, *branch, row, note)};
+  const release_action what{operation, gray_context(main, *branch, row, note)};
   MUSTER_TRY(add_release(on, main, *branch, std::move(row), note, what));
   return {};
 }

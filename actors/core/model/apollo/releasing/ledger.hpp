@@ -21,7 +21,7 @@ using key_list = google::protobuf::RepeatedPtrField<std::string>;
 std::string json_member(std::string_view name, const rule_list& rules);
 std::string json_member(std::string_view name, std::string_view text);
 
-struct deed {
+struct release_action {
   ap::History::Operation operation;
   std::string context = {}; ///< without its braces
 };
@@ -29,12 +29,12 @@ struct deed {
 /// Adds an entry about `of` to the history of `main`, and applies the retention
 /// setting. `of` is `main` or its branch, and holds the release being recorded.
 void record(work& on, const ap::Namespace& main, const ap::Namespace& of,
-            std::uint64_t previous_release, const deed& what);
+            std::uint64_t previous_release, const release_action& what);
 
 /// Like `publish`, but with a custom history entry.
 result<ap::Release> release_main(work& on, ap::Namespace& main,
                                  value_list values, const rp::Note& note,
-                                 deed what);
+                                 release_action what);
 
 /// Releases the branch: the values of `main`, overridden by `own`, without
 /// `deleted`.

@@ -52,7 +52,8 @@ void check_identities(const json::object& of, const std::string& what,
 
 } // namespace
 
-void settle_grants(const call& c, json::object& of, const std::string& holder) {
+void resolve_grants(const call& c, json::object& of,
+                    const std::string& holder) {
   for (const auto& each : links)
     settle_links(c, of, each);
   check_identities(of, "Service", holder);
@@ -113,7 +114,7 @@ std::string acl_resource::identify(const call& c, json::object& one,
     refuse(400, c.name.empty() ? "Cannot specify the ID when creating a new "
                                      + acl_word(sort)
                                : title + " ID in URL and payload do not match");
-  auto id = c.name.empty() ? draw_uuid() : std::string(c.name);
+  auto id = c.name.empty() ? generate_uuid() : std::string(c.name);
   one["ID"] = id;
   return id;
 }

@@ -25,7 +25,7 @@ inline constexpr field echoed_fields{
 
 /// Resolves links by name to IDs, and validates the other grants. `holder` is
 /// `token` or `role`.
-void settle_grants(const call& c, json::object& of, const std::string& holder);
+void resolve_grants(const call& c, json::object& of, const std::string& holder);
 
 /// Updates the names in the links, and drops dangling links.
 json::object with_links(const call& c, json::object one);

@@ -190,7 +190,7 @@ reply put_binding(call& c) {
   selects(one, anybody);
   json::object trial;
   bind(c, one, anybody, trial);
-  settle_grants(c, trial, "binding rule");
+  resolve_grants(c, trial, "binding rule");
   return said;
 }
 

@@ -43,7 +43,7 @@ reply put_policy(call& c) {
 reply put_role(call& c) {
   auto one = read_body(c, role_fields, "Role decoding failed: ");
   const auto id = roles.identify(c, one, "Role");
-  settle_grants(c, one, "role");
+  resolve_grants(c, one, "role");
   return roles.store(c, id, with_hash(std::move(one)));
 }
 

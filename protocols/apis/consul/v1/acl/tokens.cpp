@@ -261,9 +261,9 @@ endpoint_list token_endpoints() {
 
 pb::ConsulWrite token_write(const call& c, json::object one,
                             token_put::Mode mode) {
-  settle_grants(c, one, "token");
-  one.insert({{"AccessorID", draw_uuid()},
-              {"SecretID", draw_uuid()},
+  resolve_grants(c, one, "token");
+  one.insert({{"AccessorID", generate_uuid()},
+              {"SecretID", generate_uuid()},
               {"Local", false},
               {"CreateTime", time_text(to_unix_ms(c.now))}});
   const auto accessor = text_of(one, "AccessorID");

@@ -4,8 +4,8 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/catalog/stamps.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 
@@ -74,7 +74,7 @@ blocking_query::blocking_query(std::uint64_t known, const reply& first,
     : known_(known), first_index_(first.index), first_body_(sum_of(first)),
       began_(now) {}
 
-bool blocking_query::is_news(const reply& found, steady_time now) const {
+bool blocking_query::should_return(const reply& found, steady_time now) const {
   if (found.ends_wait == news::not_yet)
     return false;
   if (found.ends_wait == news::at_once || found.index == 0 || known_ == 0
@@ -91,12 +91,13 @@ bool blocking_query::is_news(const reply& found, steady_time now) const {
   return found.index > known_ || now >= began_ + catching_up;
 }
 
-std::optional<steady_time> blocking_query::news_at(const reply& found) const {
+std::optional<steady_time>
+blocking_query::returns_at(const reply& found) const {
   const auto then = began_ + catching_up;
-  return is_news(found, then) ? std::optional(then) : std::nullopt;
+  return should_return(found, then) ? std::optional(then) : std::nullopt;
 }
 
-std::uint64_t blocking_query::index_to_tell(const reply& found) const {
+std::uint64_t blocking_query::index_to_report(const reply& found) const {
   if (!is_stamp(known_) || found.index == 0 || found.index >= known_)
     return found.index;
   return digits_of(found.index) == digits_of(known_)

@@ -28,11 +28,11 @@ public:
   /// `first` is the query's result when the request arrived.
   blocking_query(std::uint64_t known, const reply& first, steady_time now);
 
-  bool is_news(const reply& found, steady_time now) const;
+  bool should_return(const reply& found, steady_time now) const;
   /// Returns the time at which an unchanged result ends the wait, if any.
-  std::optional<steady_time> news_at(const reply& found) const;
+  std::optional<steady_time> returns_at(const reply& found) const;
   /// A client never gets a smaller stamp than it already has.
-  std::uint64_t index_to_tell(const reply& found) const;
+  std::uint64_t index_to_report(const reply& found) const;
 
 private:
   std::uint64_t known_;

@@ -65,7 +65,7 @@ bool call::shows(kind of, std::string_view thing) {
   return is_shown;
 }
 
-bool call::tells_filtered() const {
+bool call::reports_filtered() const {
   return is_filtered && who && who->caller.who->name != acl::anonymous;
 }
 

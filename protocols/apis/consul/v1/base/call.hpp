@@ -16,8 +16,8 @@
 #include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/core/model/consul/rules.hpp"
-#include "protocols/base/http/params.hpp"
 #include "protocols/apis/consul/v1/base/context.hpp"
+#include "protocols/base/http/params.hpp"
 
 namespace muster::common {
 class audit_list;
@@ -111,7 +111,7 @@ struct call {
   /// Whether a list may include the item.
   bool shows(kind of, std::string_view thing = {});
   /// Whether `is_filtered` must be reported to the client.
-  bool tells_filtered() const;
+  bool reports_filtered() const;
   std::string_view datacenter() const {
     return remote ? remote->name : at.datacenter;
   }
@@ -132,7 +132,7 @@ struct record_write {
 };
 
 /// Transfers leadership to a member, or removes it from the cluster.
-struct member_order {
+struct membership_command {
   bool leads = false;
   cluster::member who;
 };
@@ -180,8 +180,8 @@ struct reply {
 
   /// If an effect is set, `then` builds the response from a call that reflects
   /// it. If a change fails with `aborted`, the handler runs again instead.
-  std::variant<std::monostate, pb::CatalogChange, record_write, member_order,
-               slow_work, download, handed_over>
+  std::variant<std::monostate, pb::CatalogChange, record_write,
+               membership_command, slow_work, download, handed_over>
       effect = {};
   std::function<reply(call&, const outcome&)> then = {};
   /// Set if the effect would only restart a TTL. It is skipped if the member

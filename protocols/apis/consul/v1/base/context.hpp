@@ -15,7 +15,7 @@ namespace muster::consul::v1 {
 
 /// The Consul release that this API emulates. Clients use it to select
 /// features.
-inline constexpr std::string_view spoken_version = "1.20.1";
+inline constexpr std::string_view emulated_consul_version = "1.20.1";
 
 /// Shared by all requests on all threads, and set up before the first request.
 struct api_context {

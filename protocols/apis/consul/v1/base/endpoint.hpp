@@ -35,7 +35,7 @@ enum trait : std::uint16_t {
   /// Is a heartbeat, which the audit log does not record.
   heartbeat = 1U << 11U,
   /// Accepts a body up to the port's size limit.
-  bulky = 1U << 12U,
+  accepts_large_body = 1U << 12U,
   /// Short and called often, so it runs on the connection's I/O thread.
   frequent = 1U << 13U,
   /// Health checks that Muster sends may call it.

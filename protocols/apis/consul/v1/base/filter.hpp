@@ -14,7 +14,7 @@ std::function<bool(const Thing&)> read_filter(const call& c, RowOf row_of) {
   auto read = filter::parse_query<row>(c.get("filter"));
   if (!read)
     refuse(500, std::move(read.error().message));
-  if (read->takes_all())
+  if (read->matches_everything())
     return [](const Thing&) { return true; };
   return [asked = std::move(*read), row_of](const Thing& one) {
     return asked.matches(row_of(one));

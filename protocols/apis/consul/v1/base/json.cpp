@@ -327,7 +327,7 @@ json::object with_query_meta(const call& c, json::object given,
   given["ConsistencyLevel"] = c.consistency;
   given["NotModified"] = false;
   given["Backend"] = 0;
-  given["ResultsFilteredByACLs"] = c.tells_filtered();
+  given["ResultsFilteredByACLs"] = c.reports_filtered();
   return given;
 }
 

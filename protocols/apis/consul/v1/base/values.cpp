@@ -6,10 +6,10 @@
 
 #include <google/protobuf/util/time_util.h>
 
-#include "actors/support/accounts/random.hpp"
 #include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
@@ -65,15 +65,15 @@ std::string time_text(std::uint64_t unix_ms) {
   return utc_text(unix_ms) + 'Z';
 }
 
-std::string draw_uuid() {
+std::string generate_uuid() {
   std::array<unsigned char, 16> bytes{};
-  accounts::fill_with_chance(bytes);
+  accounts::fill_random(bytes);
   return as_uuid(std::string(bytes.begin(), bytes.end()));
 }
 
-std::uint64_t draw_number() {
+std::uint64_t generate_random_number() {
   std::array<unsigned char, sizeof(std::uint64_t)> bytes{};
-  accounts::fill_with_chance(bytes);
+  accounts::fill_random(bytes);
   return std::bit_cast<std::uint64_t>(bytes);
 }
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/support/accounts/sha256.hpp"
 #include "protocols/base/filter/literals.hpp"
 
 /// Durations, times and IDs in Go's formats. These can run on any thread.
@@ -28,8 +28,8 @@ std::optional<std::uint64_t> read_time(std::string_view text);
 std::string time_text(std::uint64_t unix_ms);
 
 /// Generates an unguessable UUID.
-std::string draw_uuid();
-std::uint64_t draw_number();
+std::string generate_uuid();
+std::uint64_t generate_random_number();
 /// Derives a UUID deterministically from the text.
 std::string uuid_of(std::string_view text);
 /// Returns why the text is not a UUID, or "" if it is one.

@@ -2,12 +2,12 @@
 #include <algorithm>
 
 #include "actors/core/base/host_port.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/json_filters.hpp"
 #include "protocols/apis/consul/v1/cluster/coordinates.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 
@@ -21,7 +21,7 @@ constexpr int alive = 1, failed = 4;
 json::object member(const call& c, std::string_view name,
                     std::string_view address, json::object tags) {
   tags.insert({{"acls", c.at.acl_enabled ? "1" : "0"},
-               {"build", std::string(spoken_version) + ':'},
+               {"build", std::string(emulated_consul_version) + ':'},
                {"dc", c.at.datacenter},
                {"segment", ""},
                {"vsn", "2"},
@@ -50,7 +50,8 @@ json::object stats(const call& c, const cluster_view& now) {
   const auto* leader = now.members->find(now.leader);
   return {
       {"build",
-       {{"version", spoken_version}, {"muster", now.members->own().version}}},
+       {{"version", emulated_consul_version},
+        {"muster", now.members->own().version}}},
       {"consul",
        {{"leader", leads ? "true" : "false"},
         {"leader_addr", leader ? server_address(*leader) : ""},
@@ -74,7 +75,7 @@ reply self(call& c) {
       {"NodeID", is_server ? server_id(c, now.members->own()) : host.id()},
       {"Revision", ""},
       {"Server", is_server},
-      {"Version", spoken_version},
+      {"Version", emulated_consul_version},
       {"BuildDate", no_date}};
   auto debug = config;
   debug.insert({{"ACLsEnabled", c.at.acl_enabled},
@@ -112,7 +113,7 @@ reply members(call& c) {
 reply version(call& /*c*/) {
   return answer({{"SHA", ""},
                  {"BuildDate", no_date},
-                 {"HumanVersion", spoken_version},
+                 {"HumanVersion", emulated_consul_version},
                  {"FIPS", ""}});
 }
 

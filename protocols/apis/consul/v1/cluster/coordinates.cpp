@@ -85,7 +85,7 @@ void erase_unused(const call& c, edit& change) {
   constexpr std::size_t read_on_average = 64;
   const auto count =
       c.stored->documents().count_below(groups::document_key(coordinates));
-  if (count == 0 || draw_number() % count >= read_on_average)
+  if (count == 0 || generate_random_number() % count >= read_on_average)
     return;
   for (const auto* each : c.stored->documents_of(coordinates))
     if (!c.stored->find_host(each->own_name()))

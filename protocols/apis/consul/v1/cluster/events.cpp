@@ -48,7 +48,7 @@ reply fire(call& c) {
   if (name.size() + c.body.size() > event_bytes_max)
     refuse(500, "error broadcasting event: user event exceeds configured limit "
                 "of 512 bytes before encoding");
-  const auto id = draw_uuid();
+  const auto id = generate_uuid();
   const json::object event{
       {"ID", id},
       {"Name", name},

@@ -66,7 +66,7 @@ reply configuration(call& c) {
   return answer({{"Servers", all}, {"Index", 0}});
 }
 
-reply order(member_order what, reply said) {
+reply order(membership_command what, reply said) {
   return {.effect = std::move(what),
           .then = [said](call&, const outcome& done) {
             return done.code == errc::ok ? said : text_reply(done.message, 500);
@@ -141,7 +141,7 @@ json::object health_of(const call& c, const cluster_view& now,
                       : is_alive(one)             ? milliseconds{0}
                                                   : c.now - one.changed;
   out.insert({{"Name", server_name(c, one)},
-              {"Version", spoken_version},
+              {"Version", emulated_consul_version},
               {"LastContact", duration_text(silent)},
               {"LastTerm", now.term},
               {"Healthy", is_alive(one)},

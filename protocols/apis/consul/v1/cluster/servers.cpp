@@ -5,8 +5,8 @@
 
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 
@@ -35,7 +35,7 @@ pb::HostedServiceRecord server_record(const cluster::member& of) {
   out.set_port(of.cluster_port);
   out.set_weight_passing(1);
   out.set_weight_warning(1);
-  out.mutable_meta()->insert({{"version", std::string(spoken_version)},
+  out.mutable_meta()->insert({{"version", std::string(emulated_consul_version)},
                               {"raft_version", "3"},
                               {"non_voter", "false"},
                               {"read_replica", "false"}});
@@ -273,9 +273,9 @@ pb::HostRecord own_host(const call& c) {
     out.mutable_tagged_addresses()->insert(
         {{side, self.host},
          {side + (self.host.contains(':') ? "_ipv6" : "_ipv4"), self.host}});
-  out.mutable_meta()->insert(
-      {{"consul-network-segment", ""},
-       {std::string(catalog::server_key), std::string(spoken_version)}});
+  out.mutable_meta()->insert({{"consul-network-segment", ""},
+                              {std::string(catalog::server_key),
+                               std::string(emulated_consul_version)}});
   out.mutable_meta()->insert(c.at.node_meta.begin(), c.at.node_meta.end());
   return out;
 }

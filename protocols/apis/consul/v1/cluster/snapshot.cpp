@@ -88,7 +88,7 @@ reply restore(call& c) {
 
 constexpr endpoint table[] = {
     {"GET", "/v1/snapshot", save, writes(kind::acl), blocks},
-    {"PUT", "/v1/snapshot", restore, writes(kind::acl), bulky,
+    {"PUT", "/v1/snapshot", restore, writes(kind::acl), accepts_large_body,
      "only snapshots saved from Muster"},
 };
 

@@ -152,7 +152,7 @@ constexpr endpoint table[] = {
     {"GET", "/v1/kv/export", transfer_or<get>, reads(kind::key),
      blocks | scoped},
     {"PUT", "/v1/kv/import", transfer_or<put>, writes(kind::key),
-     blind | scoped | frequent | bulky},
+     blind | scoped | frequent | accepts_large_body},
     // A fixed path hides the pattern above for all methods.
     {"PUT", "/v1/kv/export", put, writes(kind::key), blind | scoped | frequent},
     {"DELETE", "/v1/kv/export", erase, writes(kind::key),

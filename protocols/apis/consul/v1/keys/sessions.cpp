@@ -1,11 +1,11 @@
 // Sessions, which hold locks.
 #include "actors/core/catalog/watched_rows.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/apis/consul/v1/base/lengths.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "protocols/apis/consul/v1/services/namespaces.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 
@@ -105,7 +105,7 @@ reply create(call& c) {
   if (common::same_letters(host, agent.name()))
     *all.add_changes()->mutable_registration() = on_agent(agent);
   auto& made = *all.add_changes()->mutable_session_create();
-  made.set_id(draw_uuid());
+  made.set_id(generate_uuid());
   *made.mutable_record() = read_session(c, given);
   made.mutable_record()->set_host(host);
   auto said = answer({{"ID", made.id()}});

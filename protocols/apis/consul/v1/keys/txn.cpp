@@ -103,7 +103,7 @@ struct txn_reader {
     auto& record = *op.mutable_record();
     record = read_host(object_of(given, "Node"));
     if (row(given, op, "Node"))
-      vet_host(c, record);
+      authorize_host_write(c, record);
     else if (const auto* known = host_with_id(*c.stored, record.id()))
       record.set_name(known->record->name());
   }
@@ -113,13 +113,13 @@ struct txn_reader {
     record = read_service(object_of(given, "Service"), 409);
     record.set_host(text_of(given, "Node"));
     if (row(given, op, "Service"))
-      vet_service(c, record);
+      authorize_service_write(c, record);
   }
 
   void check(const json::object& given, pb::CheckOp& op) {
     *op.mutable_record() = read_check(object_of(given, "Check"));
     if (row(given, op, "Check"))
-      vet_check(c, op.record());
+      authorize_check_write(c, op.record());
   }
 
   void any(const json::object& given, pb::TxnOp& op) {

@@ -83,7 +83,7 @@ reply put(call& c) {
     for (const auto* always : {"TransparentProxy", "MeshGateway", "Expose"})
       entry.emplace(always, json::object());
   if (of.name == intentions_kind)
-    settle_intentions(entry);
+    normalize_intentions(entry);
   if (!cas_holds(c, entries_of(of.name), name))
     return flag_reply(false);
   return after(edit(c).put(entries_of(of.name), name, entry).with_cas().take(),

@@ -14,6 +14,6 @@ inline constexpr std::string_view intentions_kind = "service-intentions";
 std::string entries_of(std::string_view entry_kind);
 
 /// Rejects incomplete sources and sets each source's precedence.
-void settle_intentions(json::object& entry);
+void normalize_intentions(json::object& entry);
 
 } // namespace muster::consul::v1

@@ -289,7 +289,7 @@ reply erase_exact(call& c) {
 
 reply create(call& c) {
   const auto given = read_body(c, intention_fields);
-  const auto id = draw_uuid();
+  const auto id = generate_uuid();
   return replace(c, text_of(given, "DestinationName"), {},
                  source_of(given, text_of(given, "SourceName"), id),
                  answer({{"ID", id}}));
@@ -334,7 +334,7 @@ endpoint_list intention_endpoints() {
   return intention_api::table;
 }
 
-void settle_intentions(json::object& entry) {
+void normalize_intentions(json::object& entry) {
   auto sources = objects_of(entry, "Sources");
   if (sources.empty())
     refuse(500, "At least one source is required");

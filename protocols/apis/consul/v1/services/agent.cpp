@@ -83,7 +83,7 @@ catalog::check_ptr check_to_change(const call& c) {
   auto one = find_own(c, &catalog::host::checks, c.name);
   if (!one)
     unknown(c, "check");
-  vet_check(c, *one);
+  authorize_check_write(c, *one);
   return one;
 }
 
@@ -102,11 +102,11 @@ reply put_service(call& c) {
                            && (replaces->empty() || replaces == "true"));
   for (auto& each : *what.mutable_services()) {
     each.set_host(what.host().name());
-    vet_service(c, each);
+    authorize_service_write(c, each);
   }
   for (auto at = given_from; at < what.checks_size(); ++at) {
     what.mutable_checks(at)->set_host(what.host().name());
-    vet_check(c, what.checks(at));
+    authorize_check_write(c, what.checks(at));
   }
   return register_all(c, std::move(what), text_reply(), complete_registration,
                       port);
@@ -121,7 +121,7 @@ reply erase_service(call& c) {
 
 reply add_check(call& c, const pb::HostRecord& host, pb::CheckRecord check) {
   check.set_host(host.name());
-  vet_check(c, check);
+  authorize_check_write(c, check);
   auto what = on_agent(host);
   *what.add_checks() = std::move(check);
   return register_all(c, std::move(what), text_reply(), complete_registration);

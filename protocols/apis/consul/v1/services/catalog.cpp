@@ -3,7 +3,6 @@
 #include <set>
 
 #include "actors/core/model/table.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/lengths.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
@@ -12,6 +11,7 @@
 #include "protocols/apis/consul/v1/services/records.hpp"
 #include "protocols/apis/consul/v1/services/selection.hpp"
 #include "protocols/apis/consul/v1/services/views.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 
@@ -56,7 +56,7 @@ reply put(call& c) {
   if (is_stored_so(c, what))
     what.set_keeps_host(true);
   else
-    vet_host(c, host);
+    authorize_host_write(c, host);
   if (host.address().empty() && !what.keeps_host())
     refuse(500, "Must provide address if SkipNodeUpdate is not set");
   if (given.contains("Service")) {
@@ -64,7 +64,7 @@ reply put(call& c) {
     require_default_namespace(c, text_of(described, "Namespace"));
     auto& service = *what.add_services() = read_service(described, 500);
     service.set_host(host.name());
-    vet_service(c, service);
+    authorize_service_write(c, service);
     // A tag override leaves the service registered by its agent.
     if (const auto on = c.stored->find_host(host.name());
         on && on->services.contains(service.id()))
@@ -84,7 +84,7 @@ reply put(call& c) {
                       + "' doesn't match register request node '" + host.name()
                       + "'");
     check.set_host(host.name());
-    vet_check(c, check);
+    authorize_check_write(c, check);
   }
   if (what.services().empty() && what.checks().empty())
     c.require(action::write, kind::node, host.name());

@@ -154,7 +154,7 @@ public:
 
   list_ptr service(std::string_view name) const override {
     return asking([&](call& c) -> list_ptr {
-      if (const auto whole = shown_whole(c, name)) {
+      if (const auto whole = service_if_fully_visible(c, name)) {
         auto kept = whole->rendered.find(dns_slot);
         if (!kept)
           kept = whole->rendered.keep(dns_slot,

@@ -2,12 +2,12 @@
 #include <algorithm>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 #include "protocols/apis/consul/v1/services/filters.hpp"
 #include "protocols/apis/consul/v1/services/selection.hpp"
 #include "protocols/apis/consul/v1/services/views.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 
@@ -31,7 +31,7 @@ std::shared_ptr<const catalog::service> asked_plainly(const call& c) {
        {"tag", "filter", "near", "node-meta", "peer", "sg", "sameness-group"})
     if (c.has(narrows))
       return nullptr;
-  return shown_whole(c, c.name);
+  return service_if_fully_visible(c, c.name);
 }
 
 std::string list(call& c, bool in_mesh, bool only_passing) {

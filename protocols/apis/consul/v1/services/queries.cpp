@@ -197,7 +197,7 @@ pb::ConsulWrite read_query(const call& c, std::string_view id, bool is_update) {
 }
 
 reply create(call& c) {
-  const auto id = draw_uuid();
+  const auto id = generate_uuid();
   return after(checked(c, read_query(c, id, false)), answer({{"ID", id}}));
 }
 
@@ -401,7 +401,7 @@ query_result run_query(call& c, const json::object& query,
   c.selected = std::move(by.selected);
   c.is_filtered = by.is_filtered;
   c.count_as_checked(); // with the query's token
-  std::ranges::shuffle(out.found, std::minstd_rand(draw_number()));
+  std::ranges::shuffle(out.found, std::minstd_rand(generate_random_number()));
   sort_near(c, near.empty() ? text_of(wanted, "Near") : std::string(near),
             out.found);
   return out;

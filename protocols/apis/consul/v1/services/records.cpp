@@ -215,7 +215,7 @@ pb::CheckRecord read_check(const json::object& given) {
   return out;
 }
 
-void vet_host(const call& c, const pb::HostRecord& record) {
+void authorize_host_write(const call& c, const pb::HostRecord& record) {
   if (record.name().empty())
     refuse(500, "Must provide node");
   limit_length("Node name", record.name());
@@ -230,7 +230,8 @@ void vet_host(const call& c, const pb::HostRecord& record) {
     c.require(action::write, kind::node, other->record->name());
 }
 
-void vet_service(const call& c, const pb::HostedServiceRecord& record) {
+void authorize_service_write(const call& c,
+                             const pb::HostedServiceRecord& record) {
   if (record.name().empty())
     refuse(500,
            record.id().empty()
@@ -245,7 +246,7 @@ void vet_service(const call& c, const pb::HostedServiceRecord& record) {
 }
 
 /// A service that is not stored must be in the same request, or that fails.
-void vet_check(const call& c, const pb::CheckRecord& record) {
+void authorize_check_write(const call& c, const pb::CheckRecord& record) {
   if (record.id().empty())
     refuse(500, "Must provide check ID or name");
   limit_length("Check ID", record.id(), check_name_length_max);

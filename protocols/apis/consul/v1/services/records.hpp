@@ -128,9 +128,10 @@ pb::CheckRecord read_check(const json::object& given);
 
 /// These reject a record that has no name, or that the token is not allowed to
 /// write or to replace the stored one with.
-void vet_host(const call& c, const pb::HostRecord& record);
-void vet_service(const call& c, const pb::HostedServiceRecord& record);
-void vet_check(const call& c, const pb::CheckRecord& record);
+void authorize_host_write(const call& c, const pb::HostRecord& record);
+void authorize_service_write(const call& c,
+                             const pb::HostedServiceRecord& record);
+void authorize_check_write(const call& c, const pb::CheckRecord& record);
 
 /// Returns the only node whose ID has this prefix, or null for an empty prefix.
 const catalog::host* host_with_id(const catalog::table_snapshot& in,

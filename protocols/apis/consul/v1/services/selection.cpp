@@ -6,10 +6,10 @@
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/stamps.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/cluster/coordinates.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "protocols/apis/consul/v1/services/records.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 
@@ -19,7 +19,7 @@ namespace {
 std::string spelled(const catalog::merged_snapshot& in,
                     std::string_view service) {
   return service.contains("@@") && !in.find_service(service)
-             ? catalog::name_in_catalog(catalog::meant_service(service))
+             ? catalog::name_in_catalog(catalog::parse_catalog_name(service))
              : std::string(service);
 }
 
@@ -104,8 +104,8 @@ instances instances_of(call& c, std::string_view service, bool in_mesh) {
   return out;
 }
 
-std::shared_ptr<const catalog::service> shown_whole(const call& c,
-                                                    std::string_view service) {
+std::shared_ptr<const catalog::service>
+service_if_fully_visible(const call& c, std::string_view service) {
   auto found = c.merged->find_service(service);
   if (!found || found->instances.front().what->name() != service)
     return nullptr;

@@ -25,8 +25,8 @@ instances instances_in(call& c, const catalog::service& of,
 /// Returns the service if this caller gets the same result as any caller who
 /// can see all of it. The rendered response can then be cached with the
 /// service.
-std::shared_ptr<const catalog::service> shown_whole(const call& c,
-                                                    std::string_view service);
+std::shared_ptr<const catalog::service>
+service_if_fully_visible(const call& c, std::string_view service);
 /// Selects instances of the path's service by `tag`, `node-meta` and `near`.
 instances select_instances(call& c, bool in_mesh);
 /// Visits the nodes that the token can see, selected by `node-meta` and ordered

@@ -260,8 +260,8 @@ std::string_view updated_since(const call& in) {
 bool is_searched(const call& in, const std::string& name) {
   if (!exact_name(in).empty())
     return name == exact_name(in);
-  return resembles(name, in.get("serverName"))
-         && resembles(name, in.get("search"));
+  return matches_name_pattern(name, in.get("serverName"))
+         && matches_name_pattern(name, in.get("search"));
 }
 
 std::vector<listed> versions_listed(const call& in,
@@ -440,7 +440,7 @@ std::size_t call::number(std::string_view name, std::size_t fallback,
     return fallback;
   const auto sent = parse_number<std::size_t>(get(name));
   if (!sent || *sent < least || *sent > most)
-    reject(fault::invalid, ticked(name) + " must be between "
+    reject(fault::invalid, in_backticks(name) + " must be between "
                                + std::to_string(least) + " and "
                                + std::to_string(most));
   return *sent;
@@ -493,7 +493,7 @@ awaitable<std::vector<entry>> search_entries(const call& in, const layout& kind,
     all = co_await list_entries(in.s, kind);
   std::erase_if(all, [&](const entry& one) {
     const auto name = one.name();
-    return !resembles(name, wanted) || !in.s.may_read(name)
+    return !matches_name_pattern(name, wanted) || !in.s.may_read(name)
            || !is_visible(in.s, one);
   });
   co_return all;

@@ -34,7 +34,7 @@ void check_path(std::string_view path) {
       || path.ends_with('/') || path.contains("..")
       || std::ranges::any_of(path, is_odd))
     reject(fault::invalid,
-           ticked(to_utf8(path.substr(0, path_bytes_max)))
+           in_backticks(to_utf8(path.substr(0, path_bytes_max)))
                + " is not a relative file path inside the folder");
 }
 
@@ -81,7 +81,7 @@ object checked_card(const object& card, std::string_view main) {
   check_members(out, kind::object, {"resource"});
   if (common::blank(text_in(out, main)))
     reject(fault::missing,
-           "Required parameter " + ticked(main) + " not present");
+           "Required parameter " + in_backticks(main) + " not present");
   if (object_at(out, "resource").size() > skill_limits.entries_max)
     reject(fault::invalid, "a version has at most "
                                + std::to_string(skill_limits.entries_max)
@@ -103,7 +103,8 @@ const common::zip_entry& main_file(const std::vector<common::zip_entry>& files,
         && (!found || file.name.size() < found->name.size()))
       found = &file;
   if (!found || !is_utf8(found->content))
-    reject(fault::invalid, "the archive has no " + ticked(name) + " in UTF-8");
+    reject(fault::invalid,
+           "the archive has no " + in_backticks(name) + " in UTF-8");
   return *found;
 }
 
@@ -117,8 +118,9 @@ object resources_beside(const common::zip_entry& main,
         || file.name.ends_with(".DS_Store"))
       continue;
     if (!file.name.starts_with(root))
-      reject(fault::invalid, ticked(file.name) + " is outside of the folder of "
-                                 + ticked(main.name));
+      reject(fault::invalid, in_backticks(file.name)
+                                 + " is outside of the folder of "
+                                 + in_backticks(main.name));
     const auto path = file.name.substr(root.size());
     out[path] = resource_of_file(path, file.content);
   }
@@ -234,7 +236,7 @@ object skill_content(const object& card) {
   std::set<std::string> paths;
   for (const auto& file : files_of_skill(out))
     if (!paths.insert(file.name).second)
-      reject(fault::invalid, ticked(file.name) + " appears twice");
+      reject(fault::invalid, in_backticks(file.name) + " appears twice");
   return out;
 }
 
@@ -277,7 +279,8 @@ object spec_content(const object& card) {
     }
     const auto id = spec_copies::resource_id(resource);
     if (path == spec_copies::manifest_name || by_id.contains(id))
-      reject(fault::invalid, ticked(path) + " has the id of another file");
+      reject(fault::invalid,
+             in_backticks(path) + " has the id of another file");
     by_id[id] = std::move(resource);
   }
   out["resource"] = std::move(by_id);

@@ -37,7 +37,7 @@ void check_members(const object& in, boost::json::kind type,
                    member_names names) {
   for (const auto name : names)
     if (has(in, name) && in.at(name).kind() != type)
-      reject(fault::invalid, ticked(name) + " must be of type "
+      reject(fault::invalid, in_backticks(name) + " must be of type "
                                  + std::string(boost::json::to_string(type)));
 }
 
@@ -45,10 +45,10 @@ void check_lists(const object& in, member_names names) {
   check_members(in, boost::json::kind::array, names);
   for (const auto name : names)
     if (!std::ranges::all_of(array_in(in, name), &value::is_object))
-      reject(fault::invalid, ticked(name) + " must be a list of objects");
+      reject(fault::invalid, in_backticks(name) + " must be a list of objects");
 }
 
-bool resembles(std::string_view name, std::string_view pattern) {
+bool matches_name_pattern(std::string_view name, std::string_view pattern) {
   for (const auto piece : std::views::split(pattern, '*')) {
     const auto found = std::ranges::search(name, piece, {}, common::to_lower,
                                            common::to_lower);

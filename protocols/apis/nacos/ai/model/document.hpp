@@ -25,6 +25,7 @@ using model::ai::find_version;
 using model::ai::flag_in;
 using model::ai::has;
 using model::ai::has_version;
+using model::ai::in_backticks;
 using model::ai::instance_at;
 using model::ai::layout;
 using model::ai::member_names;
@@ -37,7 +38,6 @@ using model::ai::parse_value;
 using model::ai::reject;
 using model::ai::rejection;
 using model::ai::text_in;
-using model::ai::ticked;
 using model::ai::value;
 using model::ai::versions_max;
 
@@ -56,7 +56,7 @@ void check_lists(const object& in, member_names names);
 
 /// Whether the name contains the `*`-separated pieces of the pattern in order,
 /// ignoring case.
-bool resembles(std::string_view name, std::string_view pattern);
+bool matches_name_pattern(std::string_view name, std::string_view pattern);
 
 std::string url_of(std::string_view scheme, std::string_view host,
                    std::string_view port, std::string_view path);

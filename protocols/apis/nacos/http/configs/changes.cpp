@@ -79,7 +79,7 @@ handled remove_by_ids(context& c) {
                                         c.request.source_ip());
   if (!done)
     co_return refused(done.error());
-  co_return wrapped_answer(c, "true");
+  co_return wrapped_response(c, "true");
 }
 
 handled put_metadata(context& c) {
@@ -113,7 +113,7 @@ handled get_parts(context& c) {
     co_return refuse(key.error());
   auto what = question_about(question::PARTS, *key);
   what.set_name(std::string(c.request.params().get("datumId")));
-  const auto found = co_await inquire(asker_of(c), what);
+  const auto found = co_await run_config_query(asker_of(c), what);
   if (!found)
     co_return refused(found.error());
   std::string out;
@@ -125,7 +125,7 @@ handled get_parts(context& c) {
         .member("content", row.config().content())
         .end();
   json.end();
-  co_return data_answer(c, std::move(out));
+  co_return data_response(c, std::move(out));
 }
 
 handled change_part(context& c) {
@@ -140,7 +140,7 @@ handled change_part(context& c) {
       asker_of(c), *key, std::move(what), parts_of(c).rules.capacity);
   if (!done)
     co_return refused(done.error());
-  co_return data_answer(c, "true");
+  co_return data_response(c, "true");
 }
 
 } // namespace muster::nacos::configs

@@ -164,15 +164,15 @@ std::string json_text(std::string_view text) {
   return out;
 }
 
-response data_answer(const context& c, std::string data) {
+response data_response(const context& c, std::string data) {
   if (!is_in(c, dialect::v1))
     return envelope(data);
   return data == "null" ? text_reply(200, {})
                         : http::reply(200, json_utf8_type, std::move(data));
 }
 
-response wrapped_answer(const context& c, std::string_view data,
-                        std::string_view message, int code) {
+response wrapped_response(const context& c, std::string_view data,
+                          std::string_view message, int code) {
   if (!is_in(c, dialect::v1))
     return envelope(data);
   auto answer = rest_result(code, message, data);

@@ -5,10 +5,10 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/configs/questions.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 /// Each config handler serves all API versions. This file has the differences
 /// between the versions, which are selected by the request's path.
@@ -66,10 +66,10 @@ api_error write_error(const error& why);
 
 std::string json_text(std::string_view text);
 /// `data` is JSON. v1 has no envelope, and sends no data as an empty body.
-response data_answer(const context& c, std::string data);
-/// Like `data_answer`, but v1 uses its own envelope.
-response wrapped_answer(const context& c, std::string_view data,
-                        std::string_view message = {}, int code = 200);
+response data_response(const context& c, std::string data);
+/// Like `data_response`, but v1 uses its own envelope.
+response wrapped_response(const context& c, std::string_view data,
+                          std::string_view message = {}, int code = 200);
 /// Opens a page and its array of rows. Two calls of `end()` close them.
 void begin_page(common::json_out& json, const page& which, std::uint64_t total);
 void text_or_null(common::json_out& json, std::string_view name,

@@ -2,11 +2,11 @@
 
 #include "actors/core/config/choose.hpp"
 #include "actors/core/model/config/records.hpp"
-#include "protocols/frontend/routing/audit_overwrite.hpp"
 #include "protocols/apis/nacos/codec/config_choice.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/configs/content_check.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
+#include "protocols/frontend/routing/audit_overwrite.hpp"
 
 /// Gray versions in v3: the beta version and named ones.
 namespace muster::nacos::configs {
@@ -149,7 +149,7 @@ handled get_gray(context& c) {
     co_return refuse(key ? name.error() : key.error());
   auto what = question_about(question::GRAYS, *key);
   what.set_name(std::string(*name));
-  const auto found = co_await inquire(asker_of(c), what);
+  const auto found = co_await run_config_query(asker_of(c), what);
   if (!found)
     co_return refused(found.error());
   if (found->rows().empty() && is_in(c, dialect::console))
@@ -168,7 +168,7 @@ handled list_grays(context& c) {
     co_return refuse(key.error());
   auto what = question_about(question::GRAYS, *key);
   what.set_with_content(false);
-  auto found = co_await inquire(asker_of(c), what);
+  auto found = co_await run_config_query(asker_of(c), what);
   if (!found)
     co_return refused(found.error());
   auto& rows = *found->mutable_rows();

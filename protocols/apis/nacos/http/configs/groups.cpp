@@ -60,7 +60,7 @@ private:
   common::keyed_table<std::string, census_ptr> all_{spaces_max, 1};
 };
 
-awaitable<result<std::vector<mark>>> marks_in(common::asker by,
+awaitable<result<std::vector<mark>>> marks_in(common::call_scope by,
                                               const std::string& space) {
   constexpr auto domain = model::config_admin_domain::number;
   question what;
@@ -115,7 +115,7 @@ std::vector<std::uint64_t> carry_over(const census& from, std::vector<mark> now,
   return unknown;
 }
 
-awaitable<result<void>> read_names(common::asker by,
+awaitable<result<void>> read_names(common::call_scope by,
                                    const std::vector<std::uint64_t>& ids,
                                    census& to) {
   constexpr std::size_t at_once = 2'000;
@@ -132,7 +132,7 @@ awaitable<result<void>> read_names(common::asker by,
   co_return result<void>{};
 }
 
-awaitable<result<census_ptr>> census_of(common::asker by,
+awaitable<result<census_ptr>> census_of(common::call_scope by,
                                         const std::string& space) {
   static recent_censuses recent;
   auto now = co_await marks_in(by, space);
@@ -202,7 +202,8 @@ struct history_scan {
 
 /// Adds the configs that have history rows with this prefix. If no rows are to
 /// be kept, the query for excess rows returns the keys of all.
-awaitable<result<void>> scan_history(common::asker by, partition_id partition,
+awaitable<result<void>> scan_history(common::call_scope by,
+                                     partition_id partition,
                                      const std::string& prefix,
                                      history_scan& into) {
   const frontend::store stored(by.node, by.meta, partition);
@@ -284,7 +285,7 @@ awaitable<result<bool>> write_deletion(context& c, const absent_config& one,
     auto what = question_about(question::CHANGES, key);
     what.set_with_content(false);
     what.add_ids(nid);
-    const auto found = co_await inquire(asker_of(c), what);
+    const auto found = co_await run_config_query(asker_of(c), what);
     MUSTER_CO_TRY(found);
     if (found->rows().empty())
       break;
@@ -349,7 +350,7 @@ handled list_deleted(context& c) {
   json.end()
       .member("isComplete", scan.is_complete && next == absent->end())
       .end();
-  co_return data_answer(c, std::move(out));
+  co_return data_response(c, std::move(out));
 }
 
 handled list_groups(context& c) {
@@ -367,7 +368,7 @@ handled list_groups(context& c) {
   auto body = co_await common::run_on_worker(std::move(job));
   if (!body)
     co_return refused(body.error());
-  co_return data_answer(c, std::move(*body));
+  co_return data_response(c, std::move(*body));
 }
 
 } // namespace muster::nacos::configs

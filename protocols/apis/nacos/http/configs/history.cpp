@@ -125,7 +125,7 @@ awaitable<or_error<named_change>> find_change(context& c, question::Kind kind) {
     what.add_ids(*id);
   else
     what.set_id(*id);
-  auto found = co_await inquire(asker_of(c), what);
+  auto found = co_await run_config_query(asker_of(c), what);
   if (!found)
     co_return refused(found.error());
   if (!found->rows().empty()) {
@@ -143,7 +143,7 @@ or_error<response> no_such_change(const context& c, std::uint64_t id) {
                    "Please check dataId, group or namespaceId."});
   if (is_v3(c))
     return refuse(invalid("Source must not be null"));
-  return data_answer(c, "null");
+  return data_response(c, "null");
 }
 
 handled show_change(context& c, question::Kind kind) {
@@ -163,7 +163,7 @@ handled show_change(context& c, question::Kind kind) {
       .member("grayName", row.gray_name())
       .member("extInfo", ext_info(row, found->author))
       .end();
-  co_return data_answer(c, std::move(out));
+  co_return data_response(c, std::move(out));
 }
 
 /// Returns the version that an update created. It is either in the next history
@@ -175,11 +175,11 @@ awaitable<result<change_row>> version_after(context& c, key_view key,
   what.set_name(update.gray_name());
   // Read the current version first, so that a concurrent change appears as the
   // next row.
-  auto now = co_await inquire(asker_of(c), what);
+  auto now = co_await run_config_query(asker_of(c), what);
   MUSTER_CO_TRY(now);
   what.set_kind(question::NEXT_CHANGE);
   what.set_id(update.nid());
-  const auto next = co_await inquire(asker_of(c), what);
+  const auto next = co_await run_config_query(asker_of(c), what);
   MUSTER_CO_TRY(next);
   if (!next->rows().empty())
     co_return next->rows(0).history();
@@ -249,7 +249,7 @@ handled list_history(context& c) {
     json.end();
   }
   json.end().end();
-  co_return data_answer(c, std::move(out));
+  co_return data_response(c, std::move(out));
 }
 
 handled get_history(context& c) {

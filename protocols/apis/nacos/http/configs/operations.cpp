@@ -1,9 +1,9 @@
 
 #include "actors/core/base/ascii.hpp"
-#include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/configs/capacity.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 /// Routes that concern no single config: capacities, health and `cs/ops`.
 namespace muster::nacos::configs {
@@ -94,7 +94,7 @@ handled get_capacity(context& c) {
       .member("gmtModified", nullptr)
       .member(of->is_namespace() ? "namespaceId" : "groupName", of->name())
       .end();
-  co_return wrapped_answer(c, out);
+  co_return wrapped_response(c, out);
 }
 
 handled put_capacity(context& c) {
@@ -109,7 +109,7 @@ handled put_capacity(context& c) {
   if (!done)
     co_return refused(done.error());
   const std::string kind = of->is_namespace() ? "tenant" : "group";
-  co_return wrapped_answer(
+  co_return wrapped_response(
       c, "true",
       "successfully updated the capacity information configuration of " + kind
           + " to " + of->name());
@@ -152,7 +152,7 @@ handled refuse_derby(context& c) {
                         : "The current storage mode is not Derby";
   if (is_v3(c))
     co_return refuse(coded_error(200, 30000, why, "null"));
-  co_return wrapped_answer(c, "null", why, 500);
+  co_return wrapped_response(c, "null", why, 500);
 }
 
 } // namespace muster::nacos::configs

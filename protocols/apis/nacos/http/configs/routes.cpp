@@ -215,7 +215,7 @@ std::vector<std::string> name_resources(const common::route& row,
   const auto& params = request.params();
   const auto space = params.get(names.space);
   if (row.needs.of == resource::config_list)
-    return whole_spaces(config_type, {space});
+    return namespace_wildcards(config_type, {space});
   if (row.needs.of != resource::config)
     return {};
   return {resource_name(

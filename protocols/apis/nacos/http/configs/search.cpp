@@ -100,7 +100,7 @@ awaitable<or_error<std::optional<stored_config>>> find_named(context& c) {
 awaitable<result<std::string>> read_only_reason(context& c, key_view key) {
   auto what = question_about(question::CONFIG, key);
   what.set_with_content(false);
-  const auto found = co_await inquire(asker_of(c), what);
+  const auto found = co_await run_config_query(asker_of(c), what);
   MUSTER_CO_TRY(found);
   co_return found->rows().empty() ? std::string() : found->rows(0).name();
 }
@@ -140,7 +140,7 @@ handled get_detail(context& c) {
     co_return refuse({404, wire_code::resource_not_found,
                       "Config not exist, please publish Config first."});
   if (!*found)
-    co_return data_answer(c, "null");
+    co_return data_response(c, "null");
   const auto& record = (*found)->record;
   std::string out;
   json_out json(out);
@@ -160,7 +160,7 @@ handled get_detail(context& c) {
   json.member("content", record.content())
       .member("encryptedDataKey", record.encrypted_data_key())
       .end();
-  co_return data_answer(c, std::move(out));
+  co_return data_response(c, std::move(out));
 }
 
 handled get_catalog(context& c) {
@@ -168,7 +168,7 @@ handled get_catalog(context& c) {
   if (!found)
     co_return refuse(found.error());
   if (!*found)
-    co_return wrapped_answer(c, "null");
+    co_return wrapped_response(c, "null");
   const auto& record = (*found)->record;
   std::string out;
   json_out json(out);
@@ -177,7 +177,7 @@ handled get_catalog(context& c) {
       .member("modifyTime", record.modify_time_ms())
       .member("type", record.type())
       .end();
-  co_return wrapped_answer(c, out);
+  co_return wrapped_response(c, out);
 }
 
 handled search_configs(context& c) {
@@ -209,7 +209,7 @@ handled search_configs(context& c) {
   json.end().end();
   if (is_in(c, dialect::v2))
     co_return json_reply(std::move(out));
-  co_return data_answer(c, std::move(out));
+  co_return data_response(c, std::move(out));
 }
 
 handled list_namespace(context& c) {
@@ -242,7 +242,7 @@ handled list_namespace(context& c) {
     }
   }
   json.end();
-  co_return data_answer(c, std::move(out));
+  co_return data_response(c, std::move(out));
 }
 
 } // namespace muster::nacos::configs

@@ -218,7 +218,7 @@ handled search_everywhere(context& c) {
         invalid("kind must be config, application, service or instance"));
   if (!done)
     co_return refused(done.error());
-  co_return data_answer(c, found.to_json());
+  co_return data_response(c, found.to_json());
 }
 
 } // namespace muster::nacos::configs

@@ -96,14 +96,15 @@ std::string wrapper_of(const std::vector<zip_entry>& files) {
 }
 
 /// Returns the config, without content, that a file under `root` represents.
-std::optional<parcel> named_by(std::string_view path, std::string_view root) {
+std::optional<transfer_item> named_by(std::string_view path,
+                                      std::string_view root) {
   if (!path.starts_with(root))
     return std::nullopt;
   path.remove_prefix(root.size());
   const auto slash = path.find('/');
   if (slash == path.npos)
     return std::nullopt;
-  parcel out;
+  transfer_item out;
   out.group = path.substr(0, slash);
   out.data_id = path.substr(slash + 1);
   if (!is_plain_part(out.group) || !is_plain_part(out.data_id))
@@ -117,7 +118,7 @@ std::optional<parcel> named_by(std::string_view path, std::string_view root) {
 
 using line_values = std::map<std::string, std::string>;
 
-std::string line_key(const parcel& of) {
+std::string line_key(const transfer_item& of) {
   auto name = of.data_id;
   if (const auto dot = name.rfind('.'); dot != name.npos)
     name[dot] = '~';
@@ -145,7 +146,7 @@ result<line_values> read_lines(std::string_view text) {
   return out;
 }
 
-result<std::string> write_lines(const std::vector<parcel>& all) {
+result<std::string> write_lines(const std::vector<transfer_item>& all) {
   std::string out;
   line_values written;
   for (const auto& one : all) {
@@ -171,11 +172,12 @@ result<std::string> write_lines(const std::vector<parcel>& all) {
   return out;
 }
 
-result<shipment> unpack_by_lines(std::vector<zip_entry>& files,
-                                 std::string_view root, std::string_view text) {
+result<transfer_batch> unpack_by_lines(std::vector<zip_entry>& files,
+                                       std::string_view root,
+                                       std::string_view text) {
   const auto values = read_lines(text);
   MUSTER_TRY(values);
-  shipment out;
+  transfer_batch out;
   for (auto& file : files) {
     if (is_litter(file))
       continue;
@@ -189,7 +191,7 @@ result<shipment> unpack_by_lines(std::vector<zip_entry>& files,
       one->app_name = it->second;
     if (const auto it = values->find(key + key_suffix); it != values->end())
       one->encrypted_data_key = common::url_decode(it->second);
-    one->type = type_by_ending(one->data_id);
+    one->type = type_by_extension(one->data_id);
     one->content = std::move(file.content);
     out.configs.push_back(std::move(*one));
   }
@@ -199,7 +201,8 @@ result<shipment> unpack_by_lines(std::vector<zip_entry>& files,
 // -- .metadata.yml ------------------------------------------------------------
 
 /// Unknown members, which other versions may write, are ignored.
-void set_member(parcel& to, std::string_view name, std::string_view value) {
+void set_member(transfer_item& to, std::string_view name,
+                std::string_view value) {
   if (name == "group")
     to.group = value;
   else if (name == "dataId")
@@ -220,7 +223,7 @@ void set_member(parcel& to, std::string_view name, std::string_view value) {
 std::optional<std::string_view> known_type(const std::string& word) {
   if (word == "unset")
     return "unset";
-  const auto meant = type_by_ending('.' + word);
+  const auto meant = type_by_extension('.' + word);
   if (meant == "text" && !common::same_letters(word, meant) && word != "txt")
     return std::nullopt;
   return meant;
@@ -233,9 +236,9 @@ bool is_null(const yaml_reader& in) {
 }
 
 /// The reader must be at the start of a mapping.
-result<parcel> read_item(yaml_reader& in) {
+result<transfer_item> read_item(yaml_reader& in) {
   const auto first_line = in.line();
-  parcel out;
+  transfer_item out;
   while (in.next() == YAML_SCALAR_EVENT) {
     const std::string name{in.scalar()};
     if (in.next() != YAML_SCALAR_EVENT)
@@ -255,7 +258,7 @@ result<parcel> read_item(yaml_reader& in) {
 }
 
 /// Returns the metadata entries by path.
-result<std::map<std::string, parcel>> read_yaml(std::string_view text) {
+result<std::map<std::string, transfer_item>> read_yaml(std::string_view text) {
   if (const auto fault = check_syntax(common::syntax::yaml, text))
     return bad_line(yaml_name, fault->line, fault->cause);
   yaml_reader in(text);
@@ -270,7 +273,7 @@ result<std::map<std::string, parcel>> read_yaml(std::string_view text) {
       return other_shape();
   if (in.scalar() != "metadata" || in.next() != YAML_SEQUENCE_START_EVENT)
     return other_shape();
-  std::map<std::string, parcel> items;
+  std::map<std::string, transfer_item> items;
   while (in.next() == YAML_MAPPING_START_EVENT) {
     const auto line = in.line();
     auto item = read_item(in);
@@ -328,7 +331,7 @@ std::string yaml_scalar(std::string_view text) {
   return out + '"';
 }
 
-std::string write_yaml(const std::vector<parcel>& all) {
+std::string write_yaml(const std::vector<transfer_item>& all) {
   std::string out = all.empty() ? "metadata: []\n" : "metadata:\n";
   const auto member = [&out](const char* name, std::string_view value) {
     if (!value.empty())
@@ -346,11 +349,12 @@ std::string write_yaml(const std::vector<parcel>& all) {
   return out;
 }
 
-result<shipment> unpack_by_yaml(std::vector<zip_entry>& files,
-                                std::string_view root, std::string_view text) {
+result<transfer_batch> unpack_by_yaml(std::vector<zip_entry>& files,
+                                      std::string_view root,
+                                      std::string_view text) {
   auto items = read_yaml(text);
   MUSTER_TRY(items);
-  shipment out;
+  transfer_batch out;
   for (auto& file : files) {
     const auto named = named_by(file.name, root);
     const auto item = named ? items->find(named->path()) : items->end();
@@ -369,7 +373,7 @@ result<shipment> unpack_by_yaml(std::vector<zip_entry>& files,
 
 } // namespace
 
-result<shipment> unpack(std::vector<zip_entry> files) {
+result<transfer_batch> unpack(std::vector<zip_entry> files) {
   const auto* found = find_metadata(files);
   if (found == nullptr)
     return unpack_by_lines(files, wrapper_of(files), {});
@@ -382,7 +386,8 @@ result<shipment> unpack(std::vector<zip_entry> files) {
                            : unpack_by_lines(files, root, metadata.content);
 }
 
-result<std::vector<zip_entry>> pack(std::vector<parcel> all, metadata_form as) {
+result<std::vector<zip_entry>> pack(std::vector<transfer_item> all,
+                                    metadata_form as) {
   const auto is_yaml = as == metadata_form::yaml;
   auto metadata =
       is_yaml ? result<std::string>{write_yaml(all)} : write_lines(all);

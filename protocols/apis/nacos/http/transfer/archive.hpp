@@ -15,7 +15,7 @@ namespace muster::nacos::transfer {
 inline constexpr std::size_t configs_max = 100'000;
 
 /// A config in transfer. It belongs to no namespace.
-struct parcel {
+struct transfer_item {
   std::string group;
   std::string data_id;
   std::string content;
@@ -34,8 +34,8 @@ struct parcel {
   std::string path() const { return group + '/' + data_id; }
 };
 
-struct shipment {
-  std::vector<parcel> configs;
+struct transfer_batch {
+  std::vector<transfer_item> configs;
   /// Files that are not configs, and metadata entries without a file.
   std::vector<std::string> unrecognized;
 };
@@ -47,10 +47,10 @@ enum class metadata_form : std::uint8_t {
 
 /// Strips a folder that wraps everything, and ignores file managers' own files.
 /// Invalid metadata fails with `invalid_argument` and the line number.
-result<shipment> unpack(std::vector<common::zip_entry> files);
+result<transfer_batch> unpack(std::vector<common::zip_entry> files);
 
 /// Fails with `invalid_argument` if a config would not survive a round trip.
-result<std::vector<common::zip_entry>> pack(std::vector<parcel> all,
+result<std::vector<common::zip_entry>> pack(std::vector<transfer_item> all,
                                             metadata_form as);
 
 } // namespace muster::nacos::transfer

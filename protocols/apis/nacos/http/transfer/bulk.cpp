@@ -33,7 +33,7 @@ std::unexpected<error> too_many() {
               "more than " + std::to_string(configs_max) + " configs at once");
 }
 
-config_form form_of(const parcel& one, const destination& to) {
+config_form form_of(const transfer_item& one, const destination& to) {
   config_form form;
   form.key = {to.space, one.group, one.data_id};
   form.content = one.content;
@@ -68,7 +68,7 @@ std::optional<std::string> fault_of(const config_form& form,
 }
 
 /// Fails with `already_exists` if the config exists.
-awaitable<result<void>> probe_one(context& c, const parcel& one,
+awaitable<result<void>> probe_one(context& c, const transfer_item& one,
                                   const destination& to) {
   const key_view key{to.space, one.group, one.data_id};
   const auto found = co_await configs::find(asker_of(c), key);
@@ -78,7 +78,7 @@ awaitable<result<void>> probe_one(context& c, const parcel& one,
   co_return result<void>{};
 }
 
-awaitable<result<void>> publish_one(context& c, const parcel& one,
+awaitable<result<void>> publish_one(context& c, const transfer_item& one,
                                     const destination& to) {
   auto form = form_of(one, to);
   if (one.replaced_md5)
@@ -91,12 +91,12 @@ awaitable<result<void>> publish_one(context& c, const parcel& one,
   co_return result<void>{};
 }
 
-awaitable<result<void>> read_target(context& c, const parcel& config,
+awaitable<result<void>> read_target(context& c, const transfer_item& config,
                                     const destination& to, target& into) {
   auto query = configs::question_about(
       configs::question::CONFIG, {to.space, config.group, config.data_id});
   query.set_with_content(false);
-  const auto found = co_await configs::inquire(asker_of(c), query);
+  const auto found = co_await configs::run_config_query(asker_of(c), query);
   MUSTER_CO_TRY(found);
   for (const auto& row : found->rows())
     into = {row.config().md5(), row.config().revision()};
@@ -106,7 +106,7 @@ awaitable<result<void>> read_target(context& c, const parcel& config,
 using outcomes = std::vector<result<void>>;
 
 /// Starts `step` for each config in order, and waits for all to finish.
-awaitable<outcomes> all_at_once(context& c, std::span<const parcel> wave,
+awaitable<outcomes> all_at_once(context& c, std::span<const transfer_item> wave,
                                 const destination& to,
                                 decltype(&publish_one) step) {
   begin_step(c);
@@ -116,17 +116,18 @@ awaitable<outcomes> all_at_once(context& c, std::span<const parcel> wave,
   co_return co_await common::run_all(wave.size(), each);
 }
 
-std::span<const parcel> next_wave(std::span<const parcel> rest) {
+std::span<const transfer_item> next_wave(std::span<const transfer_item> rest) {
   std::size_t count = 0;
   std::size_t bytes = 0;
-  while (count < std::min(rest.size(), common::wave_writes_max)
-         && bytes < common::wave_bytes_max)
+  while (count < std::min(rest.size(), common::in_flight_writes_max)
+         && bytes < common::in_flight_write_bytes_max)
     bytes += rest[count++].content.size();
   return rest.first(count);
 }
 
 /// Writes the configs before the first existing one, whose outcome comes last.
-awaitable<outcomes> up_to_conflict(context& c, std::span<const parcel> wave,
+awaitable<outcomes> up_to_conflict(context& c,
+                                   std::span<const transfer_item> wave,
                                    const destination& to) {
   const auto probed = co_await all_at_once(c, wave, to, &probe_one);
   std::size_t absent = 0;
@@ -138,7 +139,7 @@ awaitable<outcomes> up_to_conflict(context& c, std::span<const parcel> wave,
   co_return out;
 }
 
-void enter(receipt& into, const parcel& one, const result<void>& outcome,
+void enter(receipt& into, const transfer_item& one, const result<void>& outcome,
            policy on_conflict) {
   if (outcome) {
     ++into.written;
@@ -154,7 +155,8 @@ void enter(receipt& into, const parcel& one, const result<void>& outcome,
 
 } // namespace
 
-result<void> check_all(std::span<const parcel> all, const destination& to) {
+result<void> check_all(std::span<const transfer_item> all,
+                       const destination& to) {
   if (all.size() > configs_max)
     return too_many();
   std::set<std::string> paths;
@@ -173,15 +175,17 @@ result<void> check_all(std::span<const parcel> all, const destination& to) {
 }
 
 awaitable<result<std::vector<target>>>
-read_targets(context& c, std::span<const parcel> all, const destination& to) {
+read_targets(context& c, std::span<const transfer_item> all,
+             const destination& to) {
   std::vector<target> targets(all.size());
   for (std::size_t first = 0; first < all.size();
-       first += common::wave_writes_max) {
+       first += common::in_flight_writes_max) {
     begin_step(c);
     const common::numbered_step read = [&](std::size_t at) {
       return read_target(c, all[first + at], to, targets[first + at]);
     };
-    const auto count = std::min(common::wave_writes_max, all.size() - first);
+    const auto count =
+        std::min(common::in_flight_writes_max, all.size() - first);
     const auto reads = co_await common::run_all(count, read);
     for (const auto& done : reads)
       MUSTER_CO_TRY(done);
@@ -189,7 +193,7 @@ read_targets(context& c, std::span<const parcel> all, const destination& to) {
   co_return targets;
 }
 
-awaitable<receipt> deliver(context& c, std::span<const parcel> all,
+awaitable<receipt> deliver(context& c, std::span<const transfer_item> all,
                            const destination& to) {
   receipt out;
   while (!all.empty() && out.failed.empty()) {
@@ -258,7 +262,7 @@ collect(context& c, std::span<const std::uint64_t> ids) {
   std::vector<configs::stored_config> out;
   std::unordered_set<std::uint64_t> seen;
   std::size_t bytes = 0;
-  auto at_once = common::wave_writes_max;
+  auto at_once = common::in_flight_writes_max;
   while (!ids.empty()) {
     const auto front = ids.first(std::min(at_once, ids.size()));
     const std::vector<std::uint64_t> some(front.begin(), front.end());
@@ -292,7 +296,7 @@ std::unexpected<error> too_large() {
                                       + " bytes; choose fewer");
 }
 
-parcel parcel_of(configs::stored_config stored) {
+transfer_item transfer_item_of(configs::stored_config stored) {
   auto& record = stored.record;
   return {.group = std::move(stored.key.group),
           .data_id = std::move(stored.key.data_id),

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "actors/core/access/caller.hpp"
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/nacos/configs/store.hpp"
 #include "protocols/apis/nacos/http/transfer/archive.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// Reads and writes many configs for one request. The coroutines run on the
 /// request's thread and give each step its own deadline. Their arguments must
@@ -42,7 +42,8 @@ struct destination {
 /// Checks that the caller is allowed to publish each config and that each is
 /// valid. The error names the first that fails. This function is pure, but too
 /// slow for an I/O thread.
-result<void> check_all(std::span<const parcel> all, const destination& to);
+result<void> check_all(std::span<const transfer_item> all,
+                       const destination& to);
 
 /// The stored config that a transferred one would replace.
 struct target {
@@ -51,21 +52,22 @@ struct target {
 };
 
 /// Returns one element for each config.
-awaitable<result<std::vector<target>>> read_targets(common::context& c,
-                                                    std::span<const parcel> all,
-                                                    const destination& to);
+awaitable<result<std::vector<target>>>
+read_targets(common::context& c, std::span<const transfer_item> all,
+             const destination& to);
 
 /// The result of `deliver`. It points into the delivered configs.
 struct receipt {
   std::size_t written = 0;
-  std::vector<const parcel*> skipped;
-  std::vector<const parcel*> failed;
+  std::vector<const transfer_item*> skipped;
+  std::vector<const transfer_item*> failed;
   /// The error that stopped the delivery early, unless the policy did.
   std::optional<error> trouble;
 };
 
 /// Publishes configs that have passed `check_all`, many at a time.
-awaitable<receipt> deliver(common::context& c, std::span<const parcel> all,
+awaitable<receipt> deliver(common::context& c,
+                           std::span<const transfer_item> all,
                            const destination& to);
 
 awaitable<result<bool>> space_exists(common::context& c, std::string_view id);
@@ -80,6 +82,6 @@ find_ids(common::context& c, configs::search_request wanted);
 awaitable<result<std::vector<configs::stored_config>>>
 collect(common::context& c, std::span<const std::uint64_t> ids);
 
-parcel parcel_of(configs::stored_config stored);
+transfer_item transfer_item_of(configs::stored_config stored);
 
 } // namespace muster::nacos::transfer

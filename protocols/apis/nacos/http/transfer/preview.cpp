@@ -1,8 +1,8 @@
 #include "protocols/apis/nacos/http/transfer/preview.hpp"
 
+#include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/base/text/digest.hpp"
 #include "protocols/base/text/json_out.hpp"
-#include "protocols/apis/nacos/codec/resource_name.hpp"
 
 namespace muster::nacos::transfer {
 
@@ -12,7 +12,7 @@ namespace {
 constexpr std::size_t preview_content_bytes = 4U << 20U;
 
 /// Fields that the target keeps are left out.
-std::string version_json(const parcel& config) {
+std::string version_json(const transfer_item& config) {
   std::string out;
   common::json_out json(out);
   json.object()
@@ -28,8 +28,8 @@ std::string version_json(const parcel& config) {
   return out;
 }
 
-std::string_view target_state(const parcel& config, const target& current,
-                              const destination& to) {
+std::string_view target_state(const transfer_item& config,
+                              const target& current, const destination& to) {
   if (current.md5.empty())
     return "absent";
   if (!to.caller.may(
@@ -41,7 +41,7 @@ std::string_view target_state(const parcel& config, const target& current,
 
 } // namespace
 
-std::string preview_digest(std::span<const parcel> all,
+std::string preview_digest(std::span<const transfer_item> all,
                            std::span<const target> targets,
                            const destination& to) {
   auto digest = to.space;
@@ -54,8 +54,9 @@ std::string preview_digest(std::span<const parcel> all,
   return digest;
 }
 
-std::string preview_json(const shipment& sent, std::span<const target> targets,
-                         const destination& to, std::size_t content_from) {
+std::string preview_json(const transfer_batch& sent,
+                         std::span<const target> targets, const destination& to,
+                         std::size_t content_from) {
   std::string out;
   common::json_out json(out);
   json.object().member("digest", preview_digest(sent.configs, targets, to));

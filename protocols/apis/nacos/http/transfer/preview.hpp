@@ -7,13 +7,14 @@
 namespace muster::nacos::transfer {
 
 /// Changes whenever one of the configs or of their targets does.
-std::string preview_digest(std::span<const parcel> all,
+std::string preview_digest(std::span<const transfer_item> all,
                            std::span<const target> targets,
                            const destination& to);
 
 /// Lists all configs, with as many contents as fit from the index
 /// `content_from` on.
-std::string preview_json(const shipment& sent, std::span<const target> targets,
-                         const destination& to, std::size_t content_from);
+std::string preview_json(const transfer_batch& sent,
+                         std::span<const target> targets, const destination& to,
+                         std::size_t content_from);
 
 } // namespace muster::nacos::transfer

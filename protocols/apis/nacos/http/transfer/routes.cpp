@@ -105,7 +105,7 @@ response refused(const context& c, const error& why) {
 }
 
 void write_names(json_out& out, std::string_view name,
-                 const std::vector<const parcel*>& those) {
+                 const std::vector<const transfer_item*>& those) {
   if (those.empty())
     return;
   out.key(name).array();
@@ -118,7 +118,7 @@ void write_names(json_out& out, std::string_view name,
 }
 
 response report(const context& c, const verdict& success, const receipt& done,
-                const shipment& sent) {
+                const transfer_batch& sent) {
   std::string data;
   json_out out(data);
   out.object()
@@ -171,7 +171,7 @@ or_error<destination> read_destination(const context& c,
   return to;
 }
 
-awaitable<response> preview(context& c, const shipment& sent,
+awaitable<response> preview(context& c, const transfer_batch& sent,
                             const destination& to) {
   const auto content_from = configs::read_int(c, "contentFrom", 0);
   if (!content_from || *content_from < 0)
@@ -191,7 +191,7 @@ awaitable<response> preview(context& c, const shipment& sent,
 
 /// Checks that nothing has changed since the preview, and makes each write
 /// conditional on that.
-awaitable<or_error<void>> hold_to_preview(context& c, shipment& sent,
+awaitable<or_error<void>> hold_to_preview(context& c, transfer_batch& sent,
                                           const destination& to,
                                           std::string_view expected) {
   const auto targets = co_await read_targets(c, sent.configs, to);
@@ -213,8 +213,8 @@ awaitable<or_error<void>> hold_to_preview(context& c, shipment& sent,
 }
 
 /// Nothing is written until all configs have been checked.
-awaitable<response> ship(context& c, shipment& sent, const destination& to,
-                         const verdict& success) {
+awaitable<response> ship(context& c, transfer_batch& sent,
+                         const destination& to, const verdict& success) {
   std::function<result<void>()> check = [&] {
     return check_all(sent.configs, to);
   };
@@ -241,7 +241,7 @@ std::string_view uploaded(const http::request& request) {
   return request.has_form() ? std::string_view{} : request.body;
 }
 
-std::string why_empty(const shipment& sent) {
+std::string why_empty(const transfer_batch& sent) {
   if (sent.unrecognized.empty())
     return {};
   return sent.unrecognized.front()
@@ -261,8 +261,8 @@ awaitable<response> import_configs(context& c) {
   if (!*is_known)
     co_return say(c, no_space);
   const auto* fault = &bad_archive;
-  std::function<result<shipment>()> job =
-      [&fault, bytes = std::string{file}]() -> result<shipment> {
+  std::function<result<transfer_batch>()> job =
+      [&fault, bytes = std::string{file}]() -> result<transfer_batch> {
     auto files = common::read_zip(bytes);
     MUSTER_TRY(files);
     fault = &bad_metadata;
@@ -311,12 +311,13 @@ or_error<std::vector<clone_order>> read_orders(const http::request& request) {
   return orders;
 }
 
-result<shipment> copies_of(const std::vector<configs::stored_config>& originals,
-                           const std::vector<clone_order>& orders) {
+result<transfer_batch>
+copies_of(const std::vector<configs::stored_config>& originals,
+          const std::vector<clone_order>& orders) {
   std::map<std::uint64_t, const configs::stored_config*> by_id;
   for (const auto& one : originals)
     by_id[one.record.id()] = &one;
-  shipment out;
+  transfer_batch out;
   std::size_t bytes = 0;
   for (const auto& order : orders) {
     const auto found = by_id.find(order.id);
@@ -327,7 +328,7 @@ result<shipment> copies_of(const std::vector<configs::stored_config>& originals,
     bytes += found->second->record.ByteSizeLong();
     if (bytes > bytes_max)
       return too_large();
-    auto& copy = out.configs.emplace_back(parcel_of(*found->second));
+    auto& copy = out.configs.emplace_back(transfer_item_of(*found->second));
     if (!order.group.empty())
       copy.group = order.group;
     if (!order.data_id.empty())
@@ -366,7 +367,7 @@ awaitable<response> clone_configs(context& c) {
   for (const auto& one : *originals)
     c.request.change_details.add("from",
                                  resource_name(config_type, one.key.view()));
-  std::function<result<shipment>()> job = [&] {
+  std::function<result<transfer_batch>()> job = [&] {
     return copies_of(*originals, *orders);
   };
   auto sent = co_await common::run_on_worker(std::move(job));
@@ -400,10 +401,10 @@ awaitable<or_error<std::vector<std::uint64_t>>> chosen_ids(context& c) {
 
 result<std::string> archive_of(std::vector<configs::stored_config> stored,
                                metadata_form as) {
-  std::vector<parcel> all;
+  std::vector<transfer_item> all;
   all.reserve(stored.size());
   for (auto& one : stored)
-    all.push_back(parcel_of(std::move(one)));
+    all.push_back(transfer_item_of(std::move(one)));
   const auto files = pack(std::move(all), as);
   MUSTER_TRY(files);
   return common::write_zip(*files);

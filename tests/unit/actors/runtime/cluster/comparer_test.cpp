@@ -80,10 +80,10 @@ struct comparing_cluster : whole_cluster {
     return row ? row->content() : "";
   }
 
-  compare::tables_sum sum(std::size_t at) {
+  compare::tables_checksum sum(std::size_t at) {
     auto tables = nodes[at]->tables.export_group(group);
     REQUIRE(tables);
-    compare::tables_adder adder{std::move(*tables)};
+    compare::checksum_builder adder{std::move(*tables)};
     REQUIRE(adder.go_on(std::size_t{1} << 30U).value());
     return adder.sum();
   }

@@ -62,7 +62,7 @@ private:
 
 using later = std::future<result<bool>>;
 
-later check(password_checker& by, password_question what) {
+later check(password_checker& by, password_check_request what) {
   std::promise<result<bool>> told;
   auto out = told.get_future();
   by.check(std::move(what), [told = std::move(told)](result<bool> r) mutable {
@@ -84,8 +84,8 @@ std::string answer_of(later&& one) {
   return answer_of(one);
 }
 
-password_question ask(std::string password, std::uint64_t credentials = 1,
-                      std::string user = "nacos") {
+password_check_request ask(std::string password, std::uint64_t credentials = 1,
+                           std::string user = "nacos") {
   return {std::move(user), log_index{credentials}, std::move(password), {}};
 }
 

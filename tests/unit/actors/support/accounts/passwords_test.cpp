@@ -124,7 +124,7 @@ TEST_CASE("passwords: a new one obeys the policy") {
 TEST_CASE("passwords: a generated one has all classes and needs no quotes") {
   std::set<std::string> all;
   for (int i = 0; i < 200; ++i) {
-    const auto password = draw_password(8);
+    const auto password = generate_password(8);
     CHECK(password.size() == 8);
     CHECK(refusal(password, {.length_min = 8, .classes_min = 4}).empty());
     CHECK(std::ranges::all_of(password, [](char c) {
@@ -134,6 +134,6 @@ TEST_CASE("passwords: a generated one has all classes and needs no quotes") {
     all.insert(password);
   }
   CHECK(all.size() == 200);
-  CHECK(draw_password(0).size() == 8);
-  CHECK(draw_password().size() == 16);
+  CHECK(generate_password(0).size() == 8);
+  CHECK(generate_password().size() == 16);
 }

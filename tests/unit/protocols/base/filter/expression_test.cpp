@@ -210,7 +210,7 @@ TEST_CASE("messages of protobuf are read where they are") {
 
 TEST_CASE("a copied expression matches the same rows") {
   expression<shapes::instance> all;
-  CHECK(all.takes_all());
+  CHECK(all.matches_everything());
   const auto instances = shapes::instances();
   CHECK(all.matches(instances[0]));
   {
@@ -219,7 +219,7 @@ TEST_CASE("a copied expression matches the same rows") {
     REQUIRE(parsed);
     all = *parsed;
   }
-  CHECK_FALSE(all.takes_all());
+  CHECK_FALSE(all.matches_everything());
   CHECK_FALSE(all.matches(instances[0]));
   CHECK(all.matches(instances[1]));
 }

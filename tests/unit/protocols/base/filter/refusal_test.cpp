@@ -103,7 +103,7 @@ TEST_CASE("a query's error has the prefix that clients match") {
   CHECK(parsed.error().message
         == "Failed to create boolean expression evaluator: "
            "Selector \"Foo\" is not valid");
-  CHECK(parse_query<shapes::instance>("")->takes_all());
+  CHECK(parse_query<shapes::instance>("")->matches_everything());
 }
 
 TEST_CASE("an expression above the limits is refused") {

@@ -2,8 +2,8 @@
 
 #include <doctest/doctest.h>
 
-#include "protocols/frontend/store/instance_calls.hpp"
 #include "protocols/base/async/io_pool.hpp"
+#include "protocols/frontend/store/instance_calls.hpp"
 #include "tests/unit/actors/runtime/whole_cluster.hpp"
 
 using namespace muster;
@@ -18,7 +18,7 @@ struct results {
 
 boost::asio::awaitable<void> register_and_remove(api::node& node, results& to) {
   const api::request_meta meta{{}, node.time().steady() + deadline};
-  const common::asker by{node, meta};
+  const common::call_scope by{node, meta};
   const service_key key{"public", "DEFAULT_GROUP", "web"};
   naming::instance one;
   one.ip = "127.0.0.1";

@@ -272,8 +272,7 @@ TEST_CASE("SOA and NS, the same for each name in the domain") {
   }
 }
 
-TEST_CASE(
-    "60 instances: the record count and the truncation flag") {
+TEST_CASE("60 instances: the record count and the truncation flag") {
   std::vector<naming::instance> many;
   many.reserve(60);
   for (int i = 0; i < 60; ++i)
@@ -297,7 +296,7 @@ TEST_CASE(
   CHECK(srv.additional.size() == srv.answers.size());
 
   server telling(
-      {.small_answers_max = 5, .addresses_max = 20, .tell_cut = true});
+      {.small_answers_max = 5, .addresses_max = 20, .sets_tc_flag = true});
   telling.put("many", many);
   const auto got = ask(telling.dns, "many.service.consul");
   CHECK(got.answers.size() == 5);
@@ -315,14 +314,14 @@ TEST_CASE("answers come in another order each time") {
 }
 
 TEST_CASE("how long answers of a service may be kept") {
-  const auto times = consul::service_times::parse("web=10, web-* = 5,*=1");
+  const auto times = consul::service_ttl_rules::parse("web=10, web-* = 5,*=1");
   REQUIRE(times);
   CHECK(times->of("WEB") == 10);
   CHECK(times->of("web-shop") == 5);
   CHECK(times->of("other") == 1);
-  CHECK(consul::service_times::parse("")->of("x") == 0);
+  CHECK(consul::service_ttl_rules::parse("")->of("x") == 0);
   for (const auto* bad : {"web", "=1", "web=x", "web=-1"})
-    CHECK(!consul::service_times::parse(bad));
+    CHECK(!consul::service_ttl_rules::parse(bad));
   server s({.services = *times, .node_ttl = 7, .negative_ttl = 3});
   CHECK(ask(s.dns, "one.service.consul").answers
         == texts{"one.service.consul. 1 IN A 10.0.0.9"});

@@ -60,7 +60,7 @@ std::vector<std::string> read_all(std::string_view body, std::size_t piece,
           out.emplace_back(**found);
       }
     }
-    CHECK(reader.at_border());
+    CHECK(reader.at_message_boundary());
   }
   CHECK(memory.in_use() == 0);
   return out;

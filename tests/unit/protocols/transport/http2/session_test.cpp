@@ -205,12 +205,12 @@ TEST_CASE("a slow reader delays only its own response") {
   call.to->respond(ok);
   call.to->body().add(
       std::make_shared<const std::string>(std::string(60'000, 'x')));
-  call.to->tell_when_sent();
+  call.to->notify_when_sent();
   call.to->send();
   REQUIRE(f.until([&] { return call.sent == 1; }));
   call.to->body().add(
       std::make_shared<const std::string>(std::string(60'000, 'x')));
-  call.to->tell_when_sent();
+  call.to->notify_when_sent();
   call.to->send();
   CHECK_FALSE(f.until([&] { return call.sent == 2; }, 50ms));
   CHECK(f.client[slow].body.size() == 65'535);
@@ -283,7 +283,7 @@ TEST_CASE("heads are bounded") {
 TEST_CASE("long heads may also be cut, and answered") {
   http2::session_settings settings;
   settings.head_bytes_max = 2'000;
-  settings.answers_long_heads = true;
+  settings.truncates_long_headers = true;
   connected f(settings);
   std::vector<bool> cut;
   f.prepare = [&](recorder& r) { cut.push_back(r.to->is_cut()); };
@@ -296,7 +296,7 @@ TEST_CASE("long heads may also be cut, and answered") {
 
 TEST_CASE("a client may wait to be asked for its body") {
   connected f;
-  f.prepare = [](recorder& r) { r.to->ask_for_body(); };
+  f.prepare = [](recorder& r) { r.to->send_100_continue(); };
   const auto id = f.client.post("/x", "", false);
   REQUIRE(f.until([&] { return f.client[id].head[":status"] == "100"; }));
   f.client.add(id, "body", true);
@@ -411,7 +411,7 @@ TEST_CASE("a flooding client is disconnected") {
     sent_away(f, "too_many_resets");
   }
   SUBCASE("by pings") {
-    settings.chatter = {10, 0};
+    settings.control_frames = {10, 0};
     connected f(settings);
     for (int i = 0; i < 20; ++i)
       nghttp2_submit_ping(f.client.raw(), 0, nullptr);
@@ -428,7 +428,7 @@ TEST_CASE("a flooding client is disconnected") {
 
 TEST_CASE("pings between responses are allowed") {
   http2::session_settings settings;
-  settings.chatter = {3, 0};
+  settings.control_frames = {3, 0};
   connected f(settings);
   for (int i = 0; i < 20; ++i) {
     nghttp2_submit_ping(f.client.raw(), 0, nullptr);

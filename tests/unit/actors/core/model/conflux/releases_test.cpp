@@ -579,7 +579,7 @@ TEST_CASE_FIXTURE(cluster, "a canary is promoted unless another decided") {
     CHECK(does(promotion).config().rules_size() == 1);
     CHECK(notified_watchers());
     CHECK(fetch("a") == "v2");
-    CHECK(home.count(releases::chore_table) == 0);
+    CHECK(home.count(releases::maintenance_table) == 0);
   }
   SUBCASE("not while its tenant is suspended") {
     suspend(true);
@@ -619,7 +619,7 @@ TEST_CASE_FIXTURE(cluster, "a proposal takes only the legal steps") {
   CHECK(does(decision(2, Proposal::EXECUTED)).proposal().status()
         == Proposal::FAILED);
   CHECK(fetch("a") == "v2");
-  CHECK(home.count(releases::chore_table) == 0);
+  CHECK(home.count(releases::maintenance_table) == 0);
   CHECK(calls_owed()
         == std::vector<std::string>{"PROPOSAL_CREATED", "PROPOSAL_CREATED",
                                     "PROPOSAL_APPROVED", "PROPOSAL_APPROVED",

@@ -41,7 +41,7 @@ struct locks {
 
   std::optional<LockChange> due_after(milliseconds time) {
     pb::LocksRead what;
-    what.set_after_version(timers.heard_up_to());
+    what.set_after_version(timers.last_seen_version());
     pb::Locks news;
     lock_domain::query(state, what, news);
     timers.hear(news, now);

@@ -286,7 +286,7 @@ TEST_CASE("a stream keeps its newest entries") {
 TEST_CASE("a group serves one member at a time") {
   shard s;
   CHECK(s.turn("g", 1, 7).id == 7);
-  s.time_ms += memory_domain::turn_ms - 1;
+  s.time_ms += memory_domain::group_lease_ms - 1;
   CHECK(s.turn("g", 2).code == errc::aborted);
   CHECK(s.turn("other", 2).id == 0);
   s.time_ms += 1;

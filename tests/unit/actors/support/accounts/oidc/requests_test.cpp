@@ -131,7 +131,7 @@ TEST_CASE("oidc: a provider without TLS leads to nothing on other hosts") {
 
 TEST_CASE("oidc: token endpoint responses") {
   const auto told = [](unsigned status, std::string body) {
-    return oidc::read_token_answer({status, std::move(body)});
+    return oidc::read_token_response({status, std::move(body)});
   };
   CHECK(told(200, R"({"id_token":"a.b.c"})").value() == "a.b.c");
   const auto refused = told(400, R"({"error":"invalid_grant"})");

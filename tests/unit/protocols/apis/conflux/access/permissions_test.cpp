@@ -14,7 +14,7 @@ access::caller with_role(std::string name,
                          const std::vector<accounts::permission>& all = {}) {
   auto who = std::make_shared<access::principal>();
   who->name = "ann";
-  who->roles.push_back(accounts::rights_of(std::move(name), all));
+  who->roles.push_back(accounts::build_access_role(std::move(name), all));
   access::caller out;
   out.who = std::move(who);
   return out;

@@ -164,12 +164,12 @@ TEST_CASE("null goes up to the first field that may be null") {
   const auto made = graphql::make_plan("{c:config(id:1){releases{priority}}}",
                                        "", json::object{});
   REQUIRE(made);
-  graphql::answer_maker out;
+  graphql::response_builder out;
   out.add(made->roots.front(),
           json::parse(R"({"releases":[{"priority":1},{}]})"));
-  auto answer = out.finish();
-  CHECK(json::serialize(answer["data"]) == R"({"c":null})");
-  CHECK(json::serialize(answer["errors"].at(0).at("path"))
+  auto api_response = out.finish();
+  CHECK(json::serialize(api_response["data"]) == R"({"c":null})");
+  CHECK(json::serialize(api_response["errors"].at(0).at("path"))
         == R"(["c","releases",1,"priority"])");
 }
 
@@ -181,7 +181,7 @@ TEST_CASE("aliases cannot make a response arbitrarily large") {
   REQUIRE(made);
   json::object config;
   config["schema"] = std::string(std::size_t{1} << 20, 'x');
-  graphql::answer_maker out;
+  graphql::response_builder out;
   out.add(made->roots.front(), config);
   CHECK(out.is_full());
   CHECK(json::serialize(out.finish()).size() < 300);

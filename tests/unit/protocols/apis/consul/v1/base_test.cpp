@@ -2,10 +2,10 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/catalog/stamps.hpp"
-#include "protocols/base/text/gzip.hpp"
 #include "protocols/apis/consul/v1/base/blocking.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/apis/consul/v1/cluster/archive.hpp"
+#include "protocols/base/text/gzip.hpp"
 
 using namespace muster::consul::v1;
 using namespace std::chrono_literals;
@@ -64,19 +64,19 @@ TEST_CASE("a client that changes nodes neither spins nor misses a change") {
   SUBCASE("the same content at an earlier index") {
     for (const auto& same : {at(5, 7), reply{.index = 7}}) {
       const blocking_query query(known, same, now);
-      CHECK_FALSE(query.is_news(same, now + 1h));
-      CHECK(query.index_to_tell(same) >= known);
-      CHECK(query.is_news(at(6, 3), now));
-      CHECK(query.index_to_tell(at(6, 3)) > known);
+      CHECK_FALSE(query.should_return(same, now + 1h));
+      CHECK(query.index_to_report(same) >= known);
+      CHECK(query.should_return(at(6, 3), now));
+      CHECK(query.index_to_report(at(6, 3)) > known);
     }
   }
   SUBCASE("something newer") {
-    CHECK(blocking_query(known, at(11, 3), now).is_news(at(11, 3), now));
+    CHECK(blocking_query(known, at(11, 3), now).should_return(at(11, 3), now));
   }
   SUBCASE("a node that may be behind gets a second") {
     const blocking_query query(known, at(9, 3), now);
-    CHECK_FALSE(query.is_news(at(9, 3), now));
-    CHECK(query.news_at(at(9, 3)) == now + 1s);
-    CHECK_FALSE(query.is_news(at(10, 7), now + 1s));
+    CHECK_FALSE(query.should_return(at(9, 3), now));
+    CHECK(query.returns_at(at(9, 3)) == now + 1s);
+    CHECK_FALSE(query.should_return(at(10, 7), now + 1s));
   }
 }

@@ -20,7 +20,7 @@ constexpr std::uint64_t first_ms = 1'769'853'600'000;
 /// A node whose audit log has a record of each of five seconds.
 struct read_node {
   read_node() {
-    auto parts = std::make_shared<nacos::audit_parts>();
+    auto parts = std::make_shared<nacos::audit_dependencies>();
     parts->log = log;
     run.parts = parts;
     for (std::uint64_t i = 0; i < 5; ++i) {
@@ -123,7 +123,7 @@ TEST_CASE("audit log: one record, and how many there are") {
 TEST_CASE("audit log: a node without one says so") {
   memory_node node;
   caller run(node);
-  run.parts = std::make_shared<nacos::audit_parts>();
+  run.parts = std::make_shared<nacos::audit_dependencies>();
   for (const auto* what : {"logs", "logs/1", "stats"}) {
     const auto answer =
         run({method::get, std::string("/v3/console/audit/") + what});

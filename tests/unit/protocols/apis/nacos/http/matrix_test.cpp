@@ -14,8 +14,8 @@
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/frontend/http/server.hpp"
 #include "tests/harness/support/memory_audit.hpp"
-#include "tests/unit/protocols/frontend/http/raw_client.hpp"
 #include "tests/unit/protocols/apis/nacos/http/memory_node.hpp"
+#include "tests/unit/protocols/frontend/http/raw_client.hpp"
 
 using namespace muster;
 using namespace muster::test;
@@ -41,7 +41,7 @@ public:
     auto nobody = std::make_shared<nacos::topology_parts>();
     nobody->balancer = [] { return api::balancer_actor{}; };
     nobody->clients = [] { return std::shared_ptr<api::client_streams>{}; };
-    auto log = std::make_shared<nacos::audit_parts>();
+    auto log = std::make_shared<nacos::audit_dependencies>();
     log->log = audit;
     products_ = {nacos::http_product(parts), nacos::topology_product(nobody),
                  nacos::audit_product(log),  nacos::oauth_product({}),

@@ -17,7 +17,7 @@ namespace {
 const std::string login_path = "/v3/auth/oauth/login/corp";
 const std::string callback_path = "/v3/auth/oauth/callback/corp";
 
-boost::asio::awaitable<result<oidc::http_answer>>
+boost::asio::awaitable<result<oidc::provider_response>>
 response_of(oidc_provider& provider, const oidc::http_request& what) {
   co_return provider(what);
 }
@@ -28,7 +28,7 @@ struct one_node {
            const oidc_settings& settings) {
     common::authenticator_settings quick;
     quick.checker_limits.cost = quick_cost;
-    auto parts = std::make_shared<nacos::oauth_parts>();
+    auto parts = std::make_shared<nacos::oauth_dependencies>();
     parts->authn = std::make_shared<common::authenticator>(quick, of);
     const auto send = [&provider](const oidc::http_request& what,
                                   const std::stop_token&) {
