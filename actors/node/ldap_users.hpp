@@ -5,7 +5,7 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
-#include "protocols/frontend/auth/company_directory.hpp"
+#include "protocols/frontend/auth/external_directory.hpp"
 
 namespace muster {
 

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "storage/descriptors/descriptor_reserve.hpp"
-#include "storage/free_room.hpp"
+#include "storage/free_space.hpp"
 
 namespace muster::storage {
 

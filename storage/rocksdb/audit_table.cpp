@@ -14,7 +14,7 @@
 #include <rocksdb/write_batch.h>
 
 #include "storage/descriptors/descriptor_reserve.hpp"
-#include "storage/free_room.hpp"
+#include "storage/free_space.hpp"
 #include "storage/rocksdb/compaction_room.hpp"
 #include "storage/rocksdb/database.hpp"
 #include "storage/rocksdb/wal_file_system.hpp"

@@ -8,7 +8,7 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/ids.hpp"
-#include "actors/core/compare/tables_sum.hpp"
+#include "actors/core/compare/tables_checksum.hpp"
 
 /// Decides whose tables are correct when the members of a Raft group differ. A
 /// member that has not responded never counts as equal.

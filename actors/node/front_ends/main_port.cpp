@@ -24,7 +24,7 @@
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/apis/admin/status.hpp"
 #include "protocols/apis/admin/suspension.hpp"
-#include "protocols/apis/console/signposts.hpp"
+#include "protocols/apis/console/redirects.hpp"
 #include "protocols/base/limits/send_budget.hpp"
 #include "protocols/frontend/http/server.hpp"
 #include "protocols/frontend/store/questions.hpp"

@@ -5,7 +5,7 @@
 
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/settings/modules.hpp"
-#include "protocols/apis/console/signposts.hpp"
+#include "protocols/apis/console/redirects.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 
 /// Runs the modules, and opens the HTTP and gRPC ports that they declare.

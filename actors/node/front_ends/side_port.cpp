@@ -9,7 +9,7 @@
 
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/settings/modules.hpp"
-#include "protocols/apis/console/signposts.hpp"
+#include "protocols/apis/console/redirects.hpp"
 
 namespace muster {
 

@@ -18,7 +18,7 @@
 #include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/naming/connection_ids.hpp"
 #include "actors/runtime/naming/distro.hpp"
-#include "actors/runtime/naming/owed_answer.hpp"
+#include "actors/runtime/naming/deferred_response.hpp"
 #include "actors/runtime/naming/service.hpp"
 #include "actors/runtime/naming/service_steps.hpp"
 #include "actors/runtime/naming/service_watchers.hpp"

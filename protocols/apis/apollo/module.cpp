@@ -13,7 +13,7 @@
 
 #include "protocols/apis/apollo/access/routes.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
-#include "protocols/apis/apollo/answers.hpp"
+#include "protocols/apis/apollo/responses.hpp"
 #include "protocols/apis/apollo/clients/routes.hpp"
 #include "protocols/apis/apollo/clients/service.hpp"
 #include "protocols/apis/apollo/context.hpp"

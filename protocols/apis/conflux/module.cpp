@@ -17,7 +17,7 @@
 #include "protocols/apis/conflux/grpc/services.hpp"
 #include "protocols/apis/conflux/guards/routes.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
-#include "protocols/apis/conflux/http/answers.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
 #include "protocols/apis/conflux/http/routes.hpp"
 #include "protocols/apis/conflux/maintenance/maintenance_jobs.hpp"
 #include "protocols/apis/conflux/maintenance/routes.hpp"

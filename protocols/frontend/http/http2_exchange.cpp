@@ -14,7 +14,7 @@
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/http/params_check.hpp"
 #include "protocols/frontend/http/request_log.hpp"
-#include "protocols/transport/http/http2_answer.hpp"
+#include "protocols/transport/http/http2_response.hpp"
 
 namespace muster::http {
 

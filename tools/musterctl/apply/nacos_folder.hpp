@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "tools/musterctl/conflux/wishes.hpp"
+#include "tools/musterctl/conflux/command_options.hpp"
 
 namespace muster::ctl::gitops {
 

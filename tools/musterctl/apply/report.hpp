@@ -6,7 +6,7 @@
 
 #include <boost/json/value.hpp>
 
-#include "tools/musterctl/conflux/wishes.hpp"
+#include "tools/musterctl/conflux/command_options.hpp"
 
 namespace muster::ctl::gitops {
 

@@ -7,7 +7,7 @@
 #include "protocols/outbound/trust_store.hpp"
 #include "tools/musterctl/client/node_client.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
-#include "tools/musterctl/conflux/wishes.hpp"
+#include "tools/musterctl/conflux/command_options.hpp"
 
 /// The client that the Conflux commands use for the Conflux API.
 namespace muster::ctl::conflux {

@@ -8,7 +8,7 @@
 
 #include "tools/musterctl/apply/nacos_folder.hpp"
 #include "tools/musterctl/cli/options.hpp"
-#include "tools/musterctl/conflux/wishes.hpp"
+#include "tools/musterctl/conflux/command_options.hpp"
 
 namespace muster::ctl::conflux {
 

@@ -11,7 +11,7 @@
 #include "actors/core/permissions/apollo.hpp"
 #include "actors/support/accounts/sha256.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
-#include "protocols/apis/apollo/answers.hpp"
+#include "protocols/apis/apollo/responses.hpp"
 #include "protocols/base/http/origin.hpp"
 #include "protocols/base/limits/rate_limiter.hpp"
 #include "protocols/base/text/words.hpp"

@@ -4,7 +4,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/text.hpp"
-#include "protocols/apis/apollo/clients/inquiry.hpp"
+#include "protocols/apis/apollo/clients/client_request.hpp"
 #include "protocols/apis/apollo/clients/routes.hpp"
 #include "protocols/apis/apollo/clients/visits.hpp"
 #include "protocols/base/text/json.hpp"

@@ -7,7 +7,7 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/apis/apollo/clients/inquiry.hpp"
+#include "protocols/apis/apollo/clients/client_request.hpp"
 #include "protocols/apis/apollo/clients/routes.hpp"
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/apis/apollo/open_api/operation.hpp"

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/apis/apollo/clients/inquiry.hpp"
+#include "protocols/apis/apollo/clients/client_request.hpp"
 #include "protocols/apis/apollo/clients/routes.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
 

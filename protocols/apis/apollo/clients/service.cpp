@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/apis/apollo/clients/inquiry.hpp"
+#include "protocols/apis/apollo/clients/client_request.hpp"
 #include "protocols/apis/apollo/clients/visits.hpp"
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/base/metrics/metrics.hpp"

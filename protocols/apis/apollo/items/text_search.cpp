@@ -9,7 +9,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/settings.hpp"
 #include "protocols/apis/apollo/items/steps.hpp"
-#include "protocols/apis/apollo/structure/asking.hpp"
+#include "protocols/apis/apollo/structure/query_helpers.hpp"
 
 namespace muster::apollo {
 

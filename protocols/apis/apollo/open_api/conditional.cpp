@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "actors/core/base/hash.hpp"
-#include "protocols/apis/apollo/structure/asking.hpp"
+#include "protocols/apis/apollo/structure/query_helpers.hpp"
 #include "protocols/base/http/request_id.hpp"
 #include "protocols/frontend/store/locks.hpp"
 #include "protocols/frontend/store/node_calls.hpp"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "protocols/apis/apollo/access/authorization.hpp"
-#include "protocols/apis/apollo/answers.hpp"
+#include "protocols/apis/apollo/responses.hpp"
 #include "protocols/base/text/json.hpp"
 
 /// An Open API operation is a plain function. It reads its request and returns

@@ -3,7 +3,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
-#include "protocols/apis/apollo/answers.hpp"
+#include "protocols/apis/apollo/responses.hpp"
 
 /// Records in the Open API's format. Apollo's null fields are omitted.
 namespace muster::apollo {

@@ -11,7 +11,7 @@
 #include "protocols/apis/apollo/open_api/conditional.hpp"
 #include "protocols/apis/apollo/open_api/operation.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
-#include "protocols/apis/apollo/structure/asking.hpp"
+#include "protocols/apis/apollo/structure/query_helpers.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {

@@ -8,7 +8,7 @@
 #include "actors/core/model/apollo/releasing.hpp"
 #include "protocols/apis/apollo/open_api/conditional.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
-#include "protocols/apis/apollo/structure/asking.hpp"
+#include "protocols/apis/apollo/structure/query_helpers.hpp"
 
 namespace muster::apollo::structure {
 

@@ -5,7 +5,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
-#include "protocols/apis/conflux/http/answers.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 
 /// Login and token refresh, using the tokens that all APIs accept.

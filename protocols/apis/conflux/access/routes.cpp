@@ -1,7 +1,7 @@
 #include "protocols/apis/conflux/access/routes.hpp"
 
 #include "protocols/apis/conflux/access/administration.hpp"
-#include "protocols/apis/conflux/http/answers.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
 
 namespace muster::conflux {
 

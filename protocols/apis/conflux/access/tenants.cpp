@@ -6,7 +6,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
-#include "protocols/apis/conflux/operations/given.hpp"
+#include "protocols/apis/conflux/operations/request_fields.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 #include "protocols/base/async/wait_for.hpp"
 

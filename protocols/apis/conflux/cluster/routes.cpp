@@ -8,7 +8,7 @@
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
-#include "protocols/apis/conflux/http/answers.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"

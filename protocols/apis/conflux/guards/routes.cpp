@@ -6,8 +6,8 @@
 #include "actors/core/base/base64.hpp"
 #include "protocols/apis/conflux/access/authorization.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
-#include "protocols/apis/conflux/http/answers.hpp"
-#include "protocols/apis/conflux/operations/given.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
+#include "protocols/apis/conflux/operations/request_fields.hpp"
 
 namespace muster::conflux {
 

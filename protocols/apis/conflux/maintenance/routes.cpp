@@ -6,9 +6,9 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/model/conflux/mirror.hpp"
 #include "protocols/apis/conflux/access/authorization.hpp"
-#include "protocols/apis/conflux/http/answers.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
 #include "protocols/apis/conflux/maintenance/maintenance_jobs.hpp"
-#include "protocols/apis/conflux/operations/given.hpp"
+#include "protocols/apis/conflux/operations/request_fields.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 
 namespace muster::conflux {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "protocols/apis/conflux/access/authorization.hpp"
-#include "protocols/apis/conflux/operations/given.hpp"
+#include "protocols/apis/conflux/operations/request_fields.hpp"
 #include "protocols/apis/conflux/operations/operations.hpp"
 
 /// The building blocks of operations. Referenced arguments must live until the

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/apis/conflux/http/answers.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 #include "protocols/apis/conflux/watch/subscription.hpp"
 #include "protocols/base/http/origin.hpp"

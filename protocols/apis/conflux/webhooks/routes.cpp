@@ -7,7 +7,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/support/sealing/keys.hpp"
 #include "protocols/apis/conflux/access/authorization.hpp"
-#include "protocols/apis/conflux/operations/given.hpp"
+#include "protocols/apis/conflux/operations/request_fields.hpp"
 #include "protocols/apis/conflux/operations/steps.hpp"
 #include "protocols/apis/conflux/webhooks/dispatcher.hpp"
 #include "protocols/apis/conflux/webhooks/messages.hpp"

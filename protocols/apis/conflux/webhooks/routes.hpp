@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "protocols/apis/conflux/http/answers.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
 
 namespace muster::conflux {
 

@@ -10,7 +10,7 @@
 #include "actors/api/clients.hpp"
 #include "actors/api/messages.hpp"
 #include "protocols/apis/consul/checks/leadership.hpp"
-#include "protocols/apis/consul/http/parts.hpp"
+#include "protocols/apis/consul/http/dependencies.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/apis/consul/http/parts.hpp"
+#include "protocols/apis/consul/http/dependencies.hpp"
 #include "protocols/apis/consul/http/wire.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
 #include "protocols/outbound/client.hpp"

@@ -3,7 +3,7 @@
 #include <functional>
 #include <utility>
 
-#include "protocols/apis/consul/http/parts.hpp"
+#include "protocols/apis/consul/http/dependencies.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 

@@ -11,7 +11,7 @@
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/model/accounts/tables.hpp"
-#include "tests/unit/actors/core/chance_of_accounts.hpp"
+#include "tests/unit/actors/core/random_accounts.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
 
 using namespace muster;

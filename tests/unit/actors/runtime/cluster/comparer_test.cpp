@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/core/compare/tables_sum.hpp"
+#include "actors/core/compare/tables_checksum.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/runtime/raft/member.hpp"
 #include "tests/unit/actors/runtime/whole_cluster.hpp"

@@ -1,4 +1,4 @@
-#include "protocols/apis/apollo/clients/inquiry.hpp"
+#include "protocols/apis/apollo/clients/client_request.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "actors/core/compare/tables_sum.hpp"
+#include "actors/core/compare/tables_checksum.hpp"
 
 #include <array>
 #include <string>

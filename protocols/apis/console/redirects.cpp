@@ -1,4 +1,4 @@
-#include "protocols/apis/console/signposts.hpp"
+#include "protocols/apis/console/redirects.hpp"
 
 #include <functional>
 #include <string_view>

@@ -1,4 +1,4 @@
-#include "protocols/frontend/auth/directory_log_ins.hpp"
+#include "protocols/frontend/auth/directory_login_cache.hpp"
 
 #include <utility>
 

@@ -13,7 +13,7 @@
 #include "actors/support/accounts/password_memory.hpp"
 #include "protocols/base/limits/keyed_table.hpp"
 #include "protocols/base/limits/limits.hpp"
-#include "protocols/frontend/auth/company_directory.hpp"
+#include "protocols/frontend/auth/external_directory.hpp"
 
 namespace muster::common {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "actors/core/model/apollo/clients.hpp"
-#include "protocols/apis/apollo/answers.hpp"
+#include "protocols/apis/apollo/responses.hpp"
 
 /// Helpers shared by all requests from Apollo clients.
 namespace muster::apollo {

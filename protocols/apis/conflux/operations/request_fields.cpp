@@ -1,4 +1,4 @@
-#include "protocols/apis/conflux/operations/given.hpp"
+#include "protocols/apis/conflux/operations/request_fields.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "protocols/apis/conflux/http/answers.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
 
 #include <functional>
 #include <new>

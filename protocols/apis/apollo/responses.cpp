@@ -1,4 +1,4 @@
-#include "protocols/apis/apollo/answers.hpp"
+#include "protocols/apis/apollo/responses.hpp"
 
 #include <chrono>
 #include <utility>

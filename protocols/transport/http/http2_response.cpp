@@ -1,4 +1,4 @@
-#include "protocols/transport/http/http2_answer.hpp"
+#include "protocols/transport/http/http2_response.hpp"
 
 #include <algorithm>
 #include <array>
