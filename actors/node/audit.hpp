@@ -4,8 +4,8 @@
 
 #include <prometheus/collectable.h>
 
-#include "actors/support/audit/journal.hpp"
 #include "actors/node/settings/settings.hpp"
+#include "actors/support/audit/journal.hpp"
 
 namespace muster {
 

@@ -12,9 +12,9 @@
 #include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "protocols/apis/console/routes.hpp"
-#include "protocols/frontend/module/api_module.hpp"
 #include "protocols/apis/nacos/grpc/message_table.hpp"
 #include "protocols/apis/nacos/grpc/unary.hpp"
+#include "protocols/frontend/module/api_module.hpp"
 
 namespace muster {
 

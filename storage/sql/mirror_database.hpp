@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/mirror/backlog.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "storage/sql/reconciler.hpp"
 
 namespace muster::storage::sql {

@@ -4,8 +4,8 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "protocols/base/http/cookies.hpp"
 #include "protocols/apis/console/call.hpp"
+#include "protocols/base/http/cookies.hpp"
 
 using namespace muster;
 

@@ -5,8 +5,8 @@
 #include <cstdlib>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/base/text/json.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
+#include "protocols/base/text/json.hpp"
 #include "tests/harness/support/consul_api.hpp"
 
 using namespace muster;

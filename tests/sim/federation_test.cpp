@@ -17,9 +17,9 @@
 #include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/packed.hpp"
 #include "actors/core/model/table.hpp"
-#include "tests/sim/raft/random.hpp"
 #include "tests/harness/support/environment.hpp"
 #include "tests/harness/support/map_state.hpp"
+#include "tests/sim/raft/random.hpp"
 
 namespace {
 namespace federation_sim {

@@ -14,9 +14,9 @@
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/cluster/tables.hpp"
-#include "tests/sim/raft/random.hpp"
 #include "tests/harness/support/environment.hpp"
 #include "tests/harness/support/map_state.hpp"
+#include "tests/sim/raft/random.hpp"
 
 using namespace muster;
 

@@ -14,9 +14,9 @@
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/conflux/mirror.hpp"
 #include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/quota/domain.hpp"
-#include "actors/core/model/conflux/mirror.hpp"
 #include "actors/core/model/sync/domain.hpp"
 
 namespace muster::mirror {

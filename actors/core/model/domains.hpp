@@ -15,6 +15,8 @@
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/values.hpp"
+#include "actors/core/model/conflux/domain.hpp"
+#include "actors/core/model/conflux/mirror.hpp"
 #include "actors/core/model/consul/domain.hpp"
 #include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/import/domain.hpp"
@@ -22,8 +24,6 @@
 #include "actors/core/model/memquorum/domain.hpp"
 #include "actors/core/model/naming/domain.hpp"
 #include "actors/core/model/quota/domain.hpp"
-#include "actors/core/model/conflux/domain.hpp"
-#include "actors/core/model/conflux/mirror.hpp"
 #include "actors/core/model/suspension/domain.hpp"
 #include "actors/core/model/sync/domain.hpp"
 

@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "actors/api/tallies.hpp"
-#include "actors/support/breakers/breaker.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "actors/node/version/version.hpp"
+#include "actors/support/breakers/breaker.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 
 namespace muster {

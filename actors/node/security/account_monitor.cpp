@@ -5,11 +5,11 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/support/accounts/passwords.hpp"
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/audit/text.hpp"
 #include "actors/runtime/node/node.hpp"
+#include "actors/support/accounts/passwords.hpp"
 #include "protocols/base/async/ask.hpp"
 
 namespace muster {

@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/support/accounts/claims.hpp"
-#include "actors/support/accounts/signing_key.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/support/accounts/claims.hpp"
+#include "actors/support/accounts/signing_key.hpp"
 
 /// Access tokens, which a client sends instead of a user and password. They are
 /// interchangeable with those of a Nacos server that has the same key.

@@ -13,11 +13,11 @@
 
 #include "actors/core/model/suspension/domain.hpp"
 #include "actors/core/raft/ports.hpp"
+#include "protocols/apis/admin/members.hpp"
+#include "protocols/apis/admin/routes.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/store/store.hpp"
-#include "protocols/apis/admin/members.hpp"
-#include "protocols/apis/admin/routes.hpp"
 
 namespace muster::admin {
 

@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::common {
 class metrics_registry;

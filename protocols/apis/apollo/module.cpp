@@ -13,7 +13,6 @@
 
 #include "protocols/apis/apollo/access/routes.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
-#include "protocols/apis/apollo/responses.hpp"
 #include "protocols/apis/apollo/clients/routes.hpp"
 #include "protocols/apis/apollo/clients/service.hpp"
 #include "protocols/apis/apollo/context.hpp"
@@ -23,6 +22,7 @@
 #include "protocols/apis/apollo/nacos/routes.hpp"
 #include "protocols/apis/apollo/open_api/migration.hpp"
 #include "protocols/apis/apollo/releasing/routes.hpp"
+#include "protocols/apis/apollo/responses.hpp"
 #include "protocols/apis/apollo/structure/routes.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/watch/watcher.hpp"

@@ -17,11 +17,11 @@
 
 #include "actors/core/model/apollo/numbers.hpp"
 #include "actors/core/model/catalog/tables.hpp"
+#include "protocols/apis/console/parts.hpp"
+#include "protocols/apis/console/session.hpp"
 #include "protocols/base/async/actor_bridge.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/text/json_out.hpp"
-#include "protocols/apis/console/parts.hpp"
-#include "protocols/apis/console/session.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
 

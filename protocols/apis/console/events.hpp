@@ -1,7 +1,7 @@
 #pragma once
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/base/text/json.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::console {
 

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "protocols/apis/console/call.hpp"
-#include "protocols/frontend/pipeline/chain.hpp"
 #include "protocols/frontend/http/request_dispatcher.hpp"
 #include "protocols/frontend/http/server.hpp"
+#include "protocols/frontend/pipeline/chain.hpp"
 
 namespace muster::console {
 

@@ -5,10 +5,10 @@
 
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/base/text.hpp"
+#include "protocols/apis/console/parts.hpp"
 #include "protocols/base/http/cookies.hpp"
 #include "protocols/base/text/digest.hpp"
 #include "protocols/base/text/json_out.hpp"
-#include "protocols/apis/console/parts.hpp"
 
 namespace muster::console {
 

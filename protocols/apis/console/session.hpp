@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/base/text/json.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// A session is the user's token in an HttpOnly, SameSite cookie. It is
 /// therefore valid on every node and needs no server state.

@@ -6,8 +6,8 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/core/model/federation/tables.hpp"
-#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/federation/follow/follower.hpp"
+#include "protocols/base/async/io_pool.hpp"
 
 namespace muster::federation {
 

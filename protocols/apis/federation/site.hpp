@@ -9,9 +9,9 @@
 
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/federation/homes.hpp"
-#include "protocols/frontend/store/datacenters.hpp"
 #include "protocols/apis/federation/module.hpp"
 #include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/store/datacenters.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::frontend {

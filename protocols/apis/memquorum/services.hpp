@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/apis/memquorum/context.hpp"
+#include "protocols/frontend/pipeline/grpc_api.hpp"
 
 namespace muster::memquorum {
 

@@ -5,9 +5,9 @@
 #include <string_view>
 
 #include "doors/memquorum.pb.h"
-#include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/apis/memquorum/context.hpp"
 #include "protocols/apis/memquorum/shards.hpp"
+#include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/transport/grpc/call.hpp"
 
 /// Streams entries to consumer groups.

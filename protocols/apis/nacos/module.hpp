@@ -9,8 +9,8 @@
 
 #include "actors/core/config/capacity.hpp"
 #include "actors/support/settings/row_kinds.hpp"
-#include "protocols/frontend/module/module_spec.hpp"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
+#include "protocols/frontend/module/module_spec.hpp"
 
 /// This module's settings and declaration (protocols/frontend/module). It
 /// is always enabled. Its ports are the node's own, because the cluster record

@@ -7,10 +7,10 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/frontend/module/api_module.hpp"
 #include "protocols/apis/xds/server/feed.hpp"
 #include "protocols/apis/xds/server/services.hpp"
 #include "protocols/apis/xds/server/status.hpp"
+#include "protocols/frontend/module/api_module.hpp"
 
 namespace muster::xds {
 

@@ -17,9 +17,9 @@
 #include "actors/support/accounts/password_checker.hpp"
 #include "actors/support/accounts/passwords.hpp"
 #include "actors/support/accounts/tokens.hpp"
-#include "protocols/frontend/auth/external_directory.hpp"
 #include "protocols/frontend/auth/credentials.hpp"
 #include "protocols/frontend/auth/directory_login_cache.hpp"
+#include "protocols/frontend/auth/external_directory.hpp"
 
 namespace muster::pb {
 class Command;

@@ -17,14 +17,14 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/raft/quick_reader.hpp"
 #include "actors/support/settings/row.hpp"
-#include "protocols/frontend/auth/authorizer.hpp"
-#include "protocols/frontend/store/questions.hpp"
-#include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/http/loggable_path.hpp"
-#include "protocols/frontend/routing/route.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
+#include "protocols/frontend/routing/route.hpp"
+#include "protocols/frontend/store/questions.hpp"
 
 namespace muster::common {
 class oidc_log_in;

@@ -7,9 +7,9 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/pipeline/chain.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// The chain around the handler of an HTTP route.
 namespace muster::pipeline {

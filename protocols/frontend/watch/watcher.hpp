@@ -12,8 +12,8 @@
 
 #include "actors/api/row_watches.hpp"
 #include "actors/core/base/clock.hpp"
-#include "protocols/base/limits/drain_count.hpp"
 #include "protocols/base/http/http_types.hpp"
+#include "protocols/base/limits/drain_count.hpp"
 
 /// Waiting for changes of table rows.
 namespace muster::frontend {

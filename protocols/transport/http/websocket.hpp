@@ -2,8 +2,8 @@
 
 #include <functional>
 
-#include "protocols/base/limits/send_budget.hpp"
 #include "protocols/base/http/http_types.hpp"
+#include "protocols/base/limits/send_budget.hpp"
 #include "protocols/transport/net/byte_stream.hpp"
 
 namespace muster::http {

@@ -7,13 +7,13 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/support/accounts/passwords.hpp"
-#include "actors/support/accounts/tokens.hpp"
 #include "actors/api/accounts.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/model/answer.hpp"
 #include "actors/core/model/apply.hpp"
+#include "actors/support/accounts/passwords.hpp"
+#include "actors/support/accounts/tokens.hpp"
 #include "muster/query.pb.h"
 #include "tests/harness/support/account_commands.hpp"
 #include "tests/harness/support/map_state.hpp"

@@ -4,8 +4,8 @@
 #include <iostream>
 #include <string>
 
-#include "actors/support/accounts/ldap/directory.hpp"
 #include "actors/node/settings/settings.hpp"
+#include "actors/support/accounts/ldap/directory.hpp"
 
 using namespace muster;
 

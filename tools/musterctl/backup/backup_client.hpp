@@ -25,8 +25,8 @@ struct backup_survey {
   std::vector<partition> partitions;
 };
 
-/// Sends the requests of one backup to one member (protocols/apis/admin). All calls
-/// block the calling thread.
+/// Sends the requests of one backup to one member (protocols/apis/admin). All
+/// calls block the calling thread.
 class backup_client {
 public:
   /// Starts a new backup. Requests also carry CONSUL_HTTP_TOKEN and

@@ -6,8 +6,8 @@
 
 #include "protocols/outbound/trust_store.hpp"
 #include "tools/musterctl/client/node_client.hpp"
-#include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/conflux/command_options.hpp"
+#include "tools/musterctl/conflux/documents.hpp"
 
 /// The client that the Conflux commands use for the Conflux API.
 namespace muster::ctl::conflux {

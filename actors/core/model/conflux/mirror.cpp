@@ -11,9 +11,9 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/records.hpp"
-#include "actors/core/model/federation/namespace_home.hpp"
 #include "actors/core/model/conflux/rules.hpp"
 #include "actors/core/model/conflux/tables.hpp"
+#include "actors/core/model/federation/namespace_home.hpp"
 
 namespace muster::model {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/support/accounts/ldap/settings.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/support/accounts/ldap/settings.hpp"
 
 namespace muster::ldap {
 

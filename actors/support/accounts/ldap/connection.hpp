@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/base/result.hpp"
 #include "actors/support/accounts/ldap/configuration.hpp"
 #include "actors/support/accounts/ldap/socket.hpp"
-#include "actors/core/base/result.hpp"
 
 // libldap's handle; its header stays in connection.cpp.
 struct ldap;

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/support/accounts/ldap/configuration.hpp"
-#include "actors/support/breakers/breaker.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/support/accounts/ldap/configuration.hpp"
+#include "actors/support/breakers/breaker.hpp"
 
 /// LDAP login by search and bind.
 namespace muster::ldap {

@@ -10,8 +10,8 @@
 #include <thread>
 #include <vector>
 
-#include "actors/support/accounts/ldap/directory.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/support/accounts/ldap/directory.hpp"
 
 namespace muster::ldap {
 

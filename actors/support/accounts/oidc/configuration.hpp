@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/support/accounts/oidc/settings.hpp"
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/support/accounts/oidc/settings.hpp"
 
 namespace muster::oidc {
 

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "actors/support/accounts/oidc/configuration.hpp"
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/support/accounts/oidc/configuration.hpp"
 
 /// Provider metadata (OpenID Connect Discovery 1.0).
 namespace muster::oidc {

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/apis/apollo/clients/held_poll.hpp"
 #include "protocols/apis/apollo/clients/client_request.hpp"
+#include "protocols/apis/apollo/clients/held_poll.hpp"
 #include "protocols/apis/apollo/clients/routes.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"

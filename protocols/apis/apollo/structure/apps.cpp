@@ -4,8 +4,8 @@
 #include "actors/support/accounts/random.hpp"
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
-#include "protocols/apis/apollo/structure/query_helpers.hpp"
 #include "protocols/apis/apollo/structure/known_settings.hpp"
+#include "protocols/apis/apollo/structure/query_helpers.hpp"
 #include "protocols/apis/apollo/structure/routes.hpp"
 #include "protocols/base/text/digest.hpp"
 

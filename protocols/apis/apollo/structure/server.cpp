@@ -5,8 +5,8 @@
 #include "actors/core/model/apollo/clients.hpp"
 #include "actors/core/model/apollo/settings.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
-#include "protocols/apis/apollo/structure/query_helpers.hpp"
 #include "protocols/apis/apollo/structure/known_settings.hpp"
+#include "protocols/apis/apollo/structure/query_helpers.hpp"
 #include "protocols/apis/apollo/structure/routes.hpp"
 
 namespace muster::apollo::structure {

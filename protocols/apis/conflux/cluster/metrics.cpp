@@ -1,11 +1,11 @@
 #include <set>
 #include <utility>
 
-#include "protocols/base/metrics/metric_list.hpp"
-#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/conflux/access/authorization.hpp"
 #include "protocols/apis/conflux/cluster/routes.hpp"
 #include "protocols/apis/conflux/watch/notices.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 
 /// Serves Muster's metrics, adding Conflux names for those that have one.
 namespace muster::conflux {

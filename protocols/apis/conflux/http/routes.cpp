@@ -9,8 +9,8 @@
 
 #include "actors/core/audit/text.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
-#include "protocols/apis/conflux/http/responses.hpp"
 #include "protocols/apis/conflux/http/query.hpp"
+#include "protocols/apis/conflux/http/responses.hpp"
 #include "protocols/apis/conflux/operations/request_fields.hpp"
 #include "protocols/apis/conflux/webhooks/routes.hpp"
 #include "protocols/base/async/offload.hpp"

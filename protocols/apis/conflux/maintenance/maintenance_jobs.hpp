@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "actors/api/handle_cell.hpp"
-#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/conflux/context.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::conflux {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "protocols/apis/conflux/access/authorization.hpp"
-#include "protocols/apis/conflux/operations/request_fields.hpp"
 #include "protocols/apis/conflux/operations/operations.hpp"
+#include "protocols/apis/conflux/operations/request_fields.hpp"
 
 /// The building blocks of operations. Referenced arguments must live until the
 /// coroutine ends.

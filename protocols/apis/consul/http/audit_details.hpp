@@ -1,7 +1,7 @@
 #pragma once
 
-#include "protocols/base/http/audit_list.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
+#include "protocols/base/http/audit_list.hpp"
 
 namespace muster::consul {
 

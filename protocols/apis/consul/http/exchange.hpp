@@ -1,8 +1,8 @@
 #pragma once
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/consul/http/routes.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::consul {
 

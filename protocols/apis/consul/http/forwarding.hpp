@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/frontend/store/datacenters.hpp"
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/consul/v1/base/blocking.hpp"
+#include "protocols/frontend/routing/route.hpp"
+#include "protocols/frontend/store/datacenters.hpp"
 
 /// Requests that one datacenter forwards to another.
 namespace muster::consul {

@@ -3,8 +3,8 @@
 #include <limits>
 #include <vector>
 
-#include "protocols/apis/consul/http/exchange.hpp"
 #include "protocols/apis/consul/http/dependencies.hpp"
+#include "protocols/apis/consul/http/exchange.hpp"
 #include "protocols/apis/consul/http/wire.hpp"
 #include "protocols/apis/consul/v1/endpoints.hpp"
 #include "protocols/base/http/loggable_path.hpp"

@@ -3,8 +3,8 @@
 #include <optional>
 #include <string_view>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
+#include "protocols/frontend/routing/route.hpp"
 #include "protocols/outbound/probing/networks.hpp"
 
 /// The steps of Consul's HTTP server before and after its handlers.

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "protocols/base/metrics/metrics.hpp"
 #include "protocols/apis/federation/site.hpp"
+#include "protocols/base/metrics/metrics.hpp"
 
 namespace muster::federation {
 

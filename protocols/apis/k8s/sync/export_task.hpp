@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
-#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/apis/k8s/sync/task.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::k8s {
 

@@ -7,8 +7,8 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/model/ai/domain.hpp"
-#include "protocols/frontend/store/store.hpp"
 #include "protocols/apis/nacos/ai/store.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::nacos::ai {
 

@@ -1,7 +1,6 @@
 // Lists the listeners of configs and the versions that they have.
 #include <map>
 
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/clients/routes.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"
 #include "protocols/apis/nacos/codec/client_caches.hpp"
@@ -10,6 +9,7 @@
 #include "protocols/apis/nacos/http/read.hpp"
 #include "protocols/apis/nacos/http/resources.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::nacos::clients {
 

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "actors/core/distro/ring_of.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/clients/routes.hpp"
 #include "protocols/apis/nacos/clients/subscriptions.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"
@@ -13,6 +12,7 @@
 #include "protocols/apis/nacos/http/read.hpp"
 #include "protocols/apis/nacos/http/resources.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::nacos::clients {
 

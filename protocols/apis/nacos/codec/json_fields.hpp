@@ -5,8 +5,8 @@
 #include <string_view>
 
 #include "actors/core/naming/view.hpp"
-#include "protocols/base/text/json.hpp"
 #include "protocols/base/fields/field_reader.hpp"
+#include "protocols/base/text/json.hpp"
 
 /// Converts clients' JSON values as Jackson does with Nacos' settings: strings
 /// convert to numbers and booleans, and vice versa. This code is pure and can

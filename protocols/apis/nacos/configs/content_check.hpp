@@ -6,8 +6,8 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/base/formats/syntax.hpp"
 #include "protocols/apis/nacos/codec/config_form.hpp"
+#include "protocols/base/formats/syntax.hpp"
 
 /// Checks a config's content against its type, for HTTP and gRPC. Arguments
 /// must stay valid until the call ends.

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/nacos/core/handlers.hpp"
 #include "protocols/apis/nacos/http/answers.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::nacos {
 

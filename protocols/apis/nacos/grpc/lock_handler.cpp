@@ -1,10 +1,10 @@
 #include <string>
 #include <utility>
 
-#include "protocols/frontend/store/locks.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 #include "protocols/apis/nacos/grpc/handlers.hpp"
 #include "protocols/apis/nacos/grpc/node_calls.hpp"
+#include "protocols/frontend/store/locks.hpp"
 
 /// The SDKs' locks have no namespace, and any client can release them.
 namespace muster::nacos::remote {

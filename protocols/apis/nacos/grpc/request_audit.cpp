@@ -4,9 +4,9 @@
 #include <string>
 
 #include "actors/core/audit/text.hpp"
-#include "protocols/frontend/auth/audit_record.hpp"
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 #include "protocols/apis/nacos/grpc/resources.hpp"
+#include "protocols/frontend/auth/audit_record.hpp"
 
 namespace muster::nacos::remote {
 

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/base/text/json.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace muster::nacos::remote {
 

@@ -11,11 +11,11 @@
 #include "actors/api/clients.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/audit/ports.hpp"
-#include "protocols/frontend/auth/authorizer.hpp"
-#include "protocols/base/async/io_pool.hpp"
-#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/apis/nacos/codec/request_rules.hpp"
 #include "protocols/apis/nacos/grpc/fuzzy_limits.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "protocols/frontend/auth/authorizer.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/transport/grpc/server.hpp"
 
 namespace muster::nacos::remote {

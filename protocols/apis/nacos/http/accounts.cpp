@@ -6,10 +6,10 @@
 
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/model/accounts/tables.hpp"
-#include "protocols/frontend/auth/authenticator.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/paged.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/frontend/auth/authenticator.hpp"
 
 namespace muster::nacos {
 

@@ -6,9 +6,9 @@
 
 #include "actors/core/access/pattern.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
+#include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/paging.hpp"
-#include "protocols/apis/nacos/http/calls.hpp"
 
 /// Helpers shared by the user, role and permission APIs. v1 and v3 differ only
 /// in the format of their responses, which follows from the request's path.

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "actors/core/base/text.hpp"
+#include "protocols/apis/nacos/http/answers.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/paging.hpp"
 #include "protocols/base/text/words.hpp"
-#include "protocols/apis/nacos/http/answers.hpp"
 
 /// Pagination in Nacos' request and response formats.
 namespace muster::nacos {

@@ -5,9 +5,9 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include "protocols/apis/nacos/http/answers.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/http/http_types.hpp"
-#include "protocols/apis/nacos/http/answers.hpp"
 
 namespace muster::nacos {
 

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocols/base/limits/keyed_table.hpp"
 #include "protocols/apis/nacos/codec/listening.hpp"
+#include "protocols/base/limits/keyed_table.hpp"
 
 namespace muster::nacos {
 

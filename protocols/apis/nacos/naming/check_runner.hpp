@@ -12,8 +12,8 @@
 
 #include "actors/api/row_watches.hpp"
 #include "actors/core/naming/check_schedule.hpp"
-#include "protocols/frontend/jobs/job.hpp"
 #include "protocols/apis/nacos/http/naming_switches.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::nacos {
 

@@ -1,9 +1,9 @@
 #pragma once
 
-#include "protocols/base/text/json_out.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/nacos/http/naming_forms.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/base/text/words.hpp"
 
 /// A handler without a version in its name gets the version from its route.
 namespace muster::nacos::naming_admin {

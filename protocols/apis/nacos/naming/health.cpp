@@ -1,9 +1,9 @@
 #include "actors/core/base/field_lengths.hpp"
-#include "protocols/frontend/store/naming_command.hpp"
 #include "protocols/apis/nacos/codec/health_checker.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/naming/handlers.hpp"
 #include "protocols/apis/nacos/naming/stored.hpp"
+#include "protocols/frontend/store/naming_command.hpp"
 
 /// A cluster's health check settings, and setting the health of instances that
 /// are not checked.

@@ -11,11 +11,11 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/base/text/words.hpp"
-#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/mapping/wire_values.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/rules/rule_reader.hpp"
+#include "protocols/base/filter/literals.hpp"
+#include "protocols/base/text/words.hpp"
 #include "xds/cluster.pb.h"
 
 namespace muster::xds {

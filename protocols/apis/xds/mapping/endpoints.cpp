@@ -13,8 +13,8 @@
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/mapping/wire_values.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "xds/cluster.pb.h"
 
 namespace muster::xds {

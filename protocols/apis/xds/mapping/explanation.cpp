@@ -7,10 +7,10 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
-#include "protocols/base/text/words.hpp"
-#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/mapping/routes.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
+#include "protocols/base/filter/literals.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::xds {
 

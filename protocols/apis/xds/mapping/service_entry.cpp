@@ -8,11 +8,11 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/mapping/endpoints.hpp"
 #include "protocols/apis/xds/mapping/wire_values.hpp"
 #include "protocols/apis/xds/protocol/resources.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
+#include "protocols/base/filter/literals.hpp"
 #include "xds/istio.pb.h"
 
 namespace muster::xds {

@@ -7,8 +7,8 @@
 
 #include "actors/core/base/result.hpp"
 #include "actors/core/naming/view.hpp"
-#include "protocols/base/filter/expression.hpp"
 #include "protocols/apis/xds/rules/rules.hpp"
+#include "protocols/base/filter/expression.hpp"
 
 /// Consul's config entries as rules. Pure, any thread.
 namespace muster::xds {

@@ -10,8 +10,8 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/rules/header_values.hpp"
+#include "protocols/base/filter/literals.hpp"
 
 namespace muster::xds {
 

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "actors/core/base/ascii.hpp"
-#include "protocols/base/filter/literals.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/rules/rule_reader.hpp"
 #include "protocols/apis/xds/rules/rule_size.hpp"
+#include "protocols/base/filter/literals.hpp"
 
 namespace muster::xds {
 

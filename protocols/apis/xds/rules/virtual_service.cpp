@@ -7,9 +7,9 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/xds/rules/istio_kinds.hpp"
 #include "protocols/apis/xds/rules/rule_size.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::xds::istio {
 

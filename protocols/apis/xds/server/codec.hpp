@@ -5,10 +5,10 @@
 #include <string_view>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/transport/grpc/call.hpp"
 #include "protocols/apis/xds/mapping/registry_view.hpp"
 #include "protocols/apis/xds/protocol/subscription.hpp"
 #include "protocols/apis/xds/protocol/weak_pool.hpp"
+#include "protocols/transport/grpc/call.hpp"
 
 /// Discovery requests and responses as bytes.
 namespace muster::xds {

@@ -5,9 +5,9 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/core/base/invariant.hpp"
-#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/server/session.hpp"
+#include "protocols/base/async/io_pool.hpp"
 
 namespace muster::xds {
 

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "actors/api/catalog.hpp"
-#include "protocols/frontend/jobs/job.hpp"
 #include "protocols/apis/xds/mapping/records.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::catalog {
 struct document;

@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/apis/xds/server/hub.hpp"
+#include "protocols/frontend/pipeline/grpc_api.hpp"
 
 namespace muster::xds {
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/apis/xds/protocol/stream_state.hpp"
 #include "protocols/apis/xds/server/hub.hpp"
+#include "protocols/frontend/pipeline/grpc_api.hpp"
 
 namespace muster::common {
 class json_out;

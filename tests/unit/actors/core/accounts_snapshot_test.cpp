@@ -11,8 +11,8 @@
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/model/accounts/tables.hpp"
-#include "tests/unit/actors/core/random_accounts.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
+#include "tests/unit/actors/core/random_accounts.hpp"
 
 using namespace muster;
 using namespace muster::test;

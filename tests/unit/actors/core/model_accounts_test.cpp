@@ -11,8 +11,8 @@
 #include "actors/core/model/accounts/tables.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/describe.hpp"
-#include "tests/unit/actors/core/random_accounts.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
+#include "tests/unit/actors/core/random_accounts.hpp"
 
 using namespace muster;
 using namespace muster::test;

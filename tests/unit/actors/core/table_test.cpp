@@ -116,8 +116,7 @@ TEST_CASE_FIXTURE(notes_fixture, "table: a page costs what it shows") {
   CHECK(note_table::read(state, {}, {}, 0).rows.empty());
 }
 
-TEST_CASE_FIXTURE(notes_fixture,
-                  "table: a dangling index entry is an error") {
+TEST_CASE_FIXTURE(notes_fixture, "table: a dangling index entry is an error") {
   put("one", note("ann", {"red"}));
   state.erase(note_table::id, key_codec::encode("one"));
   CHECK_THROWS_AS(tagged("red"), state_error);

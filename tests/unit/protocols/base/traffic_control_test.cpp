@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "tests/harness/support/stepped_clock.hpp"
 
 using namespace muster;

@@ -5,9 +5,9 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
-#include "actors/support/accounts/oidc/key_set.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/http_url.hpp"
+#include "actors/support/accounts/oidc/key_set.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {

@@ -9,9 +9,9 @@
 #include "actors/core/consul_acl/builtin.hpp"
 #include "actors/core/consul_acl/refusal.hpp"
 #include "actors/core/model/consul/builtin.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/acl/slow_tokens.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 

@@ -4,8 +4,8 @@
 #include <map>
 #include <numeric>
 
-#include "protocols/base/text/gzip.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
+#include "protocols/base/text/gzip.hpp"
 
 namespace muster::consul::v1 {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 namespace muster::consul::v1 {
 

@@ -7,8 +7,8 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/apis/consul/v1/mesh/entry_fields.hpp"
+#include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {
 

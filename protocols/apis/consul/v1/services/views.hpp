@@ -2,8 +2,8 @@
 
 #include <string_view>
 
-#include "protocols/base/text/json_out.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
+#include "protocols/base/text/json_out.hpp"
 
 /// Writes nodes, services and checks for responses.
 namespace muster::consul::v1 {

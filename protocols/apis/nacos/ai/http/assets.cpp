@@ -1,9 +1,9 @@
 #include <boost/json/serialize.hpp>
 
-#include "protocols/base/async/offload.hpp"
-#include "protocols/base/http/multipart.hpp"
 #include "protocols/apis/nacos/ai/http/call.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
+#include "protocols/base/async/offload.hpp"
+#include "protocols/base/http/multipart.hpp"
 
 /// Prompts, skills and agent specs over HTTP.
 namespace muster::nacos::ai {

@@ -2,9 +2,9 @@
 
 #include <deque>
 
-#include "protocols/base/text/paging.hpp"
 #include "protocols/apis/nacos/ai/registry.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
+#include "protocols/base/text/paging.hpp"
 
 /// Helpers shared by the HTTP handlers of the AI registries.
 namespace muster::nacos::ai {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "actors/core/model/ai/asset.hpp"
-#include "protocols/base/formats/zip.hpp"
 #include "protocols/apis/nacos/ai/model/document.hpp"
+#include "protocols/base/formats/zip.hpp"
 
 /// Validates, packs and renders prompts, skills and agent specs. These pure
 /// functions can run on any thread. They throw `rejection` for invalid input.

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/core/base/host_port.hpp"
-#include "protocols/base/text/digest.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
+#include "protocols/base/text/digest.hpp"
 
 namespace muster::nacos::ai::mcp {
 

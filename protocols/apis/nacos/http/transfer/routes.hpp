@@ -3,8 +3,8 @@
 #include <memory>
 #include <string>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/apis/nacos/http/parts.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 /// Import, export, clone and validation of configs over HTTP.
 namespace muster::nacos::transfer {

@@ -6,8 +6,8 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
-#include "actors/support/accounts/signing_key.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/support/accounts/signing_key.hpp"
 
 using namespace muster;
 using namespace muster::accounts;

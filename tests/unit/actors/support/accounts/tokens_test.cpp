@@ -4,8 +4,8 @@
 #include <random>
 #include <string>
 
-#include "actors/support/accounts/tokens.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/support/accounts/tokens.hpp"
 
 using namespace muster;
 using namespace muster::accounts;

@@ -5,8 +5,8 @@
 #include <mutex>
 #include <thread>
 
-#include "actors/support/audit/journal.hpp"
 #include "actors/core/audit/search.hpp"
+#include "actors/support/audit/journal.hpp"
 #include "storage/rocksdb/audit_table.hpp"
 #include "tests/harness/support/temporary_directory.hpp"
 #include "tests/unit/actors/support/audit/records.hpp"

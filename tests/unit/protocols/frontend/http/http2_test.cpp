@@ -285,8 +285,7 @@ TEST_CASE(
   CHECK(eventually([&] { return s.server->connections() == 0; }));
 }
 
-TEST_CASE(
-    "shutdown completes held HTTP/2 requests, then disconnects") {
+TEST_CASE("shutdown completes held HTTP/2 requests, then disconnects") {
   running_server s(patient());
   browser idle(s);
   browser held(s);

@@ -1,8 +1,8 @@
 // A route or gRPC method that states no permission does not compile.
 #include <type_traits>
 
-#include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
+#include "protocols/frontend/routing/route.hpp"
 
 namespace {
 

@@ -8,13 +8,13 @@
 
 #include <caf/send.hpp>
 
-#include "protocols/base/async/io_pool.hpp"
 #include "protocols/apis/consul/checks/finding.hpp"
 #include "protocols/apis/consul/checks/heartbeat_channel.hpp"
 #include "protocols/apis/consul/checks/runner.hpp"
+#include "protocols/base/async/io_pool.hpp"
+#include "tests/unit/actors/runtime/whole_node.hpp"
 #include "tests/unit/protocols/apis/consul/checks/snapshots.hpp"
 #include "tests/unit/protocols/apis/consul/checks/target.hpp"
-#include "tests/unit/actors/runtime/whole_node.hpp"
 
 using namespace muster;
 using namespace muster::consul::checks;

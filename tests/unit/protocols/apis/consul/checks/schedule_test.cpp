@@ -106,8 +106,7 @@ TEST_CASE_FIXTURE(node, "a time to live ends once, unless it is renewed") {
   CHECK(proposed_after(600'000) == "");
 }
 
-TEST_CASE_FIXTURE(node,
-                  "TTLs restart after a period without a snapshot") {
+TEST_CASE_FIXTURE(node, "TTLs restart after a period without a snapshot") {
   put(ttl_check());
   after(0);
   core.step(nullptr, members, steady_time{now}, {});

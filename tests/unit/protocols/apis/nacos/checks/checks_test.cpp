@@ -130,8 +130,7 @@ TEST_CASE_FIXTURE(scheduled, "checks: mixed results shorten the interval") {
   CHECK(*pauses.rbegin() <= 5'500);
 }
 
-TEST_CASE_FIXTURE(scheduled,
-                  "checks: a probe of a former target is ignored") {
+TEST_CASE_FIXTURE(scheduled, "checks: a probe of a former target is ignored") {
   const auto order = next();
   SUBCASE("removed first") {
     all.set_targets({}, {}, now);

@@ -17,8 +17,8 @@
 
 #include <caf/scoped_actor.hpp>
 
-#include "actors/support/accounts/passwords.hpp"
 #include "actors/runtime/node/node.hpp"
+#include "actors/support/accounts/passwords.hpp"
 #include "protocols/apis/nacos/grpc/payload.hpp"
 #include "protocols/apis/nacos/grpc/sdk_server.hpp"
 #include "storage/memory/memory_store.hpp"

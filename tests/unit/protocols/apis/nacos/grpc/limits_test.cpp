@@ -14,9 +14,9 @@
 #include <boost/json/parse.hpp>
 
 #include "actors/runtime/node/node.hpp"
-#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/apis/nacos/grpc/payload.hpp"
 #include "protocols/apis/nacos/grpc/sdk_server.hpp"
+#include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "storage/memory/memory_store.hpp"
 #include "tests/harness/support/grpc_client.hpp"
 #include "tests/harness/support/stepped_clock.hpp"
