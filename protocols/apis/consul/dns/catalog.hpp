@@ -82,7 +82,7 @@ public:
   }
   virtual std::shared_ptr<const instance_list>
   query(std::string_view /*name*/,
-        const std::optional<ip_address>& /*asker*/) const {
+        const std::optional<ip_address>& /*client_ip*/) const {
     return {};
   }
   virtual std::optional<ip_address>

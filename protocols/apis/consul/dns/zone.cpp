@@ -107,7 +107,7 @@ private:
   found_service find(const question& what, const meaning& asked) const;
   found_service find(const std::string& service, std::string_view tag,
                      name_kind kind = name_kind::service,
-                     const std::optional<ip_address>& asker = {}) const;
+                     const std::optional<ip_address>& client_ip = {}) const;
   reply addresses_of(const question& what, const found_service& of,
                      int depth) const;
   reply servers_of(const question& what, const found_service& of,
@@ -277,11 +277,11 @@ std::optional<reply> consul_zone::backwards(const question& what) const {
 consul_zone::found_service
 consul_zone::find(const std::string& service, std::string_view tag,
                   name_kind kind,
-                  const std::optional<ip_address>& asker) const {
+                  const std::optional<ip_address>& client_ip) const {
   found_service out;
   out.ttl = settings_.services.of(service);
   for (const auto& each : catalogs_)
-    if (auto list = kind == name_kind::query     ? each->query(service, asker)
+    if (auto list = kind == name_kind::query ? each->query(service, client_ip)
                     : kind == name_kind::connect ? each->in_mesh(service)
                                                  : each->service(service)) {
       if (kind == name_kind::query)

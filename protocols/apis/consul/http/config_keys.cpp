@@ -88,8 +88,8 @@ query_names(const effects& by, std::string_view space) {
   pb::Query what;
   what.set_config_names_in(std::string(space));
   const auto meta = make_request_meta(by.node, by.trace);
-  const common::call_scope asker{by.node, meta};
-  co_return co_await common::ask_partitions(asker, std::move(what));
+  const common::call_scope with_deadline{by.node, meta};
+  co_return co_await common::ask_partitions(with_deadline, std::move(what));
 }
 
 /// A listing above group level spans partitions, so it is not a consistent

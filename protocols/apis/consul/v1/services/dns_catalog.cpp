@@ -176,11 +176,11 @@ public:
   }
 
   list_ptr query(std::string_view name,
-                 const std::optional<ip_address>& asker) const override {
-    const auto address = asker ? asker->text() : std::string{};
+                 const std::optional<ip_address>& client_ip) const override {
+    const auto address = client_ip ? client_ip->text() : std::string{};
     return asking([&](call& c) {
       const auto found = find_query(c, name);
-      if (found && asker
+      if (found && client_ip
           && text_of(object_of(*found, "Service"), "Near") == "_ip")
         c.from = address;
       return found ? std::make_shared<query_list>(c, *found) : nullptr;
