@@ -9,6 +9,7 @@
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/store/questions.hpp"
 
 namespace muster::admin {
@@ -53,7 +54,7 @@ awaitable<response> perform(context& c, std::string_view what) {
         out.raw(each);
   }
   out.end().end();
-  co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
+  co_return frontend::json_response(std::move(json));
 }
 
 awaitable<response> start_verification(context& c) {

@@ -11,6 +11,7 @@
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/store/census.hpp"
 #include "protocols/frontend/store/questions.hpp"
 
@@ -194,7 +195,7 @@ awaitable<http::response> show_status(context& c) {
   if (!api::is_closed(c.node))
     co_await write_counts(out, c);
   out.end();
-  co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
+  co_return frontend::json_response(std::move(json));
 }
 
 /// The status summarizes metrics, so it needs the permission to read those.

@@ -17,6 +17,7 @@
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::admin {
@@ -173,7 +174,7 @@ awaitable<response> resume(context& c) {
   write_names(out.object().key("resumed"), suspended & *wanted);
   write_names(out.key("suspended"), suspended & ~*wanted);
   out.end();
-  co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
+  co_return frontend::json_response(std::move(json));
 }
 
 /// For administrators only, because other systems are affected.

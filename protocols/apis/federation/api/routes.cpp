@@ -9,9 +9,9 @@
 #include "actors/core/model/table.hpp"
 #include "protocols/apis/federation/api/operations.hpp"
 #include "protocols/apis/federation/api/status.hpp"
-#include "protocols/base/http/error_status.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/words.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 
 namespace muster::federation {
 
@@ -33,46 +33,46 @@ std::string with_text(std::string_view name, std::string_view text) {
 }
 
 template <class T>
-result<std::string> saying(const result<T>& done, const std::string& message) {
+result<std::string> message_if_done(const result<T>& done,
+                                    const std::string& message) {
   MUSTER_TRY(done);
-  return with_text("message", message);
+  return frontend::message_json(message);
 }
 
-std::string text_in(const params& given, std::string_view name) {
-  return to_utf8(common::trim(given.get(name)));
+std::string text_in(const params& arguments, std::string_view name) {
+  return to_utf8(common::trim(arguments.get(name)));
 }
 
-std::vector<std::string> texts_in(const params& given, std::string_view name) {
+std::vector<std::string> texts_in(const params& arguments,
+                                  std::string_view name) {
   std::vector<std::string> out;
-  for (const auto& [key, value] : given.all())
+  for (const auto& [key, value] : arguments.all())
     if (key == name)
       out.push_back(to_utf8(common::trim(value)));
   return out;
 }
 
-bool is_set(const params& given, std::string_view name) {
-  return common::same_letters(given.get(name), "true");
+bool is_set(const params& arguments, std::string_view name) {
+  return common::same_letters(arguments.get(name), "true");
 }
 
-template <operation Run, bool IsGuarded = true>
-boost::asio::awaitable<http::response> serve(common::context& c) {
-  constexpr std::string_view type = "application/json;charset=UTF-8";
+template <operation Run, bool IsGuarded>
+async<std::string> admit_and_run(common::context& c) {
   const auto& shared = c.dependencies<api_context>();
   if (const auto admitted =
           IsGuarded ? shared.admit(c.request) : result<void>();
       !admitted)
-    co_return http::reply(
-        403, type,
-        with_text("message", "this needs the same credentials as a backup. "
-                                 + admitted.error().message));
-  auto done = co_await Run(*shared.here, c.request.params());
-  if (!done)
-    co_return http::reply(common::http_status_of(done.error().code), type,
-                          with_text("message", done.error().message));
-  co_return http::reply(200, type, std::move(*done));
+    co_return fail(errc::permission_denied,
+                   "this needs the same credentials as a backup. "
+                       + admitted.error().message);
+  co_return co_await Run(*shared.here, c.request.params());
 }
 
-async<std::string> status(site& here, const params& /*given*/) {
+template <operation Run, bool IsGuarded = true>
+constexpr common::handler serve =
+    &frontend::json_handler<admit_and_run<Run, IsGuarded>>;
+
+async<std::string> status(site& here, const params& /*arguments*/) {
   const records stored(here.node());
   const auto state = co_await stored.state(consistency::local);
   MUSTER_CO_TRY(state);
@@ -83,31 +83,34 @@ async<std::string> status(site& here, const params& /*given*/) {
                         found ? std::optional(found->size()) : std::nullopt);
 }
 
-async<std::string> token(site& here, const params& /*given*/) {
+async<std::string> token(site& here, const params& /*arguments*/) {
   const auto made = co_await make_token(here);
   if (!made)
     co_return made;
   co_return with_text("token", *made);
 }
 
-async<std::string> link(site& here, const params& given) {
-  const auto name = co_await add_link(here, given.get("link"));
-  co_return saying(name, here.name + " is linked to " + name.value_or(""));
+async<std::string> link(site& here, const params& arguments) {
+  const auto name = co_await add_link(here, arguments.get("link"));
+  co_return message_if_done(name,
+                            here.name + " is linked to " + name.value_or(""));
 }
 
-async<std::string> unlink(site& here, const params& given) {
+async<std::string> unlink(site& here, const params& arguments) {
   const records stored(here.node());
   wire::Change change;
-  change.set_remove_link(text_in(given, "datacenter"));
+  change.set_remove_link(text_in(arguments, "datacenter"));
   const auto done = co_await stored.write(change);
-  co_return saying(done, "the link to " + change.remove_link() + " is removed");
+  co_return message_if_done(done, "the link to " + change.remove_link()
+                                      + " is removed");
 }
 
-async<std::string> confirm(site& here, const params& given) {
-  const auto name = text_in(given, "datacenter");
+async<std::string> confirm(site& here, const params& arguments) {
+  const auto name = text_in(arguments, "datacenter");
   const auto addresses = co_await confirm_peer(here, name);
-  co_return saying(addresses, "the cluster at " + addresses.value_or("")
-                                  + " is confirmed as " + name);
+  co_return message_if_done(addresses, "the cluster at "
+                                           + addresses.value_or("")
+                                           + " is confirmed as " + name);
 }
 
 /// A namespace may be exported before it is created, so a misspelled name can
@@ -127,15 +130,15 @@ std::string exported_json(const std::string& message,
 }
 
 template <bool Adds>
-async<std::string> exports(site& here, const params& given) {
-  const auto patterns = texts_in(given, "services");
-  const auto spaces = texts_in(given, "configs");
+async<std::string> exports(site& here, const params& arguments) {
+  const auto patterns = texts_in(arguments, "services");
+  const auto spaces = texts_in(arguments, "configs");
   std::vector<wire::Change> changes;
-  if (!patterns.empty() || is_set(given, "requests")) {
+  if (!patterns.empty() || is_set(arguments, "requests")) {
     auto& wanted = *changes.emplace_back().mutable_exports();
     (Adds ? wanted.mutable_added() : wanted.mutable_removed())
         ->Add(patterns.begin(), patterns.end());
-    if (is_set(given, "requests"))
+    if (is_set(arguments, "requests"))
       wanted.set_forwards_requests(Adds);
   }
   for (const auto& space : spaces)
@@ -147,34 +150,34 @@ async<std::string> exports(site& here, const params& given) {
   const auto done = co_await change_exports(here, changes);
   const auto message = "the exports of " + here.name + " are changed";
   if (!done || !Adds)
-    co_return saying(done, message);
+    co_return message_if_done(done, message);
   // The export has succeeded, whether or not this check does.
   const auto unknown = co_await unknown_namespaces(here, spaces);
   co_return unknown ? exported_json(message, *unknown)
-                    : with_text("message", message);
+                    : frontend::message_json(message);
 }
 
-async<std::string> promote(site& here, const params& given) {
-  const auto space = text_in(given, "namespace");
+async<std::string> promote(site& here, const params& arguments) {
+  const auto space = text_in(arguments, "namespace");
   const auto change = home_change(wire::HomeChange::PROMOTE, space);
-  auto pending = is_set(given, "force") ? change_home_now(here, change)
-                                        : take_over(here, space);
+  auto pending = is_set(arguments, "force") ? change_home_now(here, change)
+                                            : take_over(here, space);
   const auto done = co_await std::move(pending);
-  co_return saying(done, "the home of " + space + " is " + here.name);
+  co_return message_if_done(done, "the home of " + space + " is " + here.name);
 }
 
-async<std::string> follow(site& here, const params& given) {
-  const auto space = text_in(given, "namespace");
-  const auto home = text_in(given, "home");
+async<std::string> follow(site& here, const params& arguments) {
+  const auto space = text_in(arguments, "namespace");
+  const auto home = text_in(arguments, "home");
   const auto done = co_await follow_home(here, space, home);
-  co_return saying(done, "the home of " + space + " is " + home);
+  co_return message_if_done(done, "the home of " + space + " is " + home);
 }
 
-async<std::string> unfollow(site& here, const params& given) {
-  const auto space = text_in(given, "namespace");
+async<std::string> unfollow(site& here, const params& arguments) {
+  const auto space = text_in(arguments, "namespace");
   const auto done = co_await release_copy(here, space);
-  co_return saying(done,
-                   "the configs of " + space + " are local to " + here.name);
+  co_return message_if_done(done, "the configs of " + space + " are local to "
+                                      + here.name);
 }
 
 /// The members that formal and gray versions share.
@@ -236,12 +239,12 @@ void write_conflict(json_out& out, const wire::Conflict& one) {
 
 /// The listed conflicts of `namespace`, or the one with `id`.
 async<std::vector<wire::Conflict>> select(const records& stored,
-                                          const params& given) {
-  const auto space = text_in(given, "namespace");
+                                          const params& arguments) {
+  const auto space = text_in(arguments, "namespace");
   auto found = co_await stored.conflicts(space, listed_conflicts_max);
-  if (!found || !given.find("id"))
+  if (!found || !arguments.find("id"))
     co_return found;
-  const auto id = parse_number<std::uint64_t>(text_in(given, "id"));
+  const auto id = parse_number<std::uint64_t>(text_in(arguments, "id"));
   std::erase_if(*found, [id](const auto& one) { return one.id() != id; });
   if (found->empty())
     co_return fail(errc::not_found, "no listed conflict has that ID");
@@ -266,11 +269,11 @@ async<wire::Conflict> with_content(const records& stored,
   co_return std::move(*whole->mutable_conflicts(0));
 }
 
-async<std::string> conflicts(site& here, const params& given) {
+async<std::string> conflicts(site& here, const params& arguments) {
   const records stored(here.node());
-  auto found = co_await select(stored, given);
+  auto found = co_await select(stored, arguments);
   MUSTER_CO_TRY(found);
-  if (given.find("id")) {
+  if (arguments.find("id")) {
     auto whole = co_await with_content(stored, found->front());
     MUSTER_CO_TRY(whole);
     found->front() = std::move(*whole);
@@ -286,10 +289,10 @@ async<std::string> conflicts(site& here, const params& given) {
 
 /// Unlike a listing, a change must name all conflicts explicitly.
 async<std::vector<wire::Conflict>> select_to_change(const records& stored,
-                                                    const params& given) {
-  if (!given.find("id") && !is_set(given, "all"))
+                                                    const params& arguments) {
+  if (!arguments.find("id") && !is_set(arguments, "all"))
     co_return fail(errc::invalid_argument, "name a conflict's id, or all=true");
-  co_return co_await select(stored, given);
+  co_return co_await select(stored, arguments);
 }
 
 async<void> discard_one(const records& stored, const wire::Conflict& listed) {
@@ -299,14 +302,14 @@ async<void> discard_one(const records& stored, const wire::Conflict& listed) {
   co_return result<void>{};
 }
 
-async<std::string> discard(site& here, const params& given) {
+async<std::string> discard(site& here, const params& arguments) {
   const records stored(here.node());
-  const auto found = co_await select_to_change(stored, given);
+  const auto found = co_await select_to_change(stored, arguments);
   MUSTER_CO_TRY(found);
   for (const auto& one : *found)
     MUSTER_CO_TRY(co_await discard_one(stored, one));
-  co_return saying(found,
-                   "conflicts discarded: " + std::to_string(found->size()));
+  co_return message_if_done(found, "conflicts discarded: "
+                                       + std::to_string(found->size()));
 }
 
 async<void> apply_one(site& here, const records& stored,
@@ -363,12 +366,12 @@ async<std::size_t> leave_out_superseded(const records& stored,
 
 /// The conflicts of one config are listed oldest first, so its newest one wins.
 /// Only a conflict that is named by its ID replaces a newer version.
-async<std::string> apply_conflicts(site& here, const params& given) {
+async<std::string> apply_conflicts(site& here, const params& arguments) {
   const records stored(here.node());
-  auto found = co_await select_to_change(stored, given);
+  auto found = co_await select_to_change(stored, arguments);
   MUSTER_CO_TRY(found);
   result<std::size_t> superseded = 0;
-  if (!given.find("id"))
+  if (!arguments.find("id"))
     superseded = co_await leave_out_superseded(stored, *found);
   MUSTER_CO_TRY(superseded);
   std::size_t count = 0;
@@ -393,7 +396,7 @@ async<std::string> apply_conflicts(site& here, const params& given) {
         + ". Apply those by their IDs, or discard them";
   if (failure)
     co_return fail(failure->code, failure->message + " (" + total + ')');
-  co_return saying(found, total);
+  co_return message_if_done(found, total);
 }
 
 /// For administrators only, because a link concerns all namespaces.
@@ -411,19 +414,19 @@ constexpr common::route row(http::method verb, std::string_view pattern,
 
 using enum http::method;
 constexpr common::route rows[] = {
-    row(get, "/v1/federation/status", &serve<status, false>),
-    row(post, "/v1/federation/token", &serve<token>),
-    row(post, "/v1/federation/links", &serve<link>),
-    row(del, "/v1/federation/links", &serve<unlink>),
-    row(post, "/v1/federation/confirm", &serve<confirm>),
-    row(post, "/v1/federation/exports", &serve<exports<true>>),
-    row(del, "/v1/federation/exports", &serve<exports<false>>),
-    row(post, "/v1/federation/promote", &serve<promote>),
-    row(post, "/v1/federation/follow", &serve<follow>),
-    row(del, "/v1/federation/follow", &serve<unfollow>),
-    row(get, "/v1/federation/conflicts", &serve<conflicts>),
-    row(post, "/v1/federation/conflicts/apply", &serve<apply_conflicts>),
-    row(del, "/v1/federation/conflicts", &serve<discard>)};
+    row(get, "/v1/federation/status", serve<status, false>),
+    row(post, "/v1/federation/token", serve<token>),
+    row(post, "/v1/federation/links", serve<link>),
+    row(del, "/v1/federation/links", serve<unlink>),
+    row(post, "/v1/federation/confirm", serve<confirm>),
+    row(post, "/v1/federation/exports", serve<exports<true>>),
+    row(del, "/v1/federation/exports", serve<exports<false>>),
+    row(post, "/v1/federation/promote", serve<promote>),
+    row(post, "/v1/federation/follow", serve<follow>),
+    row(del, "/v1/federation/follow", serve<unfollow>),
+    row(get, "/v1/federation/conflicts", serve<conflicts>),
+    row(post, "/v1/federation/conflicts/apply", serve<apply_conflicts>),
+    row(del, "/v1/federation/conflicts", serve<discard>)};
 
 constexpr std::string_view audited_params[] = {
     "datacenter", "namespace", "home", "services", "configs",

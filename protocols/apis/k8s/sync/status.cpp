@@ -9,6 +9,7 @@
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/store/questions.hpp"
 
 namespace muster::k8s {
@@ -51,17 +52,11 @@ awaitable<result<std::string>> ask_leader(common::context& c, question what,
   co_return std::string();
 }
 
-http::response with_message(unsigned status, std::string_view message) {
-  std::string json;
-  common::json_out(json).object().member("message", message).end();
-  return http::reply(status, "application/json;charset=UTF-8", std::move(json));
-}
-
-awaitable<http::response> show(common::context& c) {
+awaitable<result<std::string>> show(common::context& c) {
   std::string text(c.request.params().get("filter").substr(0, 256));
   const auto found = co_await ask_leader(c, status_question, std::move(text));
   if (!found)
-    co_return with_message(503, found.error().message);
+    co_return fail(errc::unavailable, found.error().message);
   std::string json;
   common::json_out to(json);
   to.object()
@@ -77,10 +72,10 @@ awaitable<http::response> show(common::context& c) {
     to.end();
   }
   to.end();
-  co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
+  co_return json;
 }
 
-awaitable<http::response> prune(common::context& c) {
+awaitable<result<std::string>> prune(common::context& c) {
   const std::string cluster(c.request.params().get("cluster").substr(0, 256));
   const auto& sync = *shared_of(c).sync;
   const auto source = std::string(source_prefix) + cluster;
@@ -88,16 +83,17 @@ awaitable<http::response> prune(common::context& c) {
   if (sync.has(cluster)) {
     const auto done = co_await ask_leader(c, release_question, cluster);
     if (!done || done->empty())
-      co_return with_message(503, done ? "no member runs the sync at the moment"
-                                       : done.error().message);
+      co_return fail(errc::unavailable,
+                     done ? "no member runs the sync at the moment"
+                          : done.error().message);
     outcome = *done;
   } else {
     const auto sources = co_await read_sources(c.node);
     if (!sources)
-      co_return with_message(503, sources.error().message);
+      co_return fail(errc::unavailable, sources.error().message);
     if (!sources->contains(source))
-      co_return with_message(
-          404, "nothing was imported from a cluster of that name");
+      co_return fail(errc::not_found,
+                     "nothing was imported from a cluster of that name");
   }
   for (const bool of_configs : {false, true}) {
     if (sync.has(cluster,
@@ -105,12 +101,14 @@ awaitable<http::response> prune(common::context& c) {
       continue;
     if (const auto done = co_await remove_entries(c.node, source, of_configs);
         !done)
-      co_return with_message(503, done.error().message);
+      co_return fail(errc::unavailable, done.error().message);
   }
   if (outcome != release_complete)
-    co_return with_message(503, "pruning is incomplete, because " + outcome
-                                    + "; see `musterctl k8s status`");
-  co_return with_message(200, "what is no longer listed or synced is removed");
+    co_return fail(errc::unavailable, "pruning is incomplete, because "
+                                          + outcome
+                                          + "; see `musterctl k8s status`");
+  co_return frontend::message_json(
+      "what is no longer listed or synced is removed");
 }
 
 /// For administrators only, because it concerns all namespaces.
@@ -121,9 +119,9 @@ constexpr common::permission may(common::action what) {
 
 constexpr common::route rows[] = {
     {http::method::get, "/v1/k8s/status", may(common::action::read),
-     common::compat_switch::none, &show},
+     common::compat_switch::none, &frontend::json_handler<show>},
     {http::method::post, "/v1/k8s/prune", may(common::action::write),
-     common::compat_switch::none, &prune}};
+     common::compat_switch::none, &frontend::json_handler<prune>}};
 
 class collector final : public prometheus::Collectable {
 public:

@@ -13,6 +13,7 @@
 #include "protocols/apis/xds/server/hub.hpp"
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 
 namespace muster::xds {
 
@@ -65,7 +66,7 @@ respond(common::context& c,
   };
   if (const auto ran = co_await common::offload(std::move(work)); !ran)
     co_return refuse(c, refusal_kind::busy, ran.error().message);
-  co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
+  co_return frontend::json_response(std::move(json));
 }
 
 void write_explanation(const explanation& found, json_out& to) {

@@ -15,6 +15,7 @@
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/metrics/metric_list.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/store/questions.hpp"
 
 namespace muster::xds {
@@ -150,7 +151,7 @@ awaitable<http::response> show(common::context& c) {
   for (const auto& address : others.silent)
     to.value(address);
   to.end().end();
-  co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
+  co_return frontend::json_response(std::move(json));
 }
 
 awaitable<void> answer(api::node& node, std::shared_ptr<const hub> streams,

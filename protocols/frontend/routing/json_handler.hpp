@@ -1,0 +1,44 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "protocols/base/http/error_status.hpp"
+#include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/routing/route.hpp"
+
+/// The style for new HTTP handlers: a coroutine that returns a `result`.
+namespace muster::frontend {
+
+/// Returns `{"message": text}`.
+inline std::string message_json(std::string_view text) {
+  std::string body;
+  common::json_out(body).object().member("message", text).end();
+  return body;
+}
+
+inline http::response json_response(std::string body, unsigned status = 200) {
+  return http::reply(status, "application/json;charset=UTF-8", std::move(body));
+}
+
+inline http::response to_response(std::string body) {
+  return json_response(std::move(body));
+}
+
+inline http::response to_response(const error& failure) {
+  return json_response(message_json(failure.message),
+                       common::http_status_of(failure.code));
+}
+
+/// Adapts `awaitable<result<T>> Handler(common::context&)` to a route. `T` is
+/// JSON text, or a type with a `to_response` function in its namespace.
+template <auto Handler>
+boost::asio::awaitable<http::response> json_handler(common::context& request) {
+  auto outcome = co_await Handler(request);
+  if (!outcome)
+    co_return to_response(outcome.error());
+  co_return to_response(std::move(*outcome));
+}
+
+} // namespace muster::frontend
