@@ -19,16 +19,18 @@ ROOT = Path(__file__).resolve().parents[3]
 FIRST_RELEASE = "cbe8889"
 CLANG_FORMAT = "clang-format-16"
 RULES = Path(__file__).parent
-# Files of the first release that were moved and have changed too much for git to pair them.
+# From this commit on, moves are commits of their own, which git can follow one by one.
+FOLLOW_MOVES_FROM = "2c420245"
+# Older files, by their paths in that commit, that changed too much for git to pair them.
 MOVED_OLDER_FILES = {
     "protocols/transport/grpc/call.hpp",
     "protocols/transport/grpc/dispatcher.cpp",
     "protocols/transport/grpc/dispatcher.hpp",
     "protocols/transport/grpc/server.cpp",
     "protocols/transport/grpc/server.hpp",
-    "protocols/frontend/http/server.cpp",
-    "protocols/frontend/http/server.hpp",
-    "protocols/frontend/http/session.cpp",
+    "protocols/transport/http/server.cpp",
+    "protocols/transport/http/server.hpp",
+    "protocols/transport/http/session.cpp",
 }
 
 
@@ -39,6 +41,21 @@ def git(*words: str) -> list[str]:
         sys.exit(f"git {' '.join(words)}: {done.stderr.strip()}\n"
                  "0 passed, 1 failed, 0 skipped")
     return [name for name in done.stdout.split("\0") if name]
+
+
+def older_files() -> set[str]:
+    """Today's paths of the files of the first release."""
+    added = git("diff", "-z", "--find-renames", "-l0", "--name-only", "--diff-filter=A",
+                FIRST_RELEASE, FOLLOW_MOVES_FROM)
+    older = set(git("ls-tree", "-rz", "--name-only", FOLLOW_MOVES_FROM)) - set(added)
+    older |= MOVED_OLDER_FILES
+    renames = ("-z", "--find-renames=30%", "-l0", "--name-status", "--diff-filter=R")
+    moves = git("log", "--reverse", "--format=", *renames, f"{FOLLOW_MOVES_FROM}..HEAD")
+    moves += git("diff", *renames, "HEAD")
+    for source, target in zip(moves[1::3], moves[2::3], strict=True):
+        if source in older:
+            older = older - {source} | {target}
+    return older
 
 
 def new_files() -> list[Path]:
@@ -53,10 +70,8 @@ def new_files() -> list[Path]:
         print("SKIP: only a clone with the full history shows which files are new; in a shallow "
               "one, run git fetch --unshallow\n0 passed, 0 failed, 1 skipped")
         sys.exit(0)
-    names = git("diff", "-z", "--find-renames", "--name-only", "--diff-filter=A", FIRST_RELEASE)
-    names += git("ls-files", "-z", "--others", "--exclude-standard")
-    return sorted(ROOT / name for name in set(names) - MOVED_OLDER_FILES
-                  if (ROOT / name).is_file())
+    names = git("ls-files", "-z", "--cached", "--others", "--exclude-standard")
+    return sorted(ROOT / name for name in set(names) - older_files() if (ROOT / name).is_file())
 
 
 def run(*command: str | Path) -> list[str]:
