@@ -8,16 +8,15 @@ from pathlib import Path
 # This replaces the script's folder, whose packages would hide those of the same name in tests.
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
+from apis.grpc_interop import install as grpc
 from apis.xds import install as xds
-from system.traces import jaeger_build
-
 from clients.apollo import programs as apollo
 from clients.consul import programs as consul
 from clients.harness import java_apps
 from clients.harness.install import INSTALLERS
-from apis.grpc_interop import install as grpc
 from system.oidc import keycloak
 from system.oidc.run import provider_program
+from system.traces import jaeger_build
 
 STEPS: dict[str, list[Callable[[], object]]] = {
     "nacos-sdks": [*INSTALLERS.values()],

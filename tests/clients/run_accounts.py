@@ -20,9 +20,9 @@ from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
 from clients.run import Results, chosen
-from system.cluster.network import Loopback
 from harness.support.cluster import Cluster
 from harness.support.server import Server
+from system.cluster.network import Loopback
 
 WITH_ACCOUNTS = {"core.auth.enabled": "true"}
 # The SDKs of Go and Java get a new token in time; Python's do so with each call.

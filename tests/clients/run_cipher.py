@@ -15,11 +15,11 @@ from clients.harness.accounts import ask
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
-from system.cluster.network import Loopback
 from harness.support.checks import run_checks
 from harness.support.cluster import Cluster
 from harness.support.server import Server
 from harness.support.stored_bytes import files_with
+from system.cluster.network import Loopback
 from system.upgrade import contents
 
 MAX_WAIT_S = 60

@@ -23,9 +23,9 @@ from clients.harness.context import GROUP, Context, Http, expect, expect_equal, 
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
 from clients.run import Results, chosen
-from system.monitoring.asking import ALL_METRICS, ask, value_in
 from harness.support.cluster import Cluster
 from harness.support.server import Server, wait_until
+from system.monitoring.asking import ALL_METRICS, ask, value_in
 
 USUAL_SDKS = ["java2", "java1.4", "go", "python-grpc", "python-http"]
 ALL_SDKS = [*USUAL_SDKS, "java2.2", "java3"]

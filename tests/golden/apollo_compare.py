@@ -11,8 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from golden.consul_compare import ABSENT, Difference, Line
-
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+"
 KEY = re.compile(r"\d{14}-[0-9a-f]{16}")
@@ -95,7 +94,7 @@ class Judge:
         elif not self._is_alike(expected, got, path):
             yield Difference(path or "body", _shown(expected), got)
 
-    def compare(self, expected: Expected, answer: Answer) -> list[Difference]:
+    def compare(self, expected: Expected, answer: Response) -> list[Difference]:
         """Another status or type is one difference: all else follows from it."""
         if answer.status != expected.status:
             return [Difference("status", expected.status, f"{answer.status} {answer.text}")]

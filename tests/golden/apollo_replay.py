@@ -26,10 +26,10 @@ from golden.apollo_compare import Judge
 from golden.apollo_differences import AWAITED, UNDO, mistakes_in_the_list, wanted
 from golden.apollo_stage import Stage, stage
 from golden.consul_compare import Difference, Line
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.apollo_api import held_polls
-from harness.support.consul_api import Answer, Api, receive
+from harness.support.consul_api import Api
+from harness.support.http_client import Response, receive
 from harness.support.server import wait_until
 
 HOLDS_S = {"notifications-hold": 60, "notifications-v1-hold": 30}
@@ -68,13 +68,13 @@ class Player:
         return (line["method"], target, line["body"] and self._filled(line["body"]),
                 {name: self._filled(value) for name, value in line["headers"].items()})
 
-    def _exchange(self, line: Line) -> tuple[Answer, float]:
+    def _exchange(self, line: Line) -> tuple[Response, float]:
         """Also how long it took."""
         request = self._request(line)
         began = time.monotonic()
         return receive(self._api.send(*request)), time.monotonic() - began
 
-    def _outcome(self, line: Line, answer: Answer, took_s: float) -> Outcome:
+    def _outcome(self, line: Line, answer: Response, took_s: float) -> Outcome:
         for name, way in line.get("save", {}).items():
             with contextlib.suppress(LookupError, TypeError, ValueError):  # shows as a difference
                 self._names[name] = value_at(answer.json, way)

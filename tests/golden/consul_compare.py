@@ -13,7 +13,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 
 Line = dict[str, Any]
 ABSENT = "<absent>"
@@ -101,7 +101,7 @@ def compare_json(expected: Any, got: Any, path: str, volatile: list[str]) -> Ite
         yield Difference(path or "body", expected, got)
 
 
-def _compare_headers(line: Line, answer: Answer) -> Iterator[Difference]:
+def _compare_headers(line: Line, answer: Response) -> Iterator[Difference]:
     recorded = line["answer_headers"]
     for name, expected in recorded.items():
         got = ", ".join(answer.headers.get_all(name, [ABSENT]))
@@ -113,7 +113,7 @@ def _compare_headers(line: Line, answer: Answer) -> Iterator[Difference]:
             yield Difference(f"header:{name}", ABSENT, got)
 
 
-def _compare_body(line: Line, answer: Answer) -> Iterator[Difference]:
+def _compare_body(line: Line, answer: Response) -> Iterator[Difference]:
     volatile = line.get("volatile", [])
     if not answer.body.hex().startswith(line.get("answer_begins_hex", "")):
         yield Difference("body", line["answer_begins_hex"], answer.body[:8].hex())
@@ -134,7 +134,7 @@ def _compare_body(line: Line, answer: Answer) -> Iterator[Difference]:
         yield Difference("indented", "\n " in expected, "\n " in got)
 
 
-def compare(line: Line, answer: Answer) -> list[Difference]:
+def compare(line: Line, answer: Response) -> list[Difference]:
     """Another status is one difference: all else follows from it."""
     if answer.status != line["status"]:
         return [Difference("status", f"{line['status']} {line['answer']}",

@@ -11,6 +11,7 @@ from dns.flags import DO, RD
 from dns.flags import to_text as flags_text
 from dns.message import from_wire, make_query
 from dns.rcode import to_text as rcode_text
+
 from golden.consul_compare import Difference, Line
 
 SECTIONS = ("answer", "authority", "additional")

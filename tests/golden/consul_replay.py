@@ -26,8 +26,8 @@ sys.path.insert(0, str(HERE.parent))
 from golden.consul_compare import Difference, Line, compare
 from golden.consul_differences import WANTED
 from golden.consul_questions import ask
-
-from harness.support.consul_api import Answer, ConsulPorts, consul_node
+from harness.support.consul_api import ConsulPorts, consul_node
+from harness.support.http_client import Response
 from harness.support.server import CLUSTER_OFFSET, Server, wait_until
 
 # These mostly wait: each group has a node of its own. So has DNS, whose data stays.
@@ -85,7 +85,7 @@ class Player:
         self.capture({"node-id": "/Config/NodeID"},
                      consul.api.but(token=token).call("GET", "/v1/agent/self"))
 
-    def capture(self, places: dict[str, str], answer: Answer) -> None:
+    def capture(self, places: dict[str, str], answer: Response) -> None:
         for name, place in places.items():
             self.names.pop(name, None)
             with contextlib.suppress(LookupError, TypeError, ValueError):  # shows as a difference
@@ -101,7 +101,7 @@ class Player:
         return json.loads(re.sub(r"<([\w-]+)>", lambda found: self.names.get(found[1], found[0]),
                                  json.dumps({**line, "answer": json.loads(answer)})))
 
-    def exchange(self, line: Line) -> tuple[Answer | OSError, float]:
+    def exchange(self, line: Line) -> tuple[Response | OSError, float]:
         """Also how long it took."""
         line = self.filled(line)
         if "took_ms" in line and wait_s(line) is None:
@@ -116,7 +116,7 @@ class Player:
             return problem, 0
         return answer, time.monotonic() - began
 
-    def judge(self, line: Line, answer: Answer | OSError, took_s: float) -> list[Difference]:
+    def judge(self, line: Line, answer: Response | OSError, took_s: float) -> list[Difference]:
         if isinstance(answer, OSError):
             return [Difference("exchange", line["status"], repr(answer))]
         self.capture(line.get("capture", {}), answer)

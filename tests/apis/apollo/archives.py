@@ -10,12 +10,12 @@ from typing import Any
 from apis.apollo.items import BY, item, lines, new_cluster, values, write
 from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, Portal, fresh, path_of, single
 from harness.support.api_nodes import nodes
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 
 Files = Mapping[str, Any]
 
 
-def upload(portal: Portal, path: str, content: bytes, part: str = "file") -> Answer:
+def upload(portal: Portal, path: str, content: bytes, part: str = "file") -> Response:
     head = f'--edge\r\nContent-Disposition: form-data; name="{part}"; filename="a.zip"\r\n\r\n'
     return portal.node.ask("POST", f"/openapi/v1{path}", head.encode() + content + b"\r\n--edge--",
                            headers={"Authorization": ADMIN_TOKEN,
@@ -42,7 +42,7 @@ def packed(files: Files) -> bytes:
     return out.getvalue()
 
 
-def unpacked(answer: Answer) -> dict[str, Any]:
+def unpacked(answer: Response) -> dict[str, Any]:
     assert answer.status == 200, answer
     with zipfile.ZipFile(io.BytesIO(answer.body)) as archive:
         return {name: json.loads(archive.read(name)) for name in archive.namelist()}

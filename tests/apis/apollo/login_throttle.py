@@ -7,10 +7,10 @@ from collections.abc import Callable
 
 from apis.apollo.callers import ACCOUNTS, ADMINISTRATOR, PASSWORD, at_nacos
 from apis.apollo.shared import SETTINGS
-from system.monitoring.asking import ask
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import wait_until
+from system.monitoring.asking import ask
 
 THROTTLED = (429, 503)
 

@@ -8,10 +8,18 @@ import re
 import subprocess
 from typing import Any
 
-from apis.apollo.callers import administrator, give, guarded, manage, new_consumer, new_user, token_of
+from apis.apollo.callers import (
+    administrator,
+    give,
+    guarded,
+    manage,
+    new_consumer,
+    new_user,
+    token_of,
+)
 from apis.apollo.shared import RUNNING, USER, Portal, fresh, path_of
 from harness.support.api_nodes import MAX_WAIT_S
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 
 Who = frozenset[str]
 
@@ -321,7 +329,7 @@ class Scene:
                           None if case.body is None else fill(json.dumps(case.body)),
                           {"Authorization": self.callers[caller].token})
         got = self.line.getresponse()
-        answer = Answer(got.status, got.headers, got.read())
+        answer = Response(got.status, got.headers, got.read())
         if answer.status == (403 if caller in KNOWN else 401):
             return False
         later = [] if is_first or method == "GET" else [200, 400, 404, 409]

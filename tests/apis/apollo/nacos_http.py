@@ -11,7 +11,8 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from harness.support.api_nodes import MAX_WAIT_S, Node
-from harness.support.consul_api import Answer, Api, receive
+from harness.support.consul_api import Api
+from harness.support.http_client import Response, receive
 from harness.support.server import wait_until
 
 CLIENT, ADMIN = "/v1/cs/configs", "/v3/admin/cs/config"
@@ -19,7 +20,7 @@ FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 PASSWORD = "a long pass word 1"
 
 
-def ask(node: Node, method: str, path: str, form: Mapping[str, str], token: str = "") -> Answer:
+def ask(node: Node, method: str, path: str, form: Mapping[str, str], token: str = "") -> Response:
     fields = {**FORM, **({"Authorization": f"Bearer {token}"} if token else {})}
     text = urllib.parse.urlencode(form)
     if method == "POST":
@@ -48,7 +49,7 @@ class Config:
     def through(self, node: Node) -> "Config":
         return dataclasses.replace(self, node=node)
 
-    def ask(self, method: str, path: str = CLIENT, **more: str) -> Answer:
+    def ask(self, method: str, path: str = CLIENT, **more: str) -> Response:
         return ask(self.node, method, path, {
             "tenant": self.space, "namespaceId": self.space, "group": self.group,
             "groupName": self.group, "dataId": self.data_id, **more}, self.token)

@@ -21,7 +21,7 @@ from apis.apollo.clients import (
 )
 from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, USER, Portal, cluster, fresh, path_of, single
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.consul_api import receive
+from harness.support.http_client import receive
 from harness.support.server import wait_until
 
 V1 = "/notifications"

@@ -7,7 +7,7 @@ from apis.apollo import nacos_http, shared
 from apis.apollo.nacos_http import ADMIN, CLIENT, Config, apollo_poll, restart, without_leader
 from apis.apollo.shared import USER, Portal, fresh, path_of
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.consul_api import receive
+from harness.support.http_client import receive
 from harness.support.server import wait_until
 
 BY = f"?operator={USER}"

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from harness.support.api_nodes import Node, SharedNodes
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 
 RUNNING = SharedNodes()
 ADMIN_TOKEN = "a token for the tests"
@@ -48,7 +48,7 @@ class Portal:
     node: Node
     token: str = ADMIN_TOKEN
 
-    def ask(self, method: str, path: str, body: Any = None) -> Answer:
+    def ask(self, method: str, path: str, body: Any = None) -> Response:
         return self.node.ask(method, f"/openapi/v1{path}", body,
                              headers={"Authorization": self.token} if self.token else {})
 

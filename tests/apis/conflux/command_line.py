@@ -10,9 +10,9 @@ from typing import Any
 
 from apis.conflux import shared
 from apis.conflux.shared import ADMIN, PASSWORD, Config, fresh, ok
-from system.operations.command_line import MUSTERCTL
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
+from system.operations.command_line import MUSTERCTL
 
 ENDED = "e30.eyJleHAiOjF9.x"  # {"exp":1}
 SCHEMA = '{"type": "object", "properties": {"n": {"type": "integer", "maximum": 9}}}\n'

@@ -17,7 +17,7 @@ from apis.conflux.stubs import code_of, messages
 from apis.conflux.tenants import make_tenant, member
 from apis.conflux.watches import grpc_watch
 from harness.support.api_nodes import MAX_WAIT_S
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 
 Who = frozenset[str]
 SUPER_ADMINS = frozenset({"administrator", "super_admin"})
@@ -208,14 +208,14 @@ class Scene:
                 "idle": self.idle, "approved": self.approved.id, "nowhere": self.node.url,
                 "refresh": self.refresh}
 
-    def ask(self, who: str, method: str, target: str, body: Any) -> Answer:
+    def ask(self, who: str, method: str, target: str, body: Any) -> Response:
         if "/watch" not in target:
             return self.node.ask(method, target, body, token=self.tokens[who])
         with contextlib.closing(http.client.HTTPConnection(
                 "127.0.0.1", self.node.http_port, timeout=MAX_WAIT_S)) as line:
             line.request(method, target, headers={"Authorization": f"Bearer {self.tokens[who]}"})
             with line.getresponse() as endless:
-                return Answer(endless.status, endless.headers, b"")
+                return Response(endless.status, endless.headers, b"")
 
 
 def is_admitted(scene: Scene, who: str, route: str, case: Case, words: dict[str, object]) -> bool:

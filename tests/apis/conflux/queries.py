@@ -9,7 +9,7 @@ import graphql
 
 from apis.conflux.shared import create, fresh, guarded, ok, single, user_of
 from harness.support.api_nodes import MAX_WAIT_S
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 from harness.support.server import wait_until
 
 PATH = "/api/v1/graphql"
@@ -27,7 +27,7 @@ def is_valid(query: str) -> bool:
         return False
 
 
-def post(query: str, **variables: Any) -> Answer:
+def post(query: str, **variables: Any) -> Response:
     return single().ask("POST", PATH, {"query": query, "variables": variables})
 
 

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from harness.support.api_nodes import MAX_WAIT_S, Node, SharedNodes
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 from harness.support.server import wait_until
 
 RUNNING = SharedNodes()
@@ -79,13 +79,13 @@ def make_admin(node: Node) -> str:
     return nacos(node, "/v3/auth/user/login", username=ADMIN, password=PASSWORD)["accessToken"]
 
 
-def ok(answer: Answer, status: int = 200) -> Any:
+def ok(answer: Response, status: int = 200) -> Any:
     """Its JSON, if it has that status."""
     assert answer.status == status, f"{answer}, not {status}"
     return answer.json
 
 
-def refused(answer: Answer, status: int, cause: str = "") -> None:
+def refused(answer: Response, status: int, cause: str = "") -> None:
     assert answer.status == status and cause in answer.json["message"], (
         f"{answer}, not {status} with {cause!r}")
 
@@ -113,11 +113,11 @@ class Config:
         return dataclasses.replace(self, node=node)
 
     def ask(self, method: str, below: str = "", body: Any = None,
-            headers: Mapping[str, str] | None = None) -> Answer:
+            headers: Mapping[str, str] | None = None) -> Response:
         return self.node.ask(method, f"{CONFIGS}/{self.id}{below}", body, token=self.token,
                              headers=headers)
 
-    def fetch(self, **labels: str) -> Answer:
+    def fetch(self, **labels: str) -> Response:
         return self.node.ask(
             "GET", f"/api/v1/fetch/config/{self.path}", token=self.token,
             headers={f"X-Client-Label-{name}": value for name, value in labels.items()})

@@ -24,7 +24,7 @@ from apis.conflux.shared import (
 )
 from apis.conflux.stubs import code_of
 from harness.support.api_nodes import MAX_WAIT_S, Node
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 
 ANY_RATE = {"max_api_requests_per_minute": 0}
 
@@ -49,7 +49,7 @@ def member(tenant: str, role: str) -> tuple[str, str]:
     return user, log_in(user)["token"]
 
 
-def try_create(node: Node, tenant: str, name: str, content: str = "n = 1\n") -> Answer:
+def try_create(node: Node, tenant: str, name: str, content: str = "n = 1\n") -> Response:
     return node.ask("POST", CONFIGS, {"namespace": {"tenant": tenant, "app": "shop", "env": "prod"},
                                       "name": name, "content": content})
 
@@ -220,7 +220,7 @@ def a_tenants_administrator_stays_within_it() -> None:
     foreign = create(node, tenant=other, token=root)
     user, token = member(own, "tenant_admin")
 
-    def post(below: str, **body: object) -> Answer:
+    def post(below: str, **body: object) -> Response:
         return node.ask("POST", f"/tenants/{own}{below}", body, token=token)
 
     refused(post("/users", username=ADMIN, password=PASSWORD + "2"), 409, "already exists")

@@ -10,7 +10,7 @@ from apis.conflux.outside import Call, Reply, listening, signature
 from apis.conflux.quick_start import leader_among
 from apis.conflux.shared import Config, create, ok, refused
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 from harness.support.restoring import replace_by_backup, resume, wait_for_suspension
 from harness.support.server import wait_until
 
@@ -40,7 +40,7 @@ def decision(proposal: str, verb: str, approver: str = "ann") -> bytes:
                        "comment": "seen"}).encode()
 
 
-def send(node: Node, proposal: str, verb: str, body: bytes, secret: str = SECRET) -> Answer:
+def send(node: Node, proposal: str, verb: str, body: bytes, secret: str = SECRET) -> Response:
     return node.ask("POST", f"/proposals/{proposal}/{verb}", body,
                     headers={SIGNATURE: signature(secret, body)} if secret else {})
 

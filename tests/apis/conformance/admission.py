@@ -21,7 +21,6 @@ from apis.conformance.endpoints import (
     node_with,
     receive,
 )
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 

@@ -6,10 +6,10 @@ import json
 from typing import Any
 
 from apis.conformance.endpoints import CONSUL_ACLS, HOST, PASSWORD, STRICT, Node, node_with
-
 from harness.support.api_nodes import MAX_WAIT_S
-from harness.support.consul_api import Answer, Api
+from harness.support.consul_api import Api
 from harness.support.grpc_connection import GrpcConnection
+from harness.support.http_client import Response
 from harness.support.nacos_payload import field
 from harness.support.server import wait_until
 
@@ -29,7 +29,7 @@ class Operator:
         self.seen = 0
         self.next_record("/login")
 
-    def call(self, listener: str, request: str, body: Any = None) -> Answer:
+    def call(self, listener: str, request: str, body: Any = None) -> Response:
         method, target = request.split()
         answer = Api(self.node.ports[listener], host=HOST).call(method, target, body, {
             "Authorization": f"Bearer {self.token}", "Content-Type": "application/json",

@@ -19,7 +19,6 @@ from apis.conformance.endpoints import (
     node_with,
     receive,
 )
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.nacos_payload import field

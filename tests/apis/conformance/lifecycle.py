@@ -15,7 +15,6 @@ from apis.conformance.endpoints import (
     one_per_api,
     receive,
 )
-
 from harness.support import grpc_connection as h2
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.grpc_curl import framed

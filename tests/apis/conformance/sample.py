@@ -6,7 +6,6 @@ import subprocess
 from pathlib import Path
 
 from apis.conformance.endpoints import PROGRAM, URL_HOST, all_endpoints, node_with, receive
-
 from harness.support.api_nodes import MAX_WAIT_S
 
 PASSWORD = "Initial-pass-1"

@@ -16,7 +16,6 @@ from apis.conformance.endpoints import (
     node_with,
     one_per_api,
 )
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.grpc_connection import literal
 from harness.support.slow_reader import Http2Reader, grpc_reader

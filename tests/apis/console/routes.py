@@ -19,7 +19,8 @@ if __name__ == "__main__":
 from apis.console import sources
 from apis.console.cluster import CONSUL_TOKEN, MAX_WAIT_S, PASSWORD, Cluster, Node, running
 from harness.support.checks import run_checks
-from harness.support.consul_api import Answer, Api
+from harness.support.consul_api import Api
+from harness.support.http_client import Response
 from harness.support.server import wait_until
 
 JSON = {"Content-Type": "application/json"}
@@ -40,7 +41,7 @@ def guarded() -> Cluster:
 
 
 def ask(node: Node, name: str, body: Any, token: str = "", method: str = "POST",
-        headers: Mapping[str, str] = JSON) -> Answer:
+        headers: Mapping[str, str] = JSON) -> Response:
     cookie = {"Cookie": f"muster_session={token}; muster_consul={CONSUL_TOKEN}"}
     return Api(node.console_port).call(method, f"/ui/api/{name}", body, {**cookie, **headers})
 

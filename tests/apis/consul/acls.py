@@ -9,12 +9,12 @@ from pathlib import Path
 from typing import Any
 
 from apis.consul.consul_cluster import ConsulCluster, register
-
 from clients.consul.programs import scratch
 from clients.harness.accounts import ask
-from harness.support.consul_api import Answer, Api, receive
+from harness.support.consul_api import Api
 from harness.support.consul_tally import becomes, same
 from harness.support.consul_waiting import hold
+from harness.support.http_client import Response, receive
 
 MANAGEMENT = "7d1f6c0e-52b3-4a8e-9c47-0e5a3b9d2f61"
 SETTINGS = {"consul.acl.enabled": "true", "consul.acl.default-policy": "deny",
@@ -69,7 +69,7 @@ def jwt_login_and_logout(cluster: ConsulCluster) -> None:
                                        "BindName": "of-${value.team}",
                                        "Selector": 'value.team == "blue"'})
 
-    def login(jwt: str) -> Answer:
+    def login(jwt: str) -> Response:
         return cluster.apis[1].but(token="").call("POST", "/v1/acl/login",
                                                   {"AuthMethod": "teams", "BearerToken": jwt})
 

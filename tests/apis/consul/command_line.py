@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any
 
 from apis.consul.real import NODE, Program
-
 from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.consul_tally import becomes, same
 

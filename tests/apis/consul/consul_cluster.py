@@ -8,11 +8,11 @@ from functools import partial
 from typing import Any
 
 from clients.harness.accounts import ask
-from system.cluster.network import Loopback
 from harness.support.cluster import Cluster
 from harness.support.consul_api import MAX_WAIT_S, Api, ConsulPorts
 from harness.support.consul_tally import becomes, same
 from harness.support.server import CLUSTER_OFFSET, Server, wait_until
+from system.cluster.network import Loopback
 
 SETTINGS = {"consul.trusted-proxies": "127.0.0.1/32", "consul.session-ttl-min": 1000,
             "consul.deregister-after-min": 1000, "consul.check-update-interval": 3000,

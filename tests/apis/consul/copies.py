@@ -7,7 +7,6 @@ from functools import partial
 
 from apis.consul.consul_cluster import addresses
 from apis.consul.data_set import Ends, instance
-
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.consul_tally import becomes, same
 

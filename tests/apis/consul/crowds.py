@@ -6,7 +6,6 @@ import functools
 import multiprocessing
 
 from apis.consul.consul_cluster import ConsulCluster
-
 from harness.support.consul_waiting import Crowd, after
 
 AT_EACH_NODE = 6667

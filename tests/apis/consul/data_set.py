@@ -13,13 +13,13 @@ from functools import partial
 from typing import Any
 
 from apis.consul.consul_cluster import ConsulCluster, addresses, passing
-
 from clients.consul.programs import adapter
 from clients.harness.accounts import User, ask
 from clients.harness.adapter import Adapter
-from harness.support.consul_api import MAX_WAIT_S, Answer, Api, receive
+from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.consul_tally import at_once, becomes, same
 from harness.support.consul_waiting import after, hold
+from harness.support.http_client import Response, receive
 
 GROUP = "DEFAULT_GROUP"
 CONFIGS = f"nacos/public/{GROUP}"
@@ -82,7 +82,7 @@ def both_ends(cluster: ConsulCluster, user: User = NOBODY) -> Iterator[Ends]:
         yield ends
 
 
-def next_change(api: Api, target: str, known: Answer) -> Answer:
+def next_change(api: Api, target: str, known: Response) -> Response:
     """As a watch gets it: an answer with the index that it has is thrown away."""
     end = time.monotonic() + MAX_WAIT_S
     index = known.index

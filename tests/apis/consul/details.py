@@ -4,7 +4,6 @@ import re
 from functools import partial
 
 from apis.consul.consul_cluster import ConsulCluster, register
-
 from harness.support.consul_api import Api
 from harness.support.consul_tally import becomes, same
 

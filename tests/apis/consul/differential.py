@@ -13,10 +13,10 @@ from apis.consul import real
 from apis.consul.dice import IDS, KEYS, SERVICES, THEMES, Dice, Request
 from apis.consul.tolerated import TOLERATED
 from golden.consul_compare import TRACKED, Difference, compare
-
 from harness.support.checks import SkipError
-from harness.support.consul_api import Answer, Api, consul_node
+from harness.support.consul_api import Api, consul_node
 from harness.support.consul_tally import becomes, same
+from harness.support.http_client import Response
 
 STEPS = 1000
 # Consul's agent syncs all its checks at a random time up to 3 s after its first sync, and again
@@ -63,7 +63,7 @@ class Side:
         text = re.sub(r"<session-(\d+)>", lambda mark: latest.get(int(mark[1]), NO_SESSION), text)
         return re.sub(r'"?<(index|seen):(\d+)>"?', self._index, text)
 
-    def ask(self, request: Request) -> Answer:
+    def ask(self, request: Request) -> Response:
         body = request.body
         if isinstance(body, dict | list):
             body = self._filled(json.dumps(body))

@@ -4,12 +4,11 @@ import time
 
 from apis.consul.consul_cluster import ConsulCluster, register, statuses
 from apis.consul.probes import shows
-
 from clients.harness.accounts import ask
-from system.monitoring.asking import value_in
 from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.consul_tally import becomes, same
 from harness.support.server import wait_until
+from system.monitoring.asking import value_in
 
 
 def beat(api: Api, service: str, verb: str = "pass") -> None:

@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from apis.consul.consul_cluster import ConsulCluster
-
-from harness.support.consul_api import MAX_WAIT_S, Answer
+from harness.support.consul_api import MAX_WAIT_S
 from harness.support.consul_tally import same
+from harness.support.http_client import Response
 from harness.support.server import wait_until
 
 PARTS = 8
@@ -36,7 +36,7 @@ class Load:
         self._wrong: list[str] = []
         self._newest = self._lock_index = 0
 
-    def _call(self, method: str, target: str, body: Any = None) -> Answer:
+    def _call(self, method: str, target: str, body: Any = None) -> Response:
         """OSError if nobody knows what came of it."""
         answer = random.choice(self._cluster.apis).call(method, target, body)
         if answer.status >= 500:

@@ -4,17 +4,17 @@ from functools import partial
 
 from apis.consul.consul_cluster import addresses
 from apis.consul.data_set import Ends, instance
-
 from clients.harness.accounts import ask
-from harness.support.consul_api import Answer, consul_node, receive
+from harness.support.consul_api import consul_node
 from harness.support.consul_tally import becomes, same
 from harness.support.consul_waiting import hold
+from harness.support.http_client import Response, receive
 
 SETTINGS = {"consul.namespaces": "dev, stage,unused"}
 HEADER = "X-Consul-Namespace"
 
 
-def _refused(answer: Answer, why: str) -> None:
+def _refused(answer: Response, why: str) -> None:
     assert answer.status == 400 and why in answer.text, answer
 
 

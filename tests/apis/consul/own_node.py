@@ -11,10 +11,10 @@ from functools import partial
 from pathlib import Path
 
 from apis.consul.consul_cluster import ConsulCluster, three_nodes
-
 from clients.harness.accounts import ask
-from harness.support.consul_api import MAX_WAIT_S, Answer, Api, consul_node, receive
+from harness.support.consul_api import MAX_WAIT_S, Api, consul_node
 from harness.support.consul_tally import becomes, same
+from harness.support.http_client import Response, receive
 from harness.support.server import Server, wait_until
 
 NODE_ID = "adf4238a-882b-9ddc-4a9d-5b6758e4159e"
@@ -28,7 +28,7 @@ def socket_path() -> Iterator[Path]:
         yield Path(folder) / "consul.sock"
 
 
-def call(path: Path, method: str, target: str, body: str = "", **headers: str) -> Answer:
+def call(path: Path, method: str, target: str, body: str = "", **headers: str) -> Response:
     connection = http.client.HTTPConnection("localhost")
     with socket.socket(socket.AF_UNIX) as link:
         link.settimeout(MAX_WAIT_S)

@@ -4,7 +4,6 @@ import socket
 import time
 
 from apis.consul.consul_cluster import ConsulCluster, holder, locked, register, statuses
-
 from harness.support.consul_tally import becomes, same
 from harness.support.consul_target import Target
 

@@ -11,7 +11,6 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from apis.consul import command_line, dice, differential, real
-
 from harness.support.consul_api import consul_node
 from harness.support.consul_tally import Tally
 

@@ -14,7 +14,8 @@ from apis.apollo import nacos_http
 from apis.apollo.clients import signature
 from apis.apollo.shared import ADMIN_TOKEN, USER, Portal, path_of
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.consul_api import Api, ConsulPorts, receive
+from harness.support.consul_api import Api, ConsulPorts
+from harness.support.http_client import receive
 from harness.support.server import CLUSTER_OFFSET, wait_until
 from harness.support.stopping import stop_cleanly
 

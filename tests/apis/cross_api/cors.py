@@ -5,7 +5,8 @@ import subprocess
 from collections.abc import Iterator, Mapping
 
 from harness.support.api_nodes import MAX_WAIT_S, nodes
-from harness.support.consul_api import Answer, Api, ConsulPorts
+from harness.support.consul_api import Api, ConsulPorts
+from harness.support.http_client import Response
 from harness.support.server import CLUSTER_OFFSET, Server, wait_until
 from harness.support.stopping import stop_cleanly
 
@@ -32,13 +33,13 @@ def serving(settings: Mapping[str, object]) -> Iterator[tuple[Server, Ports]]:
 
 
 def preflight(api: Api, target: str, origin: str = SHOP, method: str = "GET",
-              headers: str = "authorization") -> Answer:
+              headers: str = "authorization") -> Response:
     return api.call("OPTIONS", target, headers={
         "Origin": origin, "Access-Control-Request-Method": method,
         "Access-Control-Request-Headers": headers})
 
 
-def varies(response: Answer) -> bool:
+def varies(response: Response) -> bool:
     return any(value.startswith("Origin") for value in response.headers.get_all("Vary", []))
 
 
@@ -74,7 +75,7 @@ def every_api_allows_only_listed_origins() -> None:
 def listed_origins_can_write_but_not_use_the_console() -> None:
     with serving({CORS + "allowed-origins": f"{SHOP},*",
                   CORS + "allow-credentials": "true"}) as (server, ports):
-        def post(port: str, target: str, body: object, origin: str) -> Answer:
+        def post(port: str, target: str, body: object, origin: str) -> Response:
             return ports[port].call("POST", target, body, {
                 "Origin": origin, "Sec-Fetch-Site": "cross-site",
                 "Content-Type": "application/json"})

@@ -9,11 +9,10 @@ from typing import Any
 
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
-from apis.cross_api import batata, cors, visibility
-
 from apis.apollo import nacos_http
 from apis.apollo.shared import ADMIN_TOKEN, Portal, path_of
 from apis.conflux import webhooks
+from apis.cross_api import batata, cors, visibility
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.checks import run_checks
 from harness.support.consul_api import Api, ConsulPorts

@@ -9,7 +9,8 @@ from urllib.parse import quote
 
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.cluster import Cluster
-from harness.support.consul_api import Api, ConsulPorts, consul_node, receive
+from harness.support.consul_api import Api, ConsulPorts, consul_node
+from harness.support.http_client import receive
 from harness.support.server import CLUSTER_OFFSET, Server, wait_until
 
 ROUNDS = 6

@@ -5,10 +5,10 @@ import resource
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
+from apis.grpc_interop.frame_proxy import GOAWAY, HEADERS, PING, FrameProxy, Side
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
-from apis.grpc_interop.frame_proxy import GOAWAY, HEADERS, PING, FrameProxy, Side
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
 

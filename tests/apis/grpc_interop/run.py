@@ -17,10 +17,10 @@ import grpc
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from clients.harness import jvm
 from apis.grpc_interop import idle, install
 from apis.grpc_interop.frame_proxy import RESET, FrameProxy, Side
 from apis.grpc_interop.interop_server import InteropServer
+from clients.harness import jvm
 from harness.support.nacos_payload import field, varint
 from harness.support.server import wait_until
 

@@ -5,7 +5,6 @@ import base64
 from apis.k8s.objects import attempt, becomes, config, wait_for_problem
 from apis.k8s.world import WORLD
 from apis.xds.registration import NacosSdk
-
 from harness.kubernetes.api import ApiError, Object
 from harness.support.api_nodes import MAX_WAIT_S
 

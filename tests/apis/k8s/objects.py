@@ -6,7 +6,6 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from apis.xds.nodes import Node
-
 from harness.kubernetes.api import Object
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.connection import Connection

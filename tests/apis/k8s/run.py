@@ -13,10 +13,9 @@ os.environ.setdefault("GRPC_VERBOSITY", "NONE")
 os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "false"
 
 from apis.k8s.world import WORLD  # noqa: E402
-
-from system.cluster.network import missing_for_namespaces  # noqa: E402
 from harness.kubernetes import programs  # noqa: E402
 from harness.support.checks import run_modules  # noqa: E402
+from system.cluster.network import missing_for_namespaces  # noqa: E402
 
 if __name__ == "__main__":
     if obstacle := missing_for_namespaces() or programs.missing():

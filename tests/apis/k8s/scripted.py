@@ -19,7 +19,6 @@ from apis.k8s.objects import (
 from apis.k8s.scripted_server import ScriptedServer, event
 from apis.k8s.world import WORLD
 from apis.xds.nodes import Node, nodes
-
 from harness.kubernetes.api import Object
 from harness.support.restoring import replace_by_backup, resume, wait_for_suspension
 from harness.support.server import Server

@@ -15,7 +15,6 @@ from apis.k8s.objects import (
 from apis.k8s.world import WORLD
 from apis.xds.registration import NacosSdk
 from apis.xds.streams import EDS, Stream, unpack
-
 from harness.kubernetes.api import Object
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import SDK_OFFSET

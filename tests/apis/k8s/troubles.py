@@ -17,7 +17,6 @@ from apis.k8s.objects import (
 )
 from apis.k8s.world import WORLD
 from apis.xds.nodes import Node, nodes
-
 from harness.kubernetes.control_plane import PORT
 
 LISTS = 'muster_k8s_lists_total{cluster="default",task="import-services"}'

@@ -11,7 +11,6 @@ from pathlib import Path
 
 from apis.k8s.objects import becomes, states
 from apis.xds.nodes import Node, nodes
-
 from deploy.helm.release import CHART
 from harness.kubernetes.api import Object, path_of
 from harness.kubernetes.control_plane import PORT, ControlPlane

@@ -15,7 +15,7 @@ import grpc
 from grpc_tools import protoc
 
 from harness.support.api_nodes import MAX_WAIT_S, Node, SharedNodes
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 
 RUNNING = SharedNodes()
 ON = {"memquorum.enabled": "true"}
@@ -66,12 +66,12 @@ def status_of(call: Callable[[], Any]) -> str:
     return "OK"
 
 
-def ok(answer: Answer) -> Any:
+def ok(answer: Response) -> Any:
     assert answer.status == 200, answer
     return answer.json
 
 
-def refused(answer: Answer, status: int, cause: str) -> None:
+def refused(answer: Response, status: int, cause: str) -> None:
     assert answer.status == status and cause in answer.json["error"], (
         f"{answer}, not {status} with {cause!r}")
 

@@ -6,7 +6,17 @@ import subprocess
 from collections.abc import Callable
 from typing import Any
 
-from apis.memquorum.clients import MEMORY, ON, RUNNING, SERVICE_OF, key_path, nacos, ok, rpc, status_of
+from apis.memquorum.clients import (
+    MEMORY,
+    ON,
+    RUNNING,
+    SERVICE_OF,
+    key_path,
+    nacos,
+    ok,
+    rpc,
+    status_of,
+)
 from harness.support.api_nodes import MAX_WAIT_S, Node
 
 PASSWORD = "a long pass word 1"

@@ -4,7 +4,17 @@ import dataclasses
 import re
 
 from apis.memquorum import quick_start
-from apis.memquorum.clients import MEMORY, ON, engines, key_path, ok, refused, rpc, single, status_of
+from apis.memquorum.clients import (
+    MEMORY,
+    ON,
+    engines,
+    key_path,
+    ok,
+    refused,
+    rpc,
+    single,
+    status_of,
+)
 from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.server import PortFamily, wait_until
 

@@ -13,14 +13,14 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from system.backup.shell import MAX_WAIT_S, Shell
 from clients.harness.accounts import ask
-from system.cluster.network import Loopback
 from harness.support.checks import run_checks
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.server import Server, wait_until
 from harness.support.stored_bytes import files_with
+from system.backup.shell import MAX_WAIT_S, Shell
+from system.cluster.network import Loopback
 
 # No four bytes of it come twice, so compression leaves it to be found.
 SECRET = "Zq8xW3vK7pLm2RtY"

@@ -16,13 +16,13 @@ from typing import Any
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from clients.harness.accounts import Admin, User, log_in
-from system.cluster.network import Loopback
 from harness.support.checks import run_checks
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import CLUSTER_OFFSET, Server, wait_until
 from harness.support.stopping import CheckedServer
+from system.cluster.network import Loopback
 
 CORE, LOCK = "/v3/admin/core", "/v3/client/lock"
 WAIT_S = 60

@@ -16,11 +16,11 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from clients.harness.accounts import ask
-from system.operations.command_line import ACCOUNTS, MUSTERCTL, Operator, operator
 from harness.support.archives import unzipped, zipped
 from harness.support.checks import run_checks
 from harness.support.consul_api import ConsulPorts
 from harness.support.server import ROOT, wait_until
+from system.operations.command_line import ACCOUNTS, MUSTERCTL, Operator, operator
 
 MAX_WAIT_S = 60
 COMPLETION = ROOT / "deploy/completion"

@@ -11,14 +11,14 @@ from typing import Any
 
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
-from system.cluster.network import Loopback  # noqa: E402
-from system.monitoring.asking import PASSWORD, admin_token  # noqa: E402
 from harness.support.checks import run_checks  # noqa: E402
 from harness.support.cluster import Cluster  # noqa: E402
 from harness.support.consul_api import consul_node  # noqa: E402
 from harness.support.naming_admin import HERE, MAX_WAIT_S, Operator, Port, web_server  # noqa: E402
 from harness.support.server import Server, wait_until  # noqa: E402
 from harness.support.stopping import CheckedServer  # noqa: E402
+from system.cluster.network import Loopback  # noqa: E402
+from system.monitoring.asking import PASSWORD, admin_token  # noqa: E402
 
 AT: dict[str, Any] = {"serviceName": "web", "ip": HERE, "port": 1}
 CLUSTER: dict[str, Any] = {"serviceName": "web", "clusterName": "DEFAULT", "checkPort": 0,

@@ -7,11 +7,11 @@ import tempfile
 from typing import Any
 
 import grpc
+
 from apis.xds.grpc_clients import GrpcClients, grpc_backend
 from apis.xds.nodes import SHARED, Node, nodes
 from apis.xds.proxies import Backend, Envoy, one_stream_per_type
 from apis.xds.streams import CDS, EDS, RDS, Stream
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.connection import Connection
 from harness.support.server import wait_until

@@ -6,7 +6,6 @@ import socket
 
 from apis.xds.nodes import SHARED
 from apis.xds.proxies import Backend, Envoy
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 

@@ -14,9 +14,9 @@ from pathlib import Path
 from typing import Self
 
 import grpc
+
 from apis.xds import install
 from apis.xds.nodes import Node
-
 from clients.harness import jvm
 from clients.harness.workdir import workdir
 from harness.support.api_nodes import MAX_WAIT_S

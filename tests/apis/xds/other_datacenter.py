@@ -4,7 +4,6 @@ import contextlib
 
 from apis.xds.nodes import nodes
 from apis.xds.proxies import Backend, Envoy
-
 from harness.support.server import PortFamily
 
 

@@ -12,7 +12,6 @@ if __name__ == "__main__":
 
 from apis.xds.nodes import Node, nodes
 from apis.xds.proxies import Backend, Envoy
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.checks import run_checks
 from harness.support.server import SDK_OFFSET, wait_until

@@ -6,9 +6,9 @@ from typing import Any
 import grpc
 from envoy.service.discovery.v3 import discovery_pb2
 from google.protobuf import empty_pb2, unknown_fields
+
 from apis.xds.nodes import SHARED, nodes, rule
 from apis.xds.streams import CDS, EDS, LDS, RDS, Stream, endpoints_in, resources_in
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 

@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any, Self
 
 from apis.xds.nodes import Node
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import SDK_OFFSET, PortFamily, wait_until
 

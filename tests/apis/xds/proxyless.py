@@ -7,7 +7,6 @@ from typing import Any
 from apis.xds.grpc_clients import GrpcClients, grpc_backend
 from apis.xds.nodes import REQUESTS, TENTH, Node, nodes, rule, split, versions
 from apis.xds.registration import NacosSdk, deregister_in_consul, register_in_consul
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 

@@ -5,7 +5,6 @@ from collections.abc import Mapping
 from typing import Any, Self
 
 from apis.xds.nodes import Node
-
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir

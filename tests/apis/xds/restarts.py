@@ -6,7 +6,6 @@ import json
 from apis.xds.nodes import Node, nodes, rule, split, versions
 from apis.xds.proxies import Backend, Envoy
 from apis.xds.streams import RDS, Stream
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 

@@ -6,7 +6,6 @@ from typing import Any
 from apis.xds.nodes import SHARED, rule, split, versions
 from apis.xds.proxies import Backend, Envoy
 from apis.xds.streams import CDS, RDS, Stream
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 

@@ -14,7 +14,6 @@ os.environ.setdefault("GRPC_VERBOSITY", "NONE")
 os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "false"
 
 from apis.xds.nodes import SHARED  # noqa: E402
-
 from harness.support.checks import run_modules  # noqa: E402
 
 if __name__ == "__main__":

@@ -7,7 +7,6 @@ from typing import Any
 
 from apis.xds.nodes import Node, nodes, rule
 from apis.xds.proxies import Backend, Envoy
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 

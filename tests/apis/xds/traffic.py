@@ -7,7 +7,6 @@ from apis.xds.nodes import REQUESTS, SHARED, TENTH, Node, nodes, rule, split, ve
 from apis.xds.proxies import Backend, Envoy, one_stream_per_type
 from apis.xds.registration import NacosSdk, register_in_consul
 from apis.xds.streams import CDS, EDS, Stream
-
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 

@@ -6,11 +6,10 @@ import sys
 import time
 from collections.abc import Iterator
 
-from system.datacenters.world import Node, World, becomes, datacenters
-
-from system.cluster.network import enter_own_network
 from harness.support.connection import Connection
 from harness.support.grpc_pushes import PushedConnection
+from system.cluster.network import enter_own_network
+from system.datacenters.world import Node, World, becomes, datacenters
 
 from . import loadgen
 from .resources import Row

@@ -6,8 +6,8 @@ import statistics
 import sys
 import time
 
-from system.backup.shell import Shell
 from harness.support.archives import unzipped, zipped
+from system.backup.shell import Shell
 
 from .main import report, show
 from .resources import Row

@@ -10,7 +10,7 @@ from apis.apollo.shared import USER, Portal, path_of
 from clients.apollo.readers import Readers, await_change
 from clients.harness.account_kill import find_leader
 from harness.support.api_nodes import MAX_WAIT_S, Node
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 from harness.support.server import wait_until
 
 AROUND_THE_KILL = 10
@@ -19,7 +19,7 @@ RELEASES_MAX = 500
 BACK_S = 300
 
 
-def insist(ask: Callable[[], Answer]) -> Answer:
+def insist(ask: Callable[[], Response]) -> Response:
     """Again while there is no leader, or the outcome is open."""
     answers = []
 

@@ -14,9 +14,9 @@ from clients.harness import java_apps, jvm
 from clients.harness.accounts import EVERYTHING, Admin, RefusedError, User, ask
 from clients.harness.adapter import Adapter, SdkError
 from clients.harness.workdir import workdir
-from system.cluster.network import enter_own_network, missing_for_namespaces
 from harness.support.checks import run_checks
 from harness.support.server import Server, wait_until
+from system.cluster.network import enter_own_network, missing_for_namespaces
 
 WAIT_S = 60
 LONG_MS = 600_000

@@ -8,11 +8,10 @@ import shutil
 import subprocess
 from collections.abc import Callable, Iterator
 
-from clients.config.programs import becomes, publish, release, restricted_user
-
-from clients.harness.accounts import ask
 from apis.conflux import shared
 from apis.conflux.command_line import Shell
+from clients.config.programs import becomes, publish, release, restricted_user
+from clients.harness.accounts import ask
 from harness.manual.pages import read
 from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.checks import SkipError, from_conda

@@ -7,9 +7,8 @@ import stat
 import subprocess
 from pathlib import Path
 
-from clients.config.programs import becomes, release, running
-
 from apis.conflux import shared
+from clients.config.programs import becomes, release, running
 from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.server import ROOT
 

@@ -6,8 +6,8 @@ import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
-from clients.harness.accounts import ask
 from apis.conflux.shared import PASSWORD, fresh, nacos, ok
+from clients.harness.accounts import ask
 from harness.support.api_nodes import MAX_WAIT_S, Node
 from harness.support.server import wait_until
 

@@ -6,12 +6,11 @@ import stat
 from collections.abc import Iterator
 from pathlib import Path
 
-from clients.config.programs import Program, becomes, publish, release, restricted_user, running
-
 from apis.conflux import shared
 from apis.conflux.command_line import Shell
-from system.operations.command_line import MUSTERCTL
+from clients.config.programs import Program, becomes, publish, release, restricted_user, running
 from harness.support.api_nodes import MAX_WAIT_S, nodes
+from system.operations.command_line import MUSTERCTL
 
 
 @contextlib.contextmanager

@@ -12,7 +12,6 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from apis.consul import acls
 from apis.consul.consul_cluster import SETTINGS, three_nodes
 from apis.consul.data_set import CONFIGS, Ends, instance
-
 from clients.consul import programs
 from clients.consul.concurrent_writes import concurrent_writes
 from clients.consul.programs import HERE, adapter, environment, free_port, running, scratch

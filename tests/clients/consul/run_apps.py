@@ -16,7 +16,6 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
 from apis.consul.consul_cluster import holder, passing, three_nodes
 from apis.consul.data_set import CONFIGS, Ends
-
 from clients.consul import programs
 from clients.consul.programs import adapter, environment, free_port, running, scratch
 from clients.harness import jvm

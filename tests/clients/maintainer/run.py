@@ -10,10 +10,10 @@ sys.path.insert(0, str(ROOT / "tests"))
 
 from clients.harness import java_apps
 from clients.harness.accounts import READING, Admin, User
-from system.cluster.network import Loopback
 from harness.support.checks import run_checks
 from harness.support.cluster import Cluster
 from harness.support.server import Server
+from system.cluster.network import Loopback
 
 
 def maintain(nodes: list[Server], *users: User) -> None:

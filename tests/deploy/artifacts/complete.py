@@ -9,14 +9,14 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
+from deploy.artifacts.files import LICENSES, VERSION, Files
+from deploy.artifacts.tarball import PREFIX, RUN, Tarball
 from deploy.container import engine
 from deploy.container.engine import podman, run
 from deploy.container.node import Node
-from system.database.servers import Database, mysql
 from harness.kubernetes.programs import find
-from deploy.artifacts.files import LICENSES, VERSION, Files
-from deploy.artifacts.tarball import PREFIX, RUN, Tarball
 from harness.support.server import ROOT
+from system.database.servers import Database, mysql
 
 FILES = Files(ROOT / "build/test-release-complete")
 TARBALL = Tarball(FILES, "localhost/debian-base:13")

@@ -10,9 +10,9 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
+from deploy.artifacts import refusals
 from deploy.container.engine import attempt, run
 from harness.kubernetes.programs import find
-from deploy.artifacts import refusals
 from harness.support.checks import run_checks
 from harness.support.server import ROOT
 

@@ -9,10 +9,10 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
+from deploy.artifacts.files import Files
 from deploy.container import engine
 from deploy.container.engine import CGROUP, Word, attempt, podman, run
 from deploy.container.node import Node, status
-from deploy.artifacts.files import Files
 from harness.support.server import ROOT
 
 PREFIX = "/opt/my programs/muster"

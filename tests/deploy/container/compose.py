@@ -23,11 +23,21 @@ from typing import Any
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
 from deploy.container import engine
-from deploy.container.engine import CGROUP, IMAGE, Word, attempt, inspect, is_healthy, log_of, podman, run
+from deploy.container.engine import (
+    CGROUP,
+    IMAGE,
+    Word,
+    attempt,
+    inspect,
+    is_healthy,
+    log_of,
+    podman,
+    run,
+)
 from deploy.container.node import Node, status
+from harness.support.server import ROOT, wait_until
 from system.monitoring.asking import ask
 from system.monitoring.scraping import ALERTS, PROGRAMS, finds
-from harness.support.server import ROOT, wait_until
 
 COMPOSE = os.environ.get("DOCKER_COMPOSE") or ROOT / "build/compose/bin/docker-compose"
 NODES = [Node(f"muster-cluster-muster-{number}-1", 8838 + 10 * number) for number in (1, 2, 3)]

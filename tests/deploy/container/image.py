@@ -20,10 +20,19 @@ from clients.harness.install import INSTALLERS
 from clients.harness.scenarios import ALONE
 from clients.harness.workdir import workdir
 from deploy.container import engine
-from deploy.container.engine import CGROUP, IMAGE, Word, attempt, inspect, is_healthy, log_of, podman
+from deploy.container.engine import (
+    CGROUP,
+    IMAGE,
+    Word,
+    attempt,
+    inspect,
+    is_healthy,
+    log_of,
+    podman,
+)
 from deploy.container.node import Node, status
-from system.monitoring.asking import PASSWORD, ask, value_in
 from harness.support.server import ROOT
+from system.monitoring.asking import PASSWORD, ask, value_in
 
 SIZE_MAX = 160_000_000
 USER = 10001

@@ -5,8 +5,8 @@ import urllib.parse
 from collections.abc import Callable
 
 from deploy.container.engine import DEADLINE_S, log_of
-from system.monitoring.asking import CONFIGS, Answer, ask
 from harness.support.server import wait_until
+from system.monitoring.asking import CONFIGS, Answer, ask
 
 GROUP = "DEFAULT_GROUP"
 

@@ -9,7 +9,6 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from system.cluster.network import missing_for_namespaces
 from deploy.helm.load import Load, stored_configs
 from deploy.helm.release import DEADLINE_S, Release, request
 from harness.kubernetes import complete, isolation, programs
@@ -17,6 +16,7 @@ from harness.kubernetes.complete import IPV4, IPV6, CompleteCluster
 from harness.kubernetes.control_plane import LOGS, ControlPlane
 from harness.support.checks import run_checks
 from harness.support.server import ROOT, wait_until
+from system.cluster.network import missing_for_namespaces
 
 IMAGE = Path(os.environ.get("MUSTER_TEST_IMAGE") or ROOT / "build/container/image.tar")
 VALUES = {"image": {"repository": "localhost/muster", "tag": "test"}}

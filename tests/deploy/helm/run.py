@@ -9,7 +9,6 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from system.cluster.network import missing_for_namespaces
 from deploy.helm import lifecycle, listening, manifests
 from deploy.helm.release import images
 from harness.kubernetes import programs
@@ -17,6 +16,7 @@ from harness.kubernetes.control_plane import ControlPlane
 from harness.kubernetes.kubelet import Kubelet
 from harness.kubernetes.network import Network
 from harness.support.checks import run_checks
+from system.cluster.network import missing_for_namespaces
 
 MANIFESTS = [manifests.lint, manifests.bad_values, manifests.value_sets,
              manifests.sync_options, manifests.stable_output]

@@ -7,7 +7,6 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from system.cluster.network import missing_for_namespaces
 from deploy.helm.release import images
 from deploy.helm.run import bound
 from deploy.operator import scenarios
@@ -16,6 +15,7 @@ from harness.kubernetes.control_plane import CONTROLLERS, ControlPlane
 from harness.kubernetes.kubelet import Kubelet
 from harness.kubernetes.network import Network
 from harness.support.checks import run_checks
+from system.cluster.network import missing_for_namespaces
 
 DEFAULT = [scenarios.upgrade_through_failures]
 # The controllers need a while to recover from the last one.

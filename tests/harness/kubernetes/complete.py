@@ -10,12 +10,12 @@ import tarfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from system.cluster.network import run
 from harness.kubernetes import programs
 from harness.kubernetes.api import Object
 from harness.kubernetes.control_plane import CONTROLLERS, ControlPlane
 from harness.kubernetes.isolation import HOST_NAME
 from harness.support.server import ROOT, wait_until
+from system.cluster.network import run
 
 RUNTIME = ROOT / "build/kubelet/usr"
 COREDNS = ROOT / "build/coredns/bin/coredns"

@@ -7,8 +7,8 @@ import threading
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from system.cluster.network import enter_own_network, run
 from harness.kubernetes.api import Object
+from system.cluster.network import enter_own_network, run
 
 SUBNET = ipaddress.ip_network("10.244.0.0/16")
 

@@ -4,7 +4,6 @@ import subprocess
 
 from harness.runner.parsing import linked
 from harness.runner.project import expect, project
-
 from tools.lib.runner import catalog, changed
 
 SUITES = {"step-release": "", "step-jars": "covers: tests/java/pom.xml", "step-sdk": "needs: jars",

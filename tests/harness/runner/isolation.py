@@ -7,7 +7,6 @@ import signal
 from pathlib import Path
 
 from harness.runner.project import DEADLINE_SECONDS, PASS, Project, expect, finish, project
-
 from harness.support.server import wait_until
 from tools.lib.runner.launch import namespace_problem
 

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: replays the gRPC exchanges recorded from a real Nacos 3.1
 # lane: full
-# needs: release golden-venv
+# needs: release test-venv
 # cpu: 0.1
 # seconds: 65
 # minutes: 10
 # covers: protocols/apis/nacos/ tests/golden/
 # asan: yes
-exec "$ROOT/build/golden-venv/bin/python" "$ROOT/tests/golden/replay_grpc.py" "$@"
+exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/golden/replay_grpc.py" "$@"

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # about: the gRPC server against gRPC's own clients for Go, Java and Python, and nghttp2's
 # lane: full
-# needs: release golden-venv grpc-clients nacos-sdks
+# needs: release test-venv grpc-clients nacos-sdks
 # cpu: 0.6
 # seconds: 25
 # minutes: 15
-# covers: tests/apis/grpc_interop/ tests/golden/requirements.txt tests/clients/harness/ tests/clients/go/ protocols/transport/grpc/ protocols/transport/http/ protocols/apis/nacos/ tools/musterctl/
+# covers: tests/apis/grpc_interop/ tests/requirements.txt tests/clients/harness/ tests/clients/go/ protocols/transport/grpc/ protocols/transport/http/ protocols/apis/nacos/ tools/musterctl/
 . "$ROOT/tools/lib/venv.sh"
-exec "$(python_with golden-venv "$ROOT/tests/golden/requirements.txt")" \
+exec "$(python_with test-venv "$ROOT/tests/requirements.txt")" \
   "$ROOT/tests/apis/grpc_interop/run.py"

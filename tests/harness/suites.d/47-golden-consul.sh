@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: replays the HTTP and DNS exchanges recorded from a real Consul 1.20
 # lane: full
-# needs: release golden-consul-venv
+# needs: release test-venv
 # cpu: 0.2
 # seconds: 25
 # minutes: 10
 # covers: protocols/apis/consul/ protocols/apis/dns/ protocols/transport/dns/ tests/golden/
 # asan: yes
-exec "$ROOT/build/golden-consul-venv/bin/python" "$ROOT/tests/golden/consul_replay.py" "$@"
+exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/golden/consul_replay.py" "$@"

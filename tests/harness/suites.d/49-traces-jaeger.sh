@@ -1,12 +1,12 @@
 # shellcheck shell=bash
 # about: span trees and OTLP with a real Jaeger
 # lane: long
-# needs: release traces-venv jaeger
+# needs: release test-venv jaeger
 # cpu: 0.3
 # seconds: 35
 # minutes: 15
 # covers: tests/system/traces/ tests/apis/consul/consul_cluster.py tests/system/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
 export MUSTER_TEST_JAEGER=1
 . "$ROOT/tools/lib/venv.sh"
-exec "$(python_with traces-venv "$ROOT/tests/system/traces/requirements.txt")" \
+exec "$(python_with test-venv "$ROOT/tests/requirements.txt")" \
   "$ROOT/tests/system/traces/run.py"

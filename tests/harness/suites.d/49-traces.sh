@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # about: span trees in a real collector, and receivers that refuse or are unavailable
 # lane: full
-# needs: release traces-venv
+# needs: release test-venv
 # cpu: 0.2
 # seconds: 30
 # minutes: 15
 # covers: tests/system/traces/ tests/apis/consul/consul_cluster.py tests/system/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
 . "$ROOT/tools/lib/venv.sh"
-exec "$(python_with traces-venv "$ROOT/tests/system/traces/requirements.txt")" \
+exec "$(python_with test-venv "$ROOT/tests/requirements.txt")" \
   "$ROOT/tests/system/traces/run.py"

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: Conflux's REST, gRPC and GraphQL APIs on one node, and permissions for every route
 # lane: full
-# needs: release conflux-venv
+# needs: release test-venv
 # cpu: 1
 # seconds: 5
 # minutes: 10
 # covers: protocols/apis/conflux/ tests/apis/conflux/
 # asan: yes
-exec "$ROOT/build/conflux-venv/bin/python" "$ROOT/tests/apis/conflux/run.py" --basics "$@"
+exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/conflux/run.py" --basics "$@"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: Conflux's watches, tenants, approvals, encryption and commands, on one node and three
 # lane: full
-# needs: release conflux-venv
+# needs: release test-venv
 # cpu: 0.6
 # seconds: 40
 # minutes: 15
@@ -9,4 +9,4 @@
 # covers: tests/system/operations/command_line.py
 # asan: long
 # tsan: yes
-exec "$ROOT/build/conflux-venv/bin/python" "$ROOT/tests/apis/conflux/run.py" --rest "$@"
+exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/conflux/run.py" --rest "$@"

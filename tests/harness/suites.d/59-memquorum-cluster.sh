@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: MemQuorum on three and four nodes, through leader changes and failures
 # lane: full
-# needs: release memquorum-venv
+# needs: release test-venv
 # cpu: 0.2
 # seconds: 20
 # minutes: 10
 # covers: protocols/apis/memquorum/ tests/apis/memquorum/ protocols/apis/nacos/
 # asan: long
-exec "$ROOT/build/memquorum-venv/bin/python" "$ROOT/tests/apis/memquorum/run.py" --cluster "$@"
+exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/memquorum/run.py" --cluster "$@"

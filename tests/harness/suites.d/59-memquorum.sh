@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: MemQuorum's REST and gRPC APIs, streams and permissions, on one node
 # lane: full
-# needs: release memquorum-venv
+# needs: release test-venv
 # cpu: 0.95
 # seconds: 5
 # minutes: 10
 # covers: protocols/apis/memquorum/ tests/apis/memquorum/ protocols/apis/nacos/
 # asan: yes
-exec "$ROOT/build/memquorum-venv/bin/python" "$ROOT/tests/apis/memquorum/run.py" "$@"
+exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/memquorum/run.py" "$@"

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: the console in Chromium, on a cluster of three without accounts
 # lane: full
-# needs: release console-venv console-tools
+# needs: release test-venv console-tools
 # cpu: 0.65
 # seconds: 135
 # minutes: 20
 # covers: protocols/apis/console/ tests/apis/console/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/
 # covers: tools/musterctl/ tests/clients/harness/
-exec "$ROOT/build/console-venv/bin/python" "$ROOT/tests/apis/console/run.py" --open "$@"
+exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/console/run.py" --open "$@"

@@ -2,13 +2,11 @@
 
 import contextlib
 import dataclasses
-import http.client
-import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from harness.support.cluster import Cluster
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response, fetch
 from harness.support.server import SDK_OFFSET, PortFamily, Server
 from harness.support.stopping import stop_cleanly
 
@@ -28,17 +26,8 @@ class Node:
         return f"http://127.0.0.1:{self.http_port}"
 
     def ask(self, method: str, target: str, body: Any = None, *, token: str = "",
-            headers: Mapping[str, str] | None = None) -> Answer:
-        """A body that is no bytes goes as JSON. OSError if the connection breaks."""
-        fields = {"Authorization": f"Bearer {token}"} if token else {}
-        if body is not None and not isinstance(body, bytes):
-            body = json.dumps(body).encode()
-            fields["Content-Type"] = "application/json"
-        with contextlib.closing(http.client.HTTPConnection(
-                "127.0.0.1", self.http_port, timeout=MAX_WAIT_S)) as line:
-            line.request(method, target, body, {**fields, **(headers or {})})
-            answer = line.getresponse()
-            return Answer(answer.status, answer.headers, answer.read())
+            headers: Mapping[str, str] | None = None) -> Response:
+        return fetch(method, self.url + target, body, token=token, headers=headers)
 
 
 @contextlib.contextmanager
@@ -74,6 +63,9 @@ class SharedNodes(contextlib.ExitStack):
         self._servers += [node.server for node in started]
         return started
 
-    def shared_nodes_stop_cleanly(self) -> None:
-        """The last check of a suite."""
-        stop_cleanly(self._servers)
+    def close(self) -> None:
+        """Fails unless every node stops cleanly."""
+        with self:
+            stop_cleanly(self._servers)
+
+    shared_nodes_stop_cleanly = close

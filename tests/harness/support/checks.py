@@ -4,11 +4,12 @@ import importlib
 import subprocess
 import sys
 import traceback
+import unittest
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
 
-class SkipError(Exception):
+class SkipError(unittest.SkipTest):
     """This machine cannot run the check. The message says how to get what is missing."""
 
 

@@ -2,38 +2,16 @@
 
 import contextlib
 import dataclasses
-import gzip
 import http.client
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from harness.support.http_client import Response, receive
 from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
 # For whatever has to happen soon; only a failure lasts that long.
 MAX_WAIT_S = 60
-
-
-@dataclasses.dataclass(frozen=True)
-class Answer:
-    status: int
-    headers: http.client.HTTPMessage
-    body: bytes
-
-    @property
-    def text(self) -> str:
-        return self.body.decode(errors="replace")
-
-    @property
-    def json(self) -> Any:
-        return json.loads(self.body) if self.body else None
-
-    @property
-    def index(self) -> int:
-        return int(self.headers["X-Consul-Index"])
-
-    def __repr__(self) -> str:
-        return f"{self.status} {self.text[:300]}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,10 +46,10 @@ class Api:
         return connection
 
     def call(self, method: str, target: str, body: Any = None,
-             headers: Mapping[str, str] | None = None) -> Answer:
+             headers: Mapping[str, str] | None = None) -> Response:
         return receive(self.send(method, target, body, headers))
 
-    def ok(self, method: str, target: str, body: Any = None) -> Answer:
+    def ok(self, method: str, target: str, body: Any = None) -> Response:
         answer = self.call(method, target, body)
         assert answer.status == 200, f"{method} {target}: {answer}"
         return answer
@@ -88,18 +66,6 @@ class Api:
         except OSError:
             return False
         return answer.status == 200 and bool(answer.json)
-
-
-def receive(connection: http.client.HTTPConnection) -> Answer:
-    with contextlib.closing(connection):
-        try:
-            response = connection.getresponse()
-            body = response.read()
-        except http.client.HTTPException as problem:
-            raise OSError(f"no whole answer: {problem!r}") from None
-    if response.headers["Content-Encoding"] == "gzip":
-        body = gzip.decompress(body)
-    return Answer(response.status, response.headers, body)
 
 
 class ConsulPorts:

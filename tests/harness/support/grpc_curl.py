@@ -6,7 +6,8 @@ import struct
 import subprocess
 from collections.abc import Mapping
 
-from harness.support.consul_api import MAX_WAIT_S, Answer
+from harness.support.consul_api import MAX_WAIT_S
+from harness.support.http_client import Response
 
 
 def command(port: int, method: str, headers: Mapping[str, str]) -> list[str]:
@@ -22,7 +23,7 @@ def framed(message: bytes) -> bytes:
     return struct.pack("!BI", 0, len(message)) + message
 
 
-def call_grpc(port: int, method: str, message: bytes, headers: Mapping[str, str]) -> Answer:
+def call_grpc(port: int, method: str, message: bytes, headers: Mapping[str, str]) -> Response:
     """The status is 200 for OK, 503 for UNAVAILABLE, and 500 for other codes; the header
     `grpc-status` has the code itself. OSError if the call ends without one."""
     done = subprocess.run([*command(port, method, headers), "--dump-header", "/dev/stderr"],
@@ -32,4 +33,4 @@ def call_grpc(port: int, method: str, message: bytes, headers: Mapping[str, str]
     fields = email.message_from_string("\n".join(lines), http.client.HTTPMessage)
     if fields["grpc-status"] is None:
         raise OSError(f"{method}: no gRPC status; curl exited with {done.returncode}")
-    return Answer({"0": 200, "14": 503}.get(fields["grpc-status"], 500), fields, done.stdout[5:])
+    return Response({"0": 200, "14": 503}.get(fields["grpc-status"], 500), fields, done.stdout[5:])

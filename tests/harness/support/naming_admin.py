@@ -8,9 +8,9 @@ import threading
 from collections.abc import Iterator
 from typing import Any
 
-from system.monitoring.asking import ALL_METRICS, ask, value_in
 from harness.support.connection import Connection
 from harness.support.server import Server, wait_until
+from system.monitoring.asking import ALL_METRICS, ask, value_in
 
 MAX_WAIT_S = 60
 HERE = "127.0.0.1"

@@ -6,6 +6,8 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from harness.support.cluster import Cluster
+from harness.support.server import wait_until
 from system.backup.five_nodes import members
 from system.backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell
 from system.backup.survivors import (
@@ -16,8 +18,6 @@ from system.backup.survivors import (
     states,
     wait_for_members,
 )
-from harness.support.cluster import Cluster
-from harness.support.server import wait_until
 
 PARTITIONS = 6
 SIZE = f"--storage.partitions={PARTITIONS}"

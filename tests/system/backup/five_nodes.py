@@ -8,10 +8,10 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
-from system.backup.shell import MAX_WAIT_S, Node, Shell
 from harness.support.cluster import Cluster
 from harness.support.consul_api import Api
 from harness.support.server import wait_until
+from system.backup.shell import MAX_WAIT_S, Node, Shell
 from system.upgrade import contents
 
 LINKS = 12

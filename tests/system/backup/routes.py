@@ -6,8 +6,8 @@ import threading
 import time
 import uuid
 
-from system.backup.shell import MUSTERD, Node, Shell
 from harness.support.consul_api import Api
+from system.backup.shell import MUSTERD, Node, Shell
 
 BASE = "/muster/v1/backup"
 

@@ -5,10 +5,10 @@ import re
 import shutil
 import subprocess
 
-from system.backup.five_nodes import members
-from system.backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell
 from harness.support.cluster import Cluster, member_arguments
 from harness.support.server import wait_until
+from system.backup.five_nodes import members
+from system.backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell
 
 REFUSED_EXIT_CODE = 2
 EXISTING = "--cluster.initial-state=existing"

@@ -3,10 +3,10 @@
 import urllib.error
 import urllib.request
 
+from harness.support.restoring import replace_by_backup, resume, suspension_warnings
 from system.backup.five_nodes import restore_to_three
 from system.backup.shell import MAX_WAIT_S, Shell
 from system.backup.survivors import cluster_id, cluster_with_configs, logs, offline
-from harness.support.restoring import replace_by_backup, resume, suspension_warnings
 
 ALL = "federation, sql-mirror, kubernetes, webhooks, kafka"
 

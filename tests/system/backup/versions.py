@@ -4,6 +4,7 @@ import base64
 import re
 import subprocess
 
+from harness.support.server import wait_until
 from system.backup import archives
 from system.backup.combined import files_in
 from system.backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell
@@ -14,7 +15,6 @@ from system.backup.survivors import (
     has_configs,
     offline,
 )
-from harness.support.server import wait_until
 
 SIZE = "--storage.partitions=1"
 NEEDS_NEWER = "needs command set 99, but this version supports only sets up to"

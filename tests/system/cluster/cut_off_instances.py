@@ -8,12 +8,12 @@ from pathlib import Path
 if __name__ == "__main__":
     sys.path[0] = str(Path(__file__).resolve().parents[2])
 
-from system.cluster import network
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.checks import SkipError, run_checks
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.server import Server, wait_until
+from system.cluster import network
 
 PATH = "/nacos/v1/ns/instance"
 # The second is longer than a node needs to notice the loss of its majority.

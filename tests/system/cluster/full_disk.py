@@ -2,9 +2,9 @@
 
 import time
 
-from system.cluster.stage import RETURN_S_MAX, Stage
 from harness.support.server import Server, wait_until
 from harness.support.volume import SmallVolume
+from system.cluster.stage import RETURN_S_MAX, Stage
 
 VOLUME_MIB = 96
 BIG = 100_000

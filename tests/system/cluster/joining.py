@@ -21,9 +21,9 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from system.cluster.growing import READY_S, members, musterctl, publish, shows  # noqa: E402
 from harness.support.checks import run_checks  # noqa: E402
 from harness.support.server import PortFamily, Server, wait_until  # noqa: E402
+from system.cluster.growing import READY_S, members, musterctl, publish, shows  # noqa: E402
 
 TOKEN = "a-shared-secret-for-this-test"
 CONTENTS = {f"key-{number}": f"content {number}" for number in range(12)}

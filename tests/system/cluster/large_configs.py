@@ -5,10 +5,10 @@ import http.client
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
+from harness.support.server import Server, wait_until
 from system.cluster.members import are_spread
 from system.cluster.stage import RETURN_S_MAX, Stage
 from system.monitoring.asking import value_in
-from harness.support.server import Server, wait_until
 
 SIZE = 512 << 10
 READERS = 200

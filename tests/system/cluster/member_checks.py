@@ -13,14 +13,14 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from system.cluster.growing import READY_S, members, publish  # noqa: E402
-from system.cluster.joining import TOKEN, Site, expect_waiting, readiness, site  # noqa: E402
-from system.cluster.network import missing_for_namespaces  # noqa: E402
-from system.cluster.states import call, expect_warning, run_musterctl, status_of  # noqa: E402
 from harness.support.checks import SkipError, run_checks  # noqa: E402
 from harness.support.grpc_connection import GrpcConnection  # noqa: E402
 from harness.support.nacos_payload import fields  # noqa: E402
 from harness.support.server import SDK_OFFSET, Server, wait_until  # noqa: E402
+from system.cluster.growing import READY_S, members, publish  # noqa: E402
+from system.cluster.joining import TOKEN, Site, expect_waiting, readiness, site  # noqa: E402
+from system.cluster.network import missing_for_namespaces  # noqa: E402
+from system.cluster.states import call, expect_warning, run_musterctl, status_of  # noqa: E402
 
 PARTITIONS = 4
 # The client API is enough to tell the nodes apart, and the status needs no login this way.

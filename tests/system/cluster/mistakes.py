@@ -6,8 +6,8 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from system.cluster.stage import Stage
 from harness.support.server import Server, wait_until
+from system.cluster.stage import Stage
 
 ENDS_S = 20
 NOTICED_S = 20

@@ -11,9 +11,9 @@ from urllib.parse import urlencode
 from urllib.request import urlopen
 
 from clients.harness.cluster_probe import hosts
-from system.cluster.stage import Stage
 from harness.support.connection import Connection
 from harness.support.server import Server, wait_until
+from system.cluster.stage import Stage
 
 WAIT_S = 60
 # With this, a node never marks a member DOWN, so it cannot just wait for that.

@@ -5,11 +5,11 @@ import os
 import time
 from pathlib import Path
 
+from harness.support.connection import Connection
+from harness.support.server import ROOT, Server, wait_until
 from system.cluster.history import OK
 from system.cluster.moving import Crowd
 from system.cluster.stage import Stage
-from harness.support.connection import Connection
-from harness.support.server import ROOT, Server, wait_until
 from system.upgrade import RELEASES
 
 # Of the node that is stopped: its clients go first.

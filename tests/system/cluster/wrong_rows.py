@@ -6,8 +6,8 @@ import urllib.parse
 import urllib.request
 from pathlib import Path
 
-from system.cluster.stage import Stage
 from harness.support.server import Server, wait_until
+from system.cluster.stage import Stage
 
 GROUP, DATA_ID = "compared", "row"
 FOUND_S_MAX = 60

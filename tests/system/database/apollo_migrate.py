@@ -7,10 +7,10 @@ from typing import Any
 
 from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, Portal, path_of
 from clients.harness.accounts import ask
+from harness.support.api_nodes import Node, nodes
 from system.database import apollo_rows as rows
 from system.database.apollo_rows import BRANCH, CONFIG_DB, GRAY, SERVED, database, place, release
 from system.database.nodes import USER_PASSWORD, Migration, log_in, same
-from harness.support.api_nodes import Node, nodes
 
 SHOP = path_of("shop")
 EVERYTHING = {"app": 2, "definition": 3, "cluster": 2, "access-keys": 2, "setting": 2,

@@ -3,7 +3,17 @@
 from clients.harness.accounts import ask
 from system.database.mirror import shows
 from system.database.nacos_api import CIPHERTEXT, encrypted, nacos
-from system.database.nodes import CONTENT, NACOS, Migration, delete, log_in, node_with, publish, read, same
+from system.database.nodes import (
+    CONTENT,
+    NACOS,
+    Migration,
+    delete,
+    log_in,
+    node_with,
+    publish,
+    read,
+    same,
+)
 from system.database.servers import Database, mariadb, postgres
 
 EVERYTHING = {"config": 3, "gray": 2, "history": 3, "namespace": 1, "user": 4, "role": 3,

@@ -16,6 +16,9 @@ from pathlib import Path
 from apis.apollo.shared import SETTINGS as APOLLO
 from apis.apollo.shared import Portal
 from clients.harness.accounts import ask
+from harness.support.api_nodes import nodes
+from harness.support.cluster import Cluster
+from harness.support.server import PortFamily, Server, wait_until
 from system.cluster.network import Loopback
 from system.database.nodes import (
     CONFIGS,
@@ -34,9 +37,6 @@ from system.database.nodes import (
     same,
 )
 from system.database.servers import MAX_WAIT_S, PASSWORD, Daemon, Database, postgres
-from harness.support.api_nodes import nodes
-from harness.support.cluster import Cluster
-from harness.support.server import PortFamily, Server, wait_until
 
 CONTENTS = "SELECT data_id, content FROM config_info ORDER BY 1, 2"
 # xmin changes whenever a row is written.

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from typing import TypeVar
 
 from clients.harness.accounts import ask
+from harness.support.server import PortFamily
 from system.database.mirror import CONTENTS, shows, stands, survives_kills_under_load
 from system.database.nodes import (
     CONTENT,
@@ -23,7 +24,6 @@ from system.database.nodes import (
 )
 from system.database.servers import Daemon, Database, MysqlFamily, mariadb, mysql
 from system.database.sources import UPGRADED, has_only_live_configs
-from harness.support.server import PortFamily
 
 Product = TypeVar("Product", bound=Daemon)
 IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"

@@ -8,8 +8,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 from clients.harness.accounts import RefusedError, ask
-from system.database.servers import MAX_WAIT_S, PASSWORD
 from harness.support.server import Server, wait_until
+from system.database.servers import MAX_WAIT_S, PASSWORD
 
 USER_PASSWORD = "Old-passw0rd"
 HASH = "$2a$04$abcdefghijklmnopqrstuu38l/ykdzsjmwgPE6UC6Rw1QMzQbbFg2"

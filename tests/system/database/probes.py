@@ -1,8 +1,8 @@
 """Health checks of the type MYSQL."""
 
-from system.database.servers import MAX_WAIT_S, PASSWORD, mariadb
 from harness.support.naming_admin import Operator
 from harness.support.server import Server
+from system.database.servers import MAX_WAIT_S, PASSWORD, mariadb
 
 IS_PRIMARY = "show global variables where variable_name='read_only'"
 

@@ -5,8 +5,8 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from system.database import apollo_migrate, migrate, mirror, mysql_mirror, probes, safety, sources
 from harness.support.checks import run_checks
+from system.database import apollo_migrate, migrate, mirror, mysql_mirror, probes, safety, sources
 
 if __name__ == "__main__":
     sys.exit(run_checks([*mirror.CHECKS, *migrate.CHECKS, *apollo_migrate.CHECKS,

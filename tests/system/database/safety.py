@@ -14,6 +14,8 @@ from functools import partial
 from pathlib import Path
 
 from clients.harness.accounts import ask
+from harness.support.restoring import replace_by_backup, resume
+from harness.support.server import Server
 from system.database.mirror import CONTENTS, shows, stands, three_nodes
 from system.database.mysql_mirror import IS_LONG, OLD, on
 from system.database.nodes import (
@@ -32,8 +34,6 @@ from system.database.nodes import (
     same,
 )
 from system.database.servers import MAX_WAIT_S, Daemon, Database, Postgres, mariadb, mysql, postgres
-from harness.support.restoring import replace_by_backup, resume
-from harness.support.server import Server
 
 KEY = b"a-made-up-signing-key-of-the-old-nacos"
 WITH_KEY = {"core.auth.enabled": "true",

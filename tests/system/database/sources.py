@@ -7,10 +7,10 @@ import tempfile
 from pathlib import Path
 
 from clients.harness.accounts import ask
+from harness.support.server import Server
 from system.database.mirror import shows
 from system.database.nodes import NACOS, Migration, metric, node_with, publish, read, same
 from system.database.servers import Database, MariaDb, mariadb, postgres
-from harness.support.server import Server
 
 # Nacos 3 after an upgrade from 2.x. Each data ID says what happened to the config.
 UPGRADED = NACOS + """

@@ -6,10 +6,9 @@ from collections.abc import Iterator
 from typing import Any
 
 from apis.consul import real
-from system.datacenters.world import becomes, datacenters, dig
-
 from harness.support.checks import SkipError, from_conda
 from harness.support.consul_api import Api
+from system.datacenters.world import becomes, datacenters, dig
 
 HOSTS = ("127.0.7.1", "127.0.7.2")
 READS = ["/v1/catalog/datacenters", "/v1/catalog/service/web?dc=dc2", "/v1/catalog/service/web",

@@ -8,10 +8,9 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-from system.datacenters.world import IS_LONG, World, becomes, datacenters
-
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import wait_until
+from system.datacenters.world import IS_LONG, World, becomes, datacenters
 
 NAMES = [f"c{number}" for number in range(30)]
 # No content is written twice, so equal contents mean equal versions.

@@ -5,11 +5,11 @@ import hashlib
 import itertools
 import json
 
-from system.datacenters.world import Node, World, becomes, datacenters
-
-from harness.support.consul_api import MAX_WAIT_S, Api, receive
+from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.grpc_pushes import PushedConnection
+from harness.support.http_client import receive
+from system.datacenters.world import Node, World, becomes, datacenters
 
 APOLLO_TOKEN = "a-token-for-the-open-api"
 CONFLUX_CONFIG = "/api/v1/configs/acme/shop/prod/db.toml"

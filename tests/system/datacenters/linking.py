@@ -5,9 +5,8 @@ import socket
 import ssl
 import struct
 
-from system.datacenters.world import LINK_PORT, Node, World, becomes, datacenters
-
 from harness.support.consul_api import MAX_WAIT_S
+from system.datacenters.world import LINK_PORT, Node, World, becomes, datacenters
 
 SECRET = "5f0c8a52-3d0b-4f5e-9c55-0d6f1b7e2a41"
 PASSWORD = "Correct horse battery 7"

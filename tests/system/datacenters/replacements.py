@@ -7,10 +7,9 @@ import tempfile
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
-from system.datacenters.world import Node, World, becomes, datacenters
-
-from system.backup.survivors import cluster_id
 from harness.support.consul_api import MAX_WAIT_S
+from system.backup.survivors import cluster_id
+from system.datacenters.world import Node, World, becomes, datacenters
 
 
 def share_shop(world: World, count: int) -> dict[str, str]:

@@ -9,8 +9,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[0] = str(HERE.parents[1])
 
-from system.cluster.network import enter_own_network, missing_for_namespaces  # noqa: E402
 from harness.support.checks import run_modules  # noqa: E402
+from system.cluster.network import enter_own_network, missing_for_namespaces  # noqa: E402
 
 if __name__ == "__main__":
     if obstacle := missing_for_namespaces():

@@ -11,12 +11,12 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from system.cluster.network import Namespaces, Relayed
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.server import Server, wait_until
 from harness.support.stopping import stop_cleanly
+from system.cluster.network import Namespaces, Relayed
 
 IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
 LINK_PORT = 9850

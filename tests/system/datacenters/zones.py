@@ -8,10 +8,9 @@ import tempfile
 import threading
 from pathlib import Path
 
-from system.datacenters.world import Node, World, becomes, datacenters
-
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import wait_until
+from system.datacenters.world import Node, World, becomes, datacenters
 
 ZONES = "aabbcc"
 PARTITIONS = 6

@@ -6,12 +6,12 @@ from contextlib import ExitStack
 from functools import cached_property
 from pathlib import Path
 
-from system.cluster.network import Loopback
-from system.ldap.slapd import BASE, MAX_WAIT_S, SERVICE, SERVICE_PASSWORD, Slapd
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import Server, wait_until
+from system.cluster.network import Loopback
+from system.ldap.slapd import BASE, MAX_WAIT_S, SERVICE, SERVICE_PASSWORD, Slapd
 
 TEAM = f"cn=Ops Team,{BASE}"
 ANN = {"username": "ann", "password": "secret"}

@@ -8,8 +8,8 @@ import tempfile
 import time
 from pathlib import Path
 
-from system.monitoring.asking import DEADLINE_S, ask, value_in
 from harness.support.server import ROOT, Server, wait_until
+from system.monitoring.asking import DEADLINE_S, ask, value_in
 
 MUSTERCTL = os.environ.get("MUSTERCTL") or str(ROOT / "build/release/musterctl")
 HOST = "127.0.0.1"

@@ -3,10 +3,10 @@
 import socket
 from contextlib import closing
 
-from system.monitoring.asking import ALL_METRICS, CONFIG, DEADLINE_S, ask, expect_metrics, value_in
 from harness.support.cluster import Cluster
 from harness.support.server import Server, wait_until
 from harness.support.volume import SmallVolume
+from system.monitoring.asking import ALL_METRICS, CONFIG, DEADLINE_S, ask, expect_metrics, value_in
 
 
 def expect_down(node: Server, *components: str) -> None:

@@ -12,10 +12,10 @@ from contextlib import ExitStack, closing
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from system.monitoring.asking import CONFIG, DEADLINE_S, PASSWORD, admin_token, ask, post, value_in
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
+from system.monitoring.asking import CONFIG, DEADLINE_S, PASSWORD, admin_token, ask, post, value_in
 
 ACCESS_LOG = {"server.tomcat.accesslog.enabled": "true"}
 TRACE = "0af7651916cd43dd8448eb211c80319c"

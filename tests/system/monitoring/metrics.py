@@ -6,6 +6,8 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
+from harness.support.grpc_pushes import PushedConnection
+from harness.support.server import Server, wait_until
 from system.monitoring.asking import (
     ALL_METRICS,
     CONFIG,
@@ -19,8 +21,6 @@ from system.monitoring.asking import (
     register,
     value_in,
 )
-from harness.support.grpc_pushes import PushedConnection
-from harness.support.server import Server, wait_until
 
 # Nothing of these tests listens where their instances are.
 UNPROBED = {"naming.healthcheck.enabled": "false"}

@@ -8,10 +8,10 @@ import socket
 import subprocess
 from collections.abc import Iterator
 
-from system.monitoring.asking import DEADLINE_S, ask
 from harness.support.api_nodes import Settings, nodes
 from harness.support.consul_api import Api
 from harness.support.server import CLUSTER_OFFSET, SDK_OFFSET, PortFamily, Server, wait_until
+from system.monitoring.asking import DEADLINE_S, ask
 
 MAIN_ROUTES = ("/health/ready", "/health", "/nacos/actuator/health", "/v3/console/health",
                "/nacos/v1/console/health/readiness", "/nacos/v2/console/health/readiness",

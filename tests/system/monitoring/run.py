@@ -5,9 +5,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from system.monitoring import certificates, health, logs, metrics, readiness, scraping
 from harness.support.checks import run_checks
 from harness.support.volume import missing_for_volumes
+from system.monitoring import certificates, health, logs, metrics, readiness, scraping
 
 if __name__ == "__main__":
     checks = [*metrics.CHECKS, *scraping.CHECKS, *health.CHECKS, *readiness.CHECKS, *logs.CHECKS,

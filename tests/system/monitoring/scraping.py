@@ -10,9 +10,9 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
 
-from system.monitoring.asking import ALL_METRICS, CONFIG, DEADLINE_S, ask, post, register
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import ROOT, PortFamily, Server, wait_until
+from system.monitoring.asking import ALL_METRICS, CONFIG, DEADLINE_S, ask, post, register
 
 PROGRAMS = ROOT / "build/prometheus/usr/bin"
 ALERTS = ROOT / "deploy/monitoring/alerts.yml"

@@ -11,7 +11,6 @@ import threading
 from pathlib import Path
 
 from apis.consul.acls import MANAGEMENT, SETTINGS, Issuer
-
 from harness.support.consul_api import consul_node
 
 

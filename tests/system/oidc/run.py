@@ -14,12 +14,12 @@ ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
 from clients.harness import packages
+from harness.support.checks import run_checks
+from harness.support.server import Server, wait_until
 from system.ldap.certificates import Authority
 from system.oidc.browser import Answer, Browser
 from system.oidc.consul_login import consul_downloads_keys
 from system.oidc.keycloak import Keycloak
-from harness.support.checks import run_checks
-from harness.support.server import Server, wait_until
 
 HERE = Path(__file__).parent
 SECRET = "known to two"

@@ -18,10 +18,10 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from system.operations import usability  # noqa: E402
 from harness.support.checks import run_checks  # noqa: E402
 from harness.support.cluster import Cluster
 from harness.support.server import Server, wait_until  # noqa: E402
+from system.operations import usability  # noqa: E402
 
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 MUSTERCTL = str(Path(MUSTERD).with_name("musterctl"))

@@ -15,11 +15,11 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from system.ldap.certificates import Authority  # noqa: E402
-from system.operations.usability import MUSTERD, TIMEOUT_S, ctl  # noqa: E402
 from harness.support.checks import run_checks  # noqa: E402
 from harness.support.cluster import Cluster
 from harness.support.server import Server, wait_until  # noqa: E402
+from system.ldap.certificates import Authority  # noqa: E402
+from system.operations.usability import MUSTERD, TIMEOUT_S, ctl  # noqa: E402
 
 APP = "public/DEFAULT_GROUP/app.yml"
 DB = "prod/shop/db.properties"

@@ -12,10 +12,10 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-from system.ldap.certificates import Authority
 from harness.support.cluster import Cluster
 from harness.support.consul_api import ConsulPorts
 from harness.support.server import ROOT, Server, wait_until
+from system.ldap.certificates import Authority
 
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 MUSTERCTL = Path(MUSTERD).with_name("musterctl")

@@ -10,12 +10,11 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from harness.support.grpc_connection import GrpcConnection
+from harness.support.server import wait_until
 from system.datacenters.world import Node
 from system.procedures.ledger import REMOVED, Ledger
 from system.procedures.sites import LOCAL, MAX_WAIT_S, SHARED, Site
-
-from harness.support.grpc_connection import GrpcConnection
-from harness.support.server import wait_until
 from system.upgrade.every_api import CONSUL_TOKEN, apollo, conflux
 from system.upgrade.every_api.accounts import ADMIN
 from system.upgrade.exchanges import Client

@@ -4,11 +4,10 @@ import contextlib
 import re
 import subprocess
 
-from system.procedures.sites import MAX_WAIT_S
-
 from harness.support.grpc_connection import DATA, END_STREAM, HEADERS, RESET, GrpcConnection
 from harness.support.grpc_curl import framed
 from harness.support.nacos_payload import field
+from system.procedures.sites import MAX_WAIT_S
 
 DNS_PORT, XDS_PORT = 8600, 15010
 DISCOVERY = "/envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources"

@@ -19,13 +19,12 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 
+from harness.support.stopping import stop_cleanly
+from system.cluster.network import enter_own_network, missing_for_namespaces
 from system.procedures import clients, steps
 from system.procedures.ledger import Ledger
 from system.procedures.sites import NAMES, SHARED, SIZE, Deployment
 from system.procedures.watch import Watch
-
-from system.cluster.network import enter_own_network, missing_for_namespaces
-from harness.support.stopping import stop_cleanly
 from system.upgrade import RELEASES
 from system.upgrade.fixtures import TODAY
 from system.upgrade.with_released import released

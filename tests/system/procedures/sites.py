@@ -11,13 +11,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from system.datacenters.world import Node, World
-
+from harness.support.cluster import start_all
+from harness.support.server import Server, wait_until
 from system.cluster.network import SUBNET, Namespaces
 from system.cluster.proxy import Relay
 from system.database.servers import Database, postgres
-from harness.support.cluster import start_all
-from harness.support.server import Server, wait_until
+from system.datacenters.world import Node, World
 from system.upgrade import every_api
 from system.upgrade.every_api.accounts import ADMIN, PASSWORD
 from system.upgrade.fixtures import TODAY, scratch

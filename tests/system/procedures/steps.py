@@ -12,16 +12,15 @@ import signal
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+from harness.support.server import wait_until
+from harness.support.stopping import stop_cleanly
+from system.database.servers import Database, postgres
 from system.datacenters.world import Node
 from system.procedures import clients
 from system.procedures.clients import APIS, Clients, client_of
 from system.procedures.ledger import Ledger
 from system.procedures.sites import MAX_WAIT_S, SHARED, SIZE, Deployment, Site, lose_disks, new_key
 from system.procedures.watch import Watch
-
-from system.database.servers import Database, postgres
-from harness.support.server import wait_until
-from harness.support.stopping import stop_cleanly
 from system.upgrade import fixtures
 
 FIRST_NODE = {"cluster.bootstrap-expect": 1}

@@ -6,12 +6,11 @@ import shlex
 import time
 from collections.abc import Iterator, Mapping
 
+from harness.support.server import wait_until
 from system.procedures.clients import APIS, Clients, client_of, configs, instances
 from system.procedures.ledger import REMOVED, Ledger
 from system.procedures.readers import dns_ports, xds_ports
 from system.procedures.sites import LOCAL, MAX_WAIT_S, SHARED, Deployment, Site
-
-from harness.support.server import wait_until
 from system.upgrade.exchanges import Client
 
 POLL_S = 0.5

@@ -22,10 +22,10 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from system.robustness.crash import NO_PROBES, Writer, check_all  # noqa: E402
 from harness.support.connection import Connection  # noqa: E402
 from harness.support.server import Server, wait_until  # noqa: E402
 from harness.support.volume import SmallVolume, missing_for_volumes  # noqa: E402
+from system.robustness.crash import NO_PROBES, Writer, check_all  # noqa: E402
 
 WRITERS = 4
 VOLUME_MIB = 64

@@ -16,11 +16,11 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from system.robustness import slow_readers
 from harness.support import grpc_connection as h2
 from harness.support.checks import run_checks
 from harness.support.nacos_payload import decode, encode
 from harness.support.server import PortFamily, Server, wait_until
+from system.robustness import slow_readers
 
 MIB = 1 << 20
 TIMEOUT_S = 120

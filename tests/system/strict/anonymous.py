@@ -16,6 +16,12 @@ from apis.apollo.clients import signature
 from apis.apollo.shared import USER, Portal
 from harness.interfaces import schemas
 from harness.interfaces.check import printed_by
+from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.consul_api import Api
+from harness.support.grpc_connection import GrpcConnection
+from harness.support.grpc_curl import framed
+from harness.support.http_client import Response
+from harness.support.server import wait_until
 from system.strict.fixtures import (
     MANAGEMENT,
     NAME,
@@ -27,11 +33,6 @@ from system.strict.fixtures import (
     query_dns,
     strict_node,
 )
-from harness.support.api_nodes import MAX_WAIT_S
-from harness.support.consul_api import Answer, Api
-from harness.support.grpc_connection import GrpcConnection
-from harness.support.grpc_curl import framed
-from harness.support.server import wait_until
 
 NACOS = "(http|console|mcp)"
 # Patterns over "API METHOD PATH". The manual has the same list.
@@ -91,7 +92,7 @@ def target_of(path: str) -> str:
     return re.sub(r"\{(\w+)[^}]*\}", lambda found: PATH_VALUES.get(found[1], NAME), path) + QUERY
 
 
-def send(node: FullNode, route: Route, headers: Mapping[str, str]) -> Answer:
+def send(node: FullNode, route: Route, headers: Mapping[str, str]) -> Response:
     api, method, path = route
     return node.call(api, f"{method} {target_of(path)}", None if method == "GET" else {}, headers)
 
@@ -100,7 +101,7 @@ def is_public(route: Route) -> bool:
     return any(re.fullmatch(pattern, " ".join(route)) for pattern in PUBLIC)
 
 
-def is_refusal(answer: Answer) -> bool:
+def is_refusal(answer: Response) -> bool:
     return answer.status in (401, 403)
 
 
@@ -245,7 +246,7 @@ def apollo_clients_need_an_access_key() -> None:
     portal = Portal(node.shared, f"Bearer {log_in(node.server)}")
     target, keys = f"/configs/{NAME}/default/application", f"/apps/{NAME}/envs/DEV/accesskeys"
 
-    def signed(secret: str) -> Answer:
+    def signed(secret: str) -> Response:
         stamp = int(time.time() * 1000)
         return node.call("apollo", f"GET {target}", None, {
             "Timestamp": str(stamp),

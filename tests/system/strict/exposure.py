@@ -4,6 +4,8 @@ import contextlib
 import json
 from typing import Any, NamedTuple
 
+from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.grpc_connection import GrpcConnection
 from system.strict.anonymous import grpc_status, is_refusal
 from system.strict.fixtures import (
     MANAGEMENT,
@@ -15,8 +17,6 @@ from system.strict.fixtures import (
     start,
     strict_node,
 )
-from harness.support.api_nodes import MAX_WAIT_S
-from harness.support.grpc_connection import GrpcConnection
 
 CONFIG = f"?dataId={NAME}&group=DEFAULT_GROUP&groupName=DEFAULT_GROUP"
 SERVICE = f"?serviceName={NAME}&groupName=DEFAULT_GROUP"

@@ -16,7 +16,8 @@ from typing import Any
 
 from apis.apollo.shared import USER, Portal, path_of
 from harness.support.api_nodes import MAX_WAIT_S, Node, SharedNodes
-from harness.support.consul_api import Answer, Api, ConsulPorts
+from harness.support.consul_api import Api, ConsulPorts
+from harness.support.http_client import Response
 from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
 RUNNING = SharedNodes()
@@ -43,7 +44,7 @@ class FullNode:
         return self.shared.server
 
     def call(self, api: str, request: str, body: Any = None,
-             headers: Mapping[str, str] | None = None) -> Answer:
+             headers: Mapping[str, str] | None = None) -> Response:
         method, target = request.split(" ", 1)
         return Api(self.ports[api]).call(
             method, target, body, {"Content-Type": "application/json", **(headers or {})})

@@ -2,11 +2,11 @@
 
 import subprocess
 
-from system.strict.fixtures import STRICT, log_in
 from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.consul_api import Api
 from harness.support.server import Server, wait_until
 from harness.support.stopping import CheckedServer
+from system.strict.fixtures import STRICT, log_in
 
 SETTINGS = {**STRICT, "core.auth.enabled": "true", "storage.partitions": 1}
 USERS = "/nacos/v3/auth/user/list?pageNo=1&pageSize=1"

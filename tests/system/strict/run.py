@@ -9,8 +9,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[0] = str(HERE.parents[1])
 
-from system.strict import fixtures
 from harness.support.checks import run_modules
+from system.strict import fixtures
 
 if __name__ == "__main__":
     with fixtures.RUNNING:

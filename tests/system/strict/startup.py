@@ -5,6 +5,10 @@ import subprocess
 import tempfile
 from collections.abc import Mapping
 
+from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.consul_api import Api
+from harness.support.server import Server, wait_until
+from harness.support.stopping import CheckedServer
 from system.strict.fixtures import (
     MANAGEMENT,
     NAME,
@@ -15,10 +19,6 @@ from system.strict.fixtures import (
     start,
     strict_node,
 )
-from harness.support.api_nodes import MAX_WAIT_S, nodes
-from harness.support.consul_api import Api
-from harness.support.server import Server, wait_until
-from harness.support.stopping import CheckedServer
 
 SETTINGS_EXIT_CODE = 2
 FIRST_ADMIN = "/nacos/v3/auth/user/admin?password="

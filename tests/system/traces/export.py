@@ -10,14 +10,13 @@ import urllib.request
 from functools import partial
 from pathlib import Path
 
+from harness.support.consul_api import MAX_WAIT_S
+from harness.support.consul_tally import becomes, same
+from harness.support.server import Server, wait_until
 from system.traces import scripted
 from system.traces.callers import ON_DEMAND, PARENT, one_span
 from system.traces.receivers import backend, collector, free_port
 from system.traces.scripted import Step, Tls
-
-from harness.support.consul_api import MAX_WAIT_S
-from harness.support.consul_tally import becomes, same
-from harness.support.server import Server, wait_until
 
 GRPC, HTTP = "grpc", "http/protobuf"
 

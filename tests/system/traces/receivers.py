@@ -15,12 +15,11 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from system.traces import jaeger_build, scripted
-from system.traces.scripted import Tls
-
 from clients.harness.workdir import LOGS
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import PortFamily, wait_until
+from system.traces import jaeger_build, scripted
+from system.traces.scripted import Tls
 
 WITH_JAEGER = os.environ.get("MUSTER_TEST_JAEGER") == "1"
 KINDS = ("unspecified", "internal", "server", "client", "producer", "consumer")

@@ -6,9 +6,8 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from system.traces import export, receivers, trees
-
 from harness.support.checks import run_checks
+from system.traces import export, receivers, trees
 
 if __name__ == "__main__":
     others = [] if receivers.WITH_JAEGER else export.CHECKS

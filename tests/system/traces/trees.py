@@ -8,18 +8,19 @@ from typing import Any
 from urllib.error import HTTPError
 
 import grpc
-from apis.consul.consul_cluster import register, three_nodes
-from system.traces.callers import ON_DEMAND, PARENT, Trace, traced
-from system.traces.receivers import Backend, Span, backend
 
-from system.cluster.network import Loopback
+from apis.consul.consul_cluster import register, three_nodes
 from harness.support.cluster import Cluster
-from harness.support.consul_api import MAX_WAIT_S, consul_node, receive
+from harness.support.consul_api import MAX_WAIT_S, consul_node
 from harness.support.consul_tally import same
 from harness.support.consul_target import Target
 from harness.support.grpc_pushes import PushedConnection
+from harness.support.http_client import receive
 from harness.support.nacos_payload import encode
 from harness.support.server import Server, wait_until
+from system.cluster.network import Loopback
+from system.traces.callers import ON_DEMAND, PARENT, Trace, traced
+from system.traces.receivers import Backend, Span, backend
 
 NAME = "private-name"
 CONFIG = {"dataId": NAME, "group": "private-group"}

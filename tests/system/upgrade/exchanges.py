@@ -7,8 +7,9 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from harness.support.archives import unzipped
-from harness.support.consul_api import Answer, Api
+from harness.support.consul_api import Api
 from harness.support.grpc_curl import call_grpc
+from harness.support.http_client import Response
 from harness.support.server import wait_until
 
 TIMEOUT_S = 60
@@ -38,7 +39,7 @@ class Call:
     def __str__(self) -> str:
         return f"{self.api} {self.method} {self.target}"
 
-    def send(self, node: int, host: str = "127.0.0.1") -> Answer:
+    def send(self, node: int, host: str = "127.0.0.1") -> Response:
         if self.api == "grpc":
             assert host == "127.0.0.1", "gRPC calls go only to loopback"
             return call_grpc(port(self.api, node), self.target, bytes.fromhex(str(self.body)),
@@ -79,7 +80,7 @@ class Read:
         return cls(**{**stored, "call": Call(**stored["call"])})
 
 
-def _body(answer: Answer) -> Any:
+def _body(answer: Response) -> Any:
     kind = answer.headers["Content-Type"] or ""
     if "zip" in kind:
         return unzipped(answer.body)
@@ -149,8 +150,8 @@ class Client:
                   if name in query}
         self.reads.append(Read(self.call("GET", path, **query), contains, **fields))
 
-    def _until(self, call: Call, done: Callable[[Answer], bool]) -> Answer:
-        answers: list[Answer] = []
+    def _until(self, call: Call, done: Callable[[Response], bool]) -> Response:
+        answers: list[Response] = []
 
         def attempt() -> bool:
             answers[:] = [call.send(self.node, self.host)]

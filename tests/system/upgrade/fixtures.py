@@ -20,9 +20,9 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from system.cluster import clocks  # noqa: E402
 from harness.support.cluster import Cluster, start_all  # noqa: E402
 from harness.support.server import Server, wait_until  # noqa: E402
+from system.cluster import clocks  # noqa: E402
 from system.upgrade import RELEASES, contents, every_api, integrations  # noqa: E402
 from system.upgrade.exchanges import PORT_STEP, Json, Read, port  # noqa: E402
 

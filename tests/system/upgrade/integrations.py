@@ -9,11 +9,10 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from system.datacenters.world import Node, becomes
 from apis.k8s.objects import endpoint_slice, service
 from apis.k8s.scripted_server import ScriptedServer
-
 from harness.support.server import Server
+from system.datacenters.world import Node, becomes
 from system.upgrade import every_api
 from system.upgrade.exchanges import Client, Read, port
 

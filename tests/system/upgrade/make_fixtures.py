@@ -21,9 +21,9 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from system.cluster.network import enter_own_network
 from apis.memquorum.kafka.rdkafka import Topic, mock_cluster
 from harness.support.server import Server, wait_until
+from system.cluster.network import enter_own_network
 from system.upgrade import RELEASES, every_api, fixtures, integrations
 from system.upgrade.exchanges import TIMEOUT_S, Client, Json, Read
 from system.upgrade.fixtures import Fixture

@@ -2,7 +2,8 @@
 
 from typing import Any
 
-from harness.support.consul_api import Answer, Api
+from harness.support.consul_api import Api
+from harness.support.http_client import Response
 from harness.support.server import wait_until
 from system.upgrade.exchanges import TIMEOUT_S, port
 
@@ -17,9 +18,9 @@ def settings(node: int) -> dict[str, object]:
             "consul.acl.enabled": "true", "consul.acl.tokens.initial-management": TOKEN}
 
 
-def call(node: int, method: str, path: str, body: Any = None) -> Answer:
+def call(node: int, method: str, path: str, body: Any = None) -> Response:
     """Repeats a request that met a change of leader, or came before the token was stored."""
-    answers: list[Answer] = []
+    answers: list[Response] = []
 
     def is_decided() -> bool:
         answers.append(Api(port("consul", node)).but(token=TOKEN).call(method, f"/v1{path}", body))
@@ -28,7 +29,7 @@ def call(node: int, method: str, path: str, body: Any = None) -> Answer:
     return answers[-1]
 
 
-def ok(node: int, method: str, path: str, body: Any = None, or_else: str = "") -> Answer:
+def ok(node: int, method: str, path: str, body: Any = None, or_else: str = "") -> Response:
     """`or_else` is the error of a repeated request whose first attempt succeeded."""
     answer = call(node, method, path, body)
     assert answer.status == 200 or (or_else and or_else in answer.text), f"{path}: {answer}"

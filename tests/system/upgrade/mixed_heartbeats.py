@@ -6,9 +6,9 @@ import time
 import urllib.request
 from pathlib import Path
 
-from system.monitoring.asking import value_in
 from harness.support.cluster import member_arguments
 from harness.support.server import Server, wait_until
+from system.monitoring.asking import value_in
 from system.upgrade import fixtures, mixed_consul
 from system.upgrade.exchanges import TIMEOUT_S, port
 

@@ -3,10 +3,9 @@
 import contextlib
 from pathlib import Path
 
-from system.datacenters.world import Node, becomes
-
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import PortFamily, Server
+from system.datacenters.world import Node, becomes
 
 
 def start(stack: contextlib.ExitStack, name: str, binary: Path | None) -> Node:

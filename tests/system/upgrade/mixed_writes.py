@@ -8,7 +8,7 @@ import zlib
 from pathlib import Path
 
 from harness.support.cluster import member_arguments
-from harness.support.consul_api import Answer
+from harness.support.http_client import Response
 from harness.support.server import Server, wait_until
 from system.upgrade import fixtures, mixed_consul
 from system.upgrade.exchanges import TIMEOUT_S, Client, port
@@ -25,7 +25,7 @@ def api(node: Server) -> Client:
                   "/nacos/v3")
 
 
-def post(node: Server, path: str, **query: object) -> Answer:
+def post(node: Server, path: str, **query: object) -> Response:
     """Repeats a request that met a change of leader."""
     client, answers = api(node), []
 

@@ -17,10 +17,10 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from system.cluster.network import enter_own_network
 from harness.support.checks import run_checks
 from harness.support.server import Server, wait_until
 from harness.support.stored_bytes import files_with
+from system.cluster.network import enter_own_network
 from system.upgrade import RELEASES, contents, every_api, fixtures, integrations
 from system.upgrade.fixtures import TODAY, Fixture
 

@@ -7,7 +7,14 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from system.upgrade import RELEASES, fixtures, integrations, mixed_heartbeats, mixed_links, mixed_writes
+from system.upgrade import (
+    RELEASES,
+    fixtures,
+    integrations,
+    mixed_heartbeats,
+    mixed_links,
+    mixed_writes,
+)
 from system.upgrade.fixtures import TODAY, Fixture
 from system.upgrade.open_released import Check, run_on_fixtures
 

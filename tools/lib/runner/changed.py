@@ -15,7 +15,8 @@ SHARED_SERVER_CODE = (
     *(f"protocols/{name}/" for name in
       ("base", "frontend", "apis/admin", "outbound", "transport/grpc", "transport/http",
        "transport/http2", "transport/net")))
-SHARED_TEST_CODE = ("tests/harness/support/", "tools/lib/", "tools/test", ".ci/")
+SHARED_TEST_CODE = ("tests/harness/support/", "tools/lib/", "tools/test", "tools/pytest", ".ci/",
+                    "tests/conftest.py", "tests/pytest.ini", "tests/requirements.txt")
 ALL_FILES = "*"
 
 

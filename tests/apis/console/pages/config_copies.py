@@ -6,13 +6,13 @@ import re
 import tempfile
 from pathlib import Path
 
-from apis.k8s.scripted_server import ScriptedServer
 from playwright.sync_api import Browser, expect
 
 from apis.console.cluster import Cluster, running
 from apis.console.desk import Desk, Look
 from apis.console.pages.configs import CONFIG, editor, expect_found, key_of, visit
 from apis.console.pages.kubernetes_sync import write_kubeconfig
+from apis.k8s.scripted_server import ScriptedServer
 from harness.support.api_nodes import Node
 from harness.support.server import PortFamily
 

@@ -5,11 +5,11 @@ import json
 import tempfile
 from pathlib import Path
 
-from apis.k8s.scripted_server import ScriptedServer
 from playwright.sync_api import Browser, expect
 
 from apis.console.cluster import running
 from apis.console.desk import HOSTILE, Desk, Look
+from apis.k8s.scripted_server import ScriptedServer
 from harness.kubernetes.api import Object
 
 # With the slice of `web`, that is one more than the status lists.

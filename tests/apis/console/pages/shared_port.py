@@ -14,7 +14,8 @@ from apis.console.cluster import MAX_WAIT_S, Cluster, running
 from apis.console.desk import HOSTILE, Desk, Look
 from apis.console.pages import conflux_editing
 from apis.console.routes import ask
-from harness.support.consul_api import Answer, Api
+from harness.support.consul_api import Api
+from harness.support.http_client import Response
 from harness.support.server import SDK_OFFSET, PortFamily, wait_until
 
 PLACE = "tenant=acme&app=shop&env=prod"
@@ -35,7 +36,7 @@ class Products:
         assert answer.status < 300, f"{method} {path}: {answer}"
         return answer.json
 
-    def relayed(self, token: str, method: str, path: str, body: Any = None) -> Answer:
+    def relayed(self, token: str, method: str, path: str, body: Any = None) -> Response:
         call = {"method": method, "target": path, "body": json.dumps(body) if body else ""}
         return ask(self.cluster.nodes[0], "call", call, token)
 

@@ -17,12 +17,12 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[3]))
 from apis.memquorum.kafka import rdkafka
 from apis.memquorum.kafka.broker import PASSWORD, USER, Broker
 from apis.memquorum.kafka.rdkafka import Record, Topic, mock_cluster
-from system.monitoring.asking import ask, value_in
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.checks import SkipError, run_checks
 from harness.support.consul_tally import becomes, same
 from harness.support.restoring import replace_by_backup, resume, wait_for_suspension
 from harness.support.server import Server
+from system.monitoring.asking import ask, value_in
 
 GROUP = "memquorum-group"
 HASTY = "session.timeout.ms=4000\nheartbeat.interval.ms=300\n"

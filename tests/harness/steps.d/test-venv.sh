@@ -1,0 +1,7 @@
+# shellcheck shell=bash
+# about: pytest, Playwright, and Python's gRPC, DNS, WebSocket and GraphQL clients
+# cpu: 0.8
+# seconds: 30
+# minutes: 15
+. "$ROOT/tools/lib/venv.sh"
+python_with test-venv "$ROOT/tests/requirements.txt" >/dev/null
