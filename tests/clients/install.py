@@ -1,4 +1,4 @@
-"""Installs third-party clients for the steps in tests/harness/steps.d. Argument: the name of a step."""
+"""Installs third-party clients for the test runner. Argument: the name of a step."""
 
 import sys
 from collections.abc import Callable

@@ -1,6 +1,6 @@
 """Installs and compiles third-party programs into the user's cache directory.
 
-Each result is keyed by its inputs, so all clones share it. A step (tests/harness/steps.d) calls these
+Each result is keyed by its inputs, so all clones share it. A step of the runner calls these
 functions with the network; when a suite calls them again, they only return the folder.
 """
 

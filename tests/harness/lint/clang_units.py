@@ -121,8 +121,8 @@ def marker(check: str, words: Iterable[str], inputs: Iterable[Path]) -> Path:
     """The file that records a passed check. Its name is a digest of all that the result depends
     on, so it cannot go stale: the given words and files, the compiler and the libraries."""
     key = hashlib.sha256("\0".join((CLANG, *FLAGS, *words)).replace(str(ROOT), "").encode())
-    tools = ("tests/harness/lint/clang_units.py", "tools/lib/packages.txt", "tools/lib/packages-checks.txt",
-             "tools/cmake/MusterDependencies.cmake")
+    tools = ("tests/harness/lint/clang_units.py", "tools/lib/packages.txt",
+             "tools/lib/packages-checks.txt", "tools/cmake/MusterDependencies.cmake")
     for path in sorted({*inputs, *(ROOT / name for name in tools)}):
         key.update(f"\0{path.relative_to(ROOT)}\0".encode() + _digest(path))
     (CACHE / check).mkdir(parents=True, exist_ok=True)

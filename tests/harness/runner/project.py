@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from tools.lib.runner import sanitizers
+from tools.lib.runner import catalog, heads, sanitizers
 
 ROOT = Path(__file__).resolve().parents[3]
 PASS = 'echo "1 passed, 0 failed, 0 skipped"'
@@ -54,6 +54,14 @@ class Project:
     def times(self, name: str) -> dict[str, float]:
         jobs = json.loads(self.read("build/test-times.json"))["jobs"]
         return next(job for job in jobs if job["name"] == name)
+
+
+def linked(files: dict[str, str], long: bool = False) -> catalog.Catalog:
+    """A catalog from job names and their fields, which are separated by semicolons."""
+    def text(fields: str) -> str:
+        return "".join(f"# {field.strip()}\n" for field in ["about: x", *fields.split(";")])
+    return catalog.link([heads.parse(name, f"{name}.sh", text(fields), long)
+                         for name, fields in files.items()], long)
 
 
 def finish(runner: subprocess.Popen[str], code: int) -> str:

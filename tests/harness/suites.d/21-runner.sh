@@ -1,8 +1,8 @@
 # about: the test runner itself: heads, scheduling, --changed, failures and isolation
 # check: yes
-# lane: fast
+# needs: test-venv
 # cpu: 0.55
 # seconds: 15
 # minutes: 10
 # covers: tests/harness/runner/ tools/lib/runner/
-exec python3 "$ROOT/tests/harness/runner/run.py"
+exec "$ROOT/tools/pytest" tests/harness/runner "$@"

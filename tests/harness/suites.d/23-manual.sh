@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: the manual's links, size and line lengths, and the commands of its first pages
-# needs: release
+# needs: release test-venv
 # cpu: 0.4
 # seconds: 20
 # covers: tests/harness/manual/ README.md deploy/docs/ conf/ protocols/ tools/musterctl/
-exec python3 "$ROOT/tests/harness/manual/check.py"
+exec "$ROOT/tools/pytest" tests/harness/manual "$@"

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # about: each method of Java's nacos-maintainer-client, on one node and on three
 # lane: full
-# needs: release nacos-apps
+# needs: release nacos-apps test-venv
 # cpu: 0.5
 # seconds: 15
 # minutes: 15
 # covers: tests/clients/maintainer/ tests/clients/harness/ tests/system/cluster/ protocols/apis/nacos/
-exec python3 "$ROOT/tests/clients/maintainer/run.py"
+exec "$ROOT/tools/pytest" tests/clients/maintainer "$@"

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # about: Spring Cloud Alibaba, Dubbo, and the Java SDK's locks and fuzzy watches
 # lane: full
-# needs: release nacos-apps
+# needs: release nacos-apps test-venv
 # cpu: 0.75
 # seconds: 25
 # minutes: 15
 # covers: tests/clients/apps/ tests/clients/java/pom.xml tests/clients/harness/ tests/system/cluster/network.py protocols/apis/nacos/ protocols/transport/grpc/
-exec python3 "$ROOT/tests/clients/apps/run.py"
+exec "$ROOT/tools/pytest" tests/clients/apps "$@"

@@ -13,7 +13,8 @@ Catalog = Mapping[str, Job]
 
 
 def load(root: Path, long: bool) -> Catalog:
-    files = [(STEP_PREFIX + file.stem, file) for file in sorted(root.glob("tests/harness/steps.d/*.sh"))]
+    files = [(STEP_PREFIX + file.stem, file)
+             for file in sorted(root.glob("tests/harness/steps.d/*.sh"))]
     files += [(file.stem.partition("-")[2], file)
               for file in sorted(root.glob("tests/harness/suites.d/[0-9]*.sh"))]
     return link([heads.parse(name, str(file.relative_to(root)), file.read_text(), long)
@@ -43,7 +44,8 @@ def link(parsed: Sequence[heads.Head], long: bool) -> Catalog:
 
 def _without_missing_steps(job: Job, known: Mapping[str, str]) -> Job:
     problems = [job.problem] if job.problem else []
-    problems += [f"it needs tests/harness/steps.d/{step.removeprefix(STEP_PREFIX)}.sh, which does not exist"
+    problems += [f"it needs tests/harness/steps.d/{step.removeprefix(STEP_PREFIX)}.sh, "
+                 "which does not exist"
                  for step in job.needs if step not in known]
     return replace(job, needs=(), problem="; ".join(problems)) if problems else job
 

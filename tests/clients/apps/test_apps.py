@@ -1,20 +1,17 @@
-#!/usr/bin/env python3
 """Applications on Nacos' frameworks against one node with accounts. Checks build on each other."""
 
 import contextlib
 import json
 import os
-import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+import pytest
 
 from clients.harness import java_apps, jvm
 from clients.harness.accounts import EVERYTHING, Admin, RefusedError, User, ask
 from clients.harness.adapter import Adapter, SdkError
 from clients.harness.workdir import workdir
-from harness.support.checks import run_checks
 from harness.support.server import Server, wait_until
 from system.cluster.network import enter_own_network, missing_for_namespaces
 
@@ -161,7 +158,7 @@ class Apps:
         eventually("DELETE_CONFIG", lambda: str(self.sdk.events("seen-1.yml")))
         assert self.sdk.events("unseen-1.yml") + self.sdk.events("unseen-1") == []
 
-    def all_go_on_after_a_restart(self) -> None:
+    def all_recover_after_a_restart(self) -> None:
         self.node.kill9()
         self.node.start()
         self._await_hosts("shop", "127.0.0.1")
@@ -173,26 +170,27 @@ class Apps:
         self._add_names("seen-3")
         self._await_names("seen-3")
 
-    def who_stops_is_not_listed(self) -> None:
+    def stopped_apps_are_not_listed(self) -> None:
         assert self.spring.call("stop") == 0
         self.provider.close()
         self._await_hosts("shop")
         self._await_hosts("provider")
 
 
-def main() -> int:
+@pytest.fixture(scope="module")
+def apps() -> Iterator[Apps]:
     if missing := missing_for_namespaces():
-        print(f"SKIP: apps: {missing}\n0 passed, 0 failed, 1 skipped")
-        return 0
+        pytest.skip(missing)
     home = java_apps.frameworks()
     # Frameworks have fixed ports, and look around on all interfaces.
     enter_own_network()
     with contextlib.ExitStack() as stack:
-        apps = Apps(home, stack)
-        return run_checks([apps.spring_calls_and_refreshes, apps.dubbo_finds_its_provider,
-                           apps.dubbo_obeys_a_new_route, apps.sdk_locks, apps.sdk_watches_names,
-                           apps.all_go_on_after_a_restart, apps.who_stops_is_not_listed])
+        yield Apps(home, stack)
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.parametrize("step", [
+    Apps.spring_calls_and_refreshes, Apps.dubbo_finds_its_provider, Apps.dubbo_obeys_a_new_route,
+    Apps.sdk_locks, Apps.sdk_watches_names, Apps.all_recover_after_a_restart,
+    Apps.stopped_apps_are_not_listed])
+def test_apps(apps: Apps, step: Callable[[Apps], None]) -> None:
+    step(apps)

@@ -2,12 +2,12 @@
 
 import subprocess
 
-from harness.runner.parsing import linked
-from harness.runner.project import expect, project
+from harness.runner.project import expect, linked, project
 from tools.lib.runner import catalog, changed
 
 SUITES = {"step-release": "", "step-jars": "covers: tests/java/pom.xml", "step-sdk": "needs: jars",
-          "apollo": "needs: release; covers: protocols/apis/apollo/ tests/apis/apollo/ storage/rocksdb/",
+          "apollo": "needs: release; covers: protocols/apis/apollo/ tests/apis/apollo/ "
+                    "storage/rocksdb/",
           "java": "needs: release sdk; covers: tests/java/src/ tests/harness/support/java.py",
           "unit": "needs: release; covers: protocols/ tests/unit/",
           "manual": "covers: deploy/docs/"}
@@ -19,7 +19,7 @@ def chosen(path: str, **more: str) -> str:
     return " ".join(changed.affected(jobs, catalog.select(jobs, [], False, False), [path]))
 
 
-def selects_by_path() -> None:
+def test_selects_by_path() -> None:
     for path, expected in (
             ("tests/apis/apollo/run.py", "apollo"), ("protocols/apis/apollo/a.cpp", "apollo unit"),
             ("java.sh", "java"), ("step-jars.sh", "java"), ("tests/java/pom.xml", "java"),
@@ -29,13 +29,13 @@ def selects_by_path() -> None:
         assert chosen(path) == expected, (path, chosen(path))
 
 
-def wide_covers_hide_nothing() -> None:
+def test_wide_covers_hide_nothing() -> None:
     assert chosen("new.txt", lint="covers: *") == f"{EVERYTHING} lint"
     assert chosen("README.md", lint="covers: *") == "lint"
     assert chosen("tests/apis/apollo/run.py", silent="") == "apollo silent"
 
 
-def reads_the_diff_from_git() -> None:
+def test_reads_the_diff_from_git() -> None:
     with project() as here:
         def git(*words: str) -> None:
             subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.com", "-c",
@@ -58,6 +58,3 @@ def reads_the_diff_from_git() -> None:
         expect(listed, "1 of 3", "c  src/c/untracked is covered by it")
         assert not (here.root / "build").exists()
         expect(here.run(1, "--changed", "unknown"), "error: git diff failed")
-
-
-CHECKS = [selects_by_path, wide_covers_hide_nothing, reads_the_diff_from_git]

@@ -7,7 +7,7 @@ import pty
 from harness.runner.project import PASS, expect, finish, project
 
 
-def reports_a_passing_run() -> None:
+def test_reports_a_passing_run() -> None:
     with project() as here:
         here.step("build", 'printf "%s\\n" cache_miss direct_cache_hit direct_cache_miss '
                            'preprocessed_cache_hit direct_cache_hit >>"$CCACHE_STATSLOG"; >built')
@@ -21,7 +21,7 @@ def reports_a_passing_run() -> None:
         expect(here.run(1, "--only", "b", "--only", "c"), 'no suite matches "c"')
 
 
-def tests_and_checks_run_separately() -> None:
+def test_tests_and_checks_run_separately() -> None:
     with project() as here:
         here.step("asan-server")
         here.suite("feature", asan="yes")
@@ -32,7 +32,7 @@ def tests_and_checks_run_separately() -> None:
         expect(here.run(1, "--checks", "--only", "feature"), "excludes all suites")
 
 
-def every_kind_of_failure_counts() -> None:
+def test_every_kind_of_failure_counts() -> None:
     with project() as here:
         here.suite("honest", 'echo "FAIL: wrong value"; echo "1 passed, 2 failed, 0 skipped"')
         here.suite("silent", "echo no sum")
@@ -46,7 +46,7 @@ def every_kind_of_failure_counts() -> None:
         assert out.endswith("\n3 passed, 6 failed, 0 skipped\n"), repr(out)
 
 
-def a_failed_step_fails_its_suites() -> None:
+def test_a_failed_step_fails_its_suites() -> None:
     with project() as here:
         here.step("download", "echo the registry is down; exit 1")
         here.step("compile", ">ran", needs="download")
@@ -57,7 +57,7 @@ def a_failed_step_fails_its_suites() -> None:
         assert not (here.root / "ran").exists()
 
 
-def a_suite_is_stopped_at_its_time_limit() -> None:
+def test_a_suite_is_stopped_at_its_time_limit() -> None:
     with project() as here:
         here.suite("stuck", "exec tail -f /dev/null", minutes="0.01")
         here.suite("deaf", "trap '' TERM; tail -f /dev/null", minutes="0.02")
@@ -65,7 +65,7 @@ def a_suite_is_stopped_at_its_time_limit() -> None:
                "0 passed, 2 failed")
 
 
-def a_sanitizer_report_fails_a_passing_suite() -> None:
+def test_a_sanitizer_report_fails_a_passing_suite() -> None:
     report = r'''
         case $MUSTERD in
           */asan/musterd) options=$ASAN_OPTIONS text="ERROR: AddressSanitizer: use-after-free" ;;
@@ -91,7 +91,7 @@ def a_sanitizer_report_fails_a_passing_suite() -> None:
         assert rows["planted bugs"] == {"planted": 1, "caught": 1}
 
 
-def a_terminal_gets_a_live_line() -> None:
+def test_a_terminal_gets_a_live_line() -> None:
     with project() as here:
         here.suite("a")
         screen, terminal = pty.openpty()
@@ -102,9 +102,3 @@ def a_terminal_gets_a_live_line() -> None:
             while b"Time by suite" not in seen:
                 seen += output.read(4096)
         expect(seen.decode(), "\r\033[K[0/1 done, 0:0", "running: a", "\r\033[Ka 1 passed")
-
-
-CHECKS = [tests_and_checks_run_separately,
-          reports_a_passing_run, every_kind_of_failure_counts, a_failed_step_fails_its_suites,
-          a_suite_is_stopped_at_its_time_limit, a_sanitizer_report_fails_a_passing_suite,
-          a_terminal_gets_a_live_line]

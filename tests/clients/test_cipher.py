@@ -3,19 +3,15 @@
 import contextlib
 import hashlib
 import json
-import os
-import sys
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+import pytest
 
 from clients.harness.accounts import ask
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
-from harness.support.checks import run_checks
 from harness.support.cluster import Cluster
 from harness.support.server import Server
 from harness.support.stored_bytes import files_with
@@ -78,18 +74,18 @@ def exchange(nodes: list[Server], writing: str, reading: str) -> None:
         assert not files_with(node.data, SECRET.encode())
 
 
-def one_node() -> None:
+@pytest.fixture(autouse=True)
+def no_snapshots(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MUSTER_TEST_NO_SNAPSHOTS", "1")
+
+
+def test_one_node() -> None:
     with Server(name="cipher", ready_s=MAX_WAIT_S) as node:
         exchange([node], "java2", "java3")
 
 
-def three_nodes() -> None:
+def test_three_nodes() -> None:
     with (contextlib.closing(Loopback(3)) as network,
           contextlib.closing(Cluster.on_network(network, "cipher")) as cluster):
         cluster.start()
         exchange(cluster.nodes, "java3", "java2")
-
-
-if __name__ == "__main__":
-    os.environ["MUSTER_TEST_NO_SNAPSHOTS"] = "1"
-    sys.exit(run_checks([one_node, three_nodes]))

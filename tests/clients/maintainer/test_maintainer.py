@@ -1,16 +1,9 @@
-#!/usr/bin/env python3
 """Java's nacos-maintainer-client, at a node with accounts and at three nodes; see ../README.md."""
 
-import sys
 from contextlib import closing
-from pathlib import Path
-
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
 
 from clients.harness import java_apps
 from clients.harness.accounts import READING, Admin, User
-from harness.support.checks import run_checks
 from harness.support.cluster import Cluster
 from harness.support.server import Server
 from system.cluster.network import Loopback
@@ -23,19 +16,15 @@ def maintain(nodes: list[Server], *users: User) -> None:
     assert code == 0, "see the lines above"
 
 
-def one_node_with_accounts() -> None:
+def test_one_node_with_accounts() -> None:
     with Server(name="maintainer", settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
         maintain([node], admin.me, admin.add(User("reader"), READING))
 
 
-def three_nodes() -> None:
+def test_three_nodes() -> None:
     with (closing(Loopback(3)) as network,
           closing(Cluster.on_network(network, "maintainer")) as cluster):
         cluster.start()
         maintain(cluster.nodes)
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([one_node_with_accounts, three_nodes]))

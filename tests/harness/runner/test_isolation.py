@@ -33,7 +33,7 @@ def expect_nothing_left(here: Project) -> None:
     assert not Path(here.read("tmpdir").strip()).exists()
 
 
-def orphans_are_killed_and_measured() -> None:
+def test_orphans_are_killed_and_measured() -> None:
     work = ("(setsid python3 -S -c 'import time\nwhile time.process_time() < 0.5: pass\n"
             'open("done", "w").close(); time.sleep(1000)\' &)')
     for mode in MODES:
@@ -44,7 +44,7 @@ def orphans_are_killed_and_measured() -> None:
             assert here.times("a")["cpu"] >= 0.5, here.times("a")
 
 
-def signals_end_everything() -> None:
+def test_signals_end_everything() -> None:
     # A shell makes its background commands ignore SIGINT, and the runner would inherit that.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     for mode, number in zip(MODES * 2, (signal.SIGINT, signal.SIGTERM, signal.SIGKILL,
@@ -67,7 +67,7 @@ def signals_end_everything() -> None:
             assert not (here.root / "ran").exists()
 
 
-def background_jobs_have_the_lowest_priority() -> None:
+def test_background_jobs_have_the_lowest_priority() -> None:
     with project() as here:
         here.suite("a", "python3 -S -c 'import os; print(os.nice(0), os.sched_getscheduler(0), "
                         f"os.getsid(0))' >seen; {PASS}", background="yes")
@@ -75,7 +75,7 @@ def background_jobs_have_the_lowest_priority() -> None:
         assert here.read("seen") == f"19 {os.SCHED_IDLE} {os.getsid(0)}\n", here.read("seen")
 
 
-def without_namespaces_suites_share_only_the_port_locks() -> None:
+def test_without_namespaces_suites_share_only_the_port_locks() -> None:
     with project() as here:
         here.step("s", 'echo "$http_proxy $no_proxy" >step')
         for name in "ab":
@@ -88,7 +88,7 @@ def without_namespaces_suites_share_only_the_port_locks() -> None:
         expect(here.read("step"), "http://127.0.0.1:1 x,localhost,127.0.0.1")
 
 
-def falls_back_if_namespaces_cannot_be_set_up() -> None:
+def test_falls_back_if_namespaces_cannot_be_set_up() -> None:
     with project() as here:
         here.write("bin/ip", "#!/bin/sh\necho not permitted >&2; exit 1\n")
         (here.root / "bin/ip").chmod(0o755)
@@ -111,7 +111,7 @@ open("both-listen", sys.argv[1]).close()
 '''
 
 
-def suites_get_namespaces_where_allowed() -> None:
+def test_suites_get_namespaces_where_allowed() -> None:
     with project() as here:
         here.write("network.py", NETWORK)
         os.mkfifo(here.root / "both-listen")
@@ -122,9 +122,3 @@ def suites_get_namespaces_where_allowed() -> None:
             expect(here.run(0, "--only", "plain"), "share the host's network")
         else:
             expect(here.run(0, "--jobs", "2"), "own network and PID namespaces", "2 passed")
-
-
-CHECKS = [orphans_are_killed_and_measured, signals_end_everything,
-          background_jobs_have_the_lowest_priority,
-          without_namespaces_suites_share_only_the_port_locks,
-          falls_back_if_namespaces_cannot_be_set_up, suites_get_namespaces_where_allowed]

@@ -1,30 +1,23 @@
 """Heads, sanitized variants, and the selection by lane and name."""
 
+from harness.runner.project import linked
 from tools.lib.runner import catalog, heads
 from tools.lib.runner.jobs import Job, UsageError
 
 
-def linked(files: dict[str, str], long: bool = False) -> catalog.Catalog:
-    """A catalog from job names and their fields, which are separated by semicolons."""
-    def text(fields: str) -> str:
-        return "".join(f"# {field.strip()}\n" for field in ["about: x", *fields.split(";")])
-    return catalog.link([heads.parse(name, f"{name}.sh", text(fields), long)
-                         for name, fields in files.items()], long)
-
-
-def reads_every_field() -> None:
+def test_reads_every_field() -> None:
     text = ("# about: a: b\n# lane: fast\n# needs: x y\n# A comment.\n# cpu: 0.4\n# seconds: 7\n"
             "# minutes: 2\n# background: yes\n# covers: p/\n# covers: q/\ntrue\n# cpu: 9\n")
     assert heads.parse("s", "f", text, False).job == Job(
         "s", "f", "a: b", "fast", ("step-x", "step-y"), 0.4, 7, 2, True, ("p/", "q/"))
 
 
-def long_runs_get_more_time() -> None:
+def test_long_runs_get_more_time() -> None:
     jobs = linked({"a": "minutes: 2", "b": "minutes: 2; long-minutes: 50"}, long=True)
     assert (jobs["a"].minutes, jobs["b"].minutes) == (6, 50)
 
 
-def invalid_heads_are_problems() -> None:
+def test_invalid_heads_are_problems() -> None:
     for name, fields, expected in (
             ("a", "beside: b", 'unknown field "beside"'), ("a", "cpu: 0", 'invalid cpu "0"'),
             ("a", "seconds: many", "positive number"), ("a", "lane: slow", "fast or full or long"),
@@ -35,7 +28,7 @@ def invalid_heads_are_problems() -> None:
     assert "about" in heads.parse("a", "f", "true\n", False).job.problem
 
 
-def invalid_graphs_are_refused() -> None:
+def test_invalid_graphs_are_refused() -> None:
     for files, expected in (({"step-a": "needs: b", "step-b": "needs: a"}, "need each other"),
                             ({"a": "asan: yes", "asan-a": ""}, "both define")):
         try:
@@ -46,7 +39,7 @@ def invalid_graphs_are_refused() -> None:
             raise AssertionError(f"accepted {files}")
 
 
-def long_steps_are_left_out_of_other_runs() -> None:
+def test_long_steps_are_left_out_of_other_runs() -> None:
     files = {"step-peer": "lane: long", "a": "needs: peer", "b": "lane: long; needs: peer"}
     assert linked(files)["a"].needs == ()
     assert linked(files)["b"].needs == linked(files, long=True)["a"].needs == ("step-peer",)
@@ -57,7 +50,7 @@ SUITES = {"step-release": "", "step-asan-server": "needs: release",
           "b": "asan: long", "c": "lane: long", "d": "lane: named"}
 
 
-def variants_need_their_server() -> None:
+def test_variants_need_their_server() -> None:
     jobs = linked(SUITES)
     for kind in ("asan", "tsan"):
         variant = jobs[f"{kind}-a"]
@@ -67,7 +60,7 @@ def variants_need_their_server() -> None:
         "step-release", "step-asan-server", "asan-b"]
 
 
-def selects_by_lane_name_and_pattern() -> None:
+def test_selects_by_lane_name_and_pattern() -> None:
     def names(*only: str, fast: bool = False, long: bool = False) -> str:
         return " ".join(job.name for job in catalog.select(linked(SUITES), only, fast, long))
     assert names(fast=True) == "a"
@@ -78,8 +71,3 @@ def selects_by_lane_name_and_pattern() -> None:
     assert names("asan-*", long=True) == "asan-a asan-b"
     assert names("tsan-*") == "tsan-a"
     assert names("step-release") == "step-release"
-
-
-CHECKS = [reads_every_field, long_runs_get_more_time, invalid_heads_are_problems,
-          invalid_graphs_are_refused, long_steps_are_left_out_of_other_runs,
-          variants_need_their_server, selects_by_lane_name_and_pattern]
