@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # about: a standalone node becomes a cluster, whose members then move to other addresses
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.25
 # seconds: 15
 # minutes: 15
 # covers: tests/system/cluster/growing.py tools/musterctl/ protocols/apis/nacos/
-exec python3 "$ROOT/tests/system/cluster/growing.py"
+# covers: tests/system/cluster/test_growing.py
+exec "$ROOT/tools/pytest" tests/system/cluster/test_growing.py "$@"

@@ -1,94 +1,43 @@
-#!/usr/bin/env python3
-"""One node with data becomes three; members move to other addresses, one and all."""
+"""Requests to nodes whose cluster is changing its members."""
 
-import json
 import subprocess
-import sys
-import tempfile
-import traceback
-import urllib.error
-import urllib.parse
-import urllib.request
-from collections.abc import Callable
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
-
-from harness.support.server import PortFamily, Server, wait_until  # noqa: E402
+from harness.support.http_client import fetch
+from harness.support.server import Server, wait_until
 
 READY_S = 60
-KEYS = 40
 CONFIGS = "/v1/cs/configs"
 
 
-class Place:
-    """Ports and a data directory; who runs there changes."""
-
-    def __init__(self, folder: str, name: str) -> None:
-        self.name = name
-        self.data = Path(folder) / name
-        self.data.mkdir()
-        self._families: list[PortFamily] = []
-        self.node: Server | None = None
-        self.move()
-
-    @property
-    def address(self) -> str:
-        return f"127.0.0.1:{self._families[-1].port}"
-
-    def move(self) -> str:
-        """To other ports; the setting that says so."""
-        before = self.address if self._families else ""
-        self._families.append(PortFamily())
-        return f"{before}={self.address}"
-
-    def start(self, *arguments: str) -> Server:
-        self.node = Server(port=self._families[-1].port, data=self.data, args=arguments,
-                           ready_s=READY_S, name=f"growing-{self.name}")
-        self.node.start(wait=False)
-        return self.node
-
-    def running(self) -> Server:
-        assert self.node, f"{self.name} was never started"
-        return self.node
-
-    def close(self) -> None:
-        if self.node:
-            self.node.close()
-        for family in self._families:
-            family.release()
-
-
 def publish(node: Server, name: str, content: str) -> None:
-    form = urllib.parse.urlencode({"dataId": name, "group": name, "content": content})
+    form = {"dataId": name, "group": name, "content": content}
 
     def done() -> bool:
         try:
-            with urllib.request.urlopen(node.url(CONFIGS), form.encode(), timeout=10) as answer:
-                return bool(answer.read() == b"true")
-        except (urllib.error.URLError, OSError):
+            response = fetch("POST", node.url(CONFIGS), form=form, timeout_s=10)
+            return (response.status, response.text) == (200, "true")
+        except OSError:
             return False
     wait_until(done, READY_S, f"{node.address} takes {name}")
 
 
 def shows(node: Server, name: str, content: str) -> bool:
-    query = urllib.parse.urlencode({"dataId": name, "group": name})
+    query = {"dataId": name, "group": name}
     try:
-        with urllib.request.urlopen(node.url(f"{CONFIGS}?{query}"), timeout=10) as answer:
-            return bool(answer.read().decode() == content)
-    except (urllib.error.URLError, OSError):
+        response = fetch("GET", node.url(CONFIGS), query=query, timeout_s=10)
+        return (response.status, response.text) == (200, content)
+    except OSError:
         return False
 
 
 def members(node: Server) -> dict[str, dict[str, str]]:
     try:
-        with urllib.request.urlopen(node.url("/v1/cluster/members", "/muster"),
-                                    timeout=10) as answer:
-            response = json.load(answer)
-    except (urllib.error.URLError, OSError):
+        response = fetch("GET", node.url("/v1/cluster/members", "/muster"), timeout_s=10)
+    except OSError:
         return {}
-    return {each["address"]: each for each in response["members"]}
+    listed = response.json["members"] if response.status == 200 else []
+    return {each["address"]: each for each in listed}
 
 
 def musterctl(asked: Server, *words: str) -> None:
@@ -96,128 +45,3 @@ def musterctl(asked: Server, *words: str) -> None:
     done = subprocess.run([program, "member", *words, "--node", asked.address],
                           capture_output=True, text=True, timeout=40, check=False)
     assert done.returncode == 0, f"musterctl {' '.join(words)}: {done.stderr.strip()}"
-
-
-def wait_for_all_at(node: Server, addresses: set[str], contents: dict[str, str]) -> None:
-    node.wait_ready()
-    wait_until(lambda: set(members(node)) == addresses, READY_S,
-               lambda: f"{node.address} shows {addresses}, not {set(members(node))}")
-    left = dict(contents)
-
-    def shown() -> bool:
-        for name, content in list(left.items()):
-            if shows(node, name, content):
-                del left[name]
-        return not left
-    wait_until(shown, READY_S, lambda: f"{node.address} shows {sorted(left)}")
-
-
-def all_are_there(places: list[Place], contents: dict[str, str]) -> None:
-    for place in places:
-        wait_for_all_at(place.running(), {each.address for each in places}, contents)
-
-
-def refusal(place: Place, *arguments: str) -> str:
-    """The last words of a start that fails."""
-    node = place.start(*arguments)
-    code = node.process.wait(READY_S)
-    assert code > 0, f"{place.name} ended with {code}"
-    return node.log_tail(3)
-
-
-def knows_all(place: Place, places: list[Place]) -> bool:
-    """Whether the note about the cluster has these main ports (a field with a varint)."""
-    note = (place.data / "CLUSTER").read_bytes()
-    ports = [int(each.address.split(":")[1]) for each in places]
-    return all(bytes([0x10, port & 0x7F | 0x80, port >> 7 & 0x7F | 0x80, port >> 14]) in note
-               for port in ports)
-
-
-def all_have_written(places: list[Place]) -> None:
-    """Once the directories know where the members are, --moved is no longer needed."""
-    wait_until(lambda: all(knows_all(place, places) for place in places), READY_S,
-               "all have written down where the members are")
-
-
-def grow(places: list[Place], contents: dict[str, str]) -> None:
-    """With the commands that the refusal names."""
-    first, *others = places
-    node = first.start()
-    node.wait_ready()
-    for name, content in contents.items():
-        publish(node, name, content)
-    node.stop()
-    said = refusal(first, "--members", ",".join(place.address for place in places))
-    assert f"--members {first.address}," in said and "musterctl member add" in said, said
-    node = first.start("--members", first.address)
-    node.wait_ready()
-    wait_until((first.data / "CLUSTER").exists, READY_S, "the first is a cluster of one")
-    for place in others:
-        place.start("--members", f"{first.address},{place.address}")
-        musterctl(node, "add", place.address)
-        place.running().wait_ready()
-    all_are_there(places, contents)
-    # That comes last, once all vote for good: the first one may go.
-    wait_until(lambda: [int(each["leads"]) >= 5 for each in members(node).values()] == [True] * 3,
-               READY_S, lambda: f"all lead their share: {members(node)}")
-    node.kill9()
-    publish(others[0].running(), "without", "the first")
-    contents["without"] = "the first"
-    first.start().wait_ready()
-    all_are_there(places, contents)
-
-
-def move_one(places: list[Place], contents: dict[str, str]) -> None:
-    first, _second, third = places
-    third.running().kill9()
-    change = third.move()
-    assert "--moved" in refusal(third), "it is another member's directory, or has moved"
-    third.start("--moved", change).wait_ready()
-    publish(first.running(), "moved", "one")
-    contents["moved"] = "one"
-    all_are_there(places, contents)
-    all_have_written(places)
-
-
-def move_all(places: list[Place], contents: dict[str, str]) -> None:
-    for place in places:
-        place.running().kill9()
-    changes = ",".join([place.move() for place in places])
-    for place in places:
-        place.start("--moved", changes)
-    all_are_there(places, contents)
-    publish(places[1].running(), "moved", "all")
-    contents["moved"] = "all"
-    all_have_written(places)
-    for place in places:
-        place.running().kill9()
-    for place in places:
-        place.start()
-    all_are_there(places, contents)
-
-
-def main() -> int:
-    steps: list[Callable[[list[Place], dict[str, str]], None]] = [grow, move_one, move_all]
-    contents = {f"key-{number}": f"content {number}" for number in range(KEYS)}
-    places: list[Place] = []
-    passed = 0
-    with tempfile.TemporaryDirectory(prefix="muster-growing-") as folder:
-        try:
-            places += [Place(folder, name) for name in ("n1", "n2", "n3")]
-            for step in steps:
-                step(places, contents)
-                passed += 1
-                print(f"ok: {step.__name__}", flush=True)
-        except Exception as problem:  # a step that crashes or hangs has failed
-            print(f"FAIL: {steps[passed].__name__}: {problem}", flush=True)
-            if not isinstance(problem, AssertionError):
-                traceback.print_exc(file=sys.stdout)
-        finally:
-            for place in places:
-                place.close()
-    print(f"{passed} passed, {len(steps) - passed} failed, 0 skipped")
-    return 0 if passed == len(steps) else 1
-
-
-if __name__ == "__main__":
-    sys.exit(main())

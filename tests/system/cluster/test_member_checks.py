@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Real nodes that must not act as a member, and what readiness and the status say of members."""
 
 import contextlib
@@ -7,20 +6,16 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
-
-from harness.support.checks import SkipError, run_checks  # noqa: E402
-from harness.support.grpc_connection import GrpcConnection  # noqa: E402
-from harness.support.nacos_payload import fields  # noqa: E402
-from harness.support.server import SDK_OFFSET, Server, wait_until  # noqa: E402
-from system.cluster.growing import READY_S, members, publish  # noqa: E402
-from system.cluster.joining import TOKEN, Site, expect_waiting, readiness, site  # noqa: E402
-from system.cluster.network import missing_for_namespaces  # noqa: E402
-from system.cluster.states import call, expect_warning, run_musterctl, status_of  # noqa: E402
+from harness.support.checks import SkipError
+from harness.support.grpc_connection import GrpcConnection
+from harness.support.nacos_payload import fields
+from harness.support.server import SDK_OFFSET, Server, wait_until
+from system.cluster.growing import READY_S, members, publish
+from system.cluster.joining import TOKEN, Site, expect_waiting, readiness, site
+from system.cluster.network import missing_for_namespaces
+from system.cluster.states import call, expect_warning, run_musterctl, status_of
 
 PARTITIONS = 4
 # The client API is enough to tell the nodes apart, and the status needs no login this way.
@@ -52,7 +47,7 @@ def expect_tolerance(node: Server, count: int) -> None:
                lambda: f"{count} more nodes can fail: {status_of(node)}", 0.2)
 
 
-def a_clone_does_not_displace_the_member() -> None:
+def test_a_clone_does_not_displace_the_member() -> None:
     with site("clone") as s:
         start_three(s)
         real = s.nodes[3]
@@ -79,7 +74,7 @@ def a_clone_does_not_displace_the_member() -> None:
         expect_no_warning(s.nodes[1], "older copy")
 
 
-def a_clone_stays_refused_when_the_member_stops() -> None:
+def test_a_clone_stays_refused_when_the_member_stops() -> None:
     """It lacks writes that the member has acknowledged, so it must never vote."""
     with site("moved-clone") as s:
         start_three(s)
@@ -102,7 +97,7 @@ def a_clone_stays_refused_when_the_member_stops() -> None:
         s.expect_members(1, 2, 3)
 
 
-def weaker_settings_need_consent() -> None:
+def test_weaker_settings_need_consent() -> None:
     def is_open(node: Server) -> bool:
         return call(node, "GET", "/nacos/v1/cs/configs", dataId="key-0", group="key-0")[0] == 200
 
@@ -145,7 +140,7 @@ def weaker_settings_need_consent() -> None:
         restart(3).wait_ready()
 
 
-def replaces_the_next_disk_as_soon_as_all_are_ready() -> None:
+def test_replaces_the_next_disk_as_soon_as_all_are_ready() -> None:
     with site("replacing") as s:
         start_three(s)
         for number in (1, 2):
@@ -161,7 +156,7 @@ def replaces_the_next_disk_as_soon_as_all_are_ready() -> None:
         s.expect_votes(1, 3 * PARTITIONS)
 
 
-def tells_the_truth_about_absent_members() -> None:
+def test_status_reports_absent_members() -> None:
     with site("absent") as s:
         start_three(s)
         first = s.nodes[1]
@@ -203,7 +198,7 @@ def need_own_process_ids() -> None:
         raise SkipError("needs root, for PID namespaces")
 
 
-def nodes_with_equal_process_ids_form_a_cluster() -> None:
+def test_nodes_with_equal_process_ids_form_a_cluster() -> None:
     """They also share this machine's MAC addresses, as some containers do."""
     need_own_process_ids()
     with site("containers") as s:
@@ -214,7 +209,7 @@ def nodes_with_equal_process_ids_form_a_cluster() -> None:
         s.expect_members(1, 2)
 
 
-def nodes_without_ipv4_form_a_cluster() -> None:
+def test_nodes_without_ipv4_form_a_cluster() -> None:
     """Their network has no IPv4 address at all, and each node has the process ID 1."""
     need_own_process_ids()
     if missing_for_namespaces() or not Path("/proc/net/if_inet6").exists():
@@ -243,15 +238,3 @@ def nodes_without_ipv4_form_a_cluster() -> None:
                    READY_S, node.log_tail, 0.2)
         wait_until(lambda: musterctl("config", "get", "a", "--node", addresses[1]).stdout
                    == "content", READY_S, node.log_tail, 0.2)
-
-
-def main() -> int:
-    return run_checks([
-        a_clone_does_not_displace_the_member, a_clone_stays_refused_when_the_member_stops,
-        weaker_settings_need_consent, replaces_the_next_disk_as_soon_as_all_are_ready,
-        tells_the_truth_about_absent_members, nodes_with_equal_process_ids_form_a_cluster,
-        nodes_without_ipv4_form_a_cluster])
-
-
-if __name__ == "__main__":
-    sys.exit(main())

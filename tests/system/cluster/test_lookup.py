@@ -1,21 +1,14 @@
-#!/usr/bin/env python3
 """Clusters whose members an address server names, and nodes that cannot ask one."""
 
 import contextlib
 import http.server
 import json
 import subprocess
-import sys
 import threading
 import urllib.parse
 import urllib.request
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
-
-from harness.support.checks import run_checks  # noqa: E402
-from harness.support.server import PortFamily, Server, wait_until  # noqa: E402
+from harness.support.server import PortFamily, Server, wait_until
 
 NODES = 3
 READY_S = 60
@@ -86,7 +79,7 @@ def refuses_wrong_directory(port, data):
         assert lists.asked == 0, f"asked {lists.asked} times"
 
 
-def cluster_by_lookup():
+def test_cluster_by_lookup():
     """Three nodes that know nothing but the address server become one cluster."""
     families = [PortFamily() for _ in range(NODES)]
     addresses = {f"127.0.0.1:{family.port}" for family in families}
@@ -147,7 +140,7 @@ def refusal(what, body, arguments, refusals=0, tries=2):
             node.close()
 
 
-def starts_without_list():
+def test_starts_without_list():
     asked, said = refusal("503", "127.0.0.1:1\n", {}, refusals=99, tries=2)
     assert asked == 2 and "503" in said, (asked, said)
     asked, said = refusal("another path", "", {"address.server.url": "/other"}, tries=1)
@@ -163,7 +156,3 @@ def starts_without_list():
                           tries=1)
     closed.release()
     assert asked == 0 and str(closed.port) in said, (asked, said)
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks((cluster_by_lookup, starts_without_list)))

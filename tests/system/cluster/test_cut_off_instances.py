@@ -2,14 +2,10 @@
 
 import contextlib
 import json
-import sys
-from pathlib import Path
 
-if __name__ == "__main__":
-    sys.path[0] = str(Path(__file__).resolve().parents[2])
+import pytest
 
 from harness.support.api_nodes import MAX_WAIT_S
-from harness.support.checks import SkipError, run_checks
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.server import Server, wait_until
@@ -41,7 +37,8 @@ def healthy_ports(node: Server) -> set[int]:
             if one["healthy"]}
 
 
-def the_minority_neither_loses_nor_revives_instances() -> None:
+@pytest.mark.usefixtures("network_namespaces")
+def test_the_minority_neither_loses_nor_revives_instances() -> None:
     def beat(ports: set[int]) -> None:
         for port in ports:
             call(first, "PUT", "/beat", ip="127.0.0.1", port=port)
@@ -52,9 +49,6 @@ def the_minority_neither_loses_nor_revives_instances() -> None:
         seen.update(healthy_ports(first))
         return len(json.loads(call(node, "GET", "/list"))["hosts"]) == len(LIVING)
 
-    if missing := network.missing_for_namespaces():
-        raise SkipError(missing)
-    network.enter_own_network()
     seen: set[int] = set()
     with (contextlib.closing(network.Namespaces(3)) as places,
           Cluster.on_network(places, "cut-off-instances") as cluster):
@@ -83,7 +77,3 @@ def the_minority_neither_loses_nor_revives_instances() -> None:
         # Only its own clients, about a third, can return to the others for a moment.
         assert not seen >= DYING, "the minority brought back the clients of other nodes"
         wait_until(lambda: is_only_living(first), MAX_WAIT_S, "the same list everywhere", 0.2)
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([the_minority_neither_loses_nor_revives_instances]))
