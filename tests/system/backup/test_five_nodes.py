@@ -3,14 +3,14 @@ steps of deploy/docs/operating/recovery.md."""
 
 import contextlib
 import threading
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
 from harness.support.cluster import Cluster
-from harness.support.consul_api import Api
 from harness.support.server import wait_until
+from system.backup.recovery import members, restore_to_three
 from system.backup.shell import MAX_WAIT_S, Node, Shell
 from system.upgrade import contents
 
@@ -61,11 +61,6 @@ def load(chains: list[Chain], nodes: list[Node]) -> Iterator[None]:
             run.result()
 
 
-def members(node: Node) -> dict[str, Any]:
-    answer = Api(node.port).call("GET", "/muster/v1/cluster/members")
-    return {each["address"]: each for each in answer.json.get("members", [])}
-
-
 def kept(node: Node) -> dict[str, Any]:
     """Configs, grays, namespaces, services, persistent instances, keys; with times and ids."""
     return contents.read(node.address) | {"keys": node.consul.call("GET", "/v1/kv/kept").text}
@@ -106,53 +101,31 @@ def back_up_under_load(shell: Shell, nodes: list[Node], chains: list[Chain],
                 chain.check(restored, at_least)
 
 
-def restore_to_three(shell: Shell, archive: str, ports: Sequence[int | None]) -> list[Node]:
-    shell.does("restore", archive, "--data", "first")
-    first = shell.node(data="first", port=ports[0])
-    cluster = Cluster([first])
-    cluster.start()
-    wait_until(lambda: any(each["entered"] for each in members(first).values()), MAX_WAIT_S,
-               "the list of members shows the first")
-    others = [shell.node(port=port) for port in ports[1:]]
-    for node in others:
-        cluster.add_spare(node)
-        node.start(wait=False)
-    for node in others:
-        shell.does("member", "add", node.address, "--node", first.address, "--wait")
-    wait_until(lambda: [each["leads"] >= 5 for each in members(first).values()] == [True] * 3,
-               MAX_WAIT_S, lambda: f"three lead their share: {members(first)}", 0.1)
-    return [first, *others]
+def test_a_lost_cluster_is_restored(shell: Shell) -> None:
+    old = cluster_with_data(shell)
+    chains = [Chain(f"chain-{number}") for number in range(4)]
+    back_up_under_load(shell, old, chains, ["a", "b", "c"])
+    wanted = kept(old[0])
+    old[0].kill9()
+    back_up_under_load(shell, old[1:], chains, ["one-down"])
+    # Only the survivor has this, and a longer log than the archive.
+    survivor = old[4]
+    survivor.consul.put("/v1/kv/kept", "behind the archive")
+    for node in old[1:4]:
+        node.kill9()
+    shell.fails("backup", "none", "--node", survivor.address, "--timeout", "0", says="503")
+    survivor.kill9()
 
-
-def a_lost_cluster_comes_back() -> None:
-    with Shell() as shell:
-        old = cluster_with_data(shell)
-        chains = [Chain(f"chain-{number}") for number in range(4)]
-        back_up_under_load(shell, old, chains, ["a", "b", "c"])
-        wanted = kept(old[0])
-        old[0].kill9()
-        back_up_under_load(shell, old[1:], chains, ["one-down"])
-        # Only the survivor has this, and a longer log than the archive.
-        survivor = old[4]
-        survivor.consul.put("/v1/kv/kept", "behind the archive")
-        for node in old[1:4]:
-            node.kill9()
-        shell.fails("backup", "none", "--node", survivor.address, "--timeout", "0", says="503")
-        survivor.kill9()
-
-        # At addresses of the old members, where the survivor looks for its majority.
-        new = restore_to_three(shell, "one-down", [node.port for node in old[:3]])
-        survivor.start(wait=False)
-        wait_until(lambda: "are in different clusters" in new[1].log_text(), MAX_WAIT_S,
-                   "the survivor is refused")
-        for node in new:
-            shows(node, wanted)
-        assert set(members(new[0])) == {node.address for node in new}
-        new[0].kill9()
-        wait_until(partial(new[1].publish, "new", "x"), MAX_WAIT_S, "two of three take writes")
-        shell.does("backup", "new", "--node", new[1].address, "--timeout", str(MAX_WAIT_S))
-        assert b"first life" in (shell.folder / "new").read_bytes(), "only the history has that"
-        assert not survivor.ready() and not survivor.publish("old", "x")
-
-
-CHECKS = [a_lost_cluster_comes_back]
+    # At addresses of the old members, where the survivor looks for its majority.
+    new = restore_to_three(shell, "one-down", [node.port for node in old[:3]])
+    survivor.start(wait=False)
+    wait_until(lambda: "are in different clusters" in new[1].log_text(), MAX_WAIT_S,
+               "the survivor is refused")
+    for node in new:
+        shows(node, wanted)
+    assert set(members(new[0])) == {node.address for node in new}
+    new[0].kill9()
+    wait_until(partial(new[1].publish, "new", "x"), MAX_WAIT_S, "two of three take writes")
+    shell.does("backup", "new", "--node", new[1].address, "--timeout", str(MAX_WAIT_S))
+    assert b"first life" in (shell.folder / "new").read_bytes(), "only the history has that"
+    assert not survivor.ready() and not survivor.publish("old", "x")
