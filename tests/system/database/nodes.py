@@ -1,19 +1,20 @@
 """What the checks ask of nodes and of musterctl."""
 
 import json
-import re
 import subprocess
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
 from clients.harness.accounts import RefusedError, ask
+from harness.support import http_client
 from harness.support.server import Server, wait_until
 from system.database.servers import MAX_WAIT_S, PASSWORD
 
 USER_PASSWORD = "Old-passw0rd"
 HASH = "$2a$04$abcdefghijklmnopqrstuu38l/ykdzsjmwgPE6UC6Rw1QMzQbbFg2"
 NACOS = (Path(__file__).parent / "nacos.sql").read_text("utf-8").replace("HASH", HASH)
+NACOS_IN_MYSQL = NACOS.replace("timestamp", "datetime")
 CONTENT = "name: 商店 😀"
 CONFIGS = "/v1/cs/configs"
 
@@ -60,10 +61,7 @@ def log_in(node: Server, user: str) -> str:
 
 
 def metric(node: Server, name: str) -> float:
-    found = re.search(rf"^muster_{re.escape(name)} (\S+)$",
-                      ask(node, "GET", "/actuator/prometheus"), re.MULTILINE)
-    assert found, f"no metric {name}"
-    return float(found[1])
+    return http_client.metric(node, f"muster_{name}")
 
 
 class Migration:

@@ -1,5 +1,6 @@
 """Health checks of the type MYSQL."""
 
+
 from harness.support.naming_admin import Operator
 from harness.support.server import Server
 from system.database.servers import MAX_WAIT_S, PASSWORD, mariadb
@@ -7,7 +8,7 @@ from system.database.servers import MAX_WAIT_S, PASSWORD, mariadb
 IS_PRIMARY = "show global variables where variable_name='read_only'"
 
 
-def mariadb_is_probed() -> None:
+def test_mariadb_is_probed() -> None:
     database = mariadb()
     cases = {"login": (True, PASSWORD, ""), "stranger": (False, "wrong", ""),
              "primary": (True, PASSWORD, IS_PRIMARY), "broken": (False, PASSWORD, "SELECT nothing"),
@@ -29,6 +30,3 @@ def mariadb_is_probed() -> None:
         finally:
             database.sql("SET GLOBAL read_only = OFF")
         assert node.stop(MAX_WAIT_S) == 0, node.log_tail()
-
-
-CHECKS = [mariadb_is_probed]

@@ -1,17 +1,15 @@
 """The mirror and the takeover, in MariaDB and in MySQL."""
 
-import functools
-import os
 import subprocess
-from collections.abc import Callable
-from typing import TypeVar
+
+import pytest
 
 from clients.harness.accounts import ask
 from harness.support.server import PortFamily
 from system.database.mirror import CONTENTS, shows, stands, survives_kills_under_load
 from system.database.nodes import (
     CONTENT,
-    NACOS,
+    NACOS_IN_MYSQL,
     USER_PASSWORD,
     Migration,
     becomes,
@@ -22,15 +20,16 @@ from system.database.nodes import (
     read,
     same,
 )
-from system.database.servers import Daemon, Database, MysqlFamily, mariadb, mysql
+from system.database.servers import Database, MysqlFamily
 from system.database.sources import UPGRADED, has_only_live_configs
 
-Product = TypeVar("Product", bound=Daemon)
-IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
+on_both = pytest.mark.parametrize("server", ["mariadb", "mysql"], indirect=True)
+on_mariadb_and_long_on_mysql = pytest.mark.parametrize(
+    "server", ["mariadb", pytest.param("mysql", marks=pytest.mark.long)], indirect=True)
+
 ODD = "it's \\ \"; -- 商店 😀"
-OLD = NACOS.replace("timestamp", "datetime")
 # Nacos' own tables hold three bytes per character, and those of accounts ignore case.
-NARROW = OLD + """
+NARROW = NACOS_IN_MYSQL + """
 DELETE FROM config_info; DELETE FROM config_info_beta; DELETE FROM config_info_tag;
 ALTER TABLE config_info CONVERT TO CHARACTER SET utf8mb3 COLLATE utf8mb3_bin;
 ALTER TABLE config_info MODIFY content longtext NOT NULL, MODIFY c_desc varchar(4);
@@ -43,7 +42,8 @@ def in_hex(text: str) -> str:
     return text.encode().hex().upper()
 
 
-def a_fresh_database_shows_every_change(server: MysqlFamily) -> None:
+@on_both
+def test_a_fresh_database_shows_every_change(server: MysqlFamily) -> None:
     base, unused = Database(server), PortFamily()
     with node_with({**base.settings, "db.url.1": base.url, "db.time-zone": "Asia/Shanghai",
                     "db.url.0": base.url.replace(str(server.port), str(unused.port)),
@@ -80,7 +80,8 @@ def a_fresh_database_shows_every_change(server: MysqlFamily) -> None:
         assert "s3cret" not in node.log_text() and "no SQL database" not in node.log_text()
 
 
-def a_database_of_nacos_is_taken_over_only_on_request(server: MysqlFamily) -> None:
+@on_both
+def test_a_database_of_nacos_is_taken_over_only_on_request(server: MysqlFamily) -> None:
     base = Database(server, UPGRADED.replace("timestamp", "datetime"))
     tables = base.rows("SHOW TABLES")
     with node_with({**base.settings, "db.mysql.enabled": "false"}) as node:
@@ -104,7 +105,8 @@ def a_database_of_nacos_is_taken_over_only_on_request(server: MysqlFamily) -> No
         same(metric(node, "db_errors_total"), 0)
 
 
-def rows_that_do_not_fit_hold_up_nothing(server: MysqlFamily) -> None:
+@on_both
+def test_rows_that_do_not_fit_hold_up_nothing(server: MysqlFamily) -> None:
     base = Database(server, NARROW)
     with node_with(base.settings) as node:
         publish(node, "emoji", "old")
@@ -125,8 +127,9 @@ def rows_that_do_not_fit_hold_up_nothing(server: MysqlFamily) -> None:
         same(metric(node, "db_errors_total"), 0)
 
 
-def a_takeover_outlives_its_node(server: MysqlFamily) -> None:
-    base = Database(server, OLD)
+@on_mariadb_and_long_on_mysql
+def test_a_takeover_outlives_its_node(server: MysqlFamily) -> None:
+    base = Database(server, NACOS_IN_MYSQL)
     with subprocess.Popen(server.client(base.name), env=server.env, text=True,
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
         assert holder.stdin and holder.stdout
@@ -144,7 +147,8 @@ def a_takeover_outlives_its_node(server: MysqlFamily) -> None:
                  ([], {}, 3))
 
 
-def it_catches_up_after_outages(server: MysqlFamily) -> None:
+@on_mariadb_and_long_on_mysql
+def test_the_mirror_catches_up_after_outages(server: MysqlFamily) -> None:
     base = Database(server)
     with node_with(base.settings) as node:
         for name in ("changes", "goes"):
@@ -172,7 +176,13 @@ def it_catches_up_after_outages(server: MysqlFamily) -> None:
         becomes(lambda: "tenant_capacity has no transactions" in node.log_text(), True)
 
 
-def tls_is_used_if_it_is_required(server: MysqlFamily) -> None:
+@on_mariadb_and_long_on_mysql
+def test_survives_kills_under_load(server: MysqlFamily) -> None:
+    survives_kills_under_load(server)
+
+
+@pytest.mark.parametrize("server", ["mysql"], indirect=True)
+def test_tls_is_used_if_it_is_required(server: MysqlFamily) -> None:
     """MySQL makes a certificate for itself."""
     base = Database(server)
     server.sql("SET GLOBAL require_secure_transport = ON")
@@ -186,23 +196,3 @@ def tls_is_used_if_it_is_required(server: MysqlFamily) -> None:
             becomes(lambda: "TLS/SSL error" in node.log_text(), True)
     finally:
         server.sql("SET GLOBAL require_secure_transport = OFF")
-
-
-def on(server: Callable[[], Product], name: str, check: Callable[[Product], None]
-       ) -> Callable[[], None]:
-    @functools.wraps(check)
-    def run() -> None:
-        check(server())
-    run.__name__ = f"{name}_{check.__name__}"
-    return run
-
-
-BOTH = [a_fresh_database_shows_every_change, a_database_of_nacos_is_taken_over_only_on_request,
-        rows_that_do_not_fit_hold_up_nothing]
-OF_FAILURES = [a_takeover_outlives_its_node, it_catches_up_after_outages]
-LONG = [survives_kills_under_load] if IS_LONG else []
-CHECKS = [*(on(mariadb, "mariadb", check)
-            for check in (*BOTH, *OF_FAILURES, survives_kills_under_load)),
-          *(on(mysql, "mysql", check)
-            for check in (*BOTH, *(OF_FAILURES if IS_LONG else []), *LONG,
-                          tls_is_used_if_it_is_required))]

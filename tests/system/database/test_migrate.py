@@ -1,11 +1,13 @@
 """musterctl migrate. What came in is looked at in the node's mirror."""
 
+
 from clients.harness.accounts import ask
 from system.database.mirror import shows
 from system.database.nacos_api import CIPHERTEXT, encrypted, nacos
 from system.database.nodes import (
     CONTENT,
     NACOS,
+    NACOS_IN_MYSQL,
     Migration,
     delete,
     log_in,
@@ -62,15 +64,15 @@ def check_source(source: Database) -> None:
         same((read(node, "app"), read(node, "twin")), (CONTENT, "newer"))
 
 
-def from_postgresql() -> None:
+def test_from_postgresql() -> None:
     check_source(Database(postgres(), NACOS))
 
 
-def from_mariadb() -> None:
-    check_source(Database(mariadb(), NACOS.replace("timestamp", "datetime")))
+def test_from_mariadb() -> None:
+    check_source(Database(mariadb(), NACOS_IN_MYSQL))
 
 
-def from_the_api_of_nacos() -> None:
+def test_from_the_api_of_nacos() -> None:
     everything = {"config": 106, "gray": 1, "history": 2, "namespace": 1, "user": 1, "role": 1,
                   "permission": 1}
     mirror = Database(postgres())
@@ -88,7 +90,7 @@ def from_the_api_of_nacos() -> None:
         shows(mirror, HISTORY, *((op, "first", "2024-01-01T08:00:00.123") for op in "IU"))
 
 
-def decrypted_configs_are_never_stored() -> None:
+def test_decrypted_configs_are_never_stored() -> None:
     for version in ("v1", "v3"):
         with node_with({}) as node, nacos(version, encrypted) as url:
             done = Migration(node, url, code=1)
@@ -99,6 +101,3 @@ def decrypted_configs_are_never_stored() -> None:
             same([read(node, f"cipher-aes-{name}")
                   for name in ("no-plugin", "admin-decrypts", "both-decrypt")],
                  [CIPHERTEXT, CIPHERTEXT, 404])
-
-
-CHECKS = [from_postgresql, from_mariadb, from_the_api_of_nacos, decrypted_configs_are_never_stored]

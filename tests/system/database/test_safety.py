@@ -3,25 +3,27 @@
 import base64
 import hmac
 import json
+import os
 import re
 import shutil
 import subprocess
 import tempfile
 import time
-import urllib.request
-from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
+import pytest
+
 from clients.harness.accounts import ask
+from harness.support.http_client import fetch
 from harness.support.restoring import replace_by_backup, resume
 from harness.support.server import Server
 from system.database.mirror import CONTENTS, shows, stands, three_nodes
-from system.database.mysql_mirror import IS_LONG, OLD, on
 from system.database.nodes import (
     CONTENT,
     HASH,
     NACOS,
+    NACOS_IN_MYSQL,
     USER_PASSWORD,
     Migration,
     becomes,
@@ -33,8 +35,12 @@ from system.database.nodes import (
     read,
     same,
 )
-from system.database.servers import MAX_WAIT_S, Daemon, Database, Postgres, mariadb, mysql, postgres
+from system.database.servers import MAX_WAIT_S, Daemon, Database, Postgres, mariadb, postgres
 
+on_each_product = pytest.mark.parametrize(
+    "server", ["postgres", "mariadb", pytest.param("mysql", marks=pytest.mark.long)], indirect=True)
+
+IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
 KEY = b"a-made-up-signing-key-of-the-old-nacos"
 WITH_KEY = {"core.auth.enabled": "true",
             "core.auth.plugin.nacos.token.secret.key": base64.b64encode(KEY).decode()}
@@ -44,7 +50,8 @@ ONE_CONFIG = ("DELETE FROM config_info WHERE id > 1; DELETE FROM config_tags_rel
 
 
 def of_nacos(server: Daemon, script: str = "") -> Database:
-    return Database(server, (NACOS if isinstance(server, Postgres) else OLD) + ONE_CONFIG + script)
+    schema = NACOS if isinstance(server, Postgres) else NACOS_IN_MYSQL
+    return Database(server, schema + ONE_CONFIG + script)
 
 
 def retype(server: Daemon, table: str, column: str, kind: str) -> str:
@@ -71,14 +78,13 @@ def differences(node: Server) -> dict[str, str]:
 def warns(node: Server, *codes: str) -> None:
     """Waits until the members report exactly these warnings about the mirror."""
     def reported() -> set[str]:
-        with urllib.request.urlopen(node.url("/v1/cluster/status", "/muster"),
-                                    timeout=MAX_WAIT_S) as response:
-            text = response.read().decode()
+        text = fetch("GET", node.url("/v1/cluster/status", "/muster")).ok().text
         return set(re.findall(r'"code":"sql_mirror_(\w+)"', text))
     becomes(reported, set(codes))
 
 
-def refused_values_are_retried(server: Daemon) -> None:
+@on_each_product
+def test_refused_values_are_retried(server: Daemon) -> None:
     columns = [("config_info", "content"), ("his_config_info", "content"),
                ("config_tags_relation", "tag_name")]
     base = of_nacos(server, "".join(retype(server, *each, "varchar(8)") for each in columns))
@@ -113,7 +119,8 @@ def refused_values_are_retried(server: Daemon) -> None:
         warns(node)
 
 
-def rows_of_another_writer_stay(server: Daemon) -> None:
+@on_each_product
+def test_rows_of_another_writer_stay(server: Daemon) -> None:
     base = of_nacos(server)
     with node_with(base.settings) as node:
         database(node, "verify")
@@ -148,43 +155,8 @@ def rows_of_another_writer_stay(server: Daemon) -> None:
         same(metric(node, "db_errors_total"), 0)
 
 
-def a_restored_dump_is_repaired_while_running() -> None:
-    base = of_nacos(postgres(), "INSERT INTO config_info (id, data_id, group_id, content) "
-                    "VALUES (2, 'deleted', 'G', 'old');")
-    base.sql("CREATE TABLE dump AS SELECT * FROM config_info")
-    with node_with(base.settings) as node:
-        publish(node, "app", "new")
-        publish(node, "added", "new")
-        delete(node, "deleted")
-        shows(base, CONTENTS, ("added", "new"), ("app", "new"))
-        base.sql("BEGIN; DELETE FROM config_info; INSERT INTO config_info SELECT * FROM dump;"
-                 "COMMIT")
-        shows(base, CONTENTS, ("added", "new"), ("app", "new"))
-        becomes(lambda: metric(node, "db_rows_repaired_total"), 3)
-        warns(node)
-
-
-def a_demoted_host_is_not_written() -> None:
-    server = mariadb()
-    base = Database(server)
-    server.sql("GRANT READ_ONLY ADMIN ON *.* TO muster@'127.0.0.1'")
-    try:
-        with node_with(base.settings) as node:
-            publish(node, "app", "before")
-            shows(base, CONTENTS, ("app", "before"))
-            server.sql("SET GLOBAL read_only = ON")
-            publish(node, "app", "after")
-            warns(node, "failing")
-            same(base.rows(CONTENTS), [("app", "before")])
-            server.sql("SET GLOBAL read_only = OFF")
-            shows(base, CONTENTS, ("app", "after"))
-            warns(node)
-    finally:
-        server.sql("SET GLOBAL read_only = OFF;"
-                   "REVOKE READ_ONLY ADMIN ON *.* FROM muster@'127.0.0.1'")
-
-
-def permissions_use_the_spelling_of_the_database(server: Daemon) -> None:
+@on_each_product
+def test_permissions_use_the_spelling_of_the_database(server: Daemon) -> None:
     base = of_nacos(server)
     granted = "SELECT resource FROM permissions WHERE action = 'rw'"
     with node_with(base.settings) as node:
@@ -202,7 +174,8 @@ def permissions_use_the_spelling_of_the_database(server: Daemon) -> None:
         shows(base, granted)
 
 
-def a_restored_cluster_claims_the_old_database(server: Daemon) -> None:
+@on_each_product
+def test_a_restored_cluster_claims_the_old_database(server: Daemon) -> None:
     base = Database(server)
     with node_with(base.settings) as node:
         for name in ("changes", "stays"):
@@ -228,7 +201,8 @@ def a_restored_cluster_claims_the_old_database(server: Daemon) -> None:
         warns(node)
 
 
-def a_running_cluster_keeps_its_database(server: Daemon) -> None:
+@on_each_product
+def test_a_running_cluster_keeps_its_database(server: Daemon) -> None:
     base = Database(server)
     with node_with(base.settings) as original:
         publish(original, "a", "original")
@@ -242,14 +216,50 @@ def a_running_cluster_keeps_its_database(server: Daemon) -> None:
         shows(base, CONTENTS, ("a", "later"))
 
 
-def a_restored_empty_cluster_serves() -> None:
+def test_a_restored_dump_is_repaired_while_running() -> None:
+    base = of_nacos(postgres(), "INSERT INTO config_info (id, data_id, group_id, content) "
+                    "VALUES (2, 'deleted', 'G', 'old');")
+    base.sql("CREATE TABLE dump AS SELECT * FROM config_info")
+    with node_with(base.settings) as node:
+        publish(node, "app", "new")
+        publish(node, "added", "new")
+        delete(node, "deleted")
+        shows(base, CONTENTS, ("added", "new"), ("app", "new"))
+        base.sql("BEGIN; DELETE FROM config_info; INSERT INTO config_info SELECT * FROM dump;"
+                 "COMMIT")
+        shows(base, CONTENTS, ("added", "new"), ("app", "new"))
+        becomes(lambda: metric(node, "db_rows_repaired_total"), 3)
+        warns(node)
+
+
+def test_a_demoted_host_is_not_written() -> None:
+    server = mariadb()
+    base = Database(server)
+    server.sql("GRANT READ_ONLY ADMIN ON *.* TO muster@'127.0.0.1'")
+    try:
+        with node_with(base.settings) as node:
+            publish(node, "app", "before")
+            shows(base, CONTENTS, ("app", "before"))
+            server.sql("SET GLOBAL read_only = ON")
+            publish(node, "app", "after")
+            warns(node, "failing")
+            same(base.rows(CONTENTS), [("app", "before")])
+            server.sql("SET GLOBAL read_only = OFF")
+            shows(base, CONTENTS, ("app", "after"))
+            warns(node)
+    finally:
+        server.sql("SET GLOBAL read_only = OFF;"
+                   "REVOKE READ_ONLY ADMIN ON *.* FROM muster@'127.0.0.1'")
+
+
+def test_a_restored_empty_cluster_serves() -> None:
     with node_with(Database(postgres()).settings) as node:
         replace_by_backup(node)
         node.start()
         stands(node, "suspended")
 
 
-def rolled_back_disks_destroy_no_newer_rows() -> None:
+def test_rolled_back_disks_destroy_no_newer_rows() -> None:
     base = Database(postgres())
     with node_with(base.settings) as node, tempfile.TemporaryDirectory() as copy:
         publish(node, "changes", "old")
@@ -274,7 +284,7 @@ def rolled_back_disks_destroy_no_newer_rows() -> None:
         shows(base, CONTENTS, *newer, ("other", "19"))
 
 
-def the_mirror_of_an_older_version_is_continued() -> None:
+def test_the_mirror_of_an_older_version_is_continued() -> None:
     base = of_nacos(postgres())
     with node_with(base.settings) as node:
         stands(node, "mirroring")
@@ -288,7 +298,7 @@ def the_mirror_of_an_older_version_is_continued() -> None:
         warns(node)
 
 
-def verify_covers_all_members_and_pages() -> None:
+def test_verify_covers_all_members_and_pages() -> None:
     configs, extra = 1_100, 30  # A step compares 500 records.
     def rows(first: int, count: int, group: str) -> str:
         return ("INSERT INTO config_info (id, data_id, group_id, content) SELECT n, n, "
@@ -324,7 +334,7 @@ def token_of_nacos(user: str, **more: int) -> str:
     return (signed + b"." + text(hmac.digest(KEY, signed, "sha256"))).decode()
 
 
-def tokens_of_nacos_last_until_a_password_change() -> None:
+def test_tokens_of_nacos_last_until_a_password_change() -> None:
     token = token_of_nacos("reader")
     source = Database(postgres(), NACOS)
     with node_with({**WITH_KEY, "security.initial-admin-password": USER_PASSWORD}) as node:
@@ -345,16 +355,3 @@ def tokens_of_nacos_last_until_a_password_change() -> None:
         database(node, "verify", token=admin)
         ask(node, "PUT", "/v1/auth/users", admin, username="reader", newPassword="New-passw0rd")
         becomes(partial(read, node, "app", token), 403)
-
-
-FOR_EACH_PRODUCT = [refused_values_are_retried, rows_of_another_writer_stay,
-                    permissions_use_the_spelling_of_the_database,
-                    a_restored_cluster_claims_the_old_database,
-                    a_running_cluster_keeps_its_database]
-PRODUCTS: list[tuple[Callable[[], Daemon], str]] = [
-    (postgres, "postgres"), (mariadb, "mariadb"), *([(mysql, "mysql")] if IS_LONG else [])]
-CHECKS = [*(on(server, name, check) for server, name in PRODUCTS for check in FOR_EACH_PRODUCT),
-          a_restored_dump_is_repaired_while_running, a_demoted_host_is_not_written,
-          a_restored_empty_cluster_serves, rolled_back_disks_destroy_no_newer_rows,
-          the_mirror_of_an_older_version_is_continued, verify_covers_all_members_and_pages,
-          tokens_of_nacos_last_until_a_password_change]

@@ -82,7 +82,7 @@ def check_records(api: Portal) -> None:
     same(lines[1]["previousReleaseId"], lines[2]["releaseId"])
 
 
-def apollo_comes_in_whole() -> None:
+def test_all_apollo_data_is_imported() -> None:
     source, url = database(CONFIG_DB + rows.shop() + rows.base())
     source.sql("SET GLOBAL time_zone = '+08:00'")
     try:
@@ -122,7 +122,7 @@ def apollo_comes_in_whole() -> None:
         source.sql("SET GLOBAL time_zone = DEFAULT")
 
 
-def apollo_and_muster_go_on() -> None:
+def test_repeated_migration_merges_changes_from_both_sides() -> None:
     source, url = database(CONFIG_DB + rows.shop() + rows.base() + rows.busy())
     busy, common = "busy/default/application", path_of("shop", "T.common")
     with apollo_api() as api:
@@ -154,7 +154,7 @@ def apollo_and_muster_go_on() -> None:
         same(read(api.node, what=busy), [("n", "last")])
 
 
-def apollo_1_with_its_portal() -> None:
+def test_apollo_1_with_its_portal() -> None:
     _, url = database(CONFIG_DB + rows.shop() + rows.base() + """
         DELETE FROM ServerConfig;
         DROP TABLE AccessKey; ALTER TABLE Item DROP Type; ALTER TABLE Cluster DROP Comment;
@@ -210,7 +210,7 @@ def message(*fields: tuple[int, int | str | bytes]) -> bytes:
     return out
 
 
-def apollo_pieces_count_only_together() -> None:
+def test_apollo_chunks_are_applied_atomically() -> None:
     """As a musterctl that breaks off, or is wrong. Numbers: apollo_migration.proto."""
     _, url = database(CONFIG_DB + rows.shop())
     path = "/envs/DEV/migration"
@@ -250,7 +250,3 @@ def apollo_pieces_count_only_together() -> None:
         same(dict(read(api.node))["apple"], "meanwhile")
         migrate(api.node, url)
         api.refused(404, "not found", "GET", f"/envs/DEV/releases/{first}")
-
-
-CHECKS = [apollo_comes_in_whole, apollo_and_muster_go_on, apollo_1_with_its_portal,
-          apollo_pieces_count_only_together]
