@@ -5,10 +5,14 @@ import subprocess
 from collections.abc import Iterator
 from typing import Any
 
+import pytest
+
 from apis.consul import real
 from harness.support.checks import SkipError, from_conda
 from harness.support.consul_api import Api
 from system.datacenters.world import becomes, datacenters, dig
+
+pytestmark = pytest.mark.usefixtures("network_namespaces")
 
 HOSTS = ("127.0.7.1", "127.0.7.2")
 READS = ["/v1/catalog/datacenters", "/v1/catalog/service/web?dc=dc2", "/v1/catalog/service/web",
@@ -78,7 +82,7 @@ def read(api: Api, path: str) -> object:
             essence(answer.json) if answer.status == 200 else answer.text)
 
 
-def responses_equal_those_of_consul() -> None:
+def test_responses_equal_those_of_consul() -> None:
     with real_datacenters(), datacenters({"dc1": 1, "dc2": 1}) as world:
         world.link_all()
         for node in (world["dc1"], world["dc2"]):
@@ -91,6 +95,3 @@ def responses_equal_those_of_consul() -> None:
             becomes(lambda path=path: (path, read(ours.consul, path)), (path, read(theirs, path)))
         for name, kind in NAMES:
             assert ours.dig(name, kind) == dig(HOSTS[0], name, kind), (name, ours.dig(name, kind))
-
-
-CHECKS = [responses_equal_those_of_consul]

@@ -7,9 +7,13 @@ import tempfile
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
+import pytest
+
 from harness.support.consul_api import MAX_WAIT_S
-from system.backup.survivors import cluster_id
+from system.backup.recovery import cluster_id
 from system.datacenters.world import Node, World, becomes, datacenters
+
+pytestmark = pytest.mark.usefixtures("network_namespaces")
 
 
 def share_shop(world: World, count: int) -> dict[str, str]:
@@ -50,7 +54,7 @@ def check_drill(one: Node, two: Node, drill: Node) -> None:
     assert two.link("dc1")["addresses"] == addresses
 
 
-def a_restored_cluster_waits_for_two_decisions() -> None:
+def test_a_restored_cluster_waits_for_two_decisions() -> None:
     with (datacenters({"dc1": 1, "dc2": 1, "spare": 1}) as world,
           tempfile.TemporaryDirectory() as folder):
         one, two, drill = world["dc1"], world["dc2"], world["spare"]
@@ -89,7 +93,7 @@ def offline(node: Node, *words: str) -> str:
     return done.stdout + done.stderr
 
 
-def a_recovered_home_that_lagged_leaves_conflicts() -> None:
+def test_a_recovered_home_that_lagged_leaves_conflicts() -> None:
     with datacenters({"dc1": 3, "dc2": 1}) as world:
         two, survivor = world["dc2"], world.sites["dc1"][2]
         written = share_shop(world, 3)
@@ -110,7 +114,7 @@ def a_recovered_home_that_lagged_leaves_conflicts() -> None:
         assert two.conflicts() == {"c0": "second"}
 
 
-def a_clone_does_not_take_the_link() -> None:
+def test_a_clone_does_not_take_the_link() -> None:
     with datacenters({"dc1": 1, "dc2": 1, "spare": 1},
                      {"federation.stale-after-seconds": 600}) as world:
         one, two, clone = world["dc1"], world["dc2"], world["spare"]
@@ -140,7 +144,7 @@ def rebuild_the_home(world: World) -> None:
     two.wait_for_warning("dc1 lacks 3 of the 3 configs of shop")
 
 
-def a_rebuilt_home_gets_its_configs_back() -> None:
+def test_a_rebuilt_home_gets_its_configs_back() -> None:
     """It has not removed them, so it must list no removals that an operator could apply."""
     with datacenters({"dc1": 1, "dc2": 1}) as world:
         one, two = world["dc1"], world["dc2"]
@@ -152,7 +156,7 @@ def a_rebuilt_home_gets_its_configs_back() -> None:
         assert one.conflicts() == {}
 
 
-def a_rebuilt_home_removes_nothing_by_itself() -> None:
+def test_a_rebuilt_home_removes_nothing_by_itself() -> None:
     with datacenters({"dc1": 1, "dc2": 1}) as world:
         one, two = world["dc1"], world["dc2"]
         written = share_shop(world, 3)
@@ -185,7 +189,7 @@ def check_complete_conflict(one: Node, two: Node) -> None:
         "encryptedDataKey"] == "formal-key"
 
 
-def a_promotion_is_taken_back_without_a_loss() -> None:
+def test_a_promotion_is_taken_back_without_a_loss() -> None:
     # dc1 cannot reach dc2 at this address, so it never steps down.
     unreachable = {"federation.advertise": "127.0.0.1:1"}
     with datacenters({"dc1": 1, "dc2": 1},
@@ -214,7 +218,7 @@ def a_promotion_is_taken_back_without_a_loss() -> None:
         one.refuses("follow", "shop", "--home", "dc2", says="neither would take writes")
 
 
-def an_export_is_taken_back() -> None:
+def test_an_export_is_taken_back() -> None:
     with datacenters({"dc1": 1, "dc2": 1}) as world:
         one, two = world["dc1"], world["dc2"]
         written = share_shop(world, 1)
@@ -238,7 +242,7 @@ def an_export_is_taken_back() -> None:
         two.refuses("unfollow", "idle", says="neither exported nor followed")
 
 
-def a_repeated_promotion_succeeds() -> None:
+def test_a_repeated_promotion_succeeds() -> None:
     """Some requests reach the former home only after the move has ended."""
     with datacenters({"dc1": 1, "dc2": 1}) as world, ThreadPoolExecutor(32) as pool:
         share_shop(world, 1)
@@ -251,10 +255,3 @@ def a_repeated_promotion_succeeds() -> None:
                 each.result() for each in pending]
             for name in ("dc1", "dc2"):
                 becomes(world[name].homes, {"shop": heir})
-
-
-CHECKS = [a_restored_cluster_waits_for_two_decisions, a_recovered_home_that_lagged_leaves_conflicts,
-          a_clone_does_not_take_the_link, a_rebuilt_home_gets_its_configs_back,
-          a_rebuilt_home_removes_nothing_by_itself,
-          a_promotion_is_taken_back_without_a_loss, an_export_is_taken_back,
-          a_repeated_promotion_succeeds]

@@ -5,8 +5,12 @@ import socket
 import ssl
 import struct
 
+import pytest
+
 from harness.support.consul_api import MAX_WAIT_S
 from system.datacenters.world import LINK_PORT, Node, World, becomes, datacenters
+
+pytestmark = pytest.mark.usefixtures("network_namespaces")
 
 SECRET = "5f0c8a52-3d0b-4f5e-9c55-0d6f1b7e2a41"
 PASSWORD = "Correct horse battery 7"
@@ -87,13 +91,13 @@ def check_removal(world: World) -> None:
     assert two.publish("shop", "a", "mine") == (200, "true")
 
 
-def links_are_made_and_removed() -> None:
+def test_links_are_made_and_removed() -> None:
     with datacenters({"dc1": 1, "dc2": 1, "dc3": 1}) as world:
         for check in (check_tokens, check_exports, check_taken_namespace, check_removal):
             check(world)
 
 
-def strict_clusters_ask_for_credentials() -> None:
+def test_strict_clusters_ask_for_credentials() -> None:
     settings = {"security.mode": "strict", "security.initial-admin-password": PASSWORD,
                 "consul.acl.tokens.initial-management": SECRET}
     with datacenters({"dc1": 1, "dc2": 1}, settings) as world:
@@ -118,6 +122,3 @@ def strict_clusters_ask_for_credentials() -> None:
             assert caller.call("GET", "/v1/kv/a?dc=dc2").status == 403
         for path in ("/v1/acl/tokens", "/v1/snapshot"):
             assert "does not forward" in admin.call("GET", f"{path}?dc=dc2").text
-
-
-CHECKS = [links_are_made_and_removed, strict_clusters_ask_for_credentials]

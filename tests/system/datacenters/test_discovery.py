@@ -5,11 +5,15 @@ import hashlib
 import itertools
 import json
 
+import pytest
+
 from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.grpc_pushes import PushedConnection
 from harness.support.http_client import receive
 from system.datacenters.world import Node, World, becomes, datacenters
+
+pytestmark = pytest.mark.usefixtures("network_namespaces")
 
 APOLLO_TOKEN = "a-token-for-the-open-api"
 CONFLUX_CONFIG = "/api/v1/configs/acme/shop/prod/db.toml"
@@ -174,7 +178,7 @@ def check_remote_changes(world: World) -> None:
     assert one.ask("DELETE", "/nacos/v1/ns/instance", **where) == (200, "ok")
 
 
-def clients_see_the_other_datacenter() -> None:
+def test_clients_see_the_other_datacenter() -> None:
     with datacenters({"dc1": 1, "dc2": 1}) as world:
         world.link_all()
         for node in (world["dc1"], world["dc2"]):
@@ -187,6 +191,3 @@ def clients_see_the_other_datacenter() -> None:
                             "--conflux.enabled=true"]
             server.restart()
         check_releases(world)
-
-
-CHECKS = [clients_see_the_other_datacenter]

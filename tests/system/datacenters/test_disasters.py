@@ -8,9 +8,13 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
+
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import wait_until
 from system.datacenters.world import IS_LONG, World, becomes, datacenters
+
+pytestmark = pytest.mark.usefixtures("network_namespaces")
 
 NAMES = [f"c{number}" for number in range(30)]
 # No content is written twice, so equal contents mean equal versions.
@@ -94,7 +98,7 @@ def cut_lines(world: World, writers: list[Writer]) -> None:
     world.network.heal()
 
 
-def copies_equal_their_homes_after_failures() -> None:
+def test_copies_equal_their_homes_after_failures() -> None:
     sizes = {"dc1": 3, "dc2": 3, "dc3": 1}
     with datacenters(sizes, {"federation.journal-keys": 20}) as world:
         share_everything(world)
@@ -106,7 +110,7 @@ def copies_equal_their_homes_after_failures() -> None:
             wait_until_equal(world)
 
 
-def slow_and_torn_streams_resume() -> None:
+def test_slow_and_torn_streams_resume() -> None:
     with datacenters({"dc1": 1, "dc2": 1}, has_relay=True) as world:
         share_everything(world)
         relay = world.network.relay
@@ -170,7 +174,7 @@ def move_by_force(world: World) -> None:
     assert old.federation("conflicts") == "There are no conflicts.\n"
 
 
-def a_home_moves_with_and_without_its_link() -> None:
+def test_a_home_moves_with_and_without_its_link() -> None:
     with datacenters({"dc1": 1, "dc2": 1, "dc3": 1}) as world:
         world.link_all()
         world["dc1"].federation("export", "--configs", "shop")
@@ -180,7 +184,7 @@ def a_home_moves_with_and_without_its_link() -> None:
         move_by_force(world)
 
 
-def restores_and_long_outages_heal() -> None:
+def test_restores_and_long_outages_heal() -> None:
     with (datacenters({"dc1": 1, "dc2": 1}, {"federation.forget-after-seconds": 3}) as world,
           tempfile.TemporaryDirectory() as folder):
         share_everything(world)
@@ -209,7 +213,3 @@ def restores_and_long_outages_heal() -> None:
         wait_until_equal(world)
         world["dc1"].federation("promote", "dc2")
         assert world["dc1"].publish("dc2", "c0", "moved") == (200, "true")
-
-
-CHECKS = [copies_equal_their_homes_after_failures, slow_and_torn_streams_resume,
-          a_home_moves_with_and_without_its_link, restores_and_long_outages_heal]

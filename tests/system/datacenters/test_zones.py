@@ -8,9 +8,13 @@ import tempfile
 import threading
 from pathlib import Path
 
+import pytest
+
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import wait_until
 from system.datacenters.world import Node, World, becomes, datacenters
+
+pytestmark = pytest.mark.usefixtures("network_namespaces")
 
 ZONES = "aabbcc"
 PARTITIONS = 6
@@ -76,7 +80,7 @@ def check_near_answers(world: World) -> None:
             assert firsts == {f"127.0.1.{node.place // 2 + 1}"}, (name, firsts)
 
 
-def six_nodes_survive_the_loss_of_a_zone() -> None:
+def test_six_nodes_survive_the_loss_of_a_zone() -> None:
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "application.properties")
         file.write_text("cluster.leader-zone=a\n")
@@ -96,9 +100,6 @@ def six_nodes_survive_the_loss_of_a_zone() -> None:
             lose_zone_under_load(world, "b")
 
 
-def two_zones_get_a_warning() -> None:
+def test_two_zones_get_a_warning() -> None:
     with datacenters({"dc1": 3}, of_node=zone_of) as world:
         becomes(lambda: "the loss of one zone" in world["dc1"].run("status")[1], True)
-
-
-CHECKS = [six_nodes_survive_the_loss_of_a_zone, two_zones_get_a_warning]
