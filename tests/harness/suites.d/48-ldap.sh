@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # about: logins against a real OpenLDAP server and against faulty ones
 # lane: full
-# needs: release slapd
+# needs: release slapd test-venv
 # cpu: 0.3
 # seconds: 10
 # minutes: 10
 # covers: protocols/apis/nacos/ tests/system/ldap/ tests/system/cluster/
-exec python3 "$ROOT/tests/system/ldap/run.py" "$@"
+exec "$ROOT/tools/pytest" tests/system/ldap "$@"
