@@ -83,7 +83,7 @@ def early_probes(is_consul_port_taken: bool) -> set[bool]:
         return results
 
 
-def ready_only_with_all_ports_open() -> None:
+def test_ready_only_with_all_ports_open() -> None:
     assert early_probes(is_consul_port_taken=True) == {False}
     assert early_probes(is_consul_port_taken=False) == {True}
 
@@ -105,11 +105,8 @@ def expect_unready_from_start_of_removal(settings: Settings, routes: tuple[str, 
         assert (still_ready := ready()) == [], still_ready
 
 
-def no_api_is_ready_during_removal() -> None:
+def test_no_api_is_ready_during_removal() -> None:
     expect_unready_from_start_of_removal(SHARED_APIS, SHARED_ROUTES)
     # Conflux would take over Apollo's route.
     expect_unready_from_start_of_removal({"apollo.enabled": "true", "storage.partitions": 1},
                                          ("/health",))
-
-
-CHECKS = (ready_only_with_all_ports_open, no_api_is_ready_during_removal)

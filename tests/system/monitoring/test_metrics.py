@@ -27,7 +27,7 @@ UNPROBED = {"naming.healthcheck.enabled": "false"}
 DISCOVERY = {"nacos.prometheus.metrics.enabled": "true"}
 
 
-def counts_what_clients_do() -> None:
+def test_counts_what_clients_do() -> None:
     with Server(name="metrics", settings=UNPROBED) as node, ThreadPoolExecutor() as pool:
         post(node, CONFIG, content="one")
         post(node, CONFIGS, dataId="b", group="h", tenant="dev", content="two")
@@ -88,7 +88,7 @@ def basic(user: str, password: str = PASSWORD) -> dict[str, str]:
     return {"Authorization": "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()}
 
 
-def discovery_shows_what_one_may_read() -> None:
+def test_discovery_lists_only_readable_services() -> None:
     guarded = {"core.auth.enabled": "true", "core.auth.metrics.enabled": "true"}
     with Server(name="discovery", settings=DISCOVERY | UNPROBED | guarded) as node:
         token = admin_token(node)
@@ -122,7 +122,7 @@ def discovery_shows_what_one_may_read() -> None:
         assert ask(node.port, "/health").status == 200
 
 
-def any_context_path_does() -> None:
+def test_any_context_path_works() -> None:
     for context, begins in (("", "[]"), ("/actuator", "# HELP"), ("/v3/console", "[]")):
         with closing(Server(name="context",
                             settings=DISCOVERY | {"server.context-path": context})) as node:
@@ -130,6 +130,3 @@ def any_context_path_does() -> None:
             wait_until(lambda: "data in" in node.log_text(), DEADLINE_S, node.log_tail)
             assert ask(node.port, f"{context}/prometheus").text.startswith(begins), context
             node.log_path.unlink()
-
-
-CHECKS = (counts_what_clients_do, discovery_shows_what_one_may_read, any_context_path_does)

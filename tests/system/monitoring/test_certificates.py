@@ -37,7 +37,7 @@ def warning_count(node: Server) -> float | None:
     return value_in(ask(node.port, "/metrics").text, "muster_warnings certificate_expiring")
 
 
-def expiry_is_announced_until_renewal() -> None:
+def test_expiry_is_announced_until_renewal() -> None:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         issue(folder, 1)
@@ -66,6 +66,3 @@ def expiry_is_announced_until_renewal() -> None:
             wait_until(lambda: not warning_count(node), DEADLINE_S, node.log_tail)
             assert days_left(node)["http"] == days_left(node)["sdk"] == 100
             assert "expires" not in musterctl("status", "--node", node.address)
-
-
-CHECKS = (expiry_is_announced_until_renewal,)

@@ -12,8 +12,11 @@ from contextlib import ExitStack, closing
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
+import pytest
+
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.grpc_connection import GrpcConnection
+from harness.support.http_client import fetch
 from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
 from system.monitoring.asking import CONFIG, DEADLINE_S, PASSWORD, admin_token, ask, post, value_in
 
@@ -51,7 +54,7 @@ def by_http2(node: Node, target: str, header: str) -> str:
          node.url(target, "")], text=True, timeout=DEADLINE_S)
 
 
-def access_log_is_like_tomcats() -> None:
+def test_access_log_is_like_tomcats() -> None:
     with closing(Node(name="access", settings=ACCESS_LOG)) as node:
         files = [file_of(node, 32), file_of(node, 28), node.home / "logs/access_log.1.log"]
         for each in files:
@@ -72,7 +75,7 @@ def access_log_is_like_tomcats() -> None:
         assert [each.exists() for each in files] == [False, True, True]
 
 
-def logs_share_ids_and_hold_no_secrets() -> None:
+def test_logs_share_ids_and_hold_no_secrets() -> None:
     consul = PortFamily()
     pattern = ("%L %x %u %p %m %U%q %{Content-Type}o %Z %{Authorization}i %{accessToken}i "
                "%{X-Consul-Token}i %{Ours}i %{Referer}i %T 100%")
@@ -116,7 +119,7 @@ def send_invalid_contents(node: Node, shared: Api) -> None:
         assert "Hidden" in text, text
 
 
-def no_log_has_contents_or_credentials_from_paths() -> None:
+def test_no_log_has_contents_or_credentials_from_paths() -> None:
     secret = "7d1c2f0e-5b7a-4c1d-9e3f-2a6b8c0d4e51"
     ports = PortFamily()
     with closing(ConsulPorts()) as consul, Node(name="debug", settings=ACCESS_LOG | {
@@ -148,7 +151,7 @@ def no_log_has_contents_or_credentials_from_paths() -> None:
         assert "/v1/acl/token/7d1c2f0e***" in logs["audit"]
 
 
-def ids_are_generated_only_for_logs() -> None:
+def test_ids_are_generated_only_for_logs() -> None:
     consul = PortFamily()
     with Node(name="ids", settings={"audit.enabled": "true", "consul.enabled": "true",
                                     "consul.port": str(consul.port)}) as node:
@@ -170,7 +173,7 @@ def lost_lines(node: Node, where: str) -> float | None:
     return value_in(ask(node.port, "/metrics").text, f"muster_access_log_lost_total {where}")
 
 
-def serves_without_log_directory() -> None:
+def test_serves_without_log_directory() -> None:
     with closing(Node(name="unwritable", settings=ACCESS_LOG | {
             "logs.file.enabled": "true", "logs.console.enabled": "false",
             "server.tomcat.accesslog.max-days": "many"})) as node:
@@ -184,7 +187,7 @@ def serves_without_log_directory() -> None:
         assert "GET /again" in access_lines(node)
 
 
-def no_request_waits_for_the_disk() -> None:
+def test_no_request_waits_for_the_disk() -> None:
     long_lines = ACCESS_LOG | {"server.tomcat.accesslog.pattern": "%{Long}i" * 100}
     with closing(Node(name="stuck", settings=long_lines)) as node, ExitStack() as stack:
         for days_ago in (0, -1):
@@ -197,7 +200,7 @@ def no_request_waits_for_the_disk() -> None:
         assert lost_lines(node, "queue")
 
 
-def log_file_is_rotated() -> None:
+def test_log_file_is_rotated() -> None:
     with Node(name="rotation", settings={
             "logs.file.enabled": "true", "log.console": "false", "log.level": "debug",
             "log.format": "json", "log.file-size": "4KB", "log.file-count": "3"}) as node:
@@ -214,7 +217,8 @@ def log_file_is_rotated() -> None:
         assert not node.log_text()
 
 
-def journal_gets_priorities() -> None:
+@pytest.mark.usefixtures("mount_namespaces")
+def test_journal_gets_priorities() -> None:
     """The node has a /run of its own, with this check's socket for a journal."""
     with (tempfile.TemporaryDirectory() as run,
           socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as journal):
@@ -232,14 +236,6 @@ def journal_gets_priorities() -> None:
             assert entry_with("no.such")["PRIORITY"] == "4"
             started = entry_with("data in")
             assert (started["PRIORITY"], started["SYSLOG_IDENTIFIER"]) == ("6", "musterd")
-            urllib.request.urlopen(urllib.request.Request(node.url(
-                "/v3/admin/core/ops/log?logName=muster&logLevel=debug"), method="PUT"),
-                timeout=DEADLINE_S).close()
+            fetch("PUT", node.url("/v3/admin/core/ops/log?logName=muster&logLevel=debug")).ok()
             ask(node.port, "/two%0APRIORITY=0")
             assert entry_with("/two PRIORITY=0")["PRIORITY"] == "7"
-
-
-CHECKS = (access_log_is_like_tomcats, logs_share_ids_and_hold_no_secrets,
-          no_log_has_contents_or_credentials_from_paths,
-          ids_are_generated_only_for_logs, serves_without_log_directory,
-          no_request_waits_for_the_disk, log_file_is_rotated)

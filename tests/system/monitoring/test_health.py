@@ -3,6 +3,8 @@
 import socket
 from contextlib import closing
 
+import pytest
+
 from harness.support.cluster import Cluster
 from harness.support.server import Server, wait_until
 from harness.support.volume import SmallVolume
@@ -23,7 +25,7 @@ def expect_down(node: Server, *components: str) -> None:
     assert ask(node.port, "/health/live").json() == {"status": "UP"}
 
 
-def lives_without_majority() -> None:
+def test_node_without_a_majority_is_live_but_not_ready() -> None:
     with Cluster.on_loopback(3, name="health", ready_s=DEADLINE_S,
                              settings={"storage.partitions": 1}) as cluster:
         nodes = cluster.nodes
@@ -44,7 +46,7 @@ def lives_without_majority() -> None:
         assert ask(left.port, "/health").json()["breakers"] == {"peer": "open"}
 
 
-def stopping_is_not_ready() -> None:
+def test_stopping_is_not_ready() -> None:
     with (Server(name="stopping", settings={"server.shutdown.drain-timeout": 120}) as node,
           socket.create_connection((node.host, node.port), DEADLINE_S) as probe):
         assert ask(node.port, "/v3/console/health/detailed").json() == {
@@ -65,7 +67,8 @@ def stopping_is_not_ready() -> None:
         assert b" 503 " in answer and b"is stopping" in answer, answer
 
 
-def full_disk_is_not_ready() -> None:
+@pytest.mark.usefixtures("mount_namespaces")
+def test_full_disk_is_not_ready() -> None:
     with closing(Server(name="full")) as node, closing(SmallVolume(node.data, 256)) as volume:
         node.wrap = list(volume.inside)
         node.start()
@@ -78,6 +81,3 @@ def full_disk_is_not_ready() -> None:
         volume.free()
         expect_down(node)
         node.kill9()
-
-
-CHECKS = (lives_without_majority, stopping_is_not_ready)
