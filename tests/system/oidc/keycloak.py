@@ -4,12 +4,11 @@ import json
 import os
 import shutil
 import subprocess
-import urllib.error
-import urllib.request
 from pathlib import Path
 from typing import Any
 
 from clients.harness import jvm, packages
+from harness.support.http_client import fetch
 from harness.support.server import PortFamily, wait_until
 
 VERSION = "26.7.3"
@@ -80,11 +79,10 @@ class Keycloak:
     def wait(self) -> None:
         def is_ready() -> bool:
             assert self._process.poll() is None, self.log.read_text()[-2000:]
+            url = f"{self.issuer}/.well-known/openid-configuration"
             try:
-                with urllib.request.urlopen(f"{self.issuer}/.well-known/openid-configuration",
-                                            timeout=5):
-                    return True
-            except (urllib.error.URLError, OSError):
+                return fetch("GET", url, timeout_s=5).status == 200
+            except OSError:
                 return False
         wait_until(is_ready, READY_S, "Keycloak is ready", pause_s=0.5)
 

@@ -43,7 +43,7 @@ def _key_set(issuer: Issuer) -> str:
     return json.dumps({"keys": [{"kty": "RSA", "n": encoded, "e": "AQAB"}]})
 
 
-def consul_downloads_keys() -> None:
+def test_consul_downloads_keys() -> None:
     issuer = Issuer()
     with (tempfile.TemporaryDirectory() as folder,
           http.server.HTTPServer(("127.0.0.1", 0),
