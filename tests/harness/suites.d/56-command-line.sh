@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # about: musterctl's help, global options, login, accounts, status and keys
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.55
 # seconds: 15
 # minutes: 10
-# covers: tests/system/operations/command_line.py tests/system/operations/usability.py tools/musterctl/ protocols/apis/nacos/
-exec python3 "$ROOT/tests/system/operations/command_line.py"
+# covers: tests/system/operations/command_line.py tests/system/operations/test_usability.py tools/musterctl/ protocols/apis/nacos/
+# covers: tests/system/operations/test_command_line.py
+exec "$ROOT/tools/pytest" tests/system/operations/test_{command_line,usability}.py "$@"

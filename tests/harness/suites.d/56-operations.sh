@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # about: invalid settings, reloads, signals and missing members
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.2
 # seconds: 40
 # minutes: 10
-# covers: tests/system/operations/check.py tools/musterctl/ protocols/apis/nacos/
-exec python3 "$ROOT/tests/system/operations/check.py"
+# covers: tests/system/operations/test_musterd.py tools/musterctl/ protocols/apis/nacos/
+# covers: tests/system/operations/command_line.py
+exec "$ROOT/tools/pytest" tests/system/operations/test_musterd.py "$@"

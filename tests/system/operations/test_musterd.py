@@ -1,9 +1,7 @@
-#!/usr/bin/env python3
 """Real nodes as operators handle them: exit codes, signals, reloads, musterctl."""
 
 import contextlib
 import http.server
-import json
 import os
 import pty
 import re
@@ -11,29 +9,26 @@ import signal
 import socket
 import ssl
 import subprocess
-import sys
 import tempfile
 import threading
-import urllib.error
-import urllib.parse
-import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
+import pytest
 
-from harness.support.checks import run_checks  # noqa: E402
-from harness.support.cluster import Cluster  # noqa: E402
-from harness.support.server import PortFamily, Server, wait_until  # noqa: E402
+from harness.support.cluster import Cluster
+from harness.support.http_client import fetch, log_in, metric
+from harness.support.server import PortFamily, Server, wait_until
+from system.operations.command_line import MUSTERCTL, MUSTERD
 
-MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
-MUSTERCTL = str(Path(MUSTERD).with_name("musterctl"))
 SAID_S = 60
 SETTINGS_CODE = 2
-# For the nodes that are not started as a `Server`.
-os.environ["MUSTER_NAMING_HEALTHCHECK_NETWORKS"] = "127.0.0.0/8,::1"
+
+
+@pytest.fixture(autouse=True)
+def probes_stay_on_loopback(monkeypatch: pytest.MonkeyPatch) -> None:
+    """For the nodes that are not started as a `Server`."""
+    monkeypatch.setenv("MUSTER_NAMING_HEALTHCHECK_NETWORKS", "127.0.0.0/8,::1")
 
 
 def run(*command: str | Path, cwd: str | None = None) -> subprocess.CompletedProcess[str]:
@@ -67,7 +62,7 @@ def said_after(node: Server, begin: int, words: str) -> None:
 # -- settings -------------------------------------------------------------------
 
 
-def wrong_settings() -> None:
+def test_invalid_settings_stop_the_start() -> None:
     """Each ends the start with code 2; --check-config finds the same and changes nothing."""
     family = PortFamily()
     own = f"127.0.0.1:{family.port}"
@@ -99,7 +94,7 @@ def wrong_settings() -> None:
     family.release()
 
 
-def check_before_the_first_start() -> None:
+def test_check_before_the_first_start() -> None:
     """systemd creates the directories later; the summary names ports, members and protection."""
     unprivileged = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
     name = f"muster-check-{os.getpid()}"
@@ -124,7 +119,7 @@ def check_before_the_first_start() -> None:
     assert "--consul.enabled=true" in shown and not re.search("TEXT|--deployment", shown), shown
 
 
-def warns_of_a_size_without_a_unit() -> None:
+def test_warns_of_a_size_without_a_unit() -> None:
     with folder() as at:
         for setting, warns in (("limits.memory=512", True), ("storage.config-cache-size=128", True),
                                ("limits.memory=512MB", False), ("limits.memory=0", False),
@@ -134,7 +129,7 @@ def warns_of_a_size_without_a_unit() -> None:
             assert done.returncode == 0 and (hint in done.stdout + done.stderr) == warns, done
 
 
-def check_beside_a_node() -> None:
+def test_check_config_beside_a_running_node() -> None:
     """--check-config wants neither lock nor port; a second node ends with code 1, one whose
     settings do not go with the directory with 2."""
     with Server(name="operations-check") as node:
@@ -151,7 +146,7 @@ def check_beside_a_node() -> None:
 # -- reloads --------------------------------------------------------------------
 
 
-def reloads() -> None:
+def test_sighup_reloads_settings_and_reopens_logs() -> None:
     """SIGHUP: the level changes, log files are opened again, a broken file changes nothing."""
     with folder() as at:
         config, log = at / "muster.yml", at / "muster.log"
@@ -186,7 +181,7 @@ def reloads() -> None:
             assert node.stop() == 0
 
 
-def reload_refuses_a_new_invalid_value() -> None:
+def test_reload_refuses_a_new_invalid_value() -> None:
     """Some invalid values do not stop a start, but a reload must not reset them to the default."""
     with folder() as at:
         config = at / "muster.yml"
@@ -206,9 +201,8 @@ def reload_refuses_a_new_invalid_value() -> None:
 
 
 def publish(node: Server, content: str) -> None:
-    form = urllib.parse.urlencode({"dataId": "key", "group": "operations", "content": content})
-    with urllib.request.urlopen(node.url("/v1/cs/configs"), form.encode(), timeout=10) as answer:
-        assert answer.read() == b"true"
+    form = {"dataId": "key", "group": "operations", "content": content}
+    assert fetch("POST", node.url("/v1/cs/configs"), form=form).ok().text == "true"
 
 
 def certificate_of(node: Server, certs: Path) -> bytes:
@@ -220,7 +214,7 @@ def certificate_of(node: Server, certs: Path) -> bytes:
         return secured.getpeercert(binary_form=True) or b""
 
 
-def renews_certificates() -> None:
+def test_renews_certificates() -> None:
     """New certificates are shown after SIGHUP; files that do not do change nothing."""
     family = PortFamily()
     with folder() as at:
@@ -242,7 +236,7 @@ def renews_certificates() -> None:
     family.release()
 
 
-def serves_by_tls() -> None:
+def test_serves_https() -> None:
     """HTTPS beside HTTP on one port, and only HTTPS if wanted; files that are replaced are
     shown to new clients without a word from anybody."""
     with folder() as at:
@@ -259,9 +253,7 @@ def serves_by_tls() -> None:
                     return secured.getpeercert(binary_form=True) or b""
 
             for url in (f"http://{path}", f"https://{path}"):
-                context = trusted if url.startswith("https") else None
-                with urllib.request.urlopen(url, timeout=10, context=context) as answer:
-                    assert answer.status == 200, url
+                fetch("GET", url, tls=trusted).ok()
             first = shown()
             for name in ("127.0.0.1.crt", "127.0.0.1.key"):
                 (at / name).unlink()
@@ -272,13 +264,9 @@ def serves_by_tls() -> None:
             node.args.append("--tls.compatibility=false")
             node.start(wait=False)
             wait_until(lambda: connects(node), SAID_S, "the node listens")
-            with urllib.request.urlopen(f"https://{path}", timeout=10, context=trusted) as answer:
-                assert answer.status == 200
-            try:
-                urllib.request.urlopen(f"http://{path}", timeout=10)
-                raise AssertionError("it answers without TLS")
-            except urllib.error.HTTPError as refused:
-                assert refused.code == 400 and b"https://" in refused.read(), refused
+            fetch("GET", f"https://{path}", tls=trusted).ok()
+            refused = fetch("GET", f"http://{path}")
+            assert refused.status == 400 and "https://" in refused.text, refused
 
 
 def connects(node: Server) -> bool:
@@ -287,7 +275,7 @@ def connects(node: Server) -> bool:
     return False
 
 
-def alone_without_certificates() -> None:
+def test_standalone_node_ignores_cluster_certificates() -> None:
     """A standalone node does not say that it read certificates: it has no use for them."""
     with Server(name="operations-alone", args=["--cluster.tls.ca=a", "--cluster.tls.certificate=b",
                                                "--cluster.tls.key=c"]) as node:
@@ -332,13 +320,13 @@ def at_terminal(at: Path, shell: str) -> Iterator[tuple[int, int]]:
         family.release()
 
 
-def ends_with_its_terminal() -> None:
+def test_ends_with_its_terminal() -> None:
     """A closed terminal ends what was started there, as with any program."""
     with folder() as at, at_terminal(at, 'echo $$ >id; exec "$@"') as (terminal, _):
         os.close(terminal)
 
 
-def outlives_its_shell() -> None:
+def test_outlives_its_shell() -> None:
     """A node that was left behind at a terminal, since closed, reloads at SIGHUP like any other."""
     leave = ('set -m; "$@" >/dev/null 2>&1 & echo $! >id; '
              'until grep -qs "SDK gRPC on" log; do sleep 0.1; done')
@@ -377,7 +365,7 @@ class LeavingMember(http.server.BaseHTTPRequestHandler):
         """Says nothing."""
 
 
-def adds_who_has_just_gone() -> None:
+def test_adds_a_member_that_has_just_left() -> None:
     """`member remove X; member add X` works whenever the removal ends."""
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), LeavingMember) as node:
         threading.Thread(target=node.serve_forever, daemon=True).start()
@@ -387,14 +375,7 @@ def adds_who_has_just_gone() -> None:
     assert added.returncode == 0 and added.stdout == "127.0.0.1:2: join started\n", added
 
 
-def metric(node: Server, name: str) -> float:
-    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=10) as answer:
-        lines = answer.read().decode().splitlines()
-    [value] = [line.split()[-1] for line in lines if line.startswith(name)]
-    return float(value)
-
-
-def shows_who_is_missing() -> None:
+def test_reports_missing_members() -> None:
     """Two of three are gone: the third says so, in musterctl, log and metrics."""
     nodes = [Server(ready_s=60, name=f"operations-n{number}") for number in (1, 2, 3)]
     cluster = Cluster(nodes)
@@ -437,14 +418,10 @@ def one_an_hour(kind: str = "intercept") -> str:
 
 def answers(node: Server) -> int:
     """To a read of a config that is not there."""
-    try:
-        urllib.request.urlopen(node.url("/v1/cs/configs?dataId=no&group=no"), timeout=10)
-    except urllib.error.HTTPError as refusal:
-        return refusal.code
-    raise AssertionError("there is such a config")
+    return fetch("GET", node.url("/v1/cs/configs?dataId=no&group=no")).status
 
 
-def limits_by_files() -> None:
+def test_rate_limits_are_read_from_files() -> None:
     """Rules that are there before the node, saved by any editor and changed while it runs. One
     that cannot be read stays as it was."""
     with folder() as at:
@@ -481,33 +458,23 @@ def limits_by_files() -> None:
 # -- accounts ---------------------------------------------------------------------
 
 
-def ask_as(token: str, node: Server, path: str, form: dict[str, str] | None = None) -> Any:
-    """`data` of the answer."""
-    asked = urllib.request.Request(
-        node.url(path), urllib.parse.urlencode(form).encode() if form else None,
-        {"Authorization": f"Bearer {token}"})
-    with urllib.request.urlopen(asked, timeout=10) as answer:
-        said = json.loads(answer.read())
-    return said["data"] if isinstance(said, dict) and "data" in said else said
-
-
-def audit_log_outlives_kill() -> None:
+def test_audit_log_outlives_kill() -> None:
     """Who changed what is known after kill -9, but for the last moment; and there is no audit
     log where nobody is asked who they are."""
     password = "Correct-horse-7"
     with Server(name="operations-audit", settings={"core.auth.enabled": "true"}) as node:
-        ask_as("", node, "/v3/auth/user/admin", {"password": password})
-        who = {"username": "nacos", "password": password}
-        token = ask_as("", node, "/v3/auth/user/login", who)["accessToken"]
+        fetch("POST", node.url("/v3/auth/user/admin"), form={"password": password}).ok()
+        token = log_in(node, "nacos", password)
 
         def publish_some(count: int) -> None:
             for number in range(count):
-                ask_as(token, node, "/v1/cs/configs",
-                       {"dataId": f"a{number}", "group": "g", "content": "hidden"})
+                fetch("POST", node.url("/v1/cs/configs"), token=token,
+                      form={"dataId": f"a{number}", "group": "g", "content": "hidden"}).ok()
 
         def recorded() -> int:
-            page = ask_as(token, node, "/v3/console/audit/logs?operator=nacos&resource=g:config/a")
-            return int(page["totalCount"])
+            url = node.url("/v3/console/audit/logs?operator=nacos&resource=g:config/a")
+            page = fetch("GET", url, token=token).ok().json
+            return int(page.get("data", page)["totalCount"])
 
         publish_some(50)
         assert recorded() == 50
@@ -522,15 +489,3 @@ def audit_log_outlives_kill() -> None:
     with Server(name="operations-no-audit") as node:
         assert node.stop() == 0
         assert not (node.data / "audit").exists()
-
-
-TESTS: tuple[Callable[[], None], ...] = (
-    wrong_settings, check_before_the_first_start, warns_of_a_size_without_a_unit,
-    check_beside_a_node, reloads, reload_refuses_a_new_invalid_value,
-    renews_certificates, serves_by_tls,
-    alone_without_certificates, ends_with_its_terminal, outlives_its_shell,
-    adds_who_has_just_gone, shows_who_is_missing, limits_by_files, audit_log_outlives_kill)
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks(TESTS))

@@ -1,11 +1,9 @@
-"""musterctl's help, global options, failover, status and keys. Run by command_line.py."""
+"""musterctl's help, global options, failover, status and keys."""
 
 import contextlib
 import http.server
 import json
-import os
 import re
-import shlex
 import subprocess
 import tempfile
 import threading
@@ -14,21 +12,11 @@ from pathlib import Path
 
 from harness.support.cluster import Cluster
 from harness.support.consul_api import ConsulPorts
-from harness.support.server import ROOT, Server, wait_until
+from harness.support.server import Server, wait_until
 from system.ldap.certificates import Authority
+from system.operations.command_line import TIMEOUT_S, ctl
 
-MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
-MUSTERCTL = Path(MUSTERD).with_name("musterctl")
-TIMEOUT_S = 60
 NOBODY = "127.0.0.1:1"
-
-
-def ctl(line: str, code: int | None = 0, typed: str = "",
-        **environment: str) -> subprocess.CompletedProcess[str]:
-    done = subprocess.run([MUSTERCTL, *shlex.split(line)], input=typed, env=environment, text=True,
-                          capture_output=True, timeout=2 * TIMEOUT_S, check=False)
-    assert code in (None, done.returncode), done
-    return done
 
 
 @contextlib.contextmanager
@@ -58,7 +46,7 @@ def mock_node(ready: int) -> Iterator[tuple[str, list[tuple[str, str | None]]]]:
         yield address, seen
 
 
-def help_and_typos() -> None:
+def test_help_and_typos() -> None:
     assert "\nCluster:\n  status " in ctl("--help").stdout
     page = ctl("help member remove").stdout
     assert "--node HOST:PORT" in page and "\n  musterctl member remove 10." in page, page
@@ -77,7 +65,7 @@ def help_and_typos() -> None:
                            for depth in (1, 2, 3)), example
 
 
-def failover_never_repeats_a_write() -> None:
+def test_failover_never_repeats_a_write() -> None:
     with (mock_node(503) as (starting, at_starting), mock_node(200) as (first, at_first),
           mock_node(200) as (second, at_second)):
         done = ctl(f"--node {NOBODY},{starting},{first},{second} api POST /x", 1, MUSTER_TOKEN="t")
@@ -87,7 +75,7 @@ def failover_never_repeats_a_write() -> None:
     assert len(at_starting) <= 1 and starting in done.stderr, done
 
 
-def a_removal_that_ends_meanwhile_is_done() -> None:
+def test_a_removal_that_ends_meanwhile_is_done() -> None:
     listed = [{"address": NOBODY}]
 
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -105,7 +93,7 @@ def a_removal_that_ends_meanwhile_is_done() -> None:
         assert "404" in ctl(line, 1).stderr
 
 
-def a_standalone_node() -> None:
+def test_commands_on_a_standalone_node() -> None:
     with (contextlib.closing(ConsulPorts()) as consul,
           Server(name="usability", args=[f"--{name}={value}" for name, value
                                          in consul.settings.items()]) as node):
@@ -153,42 +141,41 @@ def a_standalone_node() -> None:
         assert ctl("kv list a/ --output json", **at).stdout == "[]\n"
 
 
-def one_login_for_a_cluster() -> None:
+def test_one_login_for_a_cluster(stack: contextlib.ExitStack) -> None:
     password = "some-Password"
-    with contextlib.ExitStack() as stack:
-        home = {"HOME": stack.enter_context(tempfile.TemporaryDirectory(prefix="muster-home-"))}
-        nodes = stack.enter_context(Cluster([
-            Server(ready_s=TIMEOUT_S, name=f"usability-n{number}",
-                   args=["--core.auth.enabled=true"]) for number in (1, 2)])).nodes
-        first, second = (node.address for node in nodes)
+    home = {"HOME": stack.enter_context(tempfile.TemporaryDirectory(prefix="muster-home-"))}
+    nodes = stack.enter_context(Cluster([
+        Server(ready_s=TIMEOUT_S, name=f"usability-n{number}",
+               args=["--core.auth.enabled=true"]) for number in (1, 2)])).nodes
+    first, second = (node.address for node in nodes)
 
-        def has_administrator() -> bool:
-            done = ctl(f"--node {first} user add --first-admin --ask-password", None, password)
-            return done.returncode == 0 or "already exists" in done.stderr
-        wait_until(has_administrator, TIMEOUT_S, "an administrator", 0.2)
-        wait_until(lambda: second in ctl(f"--node {first} login", None, password, **home).stderr,
-                   TIMEOUT_S, "the login covers both members", 0.2)
-        wait_until(lambda: ctl(f"--node {second} user list", None, **home).returncode == 0,
-                   TIMEOUT_S, "the second member accepts the login", 0.2)
-        with mock_node(200) as (stranger, seen):
-            ctl(f"--node {stranger} api GET /x", 0, "", **home)
-        assert seen == [("GET", None)], seen
+    def has_administrator() -> bool:
+        done = ctl(f"--node {first} user add --first-admin --ask-password", None, password)
+        return done.returncode == 0 or "already exists" in done.stderr
+    wait_until(has_administrator, TIMEOUT_S, "an administrator", 0.2)
+    wait_until(lambda: second in ctl(f"--node {first} login", None, password, **home).stderr,
+               TIMEOUT_S, "the login covers both members", 0.2)
+    wait_until(lambda: ctl(f"--node {second} user list", None, **home).returncode == 0,
+               TIMEOUT_S, "the second member accepts the login", 0.2)
+    with mock_node(200) as (stranger, seen):
+        ctl(f"--node {stranger} api GET /x", 0, "", **home)
+    assert seen == [("GET", None)], seen
 
-        def drain() -> subprocess.CompletedProcess[str]:
-            return ctl(f"--node {first} member drain {second}", None, **home)
-        attempts: list[subprocess.CompletedProcess[str]] = []
+    def drain() -> subprocess.CompletedProcess[str]:
+        return ctl(f"--node {first} member drain {second}", None, **home)
+    attempts: list[subprocess.CompletedProcess[str]] = []
 
-        def is_accepted() -> bool:
-            attempts.append(drain())
-            return attempts[-1].returncode == 0
-        wait_until(is_accepted, TIMEOUT_S, lambda: f"the drain is accepted: {attempts[-1]}", 0.2)
-        assert "done" not in attempts[-1].stdout, attempts[-1]
-        wait_until(lambda: "only 1 voting member" in drain().stderr, TIMEOUT_S, "a warning", 0.2)
-        ctl(f"--node {second} logout", 0, "", **home)
-        assert "requires authentication" in ctl(f"--node {first} user list", 1, **home).stderr
+    def is_accepted() -> bool:
+        attempts.append(drain())
+        return attempts[-1].returncode == 0
+    wait_until(is_accepted, TIMEOUT_S, lambda: f"the drain is accepted: {attempts[-1]}", 0.2)
+    assert "done" not in attempts[-1].stdout, attempts[-1]
+    wait_until(lambda: "only 1 voting member" in drain().stderr, TIMEOUT_S, "a warning", 0.2)
+    ctl(f"--node {second} logout", 0, "", **home)
+    assert "requires authentication" in ctl(f"--node {first} user list", 1, **home).stderr
 
 
-def client_certificates() -> None:
+def test_client_certificates() -> None:
     with tempfile.TemporaryDirectory() as folder:
         ca = Authority(Path(folder), "ca")
         own, client = ca.signs("node", "IP:127.0.0.1"), ca.signs("client", "DNS:client")
@@ -202,7 +189,3 @@ def client_certificates() -> None:
                                    **at).stdout
             ctl("namespace list", MUSTER_CLIENT_CERT=str(client), MUSTER_CLIENT_KEY=str(key), **at)
             assert "--client-key" in ctl(f"--client-cert {client} namespace list", 1, **at).stderr
-
-
-TESTS = (help_and_typos, failover_never_repeats_a_write, a_removal_that_ends_meanwhile_is_done,
-         a_standalone_node, one_login_for_a_cluster, client_certificates)

@@ -5,21 +5,15 @@ import json
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
-import urllib.error
-import urllib.parse
-import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
-from harness.support.checks import run_checks  # noqa: E402
 from harness.support.cluster import Cluster
-from harness.support.server import Server, wait_until  # noqa: E402
-from system.ldap.certificates import Authority  # noqa: E402
-from system.operations.usability import MUSTERD, TIMEOUT_S, ctl  # noqa: E402
+from harness.support.http_client import fetch
+from harness.support.server import Server, wait_until
+from system.ldap.certificates import Authority
+from system.operations.command_line import MUSTERD, TIMEOUT_S, ctl
 
 APP = "public/DEFAULT_GROUP/app.yml"
 DB = "prod/shop/db.properties"
@@ -43,17 +37,11 @@ def new_node(stack: contextlib.ExitStack, seed: Path | None = None) -> Server:
 
 def config(node: Server, path: str, method: str = "GET", **more: str) -> str | None:
     names = dict(zip(("tenant", "group", "dataId"), path.split("/"), strict=True))
-    url = node.url("/v1/cs/configs?" + urllib.parse.urlencode(names | more))
-    try:
-        with urllib.request.urlopen(urllib.request.Request(url, method=method),
-                                    timeout=TIMEOUT_S) as response:
-            return str(response.read().decode())
-    except urllib.error.HTTPError as refusal:
-        assert refusal.code == 404, refusal
-        return None
+    response = fetch(method, node.url("/v1/cs/configs"), query=names | more)
+    return None if response.status == 404 else response.ok().text
 
 
-def a_config_map_is_seeded_once() -> None:
+def test_a_config_map_is_seeded_once() -> None:
     version = "..2026_01_01"
     with (folder_with({f"{version}/{APP}": "a: 1\n", f"{version}/{DB}": "user=é\r\n",
                        f"{version}/prod/.metadata.yml": "x", ".gitkeep": ""}) as seed,
@@ -72,7 +60,14 @@ def a_config_map_is_seeded_once() -> None:
         assert (config(node, APP), config(node, DB)) == (None, None)
 
 
-def the_seed_is_read_as_apply_reads_it() -> None:
+def test_a_missing_seed_is_not_imported_later() -> None:
+    with folder_with({f"later/{APP}": "a: 1"}) as folder, contextlib.ExitStack() as stack:
+        node = new_node(stack, folder / "seed").start()
+        (folder / "later").rename(folder / "seed")
+        assert config(node.restart(), APP) is None
+
+
+def test_the_seed_is_read_as_apply_reads_it() -> None:
     options = "\ufeffdescription: The database\r\napp: shop\r\ntags: [a, b]\r\ntype: text\r\n"
     with (folder_with({DB: "\ufeffpool=5\r\n", f"{DB}.nacos.yaml": options, f"{DB}.bak": "pool=4",
                        APP: "a: 1\r\n", f"{APP}.nacos.yml": "verbatim: true", f"{APP}~": "",
@@ -86,7 +81,7 @@ def the_seed_is_read_as_apply_reads_it() -> None:
         ctl(f"apply --nacos -f {seed} --prune --check --node {node.address}")
 
 
-def what_only_apply_refuses_still_seeds() -> None:
+def test_what_only_apply_refuses_still_seeds() -> None:
     configs = {"alone.nacos.yaml": "a: 1", "b": "2", "b.nacos.yaml": "server: x", "c": "3",
                "merged": "<<<<<<< a\n>>>>>>> b\n", "mark": "\ufeff", "n" * 255: "long"}
     files = {**configs, "c.nacos.yaml": "description: " + "x" * 200}
@@ -99,14 +94,7 @@ def what_only_apply_refuses_still_seeds() -> None:
         assert "b.nacos.yaml: unknown key 'server'" in node.log_text()
 
 
-def a_missing_seed_is_not_imported_later() -> None:
-    with folder_with({f"later/{APP}": "a: 1"}) as folder, contextlib.ExitStack() as stack:
-        node = new_node(stack, folder / "seed").start()
-        (folder / "later").rename(folder / "seed")
-        assert config(node.restart(), APP) is None
-
-
-def an_invalid_seed_names_the_file() -> None:
+def test_an_invalid_seed_names_the_file() -> None:
     cases: list[tuple[str, str | bytes, str]] = [
         ("app.yml", "a", "is misplaced"), ("public/app.yml", "a", "is misplaced"),
         ("public/g/a b", "a", "invalid name"), ("public/g/a", "\n", "a config cannot be empty"),
@@ -127,7 +115,7 @@ def an_invalid_seed_names_the_file() -> None:
         assert config(node.start(), APP) == "a: 1"
 
 
-def a_killed_import_is_completed() -> None:
+def test_a_killed_import_is_completed() -> None:
     with (folder_with({f"public/g/{i}": "x" for i in range(1000)}) as seed,
           contextlib.ExitStack() as stack):
         node = new_node(stack, seed).start(wait=False)
@@ -146,7 +134,7 @@ def start_cluster(nodes: list[Server]) -> None:
         node.start(wait=False)
 
 
-def three_nodes_share_a_seed() -> None:
+def test_three_nodes_share_a_seed() -> None:
     with folder_with({APP: "a: 1", DB: "b=2"}) as seed, contextlib.ExitStack() as stack:
         nodes = [new_node(stack, seed) for _ in range(3)]
         start_cluster(nodes)
@@ -155,7 +143,7 @@ def three_nodes_share_a_seed() -> None:
             assert (config(node, APP), config(node, DB)) == ("a: 1", "b=2")
 
 
-def a_node_that_joins_seeds_nothing() -> None:
+def test_a_node_that_joins_seeds_nothing() -> None:
     with folder_with({APP: "a: 1"}) as seed, contextlib.ExitStack() as stack:
         first, late = new_node(stack), new_node(stack, seed)
         Cluster([first], spares=[late]).start()
@@ -164,7 +152,7 @@ def a_node_that_joins_seeds_nothing() -> None:
         assert "ignored, because the cluster is not new" in late.log_text()
 
 
-def a_password_file_and_no_home() -> None:
+def test_a_password_file_and_no_home() -> None:
     password = "Se${cr}et-12345"
     with (folder_with({"password": f"\ufeff{password}\r\n", f"seed/{APP}": "a: 1"}) as folder,
           contextlib.ExitStack() as stack):
@@ -182,7 +170,7 @@ def a_password_file_and_no_home() -> None:
         assert "et-12345" not in node.log_text()
 
 
-def health_finds_the_local_node() -> None:
+def test_health_finds_the_local_node() -> None:
     with tempfile.TemporaryDirectory() as folder:
         own = Authority(Path(folder), "ca").signs("node", "DNS:muster.example")
         with contextlib.closing(Server(host="127.0.0.2", env={
@@ -197,7 +185,7 @@ def health_finds_the_local_node() -> None:
                        "the node is ready", 0.1)
 
 
-def sigterm_ends_a_slow_startup() -> None:
+def test_sigterm_ends_a_slow_startup() -> None:
     with socket.create_server(("127.0.0.1", 0)) as silent, contextlib.ExitStack() as stack:
         node = new_node(stack)
         node.args += ["--core.member.lookup.type=address-server", "--core.address-server.retry=100",
@@ -210,7 +198,7 @@ def sigterm_ends_a_slow_startup() -> None:
         assert node.process.wait(TIMEOUT_S) == 0, node.log_tail()
 
 
-def a_small_node_takes_the_largest_config() -> None:
+def test_a_small_node_takes_the_largest_config() -> None:
     with Server(ready_s=TIMEOUT_S,
                 args=["--limits.memory=256MB", "--limits.fit-request-sizes=true"]) as node:
         assert "memory limit 256 MiB (limits.memory); config cache 6 MiB" in node.log_text()
@@ -221,17 +209,7 @@ def a_small_node_takes_the_largest_config() -> None:
         assert str(3 << 20) in ctl(f"config put big --node {node.address}", 1, content + "x").stderr
 
 
-def caches_beyond_the_memory_limit_are_reported() -> None:
+def test_caches_beyond_the_memory_limit_are_reported() -> None:
     with Server(ready_s=TIMEOUT_S,
                 args=["--limits.memory=256MB", "--limits.response-cache-size=1GB"]) as node:
         assert "exceeds the memory limit of 256 MiB" in node.log_text(), node.log_tail()
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([
-        a_config_map_is_seeded_once, a_missing_seed_is_not_imported_later,
-        the_seed_is_read_as_apply_reads_it, what_only_apply_refuses_still_seeds,
-        an_invalid_seed_names_the_file, a_killed_import_is_completed, three_nodes_share_a_seed,
-        a_node_that_joins_seeds_nothing, a_password_file_and_no_home, health_finds_the_local_node,
-        sigterm_ends_a_slow_startup, a_small_node_takes_the_largest_config,
-        caches_beyond_the_memory_limit_are_reported]))
