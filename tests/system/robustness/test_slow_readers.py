@@ -1,13 +1,12 @@
-"""Responses that clients do not read share one memory budget. Part of request_cost.py."""
+"""Responses that clients do not read share one memory budget."""
 
 import contextlib
-import json
-import urllib.request
 from collections.abc import Callable, Iterator
 
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.grpc_connection import END_STREAM, SETTINGS, GrpcConnection
-from harness.support.server import Server, wait_until
+from harness.support.http_client import fetch, metric
+from harness.support.server import wait_until
 from harness.support.slow_reader import SlowReader, grpc_reader, http1_reader, http2_reader
 from harness.support.stopping import stop_cleanly
 
@@ -19,17 +18,8 @@ SHARED = "/nacos/v1/cs/configs?dataId=big&group=g"
 COPIED = "/nacos/v3/client/cs/config?dataId=big&groupName=g"
 MEMORY_GET = "/com.github.sydowma.memquorum.MemQuorumService/Get"
 ENHANCE_YOUR_CALM = 11
-
-
-def fetch(server: Server, target: str, form: bytes | None = None) -> bytes:
-    with urllib.request.urlopen(server.url(target, ""), form, MAX_WAIT_S) as response:
-        return bytes(response.read())
-
-
-def metric(server: Server, name: str) -> float:
-    lines = fetch(server, "/nacos/actuator/prometheus").decode().splitlines()
-    (value,) = (line.split()[1] for line in lines if line.startswith(f"muster_unsent_{name} "))
-    return float(value)
+UNSENT_BYTES = "muster_unsent_response_bytes"
+EVICTIONS = "muster_unsent_response_evictions_total"
 
 
 @contextlib.contextmanager
@@ -38,10 +28,11 @@ def with_large_config() -> Iterator[tuple[Node, contextlib.ExitStack]]:
     settings = {"limits.unsent-responses": BUDGET, "memquorum.enabled": "true"}
     with nodes(1, settings, name="slow-readers") as (node,):
         server = node.server
-        fetch(server, "/nacos/v1/cs/configs", b"dataId=big&group=g&content=" + CONTENT)
+        fetch("POST", server.url("/v1/cs/configs"),
+              form={"dataId": "big", "group": "g", "content": CONTENT}).ok()
         with contextlib.ExitStack() as stack:
             yield node, stack
-        wait_until(lambda: metric(server, "response_bytes") == 0, MAX_WAIT_S, "the budget is free")
+        wait_until(lambda: metric(server, UNSENT_BYTES) == 0, MAX_WAIT_S, "the budget is free")
         stop_cleanly([server])
 
 
@@ -58,7 +49,7 @@ class StalledSdk(GrpcConnection):
         return SlowReader(self._socket)
 
 
-def stalled_clients_make_room_on_every_port() -> None:
+def test_stalled_clients_make_room_on_every_port() -> None:
     with with_large_config() as (node, stack):
         server = node.server
         value = {"userId": "u", "key": "k", "value": CONTENT.decode()}
@@ -78,34 +69,31 @@ def stalled_clients_make_room_on_every_port() -> None:
         for way in (*ways, ways[0]):
             readers = [stack.enter_context(way()) for _ in range(16)]
             wait_until(are_earlier_ones_gone, MAX_WAIT_S, "the oldest readers are disconnected")
-            assert 0 < metric(server, "response_bytes") <= BUDGET
-            assert json.loads(fetch(server, COPIED))["data"]["content"] == CONTENT.decode()
+            assert 0 < metric(server, UNSENT_BYTES) <= BUDGET
+            copy = fetch("GET", server.url(COPIED, "")).ok().json
+            assert copy["data"]["content"] == CONTENT.decode()
             assert server.ready()
             earlier = readers
-        assert metric(server, "response_evictions_total") >= 64
+        assert metric(server, EVICTIONS) >= 64
         late = stack.enter_context(http1_reader(server.port, COPIED))
         assert CONTENT in late.read_body()
 
 
-def a_shared_response_counts_once() -> None:
+def test_a_shared_response_counts_once() -> None:
     with with_large_config() as (node, stack):
         server = node.server
-        assert fetch(server, SHARED) == CONTENT
+        assert fetch("GET", server.url(SHARED, "")).ok().body == CONTENT
         plain = [stack.enter_context(http1_reader(server.port, SHARED)) for _ in range(20)]
         multiplexed = stack.enter_context(http2_reader(server.port, SHARED, streams=20))
-        wait_until(lambda: metric(server, "response_bytes") >= MIB, MAX_WAIT_S, "it is counted")
-        assert metric(server, "response_bytes") < 3 * MIB  # with spare capacity
+        wait_until(lambda: metric(server, UNSENT_BYTES) >= MIB, MAX_WAIT_S, "it is counted")
+        assert metric(server, UNSENT_BYTES) < 3 * MIB  # with spare capacity
         assert plain[0].read_body() == CONTENT
-        assert not multiplexed.resets and metric(server, "response_evictions_total") == 0
+        assert not multiplexed.resets and metric(server, EVICTIONS) == 0
 
 
-def one_connection_gets_half_of_the_budget() -> None:
+def test_one_connection_gets_half_of_the_budget() -> None:
     with with_large_config() as (node, stack):
         reader = stack.enter_context(http2_reader(node.server.port, COPIED, streams=12))
         bodies = reader.read_bodies()
         assert 1 <= len(bodies) <= 4 and all(CONTENT in body for body in bodies), len(bodies)
         assert list(reader.resets.values()) == [ENHANCE_YOUR_CALM] * (12 - len(bodies))
-
-
-CHECKS = [stalled_clients_make_room_on_every_port, a_shared_response_counts_once,
-          one_connection_gets_half_of_the_budget]

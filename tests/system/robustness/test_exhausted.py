@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A server whose disk is full, and one that has no file descriptors left.
 
 The full disk: readiness says so, writes are refused with the reason, reads are right or
@@ -11,21 +10,18 @@ The descriptors: more clients connect than there are descriptors; storage goes o
 import json
 import random
 import socket
-import sys
 import threading
 import time
-import urllib.error
-import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
+import pytest
 
-from harness.support.connection import Connection  # noqa: E402
-from harness.support.server import Server, wait_until  # noqa: E402
-from harness.support.volume import SmallVolume, missing_for_volumes  # noqa: E402
-from system.robustness.crash import NO_PROBES, Writer, check_all  # noqa: E402
+from harness.support.connection import Connection
+from harness.support.http_client import fetch
+from harness.support.server import Server, wait_until
+from harness.support.volume import SmallVolume
+from system.robustness.crash import NO_PROBES, Writer, check_all
 
 WRITERS = 4
 VOLUME_MIB = 64
@@ -73,11 +69,7 @@ class Load:
 
 
 def status_of(server: Server, path: str) -> int:
-    try:
-        with urllib.request.urlopen(server.url(path), timeout=10) as answer:
-            return int(answer.status)
-    except urllib.error.HTTPError as refusal:
-        return refusal.code
+    return fetch("GET", server.url(path), timeout_s=10).status
 
 
 def look_at_reads(server: Server, writers: list[Writer]) -> int:
@@ -114,7 +106,10 @@ def check_while_full(server: Server, load: Load) -> None:
     connection.close()
 
 
-def full_disk(settings: dict[str, int]) -> str:
+@pytest.mark.usefixtures("mount_namespaces")
+@pytest.mark.parametrize("first_to_fill", ["tables", "log"])
+def test_full_disk(first_to_fill: str) -> None:
+    settings = SETTINGS if first_to_fill == "tables" else {}
     server = Server(name="full-disk", settings=NO_PROBES | settings)
     volume = SmallVolume(server.data, VOLUME_MIB)
     server.wrap = list(volume.inside)
@@ -140,21 +135,11 @@ def full_disk(settings: dict[str, int]) -> str:
         server.start()
         wrong = check_all(server, load.writers)
         assert not wrong, f"after kill -9 {len(wrong)} keys: " + "; ".join(wrong[:5])
-        return (f"acked_writes={load.acked()} refused={load.refused()} "
-                f"return_s_max={max(returns):.1f}")
+        print(f"board: suite=full_disk_{first_to_fill} acked_writes={load.acked()} "
+              f"refused={load.refused()} return_s_max={max(returns):.1f}", flush=True)
     finally:
         server.close()
         volume.close()
-
-
-def full_disk_tables() -> str:
-    """The tables' database is the first to need space."""
-    return full_disk(SETTINGS)
-
-
-def full_disk_log() -> str:
-    """The log's is."""
-    return full_disk({})
 
 
 def open_many(address: tuple[str, int]) -> list[socket.socket]:
@@ -168,7 +153,7 @@ def open_many(address: tuple[str, int]) -> list[socket.socket]:
     return found
 
 
-def no_descriptors() -> str:
+def test_writes_continue_without_free_descriptors() -> None:
     server = Server(name="descriptors", settings=NO_PROBES | SETTINGS, wrap=[
         "sh", "-c", f'ulimit -n {DESCRIPTORS}; exec "$@"', "sh"])
     sockets: list[socket.socket] = []
@@ -191,27 +176,7 @@ def no_descriptors() -> str:
                    RETURN_S_MAX, "there is room for clients again")
         wrong = check_all(server, load.writers)
         assert not wrong, f"{len(wrong)} keys: " + "; ".join(wrong[:5])
-        return f"connections={len(sockets)} descriptors={used} of={DESCRIPTORS}"
+        print(f"board: suite=no_descriptors connections={len(sockets)} descriptors={used} "
+              f"of={DESCRIPTORS}", flush=True)
     finally:
         server.close()
-
-
-def main() -> int:
-    passed = failed = skipped = 0
-    for scenario in (full_disk_tables, full_disk_log, no_descriptors):
-        if scenario is not no_descriptors and (reason := missing_for_volumes()):
-            print(f"SKIP: {scenario.__name__}: {reason}")
-            skipped += 1
-            continue
-        try:
-            print(f"board: suite={scenario.__name__} {scenario()}", flush=True)
-            passed += 1
-        except AssertionError as problem:
-            print(f"FAIL: {scenario.__name__}: {problem}", flush=True)
-            failed += 1
-    print(f"{passed} passed, {failed} failed, {skipped} skipped")
-    return 1 if failed else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -8,19 +8,16 @@ import json
 import select
 import socket
 import struct
-import sys
 import urllib.parse
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+import pytest
 
 from harness.support import grpc_connection as h2
-from harness.support.checks import run_checks
 from harness.support.nacos_payload import decode, encode
 from harness.support.server import PortFamily, Server, wait_until
-from system.robustness import slow_readers
 
 MIB = 1 << 20
 TIMEOUT_S = 120
@@ -113,6 +110,12 @@ def running(*args: str) -> Iterator[Node]:
         yield Node(server, ports)
 
 
+@pytest.fixture
+def node() -> Iterator[Node]:
+    with running() as entered:
+        yield entered
+
+
 class Sdk(h2.GrpcConnection):
     """Can also send messages of several frames."""
 
@@ -165,7 +168,7 @@ def announce_by_http2(port: int, stack: contextlib.ExitStack, count: int) -> Non
         received += chunk
 
 
-def unfinished_bodies_leave_room() -> None:
+def test_unfinished_bodies_leave_room() -> None:
     with running("--core.auth.enabled=true") as node, contextlib.ExitStack() as stack:
         port = node.server.port
         assert node.form("POST", "/nacos/v3/auth/user/admin", password=PASSWORD)[0] == 200
@@ -195,7 +198,7 @@ def unfinished_bodies_leave_room() -> None:
         assert send(port, "POST", CONFIGS, form, FORM) == (200, b"true")
 
 
-def large_messages_are_inflated_in_workers() -> None:
+def test_large_messages_are_inflated_in_workers() -> None:
     def compressed(size: int) -> bytes:
         body = b'{"a":"%b"}' % (b"x" * size)
         packed = gzip.compress(encode("HealthCheckRequest", {}, "127.0.0.1", body))
@@ -213,68 +216,66 @@ def large_messages_are_inflated_in_workers() -> None:
         assert call(13 * MIB) == b""
 
 
-def expensive_steps_run_in_workers() -> None:
+def test_expensive_steps_run_in_workers(node: Node) -> None:
     zeros = b"[" + b"0," * 450_000 + b"0]"
     pattern = urllib.parse.quote("Node matches `" + r"\pL{0}" * 1000 + "`")
     aliases = " ".join(f"a{n}:name" for n in range(6000))
     schema = json.dumps({"query": "{__schema{types{" + aliases + "}}}"})
-    with running() as node:
-        main = node.server.port
+    main = node.server.port
 
-        def by_grpc() -> int:
-            with contextlib.closing(node.sdk()) as sdk:
-                return int(sdk.call_with("HealthCheckRequest", b'{"a":%b}' % zeros)["resultCode"])
+    def by_grpc() -> int:
+        with contextlib.closing(node.sdk()) as sdk:
+            return int(sdk.call_with("HealthCheckRequest", b'{"a":%b}' % zeros)["resultCode"])
 
-        requests: dict[str, tuple[Callable[[], int], int]] = {
-            "form": (lambda: send(main, "POST", CONFIGS, b"x=" + b"%ff" * MIB, FORM)[0], 400),
-            "multipart": (lambda: send(main, "POST", CONFIGS, b"\r" * 8 * MIB, {
-                "Content-Type": "multipart/form-data; boundary=b"})[0], 400),
-            "gRPC": (by_grpc, 200),
-            "console": (lambda: send(node.console, "POST", "/ui/api/call", zeros, JSON)[0], 400),
-            "filter": (lambda: send(node.consul, "GET", f"/v1/catalog/nodes?filter={pattern}")[0],
-                       200),
-            "Consul body": (lambda: send(node.consul, "PUT", "/v1/config", zeros)[0], 400),
-            "Conflux": (lambda: send(node.shared, "POST", "/api/v1/mgt/configs",
-                                     b'{"a":%b}' % zeros, JSON)[0], 400),
-            "GraphQL": (lambda: send(node.shared, "POST", "/api/v1/graphql", schema, JSON)[0], 200),
-        }
-        for name, (request, expected) in requests.items():
-            before = node.cpu_by_thread()
-            assert request() == expected, name
-            used = node.cpu_since(before)
-            assert max(used, key=used.__getitem__) not in node.first_threads, (name, used)
-
-
-def only_frequent_requests_run_on_io_threads() -> None:
-    with running() as node:
-        main = node.server.port
-        assert node.form("POST", CONFIGS, dataId="a", group="g", content="x")[0] == 200
-        frequent = [
-            (main, f"{CONFIGS}?dataId=a&group=g"), (main, "/health/ready"),
-            (main, "/nacos/v1/ns/instance/list?serviceName=s"), (node.consul, "/v1/kv/k?recurse"),
-            (node.consul, "/v1/health/service/s"), (node.shared, "/configs/a/default/application"),
-            (node.shared, "/api/v1/fetch/config/t/a/e/n"),
-            (node.shared, "/api/v1/memory/users/u/keys/k")]
-        others = [
-            (main, f"{CONFIGS}?search=blur&dataId=&group=&pageNo=1&pageSize=9"),
-            (main, "/nacos/v1/ns/service/list?pageNo=1&pageSize=9"),
-            (main, "/nacos/v2/ns/client/list"), (node.consul, "/v1/catalog/nodes"),
-            (node.consul, "/v1/agent/services"), (node.shared, "/openapi/v1/apps"),
-            (node.shared, "/api/v1/mgt/configs"), (node.console, "/ui/api/session")]
-
-        def wakes_of_workers(port: int, target: str) -> int:
-            before = node.thread_stat(WAKES)
-            for _ in range(20):
-                assert send(port, "GET", target)[0] < 500, target
-            return sum(count - before.get(thread, 0)
-                       for thread, count in node.thread_stat(WAKES).items()
-                       if thread not in node.first_threads)
-
-        assert [target for port, target in frequent if wakes_of_workers(port, target) >= 10] == []
-        assert [target for port, target in others if wakes_of_workers(port, target) < 10] == []
+    requests: dict[str, tuple[Callable[[], int], int]] = {
+        "form": (lambda: send(main, "POST", CONFIGS, b"x=" + b"%ff" * MIB, FORM)[0], 400),
+        "multipart": (lambda: send(main, "POST", CONFIGS, b"\r" * 8 * MIB, {
+            "Content-Type": "multipart/form-data; boundary=b"})[0], 400),
+        "gRPC": (by_grpc, 200),
+        "console": (lambda: send(node.console, "POST", "/ui/api/call", zeros, JSON)[0], 400),
+        "filter": (lambda: send(node.consul, "GET", f"/v1/catalog/nodes?filter={pattern}")[0],
+                   200),
+        "Consul body": (lambda: send(node.consul, "PUT", "/v1/config", zeros)[0], 400),
+        "Conflux": (lambda: send(node.shared, "POST", "/api/v1/mgt/configs",
+                                 b'{"a":%b}' % zeros, JSON)[0], 400),
+        "GraphQL": (lambda: send(node.shared, "POST", "/api/v1/graphql", schema, JSON)[0], 200),
+    }
+    for name, (request, expected) in requests.items():
+        before = node.cpu_by_thread()
+        assert request() == expected, name
+        used = node.cpu_since(before)
+        assert max(used, key=used.__getitem__) not in node.first_threads, (name, used)
 
 
-def long_lists_are_rendered_in_workers() -> None:
+def test_only_frequent_requests_run_on_io_threads(node: Node) -> None:
+    main = node.server.port
+    assert node.form("POST", CONFIGS, dataId="a", group="g", content="x")[0] == 200
+    frequent = [
+        (main, f"{CONFIGS}?dataId=a&group=g"), (main, "/health/ready"),
+        (main, "/nacos/v1/ns/instance/list?serviceName=s"), (node.consul, "/v1/kv/k?recurse"),
+        (node.consul, "/v1/health/service/s"), (node.shared, "/configs/a/default/application"),
+        (node.shared, "/api/v1/fetch/config/t/a/e/n"),
+        (node.shared, "/api/v1/memory/users/u/keys/k")]
+    others = [
+        (main, f"{CONFIGS}?search=blur&dataId=&group=&pageNo=1&pageSize=9"),
+        (main, "/nacos/v1/ns/service/list?pageNo=1&pageSize=9"),
+        (main, "/nacos/v2/ns/client/list"), (node.consul, "/v1/catalog/nodes"),
+        (node.consul, "/v1/agent/services"), (node.shared, "/openapi/v1/apps"),
+        (node.shared, "/api/v1/mgt/configs"), (node.console, "/ui/api/session")]
+
+    def wakes_of_workers(port: int, target: str) -> int:
+        before = node.thread_stat(WAKES)
+        for _ in range(20):
+            assert send(port, "GET", target)[0] < 500, target
+        return sum(count - before.get(thread, 0)
+                   for thread, count in node.thread_stat(WAKES).items()
+                   if thread not in node.first_threads)
+
+    assert [target for port, target in frequent if wakes_of_workers(port, target) >= 10] == []
+    assert [target for port, target in others if wakes_of_workers(port, target) < 10] == []
+
+
+def test_long_lists_are_rendered_in_workers() -> None:
     count = 2100
     instances = [{"ip": "127.0.0.1", "port": n + 1, "metadata": {"k": "v" * 500}}
                  for n in range(count)]
@@ -315,7 +316,7 @@ def long_lists_are_rendered_in_workers() -> None:
                 assert len(sdk.call(kind, service | more)[1]["serviceInfo"]["hosts"]) == count
 
 
-def large_instances_are_rendered_in_workers() -> None:
+def test_large_instances_are_rendered_in_workers() -> None:
     count = 40
     meta = {f"k{n}": "v" * 500 for n in range(60)}
     nacos_list = "/nacos/v1/ns/instance/list?serviceName=wide"
@@ -349,7 +350,7 @@ def large_instances_are_rendered_in_workers() -> None:
                 pass
 
 
-def large_listeners_run_in_workers() -> None:
+def test_large_listeners_run_in_workers(node: Node) -> None:
     count = 3000
     names = [f"{n:0200}" for n in range(count)]
 
@@ -362,71 +363,67 @@ def large_listeners_run_in_workers() -> None:
         assert status == 200, body
         return body
 
-    with running() as node:
-        assert changed("") == b""
-        before = node.thread_stat(WAKES)
-        assert changed("outdated").decode().split("%02g%01") == [*names, "\n"]
-        # One worker parses the request and renders the reply, and another one compares.
-        woken = [thread for thread, wakes in node.thread_stat(WAKES).items()
-                 if thread not in node.first_threads and wakes > before.get(thread, 0)]
-        assert len(woken) >= 2, woken
+    assert changed("") == b""
+    before = node.thread_stat(WAKES)
+    assert changed("outdated").decode().split("%02g%01") == [*names, "\n"]
+    # One worker parses the request and renders the reply, and another one compares.
+    woken = [thread for thread, wakes in node.thread_stat(WAKES).items()
+             if thread not in node.first_threads and wakes > before.get(thread, 0)]
+    assert len(woken) >= 2, woken
 
 
-def large_policies_are_parsed_in_workers() -> None:
+def test_large_policies_are_parsed_in_workers(node: Node) -> None:
     filler = "".join(f'key "other/{n}" {{ policy = "read" }}\n' for n in range(6000))
-    with running() as node:
-        def rules(access: str) -> dict[str, str]:
-            return {"Name": "large", "Rules": filler + f'key "k" {{ policy = "{access}" }}'}
+    def rules(access: str) -> dict[str, str]:
+        return {"Name": "large", "Rules": filler + f'key "k" {{ policy = "{access}" }}'}
 
-        policy = json.loads(node.manage("/v1/acl/policy", rules("read"))[1])["ID"]
-        direct = {"Policies": [{"ID": policy}]}
-        assert node.manage("/v1/acl/role", {"Name": "r", **direct})[0] == 200
-        tokens = [json.loads(node.manage("/v1/acl/token", links)[1])["SecretID"]
-                  for links in (direct, {"Roles": [{"Name": "r"}]})]
-        assert node.manage("/v1/kv/k", "v")[0] == 200
-        for access, status in (("read", 200), ("deny", 403)):
-            assert node.manage(f"/v1/acl/policy/{policy}", rules(access))[0] == 200
-            for token in tokens:
-                with node.working_in_workers("the token's policies"):
-                    assert send(node.consul, "GET", "/v1/kv/k",
-                                headers={"X-Consul-Token": token})[0] == status
+    policy = json.loads(node.manage("/v1/acl/policy", rules("read"))[1])["ID"]
+    direct = {"Policies": [{"ID": policy}]}
+    assert node.manage("/v1/acl/role", {"Name": "r", **direct})[0] == 200
+    tokens = [json.loads(node.manage("/v1/acl/token", links)[1])["SecretID"]
+              for links in (direct, {"Roles": [{"Name": "r"}]})]
+    assert node.manage("/v1/kv/k", "v")[0] == 200
+    for access, status in (("read", 200), ("deny", 403)):
+        assert node.manage(f"/v1/acl/policy/{policy}", rules(access))[0] == 200
+        for token in tokens:
+            with node.working_in_workers("the token's policies"):
+                assert send(node.consul, "GET", "/v1/kv/k",
+                            headers={"X-Consul-Token": token})[0] == status
 
 
-def searches_match_long_patterns() -> None:
+def test_searches_match_long_patterns(node: Node) -> None:
     def found(**fields: str) -> Any:
         query = urllib.parse.urlencode({"pageNo": 1, "pageSize": 9, "search": "blur"} | fields)
         status, body = send(node.server.port, "GET", f"/nacos/v3/admin/cs/config/list?{query}")
         return json.loads(body)["data"]["totalCount"] if status == 200 else body
 
-    with running() as node:
-        content = "a" * MIB + "b"
-        assert node.form("POST", CONFIGS, dataId="ab", group="g", content=content)[0] == 200
-        counts = [found(configDetail=f"*{'a' * 2000}{last}*") for last in "bc"]
-        assert counts == [1, 0], counts
-        assert [found(dataId=name) for name in ("**a***b**", "**b**a", "a**")] == [1, 0, 1]
+    content = "a" * MIB + "b"
+    assert node.form("POST", CONFIGS, dataId="ab", group="g", content=content)[0] == 200
+    counts = [found(configDetail=f"*{'a' * 2000}{last}*") for last in "bc"]
+    assert counts == [1, 0], counts
+    assert [found(dataId=name) for name in ("**a***b**", "**b**a", "a**")] == [1, 0, 1]
 
 
-def transactions_stop_at_the_read_limit() -> None:
+def test_transactions_stop_at_the_read_limit(node: Node) -> None:
     value = base64.b64encode(bytes(300_000)).decode()
     read = {"KV": {"Verb": "get-tree", "Key": ""}}
     write = {"KV": {"Verb": "set", "Key": "new", "Value": ""}}
-    with running() as node:
-        for n in range(60):
-            assert node.manage("/v1/txn", [{"KV": {"Verb": "set", "Key": f"k/{n}",
-                                                   "Value": value}}])[0] == 200
-        for (status, body), index in (
-                (send(node.consul, "PUT", "/v1/txn", json.dumps([read] * 128)), 0),
-                (node.manage("/v1/txn", [write] + [read] * 127), 1)):
-            assert status == 409 and json.loads(body)["Errors"] == [
-                {"OpIndex": index, "What": "the transaction reads more than 16 MiB"}], body[:200]
-        assert send(node.consul, "GET", "/v1/kv/new", headers=MANAGER)[0] == 404
-        # A response that is compressed in a worker.
-        status, body = send(node.consul, "GET", "/v1/kv/k/1?recurse",
-                            headers=MANAGER | {"Accept-Encoding": "gzip"})
-        assert [key["Value"] for key in json.loads(gzip.decompress(body))] == [value] * 11
+    for n in range(60):
+        assert node.manage("/v1/txn", [{"KV": {"Verb": "set", "Key": f"k/{n}",
+                                               "Value": value}}])[0] == 200
+    for (status, body), index in (
+            (send(node.consul, "PUT", "/v1/txn", json.dumps([read] * 128)), 0),
+            (node.manage("/v1/txn", [write] + [read] * 127), 1)):
+        assert status == 409 and json.loads(body)["Errors"] == [
+            {"OpIndex": index, "What": "the transaction reads more than 16 MiB"}], body[:200]
+    assert send(node.consul, "GET", "/v1/kv/new", headers=MANAGER)[0] == 404
+    # A response that is compressed in a worker.
+    status, body = send(node.consul, "GET", "/v1/kv/k/1?recurse",
+                        headers=MANAGER | {"Accept-Encoding": "gzip"})
+    assert [key["Value"] for key in json.loads(gzip.decompress(body))] == [value] * 11
 
 
-def consul_fields_have_limits() -> None:
+def test_consul_fields_have_limits(node: Node) -> None:
     ttl = {"TTL": "1h"}
     probe = {"HTTP": "http://127.0.0.1:1/", "Interval": "1h"}
     service, catalog = "/v1/agent/service/register", "/v1/catalog/register"
@@ -457,28 +454,27 @@ def consul_fields_have_limits() -> None:
         ("/v1/config", lambda n: defaults | {"Name": "a", "Meta": {"k": kib * n}}, 511),
         ("/v1/acl/token", lambda n: {"Description": kib * n}, 511),
         ("/v1/txn", lambda n: [{"KV": {"Verb": "set", "Key": "k" * n}}], 16_384)]
-    with running() as node:
-        for target, body_of, most in limits:
-            accepted, refused = (node.manage(target, body_of(n)) for n in (most, most + 1))
-            assert accepted[0] == 200, (target, most, accepted[1][:200])
-            assert refused[0] in (400, 409) and b"at most" in refused[1], (target, most, refused)
-        assert node.manage("/v1/kv/" + "k" * 16_385, "")[0] == 400
-        assert b"at most" in node.manage("/v1/session/create", {"NodeChecks": [kib] * 512})[1]
-        # All intentions of a destination are one entry.
-        intention = "/v1/connect/intentions/exact?destination=d&source="
-        assert [node.manage(intention + source, {"Action": "allow", "Description": kib * 300})[0]
-                for source in "aab"] == [200, 200, 400]
-        slow = r"\pL{20}"
-        query = {"Name": "q", "Service": {"Service": "s"},
-                 "Template": {"Type": "name_prefix_match", "Regexp": slow}}
-        assert b"too large" in node.manage("/v1/query", query, "POST")[1]
-        assert b"too large" in node.manage(
-            "/v1/event/fire/e?node=" + urllib.parse.quote(slow), "")[1]
-        long = urllib.parse.quote("Node matches `" + "a{0}" * 4097 + "`")
-        assert b"longer than" in send(node.consul, "GET", f"/v1/catalog/nodes?filter={long}")[1]
+    for target, body_of, most in limits:
+        accepted, refused = (node.manage(target, body_of(n)) for n in (most, most + 1))
+        assert accepted[0] == 200, (target, most, accepted[1][:200])
+        assert refused[0] in (400, 409) and b"at most" in refused[1], (target, most, refused)
+    assert node.manage("/v1/kv/" + "k" * 16_385, "")[0] == 400
+    assert b"at most" in node.manage("/v1/session/create", {"NodeChecks": [kib] * 512})[1]
+    # All intentions of a destination are one entry.
+    intention = "/v1/connect/intentions/exact?destination=d&source="
+    assert [node.manage(intention + source, {"Action": "allow", "Description": kib * 300})[0]
+            for source in "aab"] == [200, 200, 400]
+    slow = r"\pL{20}"
+    query = {"Name": "q", "Service": {"Service": "s"},
+             "Template": {"Type": "name_prefix_match", "Regexp": slow}}
+    assert b"too large" in node.manage("/v1/query", query, "POST")[1]
+    assert b"too large" in node.manage(
+        "/v1/event/fire/e?node=" + urllib.parse.quote(slow), "")[1]
+    long = urllib.parse.quote("Node matches `" + "a{0}" * 4097 + "`")
+    assert b"longer than" in send(node.consul, "GET", f"/v1/catalog/nodes?filter={long}")[1]
 
 
-def nacos_fields_have_limits() -> None:
+def test_nacos_fields_have_limits() -> None:
     config = {"dataId": "a", "group": "g", "content": "x"}
     instance = {"serviceName": "s", "ip": "127.0.0.1", "port": "1"}
     space = {"customNamespaceId": "n", "namespaceName": "n"}
@@ -515,14 +511,3 @@ def nacos_fields_have_limits() -> None:
                 for key in "aab"] == [200, 200, 400]
         names = "/nacos/v1/ns/service/names?expr=" + urllib.parse.quote(r"\pL{400}")
         assert send(node.server.port, "GET", names)[0] == 400
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([unfinished_bodies_leave_room, large_messages_are_inflated_in_workers,
-                         expensive_steps_run_in_workers, only_frequent_requests_run_on_io_threads,
-                         long_lists_are_rendered_in_workers,
-                         large_instances_are_rendered_in_workers, large_listeners_run_in_workers,
-                         large_policies_are_parsed_in_workers, searches_match_long_patterns,
-                         transactions_stop_at_the_read_limit,
-                         consul_fields_have_limits, nacos_fields_have_limits,
-                         *slow_readers.CHECKS]))
