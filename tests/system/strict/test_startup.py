@@ -57,7 +57,7 @@ def warnings_in(server: Server, since: int = 0) -> str:
     return "\n".join(line for line in server.log_text()[since:].splitlines() if "warning" in line)
 
 
-def contradictions_stop_the_start() -> None:
+def test_contradictions_stop_the_start() -> None:
     strict = ("--security.mode=strict", "--consul.enabled=true")
     for setting in ("core.auth.enabled=false", "core.auth.admin.enabled=false",
                     "core.auth.console.enabled=false", "core.auth.metrics.enabled=false",
@@ -76,7 +76,7 @@ def contradictions_stop_the_start() -> None:
     assert code == 0, text
 
 
-def open_addresses_get_a_warning() -> None:
+def test_open_addresses_get_a_warning() -> None:
     def warned(*flags: str) -> str:
         code, text = check_config(*flags)
         assert code == 0 and "\n  Nacos HTTP on " in text, text
@@ -93,7 +93,7 @@ def open_addresses_get_a_warning() -> None:
         "--core.auth.enabled=true", "--members=127.0.0.1:8848", "--cluster.plaintext=true")
 
 
-def main_port_adds_no_addresses_by_default() -> None:
+def test_main_port_adds_no_addresses_by_default() -> None:
     local = ("--consul.address=127.0.0.1", "--shared.address=127.0.0.1")
     socket_only = ("--consul.port=0", "--consul.unix-socket.path=/run/consul.sock")
     for flags, wanted in (
@@ -109,7 +109,7 @@ def main_port_adds_no_addresses_by_default() -> None:
     assert code == SETTINGS_EXIT_CODE and "consul.on-main-port" in text, text
 
 
-def nacos_3_variables_get_a_warning() -> None:
+def test_nacos_3_variables_get_a_warning() -> None:
     image = {"NACOS_AUTH_IDENTITY_KEY": "who", "NACOS_AUTH_IDENTITY_VALUE": "one-of-our-nodes"}
     for more, warns in (({}, True), ({"NACOS_AUTH_ENABLE": "true"}, False),
                         ({"NACOS_AUTH_ADMIN_ENABLE": "false"}, False)):
@@ -118,7 +118,7 @@ def nacos_3_variables_get_a_warning() -> None:
     assert "Nacos 3" not in check_config()[1]
 
 
-def report_matches_what_anonymous_callers_get() -> None:
+def test_report_matches_what_anonymous_callers_get() -> None:
     partly = start({"security.initial-admin-password": PASSWORD, "core.auth.admin.enabled": "true",
                     "core.auth.metrics.enabled": "true"})
     for node in (default_node(), partly, strict_node()):
@@ -140,7 +140,7 @@ def report_matches_what_anonymous_callers_get() -> None:
         "DNS"]
 
 
-def missing_administrator_gets_a_warning() -> None:
+def test_missing_administrator_gets_a_warning() -> None:
     with CheckedServer(name="no-admin", settings={**ACCOUNTS, "security.mode": "strict"}) as server:
         api = Api(server.port)
         assert "Set security.initial-admin-password" in warnings_in(server)
@@ -156,7 +156,7 @@ def missing_administrator_gets_a_warning() -> None:
         assert "administrator" not in server.log_text()[since:] and log_in(server)
 
 
-def default_password_gets_a_warning() -> None:
+def test_default_password_gets_a_warning() -> None:
     lax = {"auth.password.min-length": 1, "auth.password.classes": 1}
     with CheckedServer(name="default-password", settings={**ACCOUNTS, **lax}) as server:
         api = Api(server.port)
@@ -172,17 +172,10 @@ def default_password_gets_a_warning() -> None:
         assert log_in(server) and not log_in(server, "nacos")
 
 
-def cluster_creates_its_administrator() -> None:
+def test_cluster_creates_its_administrator() -> None:
     with nodes(3, {**STRICT, **ACCOUNTS}, name="strict-cluster") as members:
         for member in members:
             api = Api(member.server.port)
             wait_until(lambda api=api: api.get("/nacos/v3/console/server/state")[
                 "auth_admin_request"] == "false", MAX_WAIT_S, "there is an administrator")
             assert log_in(member.server) and "administrator" not in warnings_in(member.server)
-
-
-CHECKS = [contradictions_stop_the_start, open_addresses_get_a_warning,
-          main_port_adds_no_addresses_by_default,
-          nacos_3_variables_get_a_warning, report_matches_what_anonymous_callers_get,
-          missing_administrator_gets_a_warning, default_password_gets_a_warning,
-          cluster_creates_its_administrator]

@@ -22,12 +22,9 @@ MISTAKES = {
 }
 
 
-def musterctl_errors_have_no_secrets() -> None:
+def test_musterctl_errors_have_no_secrets() -> None:
     for words, message in MISTAKES.items():
         done = subprocess.run([MUSTERCTL, *words], stdin=subprocess.DEVNULL, capture_output=True,
                               text=True, timeout=MAX_WAIT_S, check=False)
         assert done.returncode != 0 and message in done.stderr, done
         assert SECRET not in done.stdout + done.stderr, done
-
-
-CHECKS = [musterctl_errors_have_no_secrets]

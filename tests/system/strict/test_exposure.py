@@ -6,7 +6,6 @@ from typing import Any, NamedTuple
 
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.grpc_connection import GrpcConnection
-from system.strict.anonymous import grpc_status, is_refusal
 from system.strict.fixtures import (
     MANAGEMENT,
     NAME,
@@ -17,6 +16,7 @@ from system.strict.fixtures import (
     start,
     strict_node,
 )
+from system.strict.refusals import grpc_status, is_refusal
 
 CONFIG = f"?dataId={NAME}&group=DEFAULT_GROUP&groupName=DEFAULT_GROUP"
 SERVICE = f"?serviceName={NAME}&groupName=DEFAULT_GROUP"
@@ -142,7 +142,7 @@ def differences(node: FullNode) -> list[str]:
     return found
 
 
-def report_matches_the_access_of_anonymous_callers() -> None:
+def test_report_matches_the_access_of_anonymous_callers() -> None:
     accounts = {"security.initial-admin-password": PASSWORD}
     setups = {
         "default": default_node(),
@@ -156,6 +156,3 @@ def report_matches_the_access_of_anonymous_callers() -> None:
                               "consul.acl.tokens.initial-management": MANAGEMENT})}
     wrong = [f"{name}: {each}" for name, node in setups.items() for each in differences(node)]
     assert not wrong, "\n  ".join(wrong)
-
-
-CHECKS = [report_matches_the_access_of_anonymous_callers]

@@ -24,7 +24,7 @@ def accepts(server: Server, token: str) -> bool:
     return Api(server.port).call("GET", USERS, None, headers).status == 200
 
 
-def standalone_node_resets_a_password() -> None:
+def test_standalone_node_resets_a_password() -> None:
     with CheckedServer(name="reset", settings=SETTINGS) as server:
         token = log_in(server)
         assert '"nobody" does not exist' in reset(server, "nobody", 1)
@@ -48,7 +48,7 @@ def standalone_node_resets_a_password() -> None:
         assert log_in(server.start(), password)
 
 
-def cluster_member_resets_a_password() -> None:
+def test_cluster_member_resets_a_password() -> None:
     with nodes(3, SETTINGS, name="reset-cluster") as members:
         first, second, _ = (each.server for each in members)
         for server in (first, second):
@@ -60,6 +60,3 @@ def cluster_member_resets_a_password() -> None:
         password = reset(first, "nacos")
         wait_until(lambda: not accepts(second, token), MAX_WAIT_S, "the old token ends")
         assert log_in(second, password) and not log_in(second)
-
-
-CHECKS = [standalone_node_resets_a_password, cluster_member_resets_a_password]

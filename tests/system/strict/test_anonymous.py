@@ -7,7 +7,6 @@ import contextlib
 import functools
 import re
 import socket
-import subprocess
 import time
 import uuid
 from collections.abc import Mapping
@@ -19,7 +18,6 @@ from harness.interfaces.check import printed_by
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.consul_api import Api
 from harness.support.grpc_connection import GrpcConnection
-from harness.support.grpc_curl import framed
 from harness.support.http_client import Response
 from harness.support.server import wait_until
 from system.strict.fixtures import (
@@ -33,6 +31,7 @@ from system.strict.fixtures import (
     query_dns,
     strict_node,
 )
+from system.strict.refusals import grpc_status, is_refusal
 
 NACOS = "(http|console|mcp)"
 # Patterns over "API METHOD PATH". The manual has the same list.
@@ -101,11 +100,7 @@ def is_public(route: Route) -> bool:
     return any(re.fullmatch(pattern, " ".join(route)) for pattern in PUBLIC)
 
 
-def is_refusal(answer: Response) -> bool:
-    return answer.status in (401, 403)
-
-
-def http_routes_need_credentials() -> None:
+def test_http_routes_need_credentials() -> None:
     node = strict_node()
     # Neither of Consul's ways to give permissions to anonymous callers may count.
     consul = Api(node.ports["consul"], MANAGEMENT)
@@ -126,7 +121,7 @@ def http_routes_need_credentials() -> None:
     assert not wrong, "\n  ".join([f"{len(wrong)} faults in {len(routes)} routes", *wrong])
 
 
-def main_port_guards_consul_and_apollo() -> None:
+def test_main_port_guards_consul_and_apollo() -> None:
     node, wrong = strict_node(), []
     for route in http_routes():
         api, method, path = route
@@ -140,7 +135,7 @@ def main_port_guards_consul_and_apollo() -> None:
         assert has_mark(answer.body) == is_shown, answer
 
 
-def credentials_reach_the_data() -> None:
+def test_credentials_reach_the_data() -> None:
     """The requests that are refused above find data when they have credentials."""
     node = strict_node()
     token, found = log_in(node.server), set()
@@ -159,7 +154,7 @@ def credentials_reach_the_data() -> None:
         assert node.call("http", request, None, {"Authorization": f"Bearer {token}"}).status == 200
 
 
-def console_forwards_nothing_without_a_login() -> None:
+def test_console_forwards_nothing_without_a_login() -> None:
     node, wrong, refused = strict_node(), [], 0
     for route in http_routes():
         api, method, path = route
@@ -186,7 +181,7 @@ def console_forwards_nothing_without_a_login() -> None:
     assert has_mark(node.call("console", "POST /ui/api/call", call, cookie).body)
 
 
-def nacos_messages_need_credentials() -> None:
+def test_nacos_messages_need_credentials() -> None:
     server = strict_node().server
     messages = {words[1] for words in listed() if words[0] == "grpc"}
     assert len(messages) > 20 and messages > PUBLIC_MESSAGES, messages
@@ -200,20 +195,7 @@ def nacos_messages_need_credentials() -> None:
         assert has_mark(client.call("ConfigQueryRequest", body)[1]["content"].encode())
 
 
-def grpc_status(method: str, token: str, node: FullNode | None = None) -> str:
-    """By nghttp, because curl can miss a status that arrives before it has sent its request."""
-    frames = subprocess.run(
-        ["nghttp", "--null-out", "--verbose", f"--timeout={MAX_WAIT_S}", "--data=-",
-         "--header=content-type: application/grpc", "--header=te: trailers",
-         *([f"--header=authorization: Bearer {token}"] if token else []),
-         f"http://127.0.0.1:{(node or strict_node()).shared.grpc_port}/{method}"],
-        input=framed(b""), capture_output=True, check=False).stdout.decode()
-    status = re.search(r"\) grpc-status: (\d+)", frames)
-    assert status, f"{method}: no gRPC status in:\n{frames}"
-    return status[1]
-
-
-def grpc_methods_need_credentials() -> None:
+def test_grpc_methods_need_credentials() -> None:
     methods = [line.split()[1] for line in schemas.grpc_lines() if line.startswith("rpc ")]
     assert len(methods) > 12, methods
     for method in methods:
@@ -224,7 +206,7 @@ def grpc_methods_need_credentials() -> None:
     assert grpc_status(cluster_status, log_in(strict_node().server)) == "0"
 
 
-def dns_gives_addresses_only() -> None:
+def test_dns_gives_addresses_only() -> None:
     for node in (strict_node(), default_node()):
         for name, address in ((DNS_NAMES[0], "127.0.60.1"), (DNS_NAMES[3], "127.0.60.2")):
             wait_until(lambda node=node, name=name, address=address: socket.inet_aton(address)
@@ -240,7 +222,7 @@ def dns_gives_addresses_only() -> None:
     assert response[3] & 15 == 0 and response[6:10] == b"\0\0\0\1", f"not NODATA: {response!r}"
 
 
-def apollo_clients_need_an_access_key() -> None:
+def test_apollo_clients_need_an_access_key() -> None:
     """A key that only observes is enforced too."""
     node = strict_node()
     portal = Portal(node.shared, f"Bearer {log_in(node.server)}")
@@ -258,9 +240,3 @@ def apollo_clients_need_an_access_key() -> None:
         portal.do("PUT", f"{keys}/{key['id']}/activation?mode={mode}&operator={USER}")
         assert node.call("apollo", f"GET {target}").status == signed("wrong").status == 401
         assert has_mark(signed(key["secret"]).body)
-
-
-CHECKS = [http_routes_need_credentials, main_port_guards_consul_and_apollo,
-          credentials_reach_the_data, console_forwards_nothing_without_a_login,
-          nacos_messages_need_credentials, grpc_methods_need_credentials, dns_gives_addresses_only,
-          apollo_clients_need_an_access_key]
