@@ -7,6 +7,4 @@
 # minutes: 15
 # covers: tests/system/traces/ tests/apis/consul/consul_cluster.py tests/system/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
 export MUSTER_TEST_JAEGER=1
-. "$ROOT/tools/lib/venv.sh"
-exec "$(python_with test-venv "$ROOT/tests/requirements.txt")" \
-  "$ROOT/tests/system/traces/run.py"
+exec "$ROOT/tools/pytest" tests/system/traces/test_{trees,backend}.py "$@"

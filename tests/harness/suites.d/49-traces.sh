@@ -6,6 +6,4 @@
 # seconds: 30
 # minutes: 15
 # covers: tests/system/traces/ tests/apis/consul/consul_cluster.py tests/system/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
-. "$ROOT/tools/lib/venv.sh"
-exec "$(python_with test-venv "$ROOT/tests/requirements.txt")" \
-  "$ROOT/tests/system/traces/run.py"
+exec "$ROOT/tools/pytest" tests/system/traces "$@"

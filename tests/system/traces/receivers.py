@@ -3,20 +3,18 @@
 import abc
 import contextlib
 import dataclasses
-import json
 import os
 import socket
 import subprocess
 import sysconfig
-import urllib.error
 import urllib.parse
-import urllib.request
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
 from clients.harness.workdir import LOGS
 from harness.support.consul_api import MAX_WAIT_S
+from harness.support.http_client import fetch
 from harness.support.server import PortFamily, wait_until
 from system.traces import jaeger_build, scripted
 from system.traces.scripted import Tls
@@ -107,13 +105,8 @@ class _Jaeger(Backend):
             {"service": service} | ({"operation": operation} if operation else {})))
 
     def _find(self, target: str) -> list[Span]:
-        try:
-            with urllib.request.urlopen(f"http://127.0.0.1:{self.query}/api/traces{target}",
-                                        timeout=MAX_WAIT_S) as answer:
-                traces = json.load(answer)["data"]
-        except urllib.error.HTTPError as refusal:
-            assert refusal.code == 404, refusal
-            return []
+        response = fetch("GET", f"http://127.0.0.1:{self.query}/api/traces{target}")
+        traces: list[Any] = [] if response.status == 404 else response.ok().json["data"]
         return [span for trace in traces for span in _with_paths([
             _Stored(each["spanID"], each["references"][0]["spanID"] if each["references"] else "",
                     each["operationName"],

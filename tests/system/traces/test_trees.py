@@ -84,7 +84,7 @@ def publish(node: Server) -> Trace:
 REPLICATED = {"raft commit > log sync": 3, "raft commit > apply": 3}
 
 
-def a_write_over_three_nodes_is_one_tree() -> None:
+def test_a_write_over_three_nodes_is_one_tree() -> None:
     with (backend() as to, three_nodes("traces", towards(to)) as cluster,
           listening(cluster.nodes) as clients):
         pushed = REPLICATED | {"apply > push config": 3}
@@ -127,7 +127,7 @@ def a_write_over_three_nodes_is_one_tree() -> None:
         in_time(wakes_a_query, "a blocking query is woken within the trace")
 
 
-def a_change_is_followed_to_the_other_api() -> None:
+def test_a_change_is_followed_to_the_other_api() -> None:
     with (backend() as to, three_nodes("traces", towards(to)) as cluster, listening(cluster.nodes)):
         trace = Trace()
         cluster.apis[0].call("PUT", "/v1/agent/service/register",
@@ -146,7 +146,7 @@ def a_change_is_followed_to_the_other_api() -> None:
         in_time(wakes_a_query, "a blocking query is woken within the trace")
 
 
-def nodes_without_a_replica_are_in_it() -> None:
+def test_traces_include_nodes_without_a_replica() -> None:
     with (backend() as to, contextlib.closing(Loopback(4)) as network,
           contextlib.closing(Cluster.on_network(network, "traces")) as cluster):
         for node in cluster.nodes:
@@ -172,7 +172,7 @@ def nodes_without_a_replica_are_in_it() -> None:
                 tree(to, publish(node), REPLICATED | {"apply > push config": 4})
 
 
-def a_restart_adds_nothing_to_old_traces() -> None:
+def test_a_restart_adds_nothing_to_old_traces() -> None:
     with backend() as to, Server(name="traces", settings=towards(to)) as node:
         old = publish(node)
         before = tree(to, old, {"log sync": 1, "apply": 1})
@@ -181,7 +181,7 @@ def a_restart_adds_nothing_to_old_traces() -> None:
         same(len(to.trace(old.id)), len(before))
 
 
-def grpc_metadata_goes_in_and_out() -> None:
+def test_grpc_metadata_goes_in_and_out() -> None:
     with (backend() as to, Server(name="traces", settings=towards(to)) as node,
           grpc.insecure_channel(f"{node.host}:{node.sdk_port}") as channel):
         trace = Trace()
@@ -192,7 +192,7 @@ def grpc_metadata_goes_in_and_out() -> None:
         same(tree(to, trace, {})[0].tags["rpc.system"], "grpc")
 
 
-def checks_and_dns_begin_traces_with_names_if_wanted() -> None:
+def test_checks_and_dns_begin_traces_with_names_if_wanted() -> None:
     everything = {"otel.traces.sampler": "always_on", "otel.record-names": "true"}
     with (backend() as to, Target() as target,
           consul_node("traces", towards(to) | everything) as (node, ports)):
@@ -221,9 +221,3 @@ def checks_and_dns_begin_traces_with_names_if_wanted() -> None:
                         "private-id.Query.consul", "TXT"], check=True, capture_output=True)
         same(root(to.search, "muster", "DNS TXT").tags["dns.question.name"].lower(),
              "***.query.consul.")
-
-
-CHECKS = [a_write_over_three_nodes_is_one_tree, a_change_is_followed_to_the_other_api,
-          nodes_without_a_replica_are_in_it,
-          a_restart_adds_nothing_to_old_traces, grpc_metadata_goes_in_and_out,
-          checks_and_dns_begin_traces_with_names_if_wanted]
