@@ -26,8 +26,7 @@ from system.procedures.ledger import Ledger
 from system.procedures.sites import NAMES, SHARED, SIZE, Deployment
 from system.procedures.watch import Watch
 from system.upgrade import RELEASES
-from system.upgrade.fixtures import TODAY
-from system.upgrade.with_released import released
+from system.upgrade.fixtures import TODAY, released
 
 # This seed draws replace_disks, restore and follow.
 DEFAULT_SEED, DEFAULT_STEPS = 463, 3
@@ -109,7 +108,8 @@ def passes(seed: int, plan: Plan, release: str | None) -> bool:
         taken = ",".join(f"{name}:{site}" for name, site in begun)
         options = (f" --steps {taken}" if taken else "") + (f" --from {release}" if release else "")
         print(f"FAIL: seed {seed}, after the steps [{taken}]: {problem}\n"
-              f"To repeat it, run: tests/system/procedures/run.py --seed {seed}{options}", flush=True)
+              f"To repeat it, run: tests/system/procedures/run.py --seed {seed}{options}",
+              flush=True)
         return False
     return True
 

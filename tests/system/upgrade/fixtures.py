@@ -9,7 +9,6 @@ import json
 import lzma
 import os
 import subprocess
-import sys
 import tarfile
 import tempfile
 import time
@@ -17,14 +16,11 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
-
-from harness.support.cluster import Cluster, start_all  # noqa: E402
-from harness.support.server import Server, wait_until  # noqa: E402
-from system.cluster import clocks  # noqa: E402
-from system.upgrade import RELEASES, contents, every_api, integrations  # noqa: E402
-from system.upgrade.exchanges import PORT_STEP, Json, Read, port  # noqa: E402
+from harness.support.cluster import Cluster, start_all
+from harness.support.server import ROOT, Server, wait_until
+from system.cluster import clocks
+from system.upgrade import RELEASES, contents, every_api, integrations
+from system.upgrade.exchanges import PORT_STEP, Json, Read, port
 
 READY_S = 60
 # The outcomes of forwarded proposals. Every start of a cluster adds other rows to it.
@@ -83,6 +79,11 @@ def of_release(release: str) -> list[Fixture]:
         return [Fixture(release, 1), Fixture(release, 3, encrypted=True)]
     modes = (False,) if release == RELEASES[0] else (False, True)
     return [Fixture(release, size, encrypted) for encrypted in modes for size in (1, 3)]
+
+
+def matching(condition: Callable[[Fixture], bool]) -> list[Fixture]:
+    """The fixtures of all releases that meet the condition."""
+    return [each for release in RELEASES for each in of_release(release) if condition(each)]
 
 
 # -- nodes --------------------------------------------------------------------------
@@ -216,6 +217,10 @@ def run(program: str | Path, *words: str | Path, env: Mapping[str, str] | None =
                           timeout=3 * READY_S, check=False)
     assert done.returncode == 0, f"{Path(program).name}: {done.stderr.strip()}"
     return done.stdout
+
+
+def released(commit: str) -> Path:
+    return Path(run(ROOT / "tests/system/upgrade/released_server", commit).strip())
 
 
 def stored_rows(musterd: Path, directory: Path) -> dict[str, str]:

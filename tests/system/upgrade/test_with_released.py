@@ -1,11 +1,9 @@
-#!/usr/bin/env python3
-"""Runs the released servers themselves beside today's. Arguments as for open_released.py."""
+"""Runs the released servers themselves beside today's."""
 
-import sys
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
+import functools
+
+import pytest
 
 from system.upgrade import (
     RELEASES,
@@ -15,15 +13,14 @@ from system.upgrade import (
     mixed_links,
     mixed_writes,
 )
-from system.upgrade.fixtures import TODAY, Fixture
-from system.upgrade.open_released import Check, run_on_fixtures
+from system.upgrade.fixtures import TODAY, Fixture, matching, released
+
+pytestmark = pytest.mark.usefixtures("own_network")
+for_each = functools.partial(pytest.mark.parametrize, "fixture", ids=str)
 
 
-def released(commit: str) -> Path:
-    return Path(fixtures.run(ROOT / "tests/system/upgrade/released_server", commit).strip())
-
-
-def mixed_versions_serve_all(fixture: Fixture) -> None:
+@for_each(matching(lambda each: each.size > 1))
+def test_mixed_versions_serve_all(fixture: Fixture) -> None:
     """After each step of a rolling upgrade, old and new nodes give the recorded responses."""
     with (fixtures.unpacked(fixture) as directory,
           fixtures.serving(fixtures.servers(fixture, directory,
@@ -36,7 +33,8 @@ def mixed_versions_serve_all(fixture: Fixture) -> None:
                 fixtures.expect_responses(fixture, node)
 
 
-def mixed_versions_stay_linked(fixture: Fixture) -> None:
+@for_each(matching(lambda each: each.size > 1 and each.integrated))
+def test_mixed_versions_stay_linked(fixture: Fixture) -> None:
     """A linked cluster is upgraded node by node, and the other datacenter after it."""
     old = released(fixture.release)
     with (fixtures.unpacked(fixture) as directory,
@@ -49,19 +47,13 @@ def mixed_versions_stay_linked(fixture: Fixture) -> None:
             integrations.expect_link(range(fixture.size), fixtures.TAGS[step % 2], f"step {step}")
 
 
-def mixed_versions_accept_writes(fixture: Fixture) -> None:
+@for_each([Fixture(release, 3) for release in RELEASES[1:]])
+def test_mixed_versions_accept_writes(fixture: Fixture) -> None:
     mixed_writes.upgrade_while_writing(released(fixture.release))
 
 
-def heartbeats_keep_checks_passing(fixture: Fixture) -> None:
-    mixed_heartbeats.upgrade_and_go_back(released(fixture.release))
-
-
-def links_work_between_versions(fixture: Fixture) -> None:
-    mixed_links.upgrade_one_datacenter(released(fixture.release))
-
-
-def first_release_refuses_encrypted_data(fixture: Fixture) -> None:
+@for_each([Fixture(RELEASES[1], 1, encrypted=True)])
+def test_first_release_refuses_encrypted_data(fixture: Fixture) -> None:
     """It knows only disk format 1. Today's server has opened the directory last."""
     with fixtures.unpacked(fixture) as directory:
         with fixtures.serving(fixtures.servers(fixture, directory)) as nodes:
@@ -76,13 +68,11 @@ def first_release_refuses_encrypted_data(fixture: Fixture) -> None:
         assert "2 is newer" in old.log_text()[before:], old.log_tail()
 
 
-if __name__ == "__main__":
-    CHECKS: list[tuple[Check, Fixture]] = [
-        (mixed_versions_serve_all, fixture) for release in RELEASES
-        for fixture in fixtures.of_release(release) if fixture.size > 1]
-    CHECKS += [(mixed_versions_stay_linked, fixture) for _, fixture in CHECKS if fixture.integrated]
-    CHECKS += [(mixed_versions_accept_writes, Fixture(release, 3)) for release in RELEASES[1:]]
-    CHECKS.append((first_release_refuses_encrypted_data, Fixture(RELEASES[1], 1, True)))
-    CHECKS.append((links_work_between_versions, Fixture("d838a99e", 1)))
-    CHECKS.append((heartbeats_keep_checks_passing, Fixture("d838a99e", 3)))
-    sys.exit(run_on_fixtures(CHECKS))
+@for_each([Fixture("d838a99e", 1)])
+def test_links_work_between_versions(fixture: Fixture) -> None:
+    mixed_links.upgrade_one_datacenter(released(fixture.release))
+
+
+@for_each([Fixture("d838a99e", 3)])
+def test_heartbeats_keep_checks_passing(fixture: Fixture) -> None:
+    mixed_heartbeats.upgrade_and_go_back(released(fixture.release))

@@ -1,36 +1,30 @@
-#!/usr/bin/env python3
 """Opens data directories and archives of released versions and compares everything in them.
 
 The listings beside the fixtures say what has to be there. Later versions may know more, never
-less. Arguments choose the checks whose names contain one of them.
+less.
 Environment: MUSTERD = the program (default build/release/musterd).
 """
 
+import functools
 import json
 import lzma
-import os
 import subprocess
-import sys
-from collections.abc import Callable, Iterator
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
+import pytest
 
-from harness.support.checks import run_checks
 from harness.support.server import Server, wait_until
 from harness.support.stored_bytes import files_with
-from system.cluster.network import enter_own_network
 from system.upgrade import RELEASES, contents, every_api, fixtures, integrations
-from system.upgrade.fixtures import TODAY, Fixture
+from system.upgrade.fixtures import TODAY, Fixture, matching
 
-Check = Callable[[Fixture], None]
+pytestmark = pytest.mark.usefixtures("own_network")
+for_each = functools.partial(pytest.mark.parametrize, "fixture", ids=str)
 
 # Conflux' releases that are not yet copied to Nacos, unfinished writes to the AI registries, and
 # quota reservations. A row lasts for milliseconds.
 TRANSIENT_TABLES = {155, 232, 240}
 # A running node adds its identity to the row of its datacenter, and its progress to that of a link.
-# `integrations_resume` shows that the certificates and addresses in those rows still work.
+# `test_integrations_resume` shows that the certificates and addresses in them still work.
 LINK_TABLES = {204, 205}
 # Members and forwarded proposals. A standalone node has neither.
 CLUSTER_TABLES = {24, fixtures.PROPOSALS_TABLE}
@@ -50,7 +44,8 @@ def expect_format_3(node: Server, is_encrypted: bool) -> None:
     assert identity.read_text().endswith(f"encrypted {'yes' if is_encrypted else 'no'}\n")
 
 
-def serves(fixture: Fixture) -> None:
+@for_each(matching(lambda _: True))
+def test_serves_all_stored_data(fixture: Fixture) -> None:
     """Each node has all of it, and again after a restart; writes are accepted."""
     with fixtures.unpacked(fixture) as directory:
         nodes = fixtures.servers(fixture, directory)
@@ -74,14 +69,16 @@ def serves(fixture: Fixture) -> None:
                 contents.write([node.address for node in nodes], contents.config_writes())
 
 
-def rows_are_whole(fixture: Fixture) -> None:
+@for_each(matching(lambda each: not each.encrypted))
+def test_rows_are_unchanged(fixture: Fixture) -> None:
     """One node's tables and log by themselves, as the storage library reads them."""
     with fixtures.unpacked(fixture) as directory:
         last = fixtures.node_directory(directory, fixture.size - 1)
         expect_rows(fixture.load("-rows"), fixtures.stored_rows(TODAY, last))
 
 
-def two_serve_all(fixture: Fixture) -> None:
+@for_each(matching(lambda each: each.size > 1 and not each.encrypted))
+def test_any_two_members_serve_all_data(fixture: Fixture) -> None:
     """Whichever member is lost for good, the other two directories hold everything."""
     for lost in range(fixture.size):
         with fixtures.unpacked(fixture) as directory:
@@ -92,7 +89,8 @@ def two_serve_all(fixture: Fixture) -> None:
                     fixtures.expect_responses(fixture, node)
 
 
-def integrations_resume(fixture: Fixture) -> None:
+@for_each(matching(lambda each: each.integrated and each.size > 1))
+def test_integrations_resume(fixture: Fixture) -> None:
     """An upgrade is not a restore: the link and the Kubernetes sync continue by themselves. A new
     node can join with the token, and the members accept its certificate."""
     with (fixtures.unpacked(fixture) as directory,
@@ -107,7 +105,8 @@ def integrations_resume(fixture: Fixture) -> None:
             integrations.expect_link([newcomer], fixtures.TAGS[0], "through a new member")
 
 
-def no_table_is_empty(fixture: Fixture) -> None:
+@for_each(matching(lambda each: each.every_api))
+def test_no_table_is_empty(fixture: Fixture) -> None:
     """The other checks compare the rows of these listings with the fixture."""
     declared = json.loads((fixture.folder / "tables.json").read_text())
     unused = TRANSIENT_TABLES | (CLUSTER_TABLES if fixture.size == 1 else set())
@@ -120,14 +119,16 @@ def no_table_is_empty(fixture: Fixture) -> None:
         assert declared and not empty, f"{fixture}{part} has no rows of the tables {empty}"
 
 
-def is_encrypted(fixture: Fixture) -> None:
+@for_each(matching(lambda each: each.encrypted))
+def test_is_encrypted(fixture: Fixture) -> None:
     with fixtures.unpacked(fixture) as directory:
         data = fixtures.node_directory(directory, fixture.size - 1)
         assert "\nformat 2\n" in (data / "IDENTITY").read_text()
         assert not files_with(data, b"signed clients only")
 
 
-def changes_to_format_3(fixture: Fixture) -> None:
+@for_each(matching(lambda each: each.size == 1 and not each.encrypted and not each.integrated))
+def test_changes_to_format_3(fixture: Fixture) -> None:
     """The first command of set 9 changes the format, and nothing else."""
     resume = bytes.fromhex("2809 8a0506 0813 12020801")  # a pb.Command with a pb.Resume
     with fixtures.unpacked(fixture) as directory:
@@ -141,7 +142,8 @@ def changes_to_format_3(fixture: Fixture) -> None:
                 fixtures.expect_responses(fixture, node)
 
 
-def archive_is_restored(fixture: Fixture) -> None:
+@for_each([Fixture(release, 1) for release in RELEASES[1:]])
+def test_archive_is_restored(fixture: Fixture) -> None:
     with fixtures.scratch() as directory:
         archive, data = directory / "archive", fixtures.node_directory(directory, 0)
         archive.write_bytes(lzma.decompress(fixture.file(".archive.xz").read_bytes()))
@@ -150,42 +152,3 @@ def archive_is_restored(fixture: Fixture) -> None:
         expect_rows(fixture.load("-applied"), fixtures.stored_rows(TODAY, data))
         with fixtures.serving(fixtures.servers(fixture, directory)) as (node,):
             fixtures.expect_responses(fixture, node, restored=True)
-
-
-def checks_of(fixture: Fixture) -> Iterator[Check]:
-    yield serves
-    yield is_encrypted if fixture.encrypted else rows_are_whole
-    if fixture.size > 1 and not fixture.encrypted:
-        yield two_serve_all
-    if fixture.size == 1 and not fixture.encrypted and not fixture.integrated:
-        yield changes_to_format_3
-    if fixture.integrated and fixture.size > 1:
-        yield integrations_resume
-    if fixture.every_api:
-        yield no_table_is_empty
-    if fixture.every_api and fixture == Fixture(fixture.release, 1):
-        yield archive_is_restored
-
-
-def run_on_fixtures(checks: list[tuple[Check, Fixture]]) -> int:
-    if os.geteuid() != 0:
-        print("SKIP: members have fixed addresses, and a network of its own needs root\n"
-              "0 passed, 0 failed, 1 skipped")
-        return 0
-    enter_own_network()
-
-    def bound(check: Check, fixture: Fixture) -> Callable[[], None]:
-        def run() -> None:
-            check(fixture)
-        run.__name__ = f"{fixture}:{check.__name__}"
-        return run
-    words, sys.argv[1:] = sys.argv[1:] or [""], []
-    chosen = [each for each in (bound(*pair) for pair in checks)
-              if any(word in each.__name__ for word in words)]
-    return run_checks(chosen) if chosen else sys.exit(f"no check matches {' '.join(words)}")
-
-
-if __name__ == "__main__":
-    sys.exit(run_on_fixtures([(check, fixture) for release in RELEASES
-                              for fixture in fixtures.of_release(release)
-                              for check in checks_of(fixture)]))
