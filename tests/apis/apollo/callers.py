@@ -2,13 +2,11 @@
 
 import base64
 import functools
-import json
-import urllib.parse
-import urllib.request
 from typing import Any
 
 from apis.apollo.shared import RUNNING, SETTINGS, USER, Portal, fresh
-from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.api_nodes import Node
+from harness.support.http_client import fetch, log_in
 
 ACCOUNTS = {"core.auth.enabled": "true", "core.auth.admin.enabled": "true"}
 ADMINISTRATOR, PASSWORD = "nacos", "a long pass word 1"
@@ -16,11 +14,8 @@ ADMINISTRATOR, PASSWORD = "nacos", "a long pass word 1"
 
 def at_nacos(node: Node, method: str, path: str, token: str = "", **form: str) -> Any:
     """Asks the Nacos API, which manages the accounts."""
-    request = urllib.request.Request(
-        node.server.url(f"/v3/auth{path}?{urllib.parse.urlencode(form)}"), method=method,
-        headers={"Authorization": token} if token else {})
-    with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
-        return json.load(answer)
+    return fetch(method, node.server.url(f"/v3/auth{path}"), query=form,
+                 headers={"Authorization": token} if token else {}).ok().json
 
 
 @functools.cache
@@ -40,8 +35,7 @@ def by_password(name: str, password: str = PASSWORD) -> Portal:
 def administrator() -> Portal:
     """Muster's own, logged in."""
     node = guarded().node
-    known = at_nacos(node, "POST", "/user/login", username=ADMINISTRATOR, password=PASSWORD)
-    return Portal(node, f"Bearer {known['accessToken']}")
+    return Portal(node, f"Bearer {log_in(node.server, ADMINISTRATOR, PASSWORD)}")
 
 
 def manage(method: str, path: str, **form: str) -> Any:

@@ -12,7 +12,7 @@ from typing import Any
 
 from harness.support.api_nodes import MAX_WAIT_S, Node
 from harness.support.consul_api import Api
-from harness.support.http_client import Response, receive
+from harness.support.http_client import Response, fetch, receive
 from harness.support.server import wait_until
 
 CLIENT, ADMIN = "/v1/cs/configs", "/v3/admin/cs/config"
@@ -21,21 +21,15 @@ PASSWORD = "a long pass word 1"
 
 
 def ask(node: Node, method: str, path: str, form: Mapping[str, str], token: str = "") -> Response:
-    fields = {**FORM, **({"Authorization": f"Bearer {token}"} if token else {})}
-    text = urllib.parse.urlencode(form)
     if method == "POST":
-        return Api(node.server.port).call(method, f"/nacos{path}", text, fields)
-    return Api(node.server.port).call(method, f"/nacos{path}?{text}", None, fields)
+        return fetch(method, node.server.url(path), form=form, token=token)
+    return fetch(method, node.server.url(path), query=form, headers=FORM, token=token)
 
 
 def done(node: Node, path: str, token: str = "", **form: str) -> Any:
     answer = ask(node, "POST", path, form, token)
     assert answer.status == 200, f"{path}: {answer}"
     return answer.json
-
-
-def log_in(node: Node, user: str) -> str:
-    return str(done(node, "/v3/auth/user/login", username=user, password=PASSWORD)["accessToken"])
 
 
 @dataclasses.dataclass(frozen=True)

@@ -1,6 +1,6 @@
-"""Servers that all checks share, each started at its first use, and ways to ask them.
+"""Servers that all tests share, each started at its first use, and ways to ask them.
 
-A check works in applications of its own (`new_app`), and leaves every node running."""
+A test works in applications of its own (`new_app`), and leaves every node running."""
 
 import dataclasses
 import functools
@@ -20,7 +20,7 @@ _numbers = itertools.count(1)
 
 
 def fresh(word: str = "app") -> str:
-    """A name that no other check has."""
+    """A name that no other test has."""
     return f"{word}-{next(_numbers)}"
 
 

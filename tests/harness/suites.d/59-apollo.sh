@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: Apollo's config service, Open API and permissions, and how Nacos sees its data
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.45
 # seconds: 35
 # minutes: 15
@@ -9,4 +9,4 @@
 # covers: protocols/apis/conflux/access/ tests/system/monitoring/asking.py
 # asan: long
 # tsan: yes
-exec python3 "$ROOT/tests/apis/apollo/run.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/apollo "$@"

@@ -19,7 +19,7 @@ from apis.apollo.clients import (
     stored_setting,
     values,
 )
-from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, USER, Portal, cluster, fresh, path_of, single
+from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, USER, Portal, fresh, path_of
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.http_client import receive
 from harness.support.server import wait_until
@@ -61,8 +61,7 @@ def entry(name: str, details: dict[str, int]) -> Any:
             "messages": {"details": details}}
 
 
-def changes_are_reported_at_once() -> None:
-    node = single()
+def test_changes_are_reported_at_once(node: Node) -> None:
     portal = Portal(node)
     app = portal.new_app()
     other = portal.new_namespace(app, "other")
@@ -81,8 +80,7 @@ def changes_are_reported_at_once() -> None:
         "namespaceName": "application", "notificationId": first}
 
 
-def bad_polls_are_refused() -> None:
-    node = single()
+def test_bad_polls_are_refused(node: Node) -> None:
     for text in ("", "nonsense", "[]", "{}", "[1]", '[{"namespaceName":""}]',
                  '[{"namespaceName":"a","notificationId":"x"}]'):
         answer = node.ask("GET", f"{V2}?appId=a&cluster=b&{urlencode({'notifications': text})}")
@@ -94,8 +92,7 @@ def bad_polls_are_refused() -> None:
     assert status(node, f"/envs/UAT{V1}", appId="a", cluster="b") == 404
 
 
-def a_release_wakes_those_it_is_for() -> None:
-    node = single()
+def test_a_release_notifies_the_affected_clients(node: Node) -> None:
     portal = Portal(node)
     app, stranger = portal.new_app(), portal.new_app()
     for each in (app, stranger):
@@ -123,8 +120,7 @@ def a_release_wakes_those_it_is_for() -> None:
     assert changes(of_pro)[0]["notificationId"] > now
 
 
-def a_public_namespace_may_come_and_go_meanwhile() -> None:
-    node = single()
+def test_polls_follow_the_creation_and_deletion_of_a_public_namespace(node: Node) -> None:
     portal = Portal(node)
     owner, app, neighbour = portal.new_app(), portal.new_app(), portal.new_app()
     name = fresh("shared")
@@ -143,8 +139,7 @@ def a_public_namespace_may_come_and_go_meanwhile() -> None:
     assert status(node, f"/configs/{app}/default/{name}") == 404
 
 
-def a_quiet_poll_ends_with_304() -> None:
-    node = single()
+def test_a_quiet_poll_ends_with_304(node: Node) -> None:
     with stored_setting(Portal(node), "long.polling.timeout", "1"):
         with contextlib.closing(http.client.HTTPConnection(
                 "127.0.0.1", node.http_port, timeout=30)) as line:
@@ -153,8 +148,7 @@ def a_quiet_poll_ends_with_304() -> None:
         assert (answer.status, answer.body) == (304, b"")
 
 
-def any_node_notifies_and_serves() -> None:
-    three = cluster()
+def test_any_node_notifies_and_serves(three: list[Node]) -> None:
     app = Portal(three[0]).new_app()
     known = -1
     for turn in range(3):
@@ -166,7 +160,7 @@ def any_node_notifies_and_serves() -> None:
                       messages=json.dumps(notification["messages"])) == {"turn": str(turn)}
 
 
-def the_last_node_serves_what_it_can_vouch_for() -> None:
+def test_a_node_without_quorum_serves_only_clients_that_are_not_ahead() -> None:
     with nodes(3, SETTINGS, name="apollo-minority") as (last, stopped, killed):
         app = Portal(last).new_app()
         Portal(last).release(path_of(app), {"k": "v"})
@@ -184,7 +178,7 @@ def the_last_node_serves_what_it_can_vouch_for() -> None:
         wait_until(lambda: homepages(last) == [f"{last.url}/"], MAX_WAIT_S, "it names only itself")
 
 
-def a_restore_notifies_clients() -> None:
+def test_a_restore_notifies_clients() -> None:
     with (tempfile.TemporaryDirectory() as folder,
           nodes(1, SETTINGS, name="apollo-restored") as (node,)):
         def musterctl(*words: str) -> None:
@@ -214,9 +208,3 @@ def a_restore_notifies_clients() -> None:
         (notification,) = node.ask("GET", poll(app, {"application": lost})).json
         assert notification["notificationId"] > lost
         assert values(node, path, messages=json.dumps(notification["messages"])) == {"k": "kept"}
-
-
-CHECKS = [changes_are_reported_at_once, bad_polls_are_refused, a_release_wakes_those_it_is_for,
-          a_public_namespace_may_come_and_go_meanwhile, a_quiet_poll_ends_with_304,
-          any_node_notifies_and_serves, the_last_node_serves_what_it_can_vouch_for,
-          a_restore_notifies_clients]

@@ -337,7 +337,7 @@ class Scene:
         return fill(case.shows) in answer.text
 
 
-def everybody_may_what_their_roles_say() -> None:
+def test_every_route_allows_only_the_expected_roles() -> None:
     listed = subprocess.run([guarded().node.server.binary, "--list-interfaces"],
                             capture_output=True, text=True, check=True, timeout=MAX_WAIT_S).stdout
     routes = {" ".join(one) for one in re.findall(r"(?m)^apollo (\w+) /openapi/v1(/.*)$", listed)}
@@ -355,7 +355,7 @@ def everybody_may_what_their_roles_say() -> None:
     assert not admitted and not denied, f"admitted: {admitted}; denied: {denied}"
 
 
-def a_token_lists_what_the_matrix_allows() -> None:
+def test_a_token_lists_what_the_matrix_allows() -> None:
     def shape(route: str) -> str:
         return re.sub(r"\{\w+\}", "{}", route.replace("/openapi/v1", ""))
 
@@ -367,6 +367,3 @@ def a_token_lists_what_the_matrix_allows() -> None:
         for kind in ("read", "structure", "roles", "system"):
             is_listed = not needs or bool(needs & set(SCOPES[kind]["operations"]))
             assert is_listed == (f"t:{kind}" in may), f"{action['id']}: {kind}"
-
-
-CHECKS = [everybody_may_what_their_roles_say, a_token_lists_what_the_matrix_allows]

@@ -6,7 +6,7 @@ from typing import Any
 from apis.apollo.callers import guarded, manage, new_user
 from apis.apollo.clients import read, signature, status
 from apis.apollo.releasing import Space, setting
-from apis.apollo.shared import Portal, path_of, single
+from apis.apollo.shared import Portal, path_of
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 
@@ -17,7 +17,7 @@ def created(portal: Portal, path: str, body: Any = None) -> Any:
     return answer.json
 
 
-def a_lock_has_one_holder_and_expires() -> None:
+def test_a_lock_has_one_holder_and_expires() -> None:
     space = Space("PRO")
     portal, lock = space.portal, f"{space.path}/lock"
     held = portal.do("POST", lock, {"lockedBy": "ann"})
@@ -37,7 +37,7 @@ def a_lock_has_one_holder_and_expires() -> None:
         portal.refused(409, "locked by apollo", "POST", lock, {"lockedBy": "ann"})
 
 
-def users_lock_only_in_their_own_name() -> None:
+def test_users_lock_only_in_their_own_name() -> None:
     app = guarded().new_app()
     name, user = new_user()
     manage("POST", "/role", role=f"apollo/ModifyNamespace+{app}+application", username=name)
@@ -48,7 +48,7 @@ def users_lock_only_in_their_own_name() -> None:
     assert user.do("POST", lock)["lockedBy"] == name
 
 
-def a_gray_release_reaches_its_clients_and_is_merged() -> None:
+def test_a_gray_release_reaches_its_clients_and_is_merged() -> None:
     space = Space()
     portal, gray = space.portal, f"{space.path}/gray"
     space.release(a="1")
@@ -75,7 +75,7 @@ def a_gray_release_reaches_its_clients_and_is_merged() -> None:
     portal.refused(404, "no gray release", "PUT", f"{gray}/merge")
 
 
-def a_new_access_key_protects_the_application() -> None:
+def test_a_new_access_key_protects_the_application() -> None:
     space = Space()
     portal, keys = space.portal, f"/apps/{space.app}/accesskeys"
     space.release(a="1")
@@ -101,8 +101,7 @@ def a_new_access_key_protects_the_application() -> None:
     portal.refused(404, "no access key", "GET", one)
 
 
-def clients_are_counted_and_listed() -> None:
-    portal = Portal(single())
+def test_clients_are_counted_and_listed(portal: Portal) -> None:
     app = portal.new_app()
     name = portal.new_namespace(app, f"of-{app}")
     for space in ("application", name):
@@ -122,7 +121,7 @@ def clients_are_counted_and_listed() -> None:
     assert counts["totalClients"] == sum(counts["clientsByApp"].values())
 
 
-def clients_of_a_namespace_need_its_permission() -> None:
+def test_clients_of_a_namespace_need_its_permission() -> None:
     root = guarded()
     app = root.new_app()
     root.release(path_of(app), {"a": "1"})
@@ -133,9 +132,3 @@ def clients_of_a_namespace_need_its_permission() -> None:
     assert user.do("GET", path) == root.do("GET", path)
     created(root, f"/apps/{app}/accesskeys")
     assert user.do("GET", path) == []
-
-
-CHECKS = [a_lock_has_one_holder_and_expires, users_lock_only_in_their_own_name,
-          a_gray_release_reaches_its_clients_and_is_merged,
-          a_new_access_key_protects_the_application, clients_are_counted_and_listed,
-          clients_of_a_namespace_need_its_permission]

@@ -3,11 +3,10 @@
 from concurrent.futures import ThreadPoolExecutor
 
 from apis.apollo.callers import guarded, manage, new_user
-from apis.apollo.shared import Portal, cluster, fresh, path_of, single
+from apis.apollo.shared import Portal, cluster, fresh, path_of
 
 
-def an_outdated_revision_changes_nothing() -> None:
-    portal = Portal(single())
+def test_an_outdated_revision_changes_nothing(portal: Portal) -> None:
     app = portal.new_app()
     path = path_of(app)
     name = portal.do("POST", f"{path}/branches")["clusterName"]
@@ -35,7 +34,7 @@ def an_outdated_revision_changes_nothing() -> None:
     assert portal.do("GET", path_of(app, env="PRO"))["items"] == []
 
 
-def only_one_of_concurrent_conditional_writes_succeeds() -> None:
+def test_only_one_of_concurrent_conditional_writes_succeeds() -> None:
     portals = [Portal(node) for node in cluster()] * 2
     path = path_of(portals[0].new_app())
     revision = portals[0].do("GET", f"{path}/details")["revision"]
@@ -50,8 +49,7 @@ def only_one_of_concurrent_conditional_writes_succeeds() -> None:
     assert portals[0].do("GET", f"{path}/items/writer")["value"] == str(statuses.index(200))
 
 
-def the_search_ignores_case_and_is_limited() -> None:
-    portal = Portal(single())
+def test_the_search_ignores_case_and_is_limited(portal: Portal) -> None:
     word, path = fresh("Needle"), path_of(portal.new_app())
     search = f"/apps/search/by-text?query={word.upper()}"
     portal.put(path, {word: word, "by-value": word, "other": "1"})
@@ -64,7 +62,7 @@ def the_search_ignores_case_and_is_limited() -> None:
     assert len(found["items"]) == 50 and found["hasMoreData"], found
 
 
-def details_and_the_search_hide_what_a_key_protects() -> None:
+def test_details_and_the_search_hide_what_a_key_protects() -> None:
     root, secret = guarded(), fresh("secret")
     app = root.new_app()
     root.release(path_of(app), {"password": secret})
@@ -75,7 +73,3 @@ def details_and_the_search_hide_what_a_key_protects() -> None:
     assert all("password" in str(user.do("GET", path)) for path in reads)
     assert root.ask("POST", f"/apps/{app}/accesskeys").status == 201
     assert not any("password" in str(user.do("GET", path)) for path in reads)
-
-
-CHECKS = [an_outdated_revision_changes_nothing, only_one_of_concurrent_conditional_writes_succeeds,
-          the_search_ignores_case_and_is_limited, details_and_the_search_hide_what_a_key_protects]

@@ -64,7 +64,7 @@ def portal_setting(key: str, value: str) -> Iterator[None]:
         guarded().do("DELETE", f"/server/portal-db/config?key={key}")
 
 
-def one_request_makes_the_first_consumer() -> None:
+def test_one_request_creates_the_first_consumer() -> None:
     with nodes(1, {"apollo.enabled": "true", "storage.partitions": 1}, name="apollo-open") as made:
         node = made[0]
         for page in ({"Origin": "http://other.example"}, {"Origin": "null"},
@@ -93,7 +93,7 @@ def one_request_makes_the_first_consumer() -> None:
         assert status(nobody, "/consumers") == 401 and may_modify(script, namespace)
 
 
-def credentials_are_distinct() -> None:
+def test_credentials_are_distinct() -> None:
     node = guarded().node
     script = new_consumer(guarded())
     for token in (ADMIN_TOKEN, f"Bearer {ADMIN_TOKEN}", script.token, administrator().token,
@@ -108,7 +108,7 @@ def credentials_are_distinct() -> None:
     assert status(Portal(single(), ""), "/consumers") == 401
 
 
-def consumers_come_and_go() -> None:
+def test_consumers_are_created_and_deleted() -> None:
     root = guarded()
     body = consumer_body(token=fresh("kept"), allowManageUsers="true", orgName="测试")
     made = root.do("POST", "/consumers?expires=20980203040506", body)
@@ -154,7 +154,7 @@ def consumers_come_and_go() -> None:
     root.refused(400, "ConsumerApp not exist", "DELETE", f"/consumers/by-appId{named}")
 
 
-def tokens_end_and_are_limited() -> None:
+def test_tokens_expire_and_are_limited() -> None:
     root = guarded()
     for limited in (new_consumer(root, rateLimitEnabled=True, rateLimit=2),
                     token_of(root, rateLimit="2")):
@@ -184,7 +184,7 @@ def tokens_end_and_are_limited() -> None:
     assert root.do("GET", "/user-tokens/admin?status=EXPIRED")[0]["name"] == "brief"
 
 
-def roles_are_given_and_shown() -> None:
+def test_roles_are_granted_and_listed() -> None:
     root, (name, user) = guarded(), ann()
     app = root.new_app()
     for at, below, kind, where in [
@@ -223,7 +223,7 @@ def roles_are_given_and_shown() -> None:
         assert root.do("GET", f"/permissions/root?userId={who}") == {"hasPermission": is_root}
 
 
-def owners_and_masters_begin_as_in_apollo() -> None:
+def test_owners_and_masters_begin_as_in_apollo() -> None:
     root, (name, user) = guarded(), ann()
     owned, joined = fresh(), fresh()
     root.do("POST", "/apps", app_body(owned, name))
@@ -256,45 +256,7 @@ def owners_and_masters_begin_as_in_apollo() -> None:
         assert status(user, path_of(joined, env="PRO") + "/items") == 200
 
 
-def an_access_key_limits_reading_to_members() -> None:
-    root, (name, user) = guarded(), new_user()
-    app, other = root.new_app(), root.new_app()
-    private, public = path_of(app), path_of(app, root.new_namespace(app, fresh("ns"), public=True))
-    release = root.release(private, {"password": "s3cret"})["id"]
-    open_releases = [root.release(path, {"a": "1"})["id"] for path in (public, path_of(other))]
-    reads = [private, f"{private}/items", f"{private}/items/password",
-             f"/apps/{app}/envs/DEV/clusters/default/namespaces/application/items/export",
-             f"{private}/releases/latest", f"{private}/releases/active", path_of(app.upper()),
-             f"/envs/DEV/releases/{release}", private.removesuffix("/application"),
-             f"/envs/DEV/releases/comparison?baseReleaseId=0&toCompareReleaseId={release}"]
-
-    def leaks(who: Portal) -> list[str]:
-        return [path for path in reads if "s3cret" in who.ask("GET", path).text]
-
-    def compare_with(target: str) -> int:
-        return user.ask("POST", f"{path_of(other)}/items/diff", {
-            "syncItems": [{"key": "password", "value": "a guess"}],
-            "syncToNamespaces": [{"appId": target, "env": "DEV", "clusterName": "default",
-                                  "namespaceName": "application"}]}).status
-
-    keys = f"/apps/{app}/envs/DEV/accesskeys"
-    key = f"{keys}/{root.do('POST', keys)['id']}"
-    assert leaks(user) == reads, f"a disabled key protects nothing: {leaks(user)}"
-    root.do("PUT", f"{key}/activation?mode=1")
-    assert leaks(user) == reads and compare_with(app) == 200, "nor does one that only observes"
-    root.do("PUT", f"{key}/activation?mode=0")
-    assert leaks(user) == leaks(token_of(user)) == []
-    assert (compare_with(app), compare_with(other)) == (403, 200)
-    for path in (f"{public}/items", f"{path_of(app, env='PRO')}/items", f"{path_of(other)}/items",
-                 *(f"/envs/DEV/releases/{each}" for each in open_releases)):
-        assert status(user, path) == 200, path
-    assert leaks(administrator()) == reads
-    assert status(new_consumer(root), f"{private}/items") == 200
-    root.do("POST", f"/apps/{app}/namespaces/application/roles/ModifyNamespace?userId={name}")
-    assert leaks(user) == reads
-
-
-def a_role_in_a_cluster_covers_its_branch() -> None:
+def test_a_role_in_a_cluster_covers_its_branch() -> None:
     root, (name, user) = guarded(), ann()
     app = root.new_app()
     new_cluster(app, "east")
@@ -307,7 +269,7 @@ def a_role_in_a_cluster_covers_its_branch() -> None:
         assert not may_modify(who, path_of(app, cluster_name=theirs))
 
 
-def deletion_removes_permissions() -> None:
+def test_deletion_removes_permissions() -> None:
     root, (name, user) = guarded(), ann()
     app, script = root.new_app(), new_consumer(guarded())
     root.do("POST", "/apps", app_body(f"{app}0"))
@@ -338,7 +300,7 @@ def deletion_removes_permissions() -> None:
         "the accounts show it")
 
 
-def users_are_those_of_the_accounts() -> None:
+def test_users_are_those_of_the_accounts() -> None:
     root, name = guarded(), fresh("bob")
     script = new_consumer(root, allowManageUsers=True)
     users, switch = f"/users?operator={USER}", f"/users/enabled?operator={USER}"
@@ -394,7 +356,7 @@ def users_are_those_of_the_accounts() -> None:
     assert not root.do("GET", f"/apps/{app}/role-users")["masterUsers"]
 
 
-def users_keep_their_tokens() -> None:
+def test_users_manage_their_tokens() -> None:
     root, (name, user) = guarded(), new_user()
     app = root.new_app()
     scope = {"operations": ["config:modify"], "appIds": [app], "envs": ["PRO"]}
@@ -447,7 +409,7 @@ def users_keep_their_tokens() -> None:
     assert status(token) == 401
 
 
-def every_node_knows_at_once() -> None:
+def test_access_changes_apply_on_every_node_at_once() -> None:
     roots = [Portal(node) for node in cluster()]
     app, body = roots[0].new_app(), consumer_body()
     token = roots[1].do("POST", "/consumers", body)["token"]
@@ -457,7 +419,45 @@ def every_node_knows_at_once() -> None:
     assert [status(Portal(node, token)) for node in cluster()] == [401] * 3
 
 
-def the_audit_log_shows_who_did_what() -> None:
+def test_an_access_key_limits_reading_to_members() -> None:
+    root, (name, user) = guarded(), new_user()
+    app, other = root.new_app(), root.new_app()
+    private, public = path_of(app), path_of(app, root.new_namespace(app, fresh("ns"), public=True))
+    release = root.release(private, {"password": "s3cret"})["id"]
+    open_releases = [root.release(path, {"a": "1"})["id"] for path in (public, path_of(other))]
+    reads = [private, f"{private}/items", f"{private}/items/password",
+             f"/apps/{app}/envs/DEV/clusters/default/namespaces/application/items/export",
+             f"{private}/releases/latest", f"{private}/releases/active", path_of(app.upper()),
+             f"/envs/DEV/releases/{release}", private.removesuffix("/application"),
+             f"/envs/DEV/releases/comparison?baseReleaseId=0&toCompareReleaseId={release}"]
+
+    def leaks(who: Portal) -> list[str]:
+        return [path for path in reads if "s3cret" in who.ask("GET", path).text]
+
+    def compare_with(target: str) -> int:
+        return user.ask("POST", f"{path_of(other)}/items/diff", {
+            "syncItems": [{"key": "password", "value": "a guess"}],
+            "syncToNamespaces": [{"appId": target, "env": "DEV", "clusterName": "default",
+                                  "namespaceName": "application"}]}).status
+
+    keys = f"/apps/{app}/envs/DEV/accesskeys"
+    key = f"{keys}/{root.do('POST', keys)['id']}"
+    assert leaks(user) == reads, f"a disabled key protects nothing: {leaks(user)}"
+    root.do("PUT", f"{key}/activation?mode=1")
+    assert leaks(user) == reads and compare_with(app) == 200, "nor does one that only observes"
+    root.do("PUT", f"{key}/activation?mode=0")
+    assert leaks(user) == leaks(token_of(user)) == []
+    assert (compare_with(app), compare_with(other)) == (403, 200)
+    for path in (f"{public}/items", f"{path_of(app, env='PRO')}/items", f"{path_of(other)}/items",
+                 *(f"/envs/DEV/releases/{each}" for each in open_releases)):
+        assert status(user, path) == 200, path
+    assert leaks(administrator()) == reads
+    assert status(new_consumer(root), f"{private}/items") == 200
+    root.do("POST", f"/apps/{app}/namespaces/application/roles/ModifyNamespace?userId={name}")
+    assert leaks(user) == reads
+
+
+def test_the_audit_log_shows_who_did_what() -> None:
     """Before the matrix, whose refusals are more than the log tells apart in a minute."""
     root, body = guarded(), consumer_body()
     app, script = root.new_app(), Portal(root.node, root.do("POST", "/consumers", body)["token"])
@@ -487,11 +487,3 @@ def the_audit_log_shows_who_did_what() -> None:
     root.refused(400, "must be a time", "GET", f"{named}&endDate=soon")
     root.refused(400, "method and route", "GET", f"{audit}/logs/opName?opName=App.create")
     root.refused(400, "does not record field values", "GET", f"{audit}/logs/dataInfluences/field")
-
-
-CHECKS = [
-    one_request_makes_the_first_consumer, credentials_are_distinct, consumers_come_and_go,
-    tokens_end_and_are_limited, roles_are_given_and_shown, owners_and_masters_begin_as_in_apollo,
-    a_role_in_a_cluster_covers_its_branch, deletion_removes_permissions,
-    users_are_those_of_the_accounts, users_keep_their_tokens, every_node_knows_at_once,
-    an_access_key_limits_reading_to_members, the_audit_log_shows_who_did_what]

@@ -7,7 +7,7 @@ from apis.apollo import nacos_http, shared
 from apis.apollo.nacos_http import ADMIN, CLIENT, Config, apollo_poll, restart, without_leader
 from apis.apollo.shared import USER, Portal, fresh, path_of
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.http_client import receive
+from harness.support.http_client import log_in, receive
 from harness.support.server import wait_until
 
 BY = f"?operator={USER}"
@@ -77,8 +77,7 @@ def new_link(node: Node, content: str, suffix: str = "") -> Link:
     return link
 
 
-def a_release_reaches_listeners_of_nacos() -> None:
-    portal = Portal(shared.single())
+def test_a_release_reaches_listeners_of_nacos(portal: Portal) -> None:
     app = portal.new_app()
     config = mirror_of(portal.node, app)
     portal.release(path_of(app))
@@ -108,8 +107,7 @@ def a_release_reaches_listeners_of_nacos() -> None:
     config.becomes(text)
 
 
-def a_config_comes_and_goes_with_its_namespace() -> None:
-    portal = Portal(shared.single())
+def test_a_config_is_created_and_deleted_with_its_namespace(portal: Portal) -> None:
     app = portal.new_app()
     name = portal.new_namespace(app, "routes", "yml")
     file = mirror_of(portal.node, app, name)
@@ -127,8 +125,7 @@ def a_config_comes_and_goes_with_its_namespace() -> None:
     file.publish("the name is free")
 
 
-def an_access_key_cannot_be_avoided() -> None:
-    portal = Portal(shared.single())
+def test_an_access_key_cannot_be_avoided(portal: Portal) -> None:
     app = portal.new_app()
     config, key = mirror_of(portal.node, app), new_key(portal, app)
     portal.release(path_of(app), {"secret": "1"})
@@ -150,7 +147,7 @@ def only_readers_link(node: Node, admin: str) -> None:
     app, user, role = Portal(node).new_app(), fresh("user"), fresh("role")
     nacos_http.done(node, "/v3/auth/user", admin, username=user, password=nacos_http.PASSWORD)
     nacos_http.done(node, "/v3/auth/role", admin, username=user, role=role)
-    theirs = Portal(node, f"Bearer {nacos_http.log_in(node, user)}")
+    theirs = Portal(node, f"Bearer {log_in(node.server, user, nacos_http.PASSWORD)}")
     Portal(node).do("POST", f"/apps/{app}/roles/Master?userId={user}&operator={USER}")
     theirs.refused(403, "shop:G:config/db.properties", "PUT", links_of(app, "db"), naming(config))
     nacos_http.done(node, "/v3/auth/permission", admin, role=role, resource="shop:G:*", action="r")
@@ -161,7 +158,7 @@ def only_readers_link(node: Node, admin: str) -> None:
     theirs.do("PUT", links_of(app, "db"), naming(config))
 
 
-def the_mirror_follows_the_settings() -> None:
+def test_the_mirror_follows_the_settings() -> None:
     with nodes(1, shared.SETTINGS, name="apollo-mirror") as (node,):
         portal = Portal(node)
         nacos_http.done(node, "/v3/admin/core/namespace", namespaceId="apollo",
@@ -179,7 +176,7 @@ def the_mirror_follows_the_settings() -> None:
 
         restart(node, {"apollo.mirror-namespace": "m", "core.auth.enabled": "true"})
         nacos_http.done(node, "/v3/auth/user/admin", password=nacos_http.PASSWORD)
-        admin = nacos_http.log_in(node, "nacos")
+        admin = log_in(node.server, "nacos", nacos_http.PASSWORD)
         for name, space, text in ((guarded, "m", "a=dev\n"), (app, "m-pro", "a=pro\n")):
             dataclasses.replace(mirror_of(node, name, space=space), token=admin).becomes(text)
         only_readers_link(node, admin)
@@ -199,7 +196,7 @@ def the_mirror_follows_the_settings() -> None:
             mirror_of(node, app, space=space).becomes(None)
 
 
-def a_linked_config_notifies_clients_with_newer_releases() -> None:
+def test_a_linked_config_notifies_clients_with_newer_releases() -> None:
     link = new_link(shared.single(), "\ufeff# db\r\nb = 1\r\na: \\u00fc\\\r\n  x\r\nb=2\r\n")
     portal, node = link.portal, link.portal.node
     assert list(link.values().items()) == [("b", "2"), ("a", "üx")], link.values()
@@ -230,7 +227,7 @@ def a_linked_config_notifies_clients_with_newer_releases() -> None:
     assert mirror_of(node, app, f"{link.name}.properties").content() == "own=3\n"
 
 
-def a_link_keeps_its_last_release() -> None:
+def test_a_link_keeps_its_last_release() -> None:
     link = new_link(shared.single(), '{"n": 1}', ".json")
     portal, first = link.portal, {"content": '{"n": 1}'}
     link.config.publish('{\n"n": ')
@@ -256,7 +253,7 @@ def a_link_keeps_its_last_release() -> None:
     link.becomes({"content": '{"n": 3}'})
 
 
-def what_cannot_be_linked_is_refused() -> None:
+def test_what_cannot_be_linked_is_refused() -> None:
     link = new_link(shared.single(), "a=1")
     portal, app, good = link.portal, link.owner, naming(link.config)
     used = portal.new_namespace(app, fresh("used"), public=True)
@@ -290,8 +287,7 @@ def what_cannot_be_linked_is_refused() -> None:
     assert portal.ask("GET", path_of(app, name)).status != 200
 
 
-def the_next_leader_goes_on_both_ways() -> None:
-    three = shared.cluster()
+def test_a_new_leader_continues_mirrors_and_links(three: list[Node]) -> None:
     link = new_link(three[0], "n=0")
     app = link.portal.new_app()
     link.portal.release(path_of(app), {"n": "0"})
@@ -317,10 +313,3 @@ def the_next_leader_goes_on_both_ways() -> None:
         assert link.releases() == [{"n": turn} for turn in "01234"], link.releases()
     for node in three:
         mirror_of(node, app).becomes("n=2\n")
-
-
-CHECKS = [a_release_reaches_listeners_of_nacos, a_config_comes_and_goes_with_its_namespace,
-          an_access_key_cannot_be_avoided, the_mirror_follows_the_settings,
-          a_linked_config_notifies_clients_with_newer_releases,
-          a_link_keeps_its_last_release, what_cannot_be_linked_is_refused,
-          the_next_leader_goes_on_both_ways]

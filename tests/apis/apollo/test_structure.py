@@ -71,7 +71,7 @@ def setting(api: Portal, env: str, name: str, value: str) -> Iterator[None]:
         api.do("DELETE", f"{settings_path(env)}?key={name}&cluster=default")
 
 
-def an_application_is_made_found_and_changed() -> None:
+def test_an_application_is_created_found_and_updated() -> None:
     api, app = guarded(), fresh("Mixed.Case")
     api.do("POST", "/apps", {"app": described(app), "admins": [USER]})
     found = api.do("GET", f"/apps/{app.lower()}")
@@ -97,7 +97,7 @@ def an_application_is_made_found_and_changed() -> None:
     assert api.do("GET", f"/apps/{app}") == changed
 
 
-def a_bad_application_is_not_made() -> None:
+def test_an_invalid_application_is_rejected() -> None:
     api, app = guarded(), fresh()
     bad: list[tuple[str, Any]] = [
         ("App is null", None), ("App is null", {"app": app}), ("not valid JSON", b"{not json"),
@@ -116,7 +116,7 @@ def a_bad_application_is_not_made() -> None:
     assert [one["clusters"] for one in api.do("GET", f"/apps/{app}/envclusters")] == [[], []]
 
 
-def an_application_enters_the_environment_that_it_misses() -> None:
+def test_an_application_is_added_to_a_missing_environment() -> None:
     api, app = portal(), fresh()
     api.do("POST", f"/apps/envs/dev{BY}", described(app))
     api.new_namespace(app, "more")
@@ -130,7 +130,7 @@ def an_application_enters_the_environment_that_it_misses() -> None:
     api.refused(400, "app already exists", "POST", f"/apps/envs/PRO{BY}", described(app))
 
 
-def applications_are_searched_by_id_name_and_item() -> None:
+def test_applications_are_searched_by_id_name_and_item() -> None:
     api, stem, key = portal(), fresh("sought") + "-", fresh("rare.key")
     apps = [f"{stem}{n}" for n in (3, 1, 2)]
     for app in apps:
@@ -148,7 +148,7 @@ def applications_are_searched_by_id_name_and_item() -> None:
     api.refused(400, "size should be positive", "GET", f"{search}?size=0")
 
 
-def a_consumer_lists_and_changes_only_its_own_applications() -> None:
+def test_a_consumer_lists_and_changes_only_its_own_applications() -> None:
     api = portal()
     foreign = api.new_app()
     consumer = Portal(api.node, api.do("POST", "/consumers", {
@@ -181,7 +181,7 @@ def a_consumer_lists_and_changes_only_its_own_applications() -> None:
     assert [one["appId"] for one in consumer.do("GET", "/apps/authorized")] == own[1:]
 
 
-def private_namespaces_can_be_kept_for_super_administrators() -> None:
+def test_private_namespaces_can_be_kept_for_super_administrators() -> None:
     root, (_, master) = guarded(), new_user()
     app = master.new_app()
     definitions = f"/apps/{app}/appnamespaces"
@@ -195,7 +195,7 @@ def private_namespaces_can_be_kept_for_super_administrators() -> None:
     master.refused(403, "denied", "DELETE", f"/envs/DEV/apps/{app}/clusters/east")
 
 
-def clusters_come_and_go_with_their_namespaces() -> None:
+def test_clusters_are_created_and_deleted_with_their_namespaces() -> None:
     api = portal()
     app = api.new_app()
     clusters = f"/envs/DEV/apps/{app}/clusters"
@@ -228,7 +228,7 @@ def clusters_come_and_go_with_their_namespaces() -> None:
     assert api.do("GET", path_of(app, cluster_name="East"))["items"] == []
 
 
-def definitions_have_unique_names_with_prefix_and_suffix() -> None:
+def test_definitions_have_unique_names_with_prefix_and_suffix() -> None:
     api, name = portal(), fresh("shared")
     app, other = api.new_app(), api.new_app()
     mine, theirs = f"/apps/{app}/appnamespaces", f"/apps/{other}/appnamespaces"
@@ -266,7 +266,7 @@ def definitions_have_unique_names_with_prefix_and_suffix() -> None:
     assert api.do("GET", f"{path_of(app, name, env='PRO')}/releases/latest") is None
 
 
-def a_public_namespace_is_associated_and_outlived() -> None:
+def test_a_public_namespace_is_associated_and_outlived() -> None:
     api = portal()
     owner, user = api.new_app(), api.new_app()
     name = api.new_namespace(owner, fresh("common"), public=True)
@@ -310,7 +310,7 @@ def a_public_namespace_is_associated_and_outlived() -> None:
     api.refused(404, "namespace not found", "GET", own)
 
 
-def usage_counts_the_clients() -> None:
+def test_usage_counts_the_clients() -> None:
     api = portal()
     app = api.new_app()
     api.release(path_of(app), {"k": "v"})
@@ -324,7 +324,7 @@ def usage_counts_the_clients() -> None:
     assert api.do("GET", f"/apps/{app}/appnamespaces/application/usage") == api.do("GET", usage)
 
 
-def unreleased_changes_are_marked() -> None:
+def test_unreleased_changes_are_marked() -> None:
     api = portal()
     app = api.new_app()
     here, status = path_of(app), f"/apps/{app}/namespaces/releases/status"
@@ -356,7 +356,7 @@ def unreleased_changes_are_marked() -> None:
     assert [one["key"] for one in api.do("GET", here)["items"]] == ["only"]
 
 
-def missing_namespaces_are_made_within_the_limit() -> None:
+def test_missing_namespaces_are_created_within_the_limit() -> None:
     api = portal()
     app = api.new_app()
     missing = f"{below(app)}/missing-namespaces"
@@ -379,7 +379,7 @@ def missing_namespaces_are_made_within_the_limit() -> None:
     assert names_in(api, app, env="PRO") == ["application", "b", "a"]
 
 
-def access_keys_are_made_switched_and_deleted() -> None:
+def test_access_keys_are_created_toggled_and_deleted() -> None:
     api = portal()
     app, other = api.new_app(), api.new_app()
     keys = f"/apps/{app}/envs/DEV/accesskeys"
@@ -410,7 +410,7 @@ def access_keys_are_made_switched_and_deleted() -> None:
             for env in ("DEV", "PRO")] == [[], [True]]
 
 
-def a_deleted_application_leaves_nothing() -> None:
+def test_a_deleted_application_leaves_nothing() -> None:
     api = portal()
     app = api.new_app()
     neighbour = app + "x"
@@ -435,7 +435,7 @@ def a_deleted_application_leaves_nothing() -> None:
     assert api.do("GET", f"/apps/{app}/envs/PRO/accesskeys") == []
 
 
-def only_settings_with_an_effect_are_stored() -> None:
+def test_only_settings_with_an_effect_are_stored() -> None:
     api = portal()
     dev, portals = settings_path("DEV"), settings_path("")
     for path, words, name, value in (
@@ -470,7 +470,7 @@ def only_settings_with_an_effect_are_stored() -> None:
             "organizations"]
 
 
-def every_member_shows_the_others_and_what_they_made() -> None:
+def test_every_member_shows_the_others_and_what_they_made() -> None:
     apis = [Portal(node) for node in shared.cluster()]
     app = apis[0].new_app()
     new_cluster(apis[1], app, "east")
@@ -483,23 +483,3 @@ def every_member_shows_the_others_and_what_they_made() -> None:
         health = f"/system-info/health?instanceId={quote(one['instanceId'])}"
         wait_until(lambda at=health: apis[0].do("GET", at)["status"] == "UP", MAX_WAIT_S, "up")
     apis[0].refused(400, "No such instance", "GET", "/system-info/health?instanceId=none")
-
-
-CHECKS = [
-    an_application_is_made_found_and_changed,
-    a_bad_application_is_not_made,
-    an_application_enters_the_environment_that_it_misses,
-    applications_are_searched_by_id_name_and_item,
-    a_consumer_lists_and_changes_only_its_own_applications,
-    private_namespaces_can_be_kept_for_super_administrators,
-    clusters_come_and_go_with_their_namespaces,
-    definitions_have_unique_names_with_prefix_and_suffix,
-    a_public_namespace_is_associated_and_outlived,
-    usage_counts_the_clients,
-    unreleased_changes_are_marked,
-    missing_namespaces_are_made_within_the_limit,
-    access_keys_are_made_switched_and_deleted,
-    a_deleted_application_leaves_nothing,
-    only_settings_with_an_effect_are_stored,
-    every_member_shows_the_others_and_what_they_made,
-]

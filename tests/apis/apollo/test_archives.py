@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from apis.apollo.items import BY, item, lines, new_cluster, values, write
-from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, Portal, fresh, path_of, single
+from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, Portal, fresh, path_of
 from harness.support.api_nodes import nodes
 from harness.support.http_client import Response
 
@@ -48,8 +48,7 @@ def unpacked(answer: Response) -> dict[str, Any]:
         return {name: json.loads(archive.read(name)) for name in archive.namelist()}
 
 
-def items_go_from_one_namespace_to_another() -> None:
-    portal = Portal(single())
+def test_items_go_from_one_namespace_to_another(portal: Portal) -> None:
     source, target = portal.new_app(), portal.new_app()
     route = "/apps/{}/envs/DEV/clusters/default/namespaces/{}/items/{}".format
     write(portal, path_of(source), "# head\nb=x\\ny\n\n\na=中")
@@ -70,8 +69,7 @@ def items_go_from_one_namespace_to_another() -> None:
     assert values(portal, path_of(target)) == {"b": "x\ny", "a": "中"}
 
 
-def a_cluster_is_exported_and_imported() -> None:
-    portal = Portal(single())
+def test_a_cluster_is_exported_and_imported(portal: Portal) -> None:
     app = portal.new_app()
     space, file = path_of(app), path_of(app, portal.new_namespace(app, "f", "json"))
     write(portal, space, "a=1\nb=2")
@@ -120,7 +118,7 @@ def archive_of(app: str, spaces: int) -> dict[str, Any]:
     return files
 
 
-def everything_moves_to_another_server() -> None:
+def test_everything_moves_to_another_server() -> None:
     with (nodes(1, SETTINGS, name="apollo-old") as (first,),
           nodes(1, SETTINGS, name="apollo-new") as (second,)):
         old, new = Portal(first), Portal(second)
@@ -162,8 +160,7 @@ def everything_moves_to_another_server() -> None:
         assert [hit["namespaceName"] for hit in last["body"]] == ["n99"]
 
 
-def an_archive_with_a_fault_changes_nothing() -> None:
-    portal = Portal(single())
+def test_an_invalid_archive_changes_nothing(portal: Portal) -> None:
     app = fresh()
     files = archive_of(app, 1)
     folder = f"who/{app}/DEV"
@@ -181,8 +178,7 @@ def an_archive_with_a_fault_changes_nothing() -> None:
     assert portal.do("GET", f"/apps?appIds={app}") == []
 
 
-def items_are_found_by_key_and_value() -> None:
-    portal = Portal(single())
+def test_items_are_found_by_key_and_value(portal: Portal) -> None:
     app = portal.new_app()
     word = fresh("Needle") + "."
     portal.put(path_of(app), {f"a.{word}": "one", "b": f"a {word}"})
@@ -196,8 +192,3 @@ def items_are_found_by_key_and_value() -> None:
             {"appId": app, "envName": "PRO", "clusterName": "default",
              "namespaceName": "application", "key": f"c.{word}", "value": "two"}]}
     portal.refused(400, "at least one search criterion", "GET", route)
-
-
-CHECKS = [items_go_from_one_namespace_to_another, a_cluster_is_exported_and_imported,
-          everything_moves_to_another_server, an_archive_with_a_fault_changes_nothing,
-          items_are_found_by_key_and_value]

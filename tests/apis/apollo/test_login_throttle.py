@@ -41,7 +41,7 @@ def logins(node: Node, sdk: GrpcConnection) -> dict[str, Callable[[str], int]]:
         "Conflux": lambda word: node.ask("POST", "/api/v1/login", user(word)).status}
 
 
-def a_throttled_address_is_refused_with_the_right_password() -> None:
+def test_a_throttled_address_is_refused_with_the_right_password() -> None:
     with nodes(1, {**SETTINGS, **ACCOUNTS, "conflux.enabled": "true"}, name="throttle") as (node,):
         at_nacos(node, "POST", "/user/admin", password=PASSWORD)
         guesses = (f"guess-{number}" for number in itertools.count())
@@ -61,6 +61,3 @@ def a_throttled_address_is_refused_with_the_right_password() -> None:
 
             for name in ways:
                 expect_throttled(name)
-
-
-CHECKS = [a_throttled_address_is_refused_with_the_right_password]
