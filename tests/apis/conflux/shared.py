@@ -1,22 +1,19 @@
-"""Servers that all checks share, each started at its first use, and ways to ask them.
+"""Servers that all tests share, each started at its first use, and ways to ask them.
 
-A check works in a tenant of its own (`fresh`), and leaves every node running."""
+A test works in a tenant of its own (`fresh`), and leaves every node running."""
 
 import base64
 import dataclasses
 import functools
 import itertools
-import json
 import os
 import tempfile
-import urllib.parse
-import urllib.request
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
 from harness.support.api_nodes import MAX_WAIT_S, Node, SharedNodes
-from harness.support.http_client import Response
+from harness.support.http_client import Response, fetch, log_in
 from harness.support.server import wait_until
 
 RUNNING = SharedNodes()
@@ -29,7 +26,7 @@ _numbers = itertools.count(1)
 
 
 def fresh(word: str = "tenant") -> str:
-    """A name that no other check has."""
+    """A name that no other test has."""
     return f"{word}-{next(_numbers)}"
 
 
@@ -68,15 +65,12 @@ def guarded() -> tuple[Node, str]:
 
 def nacos(node: Node, path: str, token: str = "", **form: str) -> Any:
     """Posts a form to the Nacos API of the same process."""
-    request = urllib.request.Request(node.server.url(path), urllib.parse.urlencode(form).encode(),
-                                     {"Authorization": f"Bearer {token}"} if token else {})
-    with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
-        return json.load(answer)
+    return fetch("POST", node.server.url(path), form=form, token=token).ok().json
 
 
 def make_admin(node: Node) -> str:
     nacos(node, "/v3/auth/user/admin", password=PASSWORD)
-    return nacos(node, "/v3/auth/user/login", username=ADMIN, password=PASSWORD)["accessToken"]
+    return log_in(node.server, ADMIN, PASSWORD)
 
 
 def ok(answer: Response, status: int = 200) -> Any:

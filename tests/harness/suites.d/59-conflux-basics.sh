@@ -7,4 +7,4 @@
 # minutes: 10
 # covers: protocols/apis/conflux/ tests/apis/conflux/
 # asan: yes
-exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/conflux/run.py" --basics "$@"
+exec "$ROOT/tools/pytest" tests/apis/conflux/test_{configs,grpc_calls,matrix,queries,releases}.py "$@"

@@ -9,4 +9,6 @@
 # covers: tests/system/operations/command_line.py
 # asan: long
 # tsan: yes
-exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/conflux/run.py" --rest "$@"
+# The suite conflux-basics runs the ignored modules.
+exec "$ROOT/tools/pytest" tests/apis/conflux \
+  --ignore=tests/apis/conflux/test_{configs,grpc_calls,matrix,queries,releases}.py "$@"

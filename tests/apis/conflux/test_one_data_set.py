@@ -6,9 +6,6 @@ import hashlib
 import json
 import os
 import subprocess
-import urllib.error
-import urllib.parse
-import urllib.request
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -17,8 +14,9 @@ from typing import Any
 from apis.conflux import shared
 from apis.conflux.quick_start import leader_among
 from apis.conflux.shared import Config, create, fresh, ok
-from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.grpc_pushes import PushedConnection
+from harness.support.http_client import fetch
 from harness.support.server import wait_until
 from harness.support.stored_bytes import files_with
 
@@ -60,16 +58,11 @@ class Sdk(PushedConnection):
 
 def ask_nacos(config: Config, method: str, path: str, labels: str = "",
               **more: str) -> tuple[int, str]:
-    query = urllib.parse.urlencode({
-        "tenant": config.tenant, "namespaceId": config.tenant, "group": GROUP, "groupName": GROUP,
-        "dataId": config.name, **more})
-    request = urllib.request.Request(config.node.server.url(f"{path}?{query}"), method=method,
-                                     headers={"Client-Labels": labels} if labels else {})
-    try:
-        with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
-            return answer.status, answer.read().decode()
-    except urllib.error.HTTPError as refusal:
-        return refusal.code, refusal.read().decode()
+    query = {"tenant": config.tenant, "namespaceId": config.tenant, "group": GROUP,
+             "groupName": GROUP, "dataId": config.name, **more}
+    response = fetch(method, config.node.server.url(path), query=query,
+                     headers={"Client-Labels": labels} if labels else {})
+    return response.status, response.text
 
 
 def await_nacos(config: Config, content: str | None, labels: str = "") -> None:
@@ -95,7 +88,7 @@ def canary(config: Config, content: str, labels: Mapping[str, str], **more: Any)
         "content": content, "strategy": {"type": "canary", "canary_labels": labels}, **more}))
 
 
-def sdks_get_their_release_and_are_woken() -> None:
+def test_sdks_get_their_release_and_are_notified() -> None:
     config = create(shared.single(), "n = 1")
     await_nacos(config, "n = 1")
     with contextlib.closing(Sdk(config, Canary="a, b")) as chosen, \
@@ -117,7 +110,7 @@ def sdks_get_their_release_and_are_woken() -> None:
     assert config.tenant in ask_nacos(config, "GET", "/v3/admin/core/namespace/list")[1]
 
 
-def many_rules_go_at_once() -> None:
+def test_removing_all_rules_removes_the_nacos_config() -> None:
     config = create(shared.single(), "n = 1")
     for zone in "abcd":
         canary(config, f"zone = '{zone}'", {"zone": zone})
@@ -127,7 +120,7 @@ def many_rules_go_at_once() -> None:
     assert ask_nacos(config, "GET", CLIENT, "zone=a")[0] == 404
 
 
-def nacos_cannot_change_what_conflux_manages() -> None:
+def test_nacos_cannot_change_what_conflux_manages() -> None:
     config = create(shared.single(), "n = 1")
     await_nacos(config, "n = 1")
     for method, path, more in (
@@ -145,8 +138,7 @@ def nacos_cannot_change_what_conflux_manages() -> None:
     assert ask_nacos(config, "POST", CLIENT, content="n = 9") == (200, "true")
 
 
-def a_config_of_nacos_stays_its_own() -> None:
-    node = shared.single()
+def test_a_config_of_nacos_stays_its_own(node: Node) -> None:
     theirs = Config(node, 0, fresh(), "app.toml")
     assert ask_nacos(theirs, "POST", CLIENT, content="theirs") == (200, "true")
     config = create(node, "n = 1", tenant=theirs.tenant)
@@ -159,7 +151,7 @@ def a_config_of_nacos_stays_its_own() -> None:
     await_withheld(create(node, tenant=fresh("a.b")), "no dot")
 
 
-def an_encrypted_version_is_withheld() -> None:
+def test_an_encrypted_version_is_withheld() -> None:
     config = create(shared.single(), "n = 1")
     secret = f"secret = '{os.urandom(8).hex()}'"
     canary(config, secret, {"vault": "yes"}, encryption={"enabled": True})
@@ -170,8 +162,7 @@ def an_encrypted_version_is_withheld() -> None:
     assert not files_with(config.node.server.data, secret.encode())
 
 
-def the_next_leader_goes_on() -> None:
-    three = shared.cluster()
+def test_a_new_leader_continues_the_mirror(three: list[Node]) -> None:
     leader = leader_among(three)
     first, second = (node for node in three if node is not leader)
     tenant = fresh()
@@ -195,7 +186,7 @@ def the_next_leader_goes_on() -> None:
     await_nacos(configs[-1].through(leader), "n = 1")
 
 
-def an_encrypted_directory_is_backed_up_and_restored() -> None:
+def test_an_encrypted_directory_is_backed_up_and_restored() -> None:
     keys = shared.folder() / "keys-at-rest"
     keys.write_text(f"first: {base64.b64encode(os.urandom(32)).decode()}\n")
     keys.chmod(0o600)
@@ -225,9 +216,3 @@ def an_encrypted_directory_is_backed_up_and_restored() -> None:
         assert create(node).id == config.id + 1
         ok(config.ask("POST", "/publish", {"content": "n = 2"}))
         await_nacos(config, "n = 2")
-
-
-CHECKS = [sdks_get_their_release_and_are_woken, many_rules_go_at_once,
-          nacos_cannot_change_what_conflux_manages, a_config_of_nacos_stays_its_own,
-          an_encrypted_version_is_withheld, the_next_leader_goes_on,
-          an_encrypted_directory_is_backed_up_and_restored]

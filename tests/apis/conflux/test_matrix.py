@@ -253,7 +253,7 @@ def verdicts_of_grpc(scene: Scene) -> list[tuple[str, str, bool, bool]]:
             for name, (may, ask) in methods.items() for who in sorted(ALL)]
 
 
-def everybody_may_what_their_roles_say() -> None:
+def test_every_route_allows_only_the_expected_roles() -> None:
     listed = subprocess.run([guarded()[0].server.binary, "--list-interfaces"], capture_output=True,
                             text=True, check=True, timeout=MAX_WAIT_S).stdout
     routes = {route: re.sub(r" (/api)?/v1/", " /", route)
@@ -273,6 +273,3 @@ def everybody_may_what_their_roles_say() -> None:
     denied = [(route, who) for route, who, may, was in verdicts if may and not was]
     print(f"board: access_cases={len(verdicts)} wrongly_let_in={len(admitted)}")
     assert not admitted and not denied, f"admitted: {admitted}; denied: {denied}"
-
-
-CHECKS = [everybody_may_what_their_roles_say]

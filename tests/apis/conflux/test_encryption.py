@@ -57,7 +57,7 @@ def rewrap(config: Config, status: int = 200, **more: Any) -> Any:
     return ok(config.node.ask("POST", REWRAP, {"tenant": config.tenant, **more}), status)
 
 
-def no_text_hash_or_key_is_stored() -> None:
+def test_no_text_hash_or_key_is_stored() -> None:
     node, plain = site().node, secret()
     hidden = []
     for kek, shown in (("", "file:old"), ("shop", "kms:shop")):
@@ -76,7 +76,7 @@ def no_text_hash_or_key_is_stored() -> None:
         assert not files_with(node.server.data, each), each
 
 
-def many_readers_ask_the_kms_once() -> None:
+def test_many_readers_ask_the_kms_once() -> None:
     content = secret()
     config = sealed(content, "billing")
     with ThreadPoolExecutor(8) as pool:
@@ -84,7 +84,7 @@ def many_readers_ask_the_kms_once() -> None:
     assert len(site().line.at("/v1/transit/decrypt/billing")) == 1
 
 
-def a_kek_id_is_only_a_name() -> None:
+def test_a_kek_id_is_only_a_name() -> None:
     config = sealed(secret())
     before = len(site().line.calls)
     for kek in ("../../sys/seal", "..", "shop?x=1", "shop/x", "shop%2F", "a\r\nb: c"):
@@ -99,7 +99,7 @@ def a_kek_id_is_only_a_name() -> None:
     assert len(keks(config)) == 1
 
 
-def without_the_kms_only_its_unread_versions_wait() -> None:
+def test_without_the_kms_only_its_unread_versions_wait() -> None:
     content = secret()
     read, unread, local = sealed(content, "shop"), sealed(content, "shop"), sealed(content)
     assert read.fetch().text == content
@@ -114,21 +114,7 @@ def without_the_kms_only_its_unread_versions_wait() -> None:
     assert unread.fetch().text == content and len(keks(read)) == 1
 
 
-def a_standby_of_the_kms_redirects_to_the_active_server() -> None:
-    def redirect(call: Call) -> bytes:
-        target = f"http://localhost:{site().line.port}{call.path}"
-        return f"HTTP/1.1 307 Standby\r\nLocation: {target}\r\n\r\n".encode()
-
-    site()
-    with listening(redirect) as standby, nodes(1, {
-            **shared.SETTINGS, "conflux.kms.url": standby.url,
-            "conflux.kms.token": Transit.TOKEN}, name="conflux-standby") as (node,):
-        content = secret()
-        config = create(node, content, encryption={"enabled": True, "kek_id": "shop"})
-        assert config.fetch().text == content and standby.calls
-
-
-def a_rotated_key_of_the_kms_can_be_retired() -> None:
+def test_a_rotated_key_of_the_kms_can_be_retired() -> None:
     content, kms = secret(), site().kms
     config, forgotten = sealed(content, "shop"), sealed(content, "shop")
     assert rewrap(config)["unchanged"] == 1
@@ -141,7 +127,7 @@ def a_rotated_key_of_the_kms_can_be_retired() -> None:
     assert rewrap(config, kek_id="file:old")["rewrapped"] == 1 and keks(config) == ["file:old"]
 
 
-def a_rotated_key_of_the_file_can_be_removed() -> None:
+def test_a_rotated_key_of_the_file_can_be_removed() -> None:
     content = secret()
     config, forgotten = sealed(content), sealed(content)
     for _ in range(2):
@@ -165,7 +151,7 @@ def a_rotated_key_of_the_file_can_be_removed() -> None:
         write_keys("old", "new")
 
 
-def only_administrators_rewrap() -> None:
+def test_only_administrators_rewrap() -> None:
     node, admin = shared.guarded()
     tenant = create(node, token=admin, encryption={"enabled": True}).tenant
     developer, boss = (shared.user_of(node, admin, tenant, role)
@@ -175,7 +161,15 @@ def only_administrators_rewrap() -> None:
     assert ok(node.ask("POST", REWRAP, {"tenant": tenant}, token=boss))["unchanged"] == 1
 
 
-CHECKS = [no_text_hash_or_key_is_stored, many_readers_ask_the_kms_once, a_kek_id_is_only_a_name,
-          without_the_kms_only_its_unread_versions_wait, a_rotated_key_of_the_kms_can_be_retired,
-          a_rotated_key_of_the_file_can_be_removed, only_administrators_rewrap,
-          a_standby_of_the_kms_redirects_to_the_active_server]
+def test_a_standby_of_the_kms_redirects_to_the_active_server() -> None:
+    def redirect(call: Call) -> bytes:
+        target = f"http://localhost:{site().line.port}{call.path}"
+        return f"HTTP/1.1 307 Standby\r\nLocation: {target}\r\n\r\n".encode()
+
+    site()
+    with listening(redirect) as standby, nodes(1, {
+            **shared.SETTINGS, "conflux.kms.url": standby.url,
+            "conflux.kms.token": Transit.TOKEN}, name="conflux-standby") as (node,):
+        content = secret()
+        config = create(node, content, encryption={"enabled": True, "kek_id": "shop"})
+        assert config.fetch().text == content and standby.calls

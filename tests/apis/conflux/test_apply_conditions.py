@@ -32,7 +32,20 @@ def interfering(
     assert not pending, f"no request matched {trigger}"
 
 
-def apply_keeps_concurrent_changes() -> None:
+def test_one_of_simultaneous_conditional_writes_wins() -> None:
+    shell = Shell()
+    ask = functools.partial(shell.node.ask, token=shell.token)
+    shared.create(shell.node, name="a.toml", tenant=shell.tenant, token=shell.token)
+    path = f"/api/v1/configs/{shell.tenant}/shop/prod/a.toml"
+    with ThreadPoolExecutor(8) as pool:
+        for _ in range(5):
+            body = {"content": "n = 7", "if_etag": ok(ask("GET", path))["etag"]}
+            writes = [pool.submit(ask, "POST", f"{path}/versions", body) for _ in range(8)]
+            statuses = sorted(write.result().status for write in writes)
+            assert statuses == [201] + [409] * 7, statuses
+
+
+def test_apply_keeps_concurrent_changes() -> None:
     retention = "retention_policy: {rules: [{type: count, keep: 5}]}"
     writes = (
         r"PUT .*/configs/\d+\?",
@@ -65,7 +78,7 @@ def apply_keeps_concurrent_changes() -> None:
         assert (edited.fetch().text, stray.fetch().status) == ("n = 2", 404)
 
 
-def apply_keeps_configs_created_during_the_run() -> None:
+def test_apply_keeps_configs_created_during_the_run() -> None:
     for name, code in (("a.toml", 1), ("other.toml", 0)):
         shell = Shell()
         shell.save({"a.toml": "n = 2"}, f"repo/{shell.tenant}/shop/prod")
@@ -77,7 +90,7 @@ def apply_keeps_configs_created_during_the_run() -> None:
         assert shell.config(name).fetch().text == "n = 1\n"
 
 
-def the_preview_predicts_the_run() -> None:
+def test_the_preview_predicts_the_run() -> None:
     shell = Shell()
     tenant, options = shell.tenant, "a.txt.conflux.yaml"
     quotas = "max_configs=4,max_versions_per_config=2,max_api_requests_per_minute=0"
@@ -113,24 +126,3 @@ def the_preview_predicts_the_run() -> None:
     shell.fails("apply -f repo --prune", "nothing was changed")
     assert ok(shell.config("a.txt").ask("GET"))["version_count"] == 1
     assert len(shell.state()["configs"]) == len(before["configs"])
-
-
-def one_of_simultaneous_conditional_writes_wins() -> None:
-    shell = Shell()
-    ask = functools.partial(shell.node.ask, token=shell.token)
-    shared.create(shell.node, name="a.toml", tenant=shell.tenant, token=shell.token)
-    path = f"/api/v1/configs/{shell.tenant}/shop/prod/a.toml"
-    with ThreadPoolExecutor(8) as pool:
-        for _ in range(5):
-            body = {"content": "n = 7", "if_etag": ok(ask("GET", path))["etag"]}
-            writes = [pool.submit(ask, "POST", f"{path}/versions", body) for _ in range(8)]
-            statuses = sorted(write.result().status for write in writes)
-            assert statuses == [201] + [409] * 7, statuses
-
-
-CHECKS = [
-    one_of_simultaneous_conditional_writes_wins,
-    apply_keeps_concurrent_changes,
-    apply_keeps_configs_created_during_the_run,
-    the_preview_predicts_the_run,
-]

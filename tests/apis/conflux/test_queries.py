@@ -7,7 +7,7 @@ from typing import Any
 
 import graphql
 
-from apis.conflux.shared import create, fresh, guarded, ok, single, user_of
+from apis.conflux.shared import Config, create, fresh, guarded, ok, single, user_of
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.http_client import Response
 from harness.support.server import wait_until
@@ -45,7 +45,7 @@ def everything(kind: Any) -> str:
     return f" {{ {inner} }}" if inner else ""
 
 
-def introspection_matches_the_schema_text() -> None:
+def test_introspection_matches_the_schema_text() -> None:
     reported = graphql.build_client_schema(data(graphql.get_introspection_query(
         specified_by_url=True, directive_is_repeatable=True, schema_description=True,
         input_value_deprecation=True)))
@@ -55,7 +55,7 @@ def introspection_matches_the_schema_text() -> None:
     assert some == {"__typename": "Query", "a": {"kind": "OBJECT"}, "b": None}
 
 
-def every_field_of_the_schema_is_served() -> None:
+def test_every_field_of_the_schema_is_served() -> None:
     tenant = fresh()
     key = f'key: "{tenant}/shop/prod/app.toml"'
     roots = {**schema().query_type.fields, **schema().mutation_type.fields}
@@ -100,8 +100,7 @@ def every_field_of_the_schema_is_served() -> None:
     assert not unused, unused
 
 
-def queries_have_variables_aliases_fragments_and_directives() -> None:
-    config = create(single())
+def test_queries_have_variables_aliases_fragments_and_directives(config: Config) -> None:
     query = """
         query other { __typename }
         query mine($key: String!, $more: Boolean = false) {
@@ -118,8 +117,7 @@ def queries_have_variables_aliases_fragments_and_directives() -> None:
     assert ok(config.node.ask("GET", f"{PATH}?{in_url}")) == wanted
 
 
-def what_is_not_valid_changes_nothing() -> None:
-    config = create(single())
+def test_invalid_queries_change_nothing(config: Config) -> None:
     change = f"deleteConfig(id: {config.id}) {{ success }}"
     for head, more, tail in (
             ("", "nothing", ""), ("", "b: cancel(id: 1)", ""), ("", "cancel { id }", ""),
@@ -151,8 +149,7 @@ def what_is_not_valid_changes_nothing() -> None:
     assert config.fetch().text == "n = 1\n"
 
 
-def mutations_run_in_order_and_fail_alone() -> None:
-    config = create(single())
+def test_mutations_run_in_order_and_fail_alone(config: Config) -> None:
     query = "mutation {\n" + "".join(
         f'  {name}: publish(id: {config.id}, content: "n = {value}") {{ versionId }}\n'
         for name, value in (("a", 2), ("b", "= 3"), ("c", 4))) + "}"
@@ -165,7 +162,7 @@ def mutations_run_in_order_and_fail_alone() -> None:
         ["b"], [{"line": 3, "column": 3}], {"code": "INVALID_ARGUMENT"}), error
 
 
-def graphql_checks_permissions() -> None:
+def test_graphql_checks_permissions() -> None:
     node, root = guarded()
     config, other = create(node, token=root), create(node, token=root)
     viewer = user_of(node, root, config.tenant, "viewer")
@@ -186,9 +183,3 @@ def graphql_checks_permissions() -> None:
                  f"b: deleteConfig(id: {config.id}) {{ success }} }}") == {
                      "a": "PERMISSION_DENIED", "b": "PERMISSION_DENIED"}
     assert config.fetch().text == "n = 1\n"
-
-
-CHECKS = [introspection_matches_the_schema_text, every_field_of_the_schema_is_served,
-          queries_have_variables_aliases_fragments_and_directives,
-          what_is_not_valid_changes_nothing, mutations_run_in_order_and_fail_alone,
-          graphql_checks_permissions]

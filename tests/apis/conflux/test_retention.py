@@ -30,8 +30,7 @@ def collect(node: Node) -> Any:
     return ok(node.ask("GET", "/_cluster/gc/status"))["last_run"]
 
 
-def a_collection_deletes_what_the_preview_names() -> None:
-    node = shared.single()
+def test_a_collection_deletes_what_the_preview_names(node: Node) -> None:
     collect(node)
     strict, mild = with_six_versions(node, "AND"), with_six_versions(node, "OR")
     ok(strict.ask("PATCH", "", {"approval_settings": {"required": True}}))
@@ -54,14 +53,14 @@ def a_collection_deletes_what_the_preview_names() -> None:
     refused(node.ask("GET", "/_cluster/gc/configs/999999"), 404)
 
 
-def every_node_collects_when_asked() -> None:
+def test_every_node_collects_when_asked() -> None:
     for node in shared.cluster():
         config = with_six_versions(node, "AND")
         assert collect(node)["result"] == "SUCCESS"
         assert versions_of(config) == [6, 5, 1]
 
 
-def the_leader_collects_by_the_clock() -> None:
+def test_the_leader_collects_periodically() -> None:
     with nodes(1, {**shared.SETTINGS, "conflux.gc.interval": 1}, name="conflux-gc") as (node,):
         for _ in range(2):
             config = with_six_versions(node, "AND")
@@ -70,7 +69,3 @@ def the_leader_collects_by_the_clock() -> None:
         status = ok(node.ask("GET", "/_cluster/gc/status"))
         assert status["next_run_scheduled_at"] > status["last_run"]["timestamp"], status
         assert node.server.stop(MAX_WAIT_S) == 0
-
-
-CHECKS = [a_collection_deletes_what_the_preview_names, every_node_collects_when_asked,
-          the_leader_collects_by_the_clock]

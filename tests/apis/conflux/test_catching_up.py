@@ -39,7 +39,7 @@ def repeat(node: Node, method: str, path: str, body: Any) -> None:
         list(pool.map(write, range(WRITERS)))
 
 
-def a_member_catches_up_by_snapshots() -> None:
+def test_a_member_catches_up_by_snapshots() -> None:
     chosen = {**SETTINGS, "memquorum.enabled": "true", "storage.partitions": 1,
               "raft.snapshot-threshold": 100}
     with nodes(3, chosen, name="conflux-behind") as (first, _, late):
@@ -62,6 +62,3 @@ def a_member_catches_up_by_snapshots() -> None:
         assert ok(late.ask("GET", VALUE))["value"] == "new"
         wait_until(lambda: "partition 0: the snapshot from" in late.server.log_text(), MAX_WAIT_S,
                    "it was a snapshot that brought the release")
-
-
-CHECKS = [a_member_catches_up_by_snapshots]

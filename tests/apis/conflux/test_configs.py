@@ -31,7 +31,7 @@ def all_pages(node: Node, target: str, name: str, token: str = "") -> tuple[list
     return items, cursors[1:-1]
 
 
-def reads_give_what_was_set() -> None:
+def test_reads_give_what_was_set() -> None:
     settings = {"schema": SCHEMA, "retention_policy": RETENTION,
                 "approval_settings": {"required": False, "webhook_id": None}}
     config = create(single(), "n: 1\n", name="no-ending", format="Yaml", description="first",
@@ -49,8 +49,7 @@ def reads_give_what_was_set() -> None:
     refused(config.ask("PUT", "", {"content": "n: 2"}), 400, "content")
 
 
-def a_deleted_config_is_gone_with_its_id() -> None:
-    config = create(single())
+def test_a_deleted_config_is_gone_with_its_id(config: Config) -> None:
     body = {"application": "shop", "environment": "prod", "name": config.name, "content": ""}
     again = f"/tenants/{config.tenant}/configs"
     refused(config.node.ask("POST", again, body), 409, "exists")
@@ -61,8 +60,7 @@ def a_deleted_config_is_gone_with_its_id() -> None:
     assert (config.fetch().status, config.fetch().body) == (200, b"")
 
 
-def files_are_stored_byte_for_byte() -> None:
-    config = create(single())
+def test_files_are_stored_byte_for_byte(config: Config) -> None:
     saved = BOM + "[db]\r\nname = \"é\"\r\n\r\n".encode()
     for kind in ("application/toml", "application/x-www-form-urlencoded", "text/plain"):
         got = stored(config, saved, {"Content-Type": kind}, "?description=by+hand")
@@ -84,7 +82,7 @@ def files_are_stored_byte_for_byte() -> None:
     assert stored(create(single(), name="long.properties"), long.encode())["content"] == long
 
 
-def bad_contents_change_nothing() -> None:
+def test_bad_contents_change_nothing() -> None:
     config = create(single(), schema=SCHEMA)
     before = ok(config.ask("GET"))
     bodies: list[tuple[Any, int, str]] = [
@@ -117,7 +115,7 @@ def bad_contents_change_nothing() -> None:
     assert ok(config.node.ask("GET", f"{CONFIGS}?tenant={good['tenant']}"))["configs"] == []
 
 
-def what_curl_calls_a_form_is_none() -> None:
+def test_curls_default_content_type_is_not_parsed_as_a_form() -> None:
     config = create(single(), "a", name="a.txt")
     as_curl = {"Content-Type": "application/x-www-form-urlencoded"}
     many = "&".join(f"label.n{n}=1" for n in range(1001))
@@ -131,7 +129,7 @@ def what_curl_calls_a_form_is_none() -> None:
     refused(config.node.ask("GET", f"/v1/fetch/configs/{config.path}?{query}"), 400, "parameters")
 
 
-def a_put_by_name_changes_only_what_differs() -> None:
+def test_a_put_by_name_changes_only_what_differs() -> None:
     node, tenant = single(), shared.fresh()
     target = f"/tenants/{tenant}/apps/shop/envs/prod/configs/db.toml"
     config = Config(node, ok(node.ask("PUT", target, b"n = 1\n"), 201)["id"], tenant, "db.toml")
@@ -150,7 +148,7 @@ def a_put_by_name_changes_only_what_differs() -> None:
     assert not stored(config, {"content": "n = 4", "encryption": {"enabled": False}})["kek_id"]
 
 
-def a_key_does_a_thing_once() -> None:
+def test_an_idempotency_key_applies_a_request_once() -> None:
     node, tenant = single(), shared.fresh()
     body = {"app": "shop", "env": "prod", "name": "app.toml", "content": "n = 1"}
     key = {"X-Idempotency-Key": shared.fresh("key")}
@@ -182,7 +180,7 @@ def a_key_does_a_thing_once() -> None:
         ok(node.ask("DELETE", f"/api/v1/mgt/configs/{by_id.id}", headers=last))
 
 
-def lists_come_in_pages() -> None:
+def test_lists_come_in_pages() -> None:
     node, tenant = single(), shared.fresh()
     names = ["a", "a.b", "a0", "b", "c"]
     config, *_ = (create(node, name=name, tenant=tenant) for name in names)
@@ -198,7 +196,7 @@ def lists_come_in_pages() -> None:
         refused(config.ask("GET", f"/versions?{query}"), 400)
 
 
-def another_tenants_configs_stay_hidden() -> None:
+def test_another_tenants_configs_stay_hidden() -> None:
     node, root = shared.guarded()
     mine, theirs = shared.fresh("a-mine"), shared.fresh("hidden")
     ok(node.ask("POST", "/sa/tenants", {"name": mine}, token=root), 201)
@@ -216,10 +214,3 @@ def another_tenants_configs_stay_hidden() -> None:
     ok(hidden.ask("DELETE"))
     assert (there.status, there.body) == (404, probe.fetch().body)
     refused(node.ask("GET", f"/api/v1/configs/{hidden.path}", token=token), 403)
-
-
-CHECKS = [reads_give_what_was_set, a_deleted_config_is_gone_with_its_id,
-          files_are_stored_byte_for_byte, bad_contents_change_nothing,
-          what_curl_calls_a_form_is_none,
-          a_put_by_name_changes_only_what_differs, a_key_does_a_thing_once, lists_come_in_pages,
-          another_tenants_configs_stay_hidden]

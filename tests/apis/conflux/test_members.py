@@ -2,7 +2,7 @@
 
 import re
 
-from apis.conflux.shared import cluster, create, ok, refused, single
+from apis.conflux.shared import Config, cluster, create, ok, refused, single
 from harness.support.api_nodes import MAX_WAIT_S, Node
 from harness.support.server import PortFamily, wait_until
 
@@ -12,8 +12,7 @@ def leader_of(node: Node) -> int | None:
     return leader
 
 
-def one_node_leads_itself() -> None:
-    node = single()
+def test_one_node_leads_itself(node: Node) -> None:
     assert ok(node.ask("GET", "/health"))["status"] == "healthy"
     assert ok(node.ask("GET", "/api/v1/ready"))["status"] == "ready"
     before = ok(node.ask("GET", "/_cluster/status"))
@@ -27,8 +26,7 @@ def one_node_leads_itself() -> None:
         refused(node.ask("POST", f"/_cluster/{path}"), 501, way)
 
 
-def the_leader_hands_over() -> None:
-    three = cluster()
+def test_the_leader_hands_over(three: list[Node]) -> None:
     assert [ok(node.ask("GET", "/ready"))["status"] for node in three] == ["ready"] * 3
     members = ok(three[0].ask("GET", "/_cluster/nodes"))["nodes"]
     assert {one["address"] for one in members} == {node.server.address for node in three}
@@ -41,7 +39,7 @@ def the_leader_hands_over() -> None:
                and all(map(leader_of, three)), MAX_WAIT_S, "all know one leader")
 
 
-def a_member_is_added_and_removed() -> None:
+def test_a_member_is_added_and_removed() -> None:
     node = cluster()[0]
 
     def addresses() -> set[str]:
@@ -67,9 +65,7 @@ def a_member_is_added_and_removed() -> None:
         ports.release()
 
 
-def metrics_have_confluxs_names() -> None:
-    config = create(single())
-
+def test_metrics_have_confluxs_names(config: Config) -> None:
     def scrape() -> dict[str, float]:
         text = single().ask("GET", "/metrics").text
         return {name: float(value) for name, value in re.findall(r"(?m)^(conflux_.*) (\S+)$", text)}
@@ -85,7 +81,3 @@ def metrics_have_confluxs_names() -> None:
     assert before[f'conflux_configs_total{{tenant="{config.tenant}"}}'] == 1
     assert before["conflux_raft_is_leader"] == 1 and before["conflux_raft_current_term"] > 0
     assert before["conflux_raft_last_applied_log_index"] > 0
-
-
-CHECKS = [one_node_leads_itself, the_leader_hands_over, a_member_is_added_and_removed,
-          metrics_have_confluxs_names]

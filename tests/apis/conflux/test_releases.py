@@ -6,7 +6,7 @@ from typing import Any
 
 from apis.conflux import shared
 from apis.conflux.shared import Config, create, ok, refused, single
-from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.api_nodes import MAX_WAIT_S, Node
 from harness.support.server import wait_until
 
 
@@ -36,8 +36,7 @@ def canary(**labels: str) -> dict[str, Any]:
     return {"type": "canary", "canary_labels": labels}
 
 
-def fetch_has_three_spellings_and_two_forms() -> None:
-    node = single()
+def test_fetch_has_three_spellings_and_two_forms(node: Node) -> None:
     config = create(node)
     digest = hashlib.sha256(b"n = 1\n").hexdigest()
     for front in ("/api/v1/fetch/config", "/api/v1/fetch/configs", "/v1/fetch/configs"):
@@ -63,14 +62,14 @@ def fetch_has_three_spellings_and_two_forms() -> None:
     refused(node.ask("GET", target + "x"), 404, "no config")
 
 
-def a_browser_does_not_run_a_content() -> None:
+def test_a_browser_does_not_run_a_content() -> None:
     page = '<script xmlns="http://www.w3.org/1999/xhtml">alert(1)</script>'
     headers = create(single(), page, name="page.xml").fetch().headers
     assert headers["X-Content-Type-Options"] == "nosniff"
     assert "sandbox" in headers["Content-Security-Policy"]
 
 
-def the_highest_rule_that_fits_counts() -> None:
+def test_the_matching_rule_with_the_highest_priority_wins() -> None:
     config = with_versions(5)
     ok(config.ask("PUT", "/releases", [
         rule(1), rule(2, 10, region="eu"), rule(3, 10, Zone="a"),
@@ -90,7 +89,7 @@ def the_highest_rule_that_fits_counts() -> None:
     refused(config.ask("GET", "/resolve"), 404, "no release rule")
 
 
-def rules_come_in_three_shapes_on_three_paths() -> None:
+def test_rules_come_in_three_shapes_on_three_paths() -> None:
     config = with_versions(4)
     node = config.node
     paths = (f"/api/v1/mgt/configs/{config.id}", f"/v1/mgt/configs/{config.id}",
@@ -106,8 +105,7 @@ def rules_come_in_three_shapes_on_three_paths() -> None:
     assert gets(config, canary="true", shard="7") == 2
 
 
-def canary_then_blue_and_green() -> None:
-    config = create(single())
+def test_canary_then_blue_and_green(config: Config) -> None:
     made = ok(config.ask("POST", "/publish", {"content": "n = 2\n", "strategy": canary(ring="0")}))
     assert (made["version_id"], gets(config), gets(config, ring="0")) == (2, 1, 2)
     ok(config.ask("POST", "/publish?strategy=canary&label.host=web-7", b"n = 3\n"))
@@ -120,7 +118,7 @@ def canary_then_blue_and_green() -> None:
     assert ok(config.ask("GET"))["next_default"]["version_id"] == 3
 
 
-def the_body_of_a_rollback_chooses_its_mode() -> None:
+def test_the_body_of_a_rollback_chooses_its_mode() -> None:
     config = with_versions(3)
     for body, of_canary in (({"version_id": 1}, 3), ({"target_version_id": 1, "comment": "x"}, 1),
                             ({"version_id": 1, "mode": "emergency"}, 1),
@@ -130,8 +128,7 @@ def the_body_of_a_rollback_chooses_its_mode() -> None:
         assert (gets(config), gets(config, canary="1")) == (1, of_canary), body
 
 
-def of_writers_who_saw_one_revision_one_wins() -> None:
-    config = create(single())
+def test_of_writers_who_saw_one_revision_one_wins(config: Config) -> None:
     seen = ok(config.ask("GET", "/releases"))["revision"]
     with ThreadPoolExecutor(8) as pool:
         answers = list(pool.map(lambda n: config.ask(
@@ -140,7 +137,7 @@ def of_writers_who_saw_one_revision_one_wins() -> None:
     assert ok(config.ask("GET"))["version_count"] == 2
 
 
-def bad_plans_change_nothing() -> None:
+def test_bad_plans_change_nothing() -> None:
     config = with_versions(2)
     before = ok(config.ask("GET"))
     fresh = {"content": "n = 3"}
@@ -170,7 +167,7 @@ def bad_plans_change_nothing() -> None:
     assert ok(config.ask("GET")) == before
 
 
-def a_release_waits_for_somebody_else() -> None:
+def test_a_release_needs_approval_by_another_user() -> None:
     node, root = shared.guarded()
     tenant = shared.fresh()
     ok(node.ask("POST", "/sa/tenants", {"name": tenant}, token=root), 201)
@@ -208,10 +205,3 @@ def a_release_waits_for_somebody_else() -> None:
     assert config.fetch().text == "n = 2"
     ok(config.ask("PATCH", "", {"approval_settings": None}))
     ok(by_ann.ask("POST", "/rollback", {"version_id": 1}))
-
-
-CHECKS = [fetch_has_three_spellings_and_two_forms, a_browser_does_not_run_a_content,
-          the_highest_rule_that_fits_counts, rules_come_in_three_shapes_on_three_paths,
-          canary_then_blue_and_green, the_body_of_a_rollback_chooses_its_mode,
-          of_writers_who_saw_one_revision_one_wins, bad_plans_change_nothing,
-          a_release_waits_for_somebody_else]
