@@ -1,12 +1,10 @@
-"""The node that checks share, and clients as MemQuorum's users have them."""
+"""The node that tests share, and clients as MemQuorum's users have them."""
 
 import functools
 import importlib
-import json
 import sys
 import tempfile
 import urllib.parse
-import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -15,7 +13,7 @@ import grpc
 from grpc_tools import protoc
 
 from harness.support.api_nodes import MAX_WAIT_S, Node, SharedNodes
-from harness.support.http_client import Response
+from harness.support.http_client import Response, fetch
 
 RUNNING = SharedNodes()
 ON = {"memquorum.enabled": "true"}
@@ -83,11 +81,7 @@ def key_path(user: str, key: str) -> str:
 
 def nacos(node: Node, method: str, path: str, token: str = "", **params: str) -> Any:
     """Asks the Nacos API of the same process."""
-    request = urllib.request.Request(
-        node.server.url(f"{path}?{urllib.parse.urlencode(params)}"), method=method,
-        headers={"Authorization": f"Bearer {token}"} if token else {})
-    with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
-        return json.load(answer)
+    return fetch(method, node.server.url(path), query=params, token=token).ok().json
 
 
 def engines(node: Node) -> dict[int, Any]:

@@ -1,10 +1,9 @@
-"""Streams of entries on one node."""
+"""Writes and reads MemQuorum streams."""
 
-import concurrent.futures
 import itertools
 from typing import Any
 
-from apis.memquorum.clients import rpc, single, status_of
+from apis.memquorum.clients import rpc
 from harness.support.api_nodes import Node
 
 
@@ -15,71 +14,3 @@ def produce(node: Node, topic: str, *values: bytes, partition: int = 0) -> list[
 
 def take(stream: Any, count: int) -> list[bytes]:
     return [entry.value for entry in itertools.islice(stream, count)]
-
-
-def entries_are_read_by_offset() -> None:
-    node = single()
-    assert produce(node, "log", b"\xff", b"", b"c") == [0, 1, 2]
-    got = rpc(node, "Read", topic="log", offset=1, count=1).entries
-    assert [each.value for each in got] == [b""] and got[0].timestamp > 0
-    assert len(rpc(node, "Read", topic="log").entries) == 3
-    assert not rpc(node, "Read", topic="log", offset=3).entries
-    assert not rpc(node, "Read", topic="log", partition=1).entries
-    assert status_of(lambda: rpc(node, "Read", topic="log", partition=16)) == "NOT_FOUND"
-    assert status_of(lambda: rpc(node, "Read", topic="log", offset=-1)) == "INVALID_ARGUMENT"
-    assert status_of(lambda: rpc(node, "Produce", topic="log")) == "INVALID_ARGUMENT"
-
-
-def a_negative_partition_is_a_hash() -> None:
-    """user123 is in shard 7 of 16."""
-    node, entry = single(), {"key": "user:user123:session", "value": b"v", "timestamp": 5}
-    rpc(node, "Produce", topic="user123", partition=-1, entry=entry)
-    for partition in (7, -1):
-        got = rpc(node, "Read", topic="user123", partition=partition).entries
-        assert [(each.key, each.timestamp) for each in got] == [(entry["key"], 5)]
-
-
-def sync_stores_an_offset_once() -> None:
-    def sync(offset: int, value: bytes) -> bool:
-        return rpc(single(), "Sync", offset=offset, entry={"key": "bob", "value": value}).success
-
-    assert [sync(0, b"a"), sync(0, b"a"), sync(0, b"b"), sync(2, b"c"), sync(1, b"b")] == [
-        True, True, False, False, True]
-    assert take(rpc(single(), "Read", partition=5).entries, 9) == [b"a", b"b"]
-
-
-def a_group_goes_on_where_it_was() -> None:
-    node = single()
-    produce(node, "news", b"1", b"2")
-    first = rpc(node, "Subscribe", topic="news", groupId="g")
-    assert take(first, 2) == [b"1", b"2"]
-    second = rpc(node, "Subscribe", topic="news", groupId="g")
-    other = rpc(node, "Subscribe", topic="news", groupId="h")
-    second.initial_metadata()
-    produce(node, "news", b"3")
-    assert take(first, 1) == [b"3"]
-    first.cancel()
-    # Behind the cancellation, on the same connection.
-    rpc(node, "HealthCheck")
-    produce(node, "news", b"4")
-    assert take(second, 1) == [b"4"]
-    assert take(other, 4) == [b"1", b"2", b"3", b"4"]
-    second.cancel()
-    other.cancel()
-    assert status_of(lambda: next(rpc(node, "Subscribe", topic="news"))) == "INVALID_ARGUMENT"
-
-
-def a_late_reader_misses_nothing() -> None:
-    """More than a stream's queue and gRPC's windows hold."""
-    node, count = single(), 300
-    stream = rpc(node, "Subscribe", topic="heavy", groupId="g")
-    values = [b"%d " % n + bytes(100_000) for n in range(count)]
-    with concurrent.futures.ThreadPoolExecutor(16) as pool:
-        offsets = list(pool.map(lambda value: produce(node, "heavy", value)[0], values))
-    assert sorted(offsets) == list(range(count))
-    assert take(stream, count) == [value for _, value in sorted(zip(offsets, values, strict=True))]
-    stream.cancel()
-
-
-CHECKS = [entries_are_read_by_offset, a_negative_partition_is_a_hash, sync_stores_an_offset_once,
-          a_group_goes_on_where_it_was, a_late_reader_misses_nothing]

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: MemQuorum's input from a real Kafka and a mock one, through failures on both sides
 # lane: full
-# needs: release kafka-jars
+# needs: release test-venv kafka-jars
 # cpu: 0.35
 # seconds: 100
 # minutes: 15
 # covers: protocols/apis/memquorum/ tests/apis/memquorum/ tests/clients/harness/ tests/system/monitoring/asking.py
 # asan: long
-exec python3 "$ROOT/tests/apis/memquorum/kafka/run.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/memquorum/kafka "$@"

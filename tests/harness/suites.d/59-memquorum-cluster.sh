@@ -7,4 +7,4 @@
 # minutes: 10
 # covers: protocols/apis/memquorum/ tests/apis/memquorum/ protocols/apis/nacos/
 # asan: long
-exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/memquorum/run.py" --cluster "$@"
+exec "$ROOT/tools/pytest" tests/apis/memquorum/test_cluster.py "$@"

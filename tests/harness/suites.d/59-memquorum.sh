@@ -7,4 +7,4 @@
 # minutes: 10
 # covers: protocols/apis/memquorum/ tests/apis/memquorum/ protocols/apis/nacos/
 # asan: yes
-exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/memquorum/run.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/memquorum/test_{values,streams,permissions}.py "$@"

@@ -6,19 +6,18 @@ import functools
 import os
 import signal
 import subprocess
-import sys
 import tempfile
 import threading
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[3]))
+import pytest
 
 from apis.memquorum.kafka import rdkafka
 from apis.memquorum.kafka.broker import PASSWORD, USER, Broker
 from apis.memquorum.kafka.rdkafka import Record, Topic, mock_cluster
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.checks import SkipError, run_checks
+from harness.support.checks import SkipError
 from harness.support.consul_tally import becomes, same
 from harness.support.restoring import replace_by_backup, resume, wait_for_suspension
 from harness.support.server import Server
@@ -36,6 +35,15 @@ def scratch() -> Path:
 @functools.cache
 def broker() -> Broker:
     return LASTING.enter_context(contextlib.closing(Broker(scratch())))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def shared_broker(request: pytest.FixtureRequest) -> Iterator[None]:
+    """The broker starts slowly, so it does that during the first tests, which use a mock."""
+    with LASTING:
+        if len(request.session.items) > 1:
+            broker()
+        yield
 
 
 def real_topic(name: str, partitions: int) -> Topic:
@@ -78,7 +86,7 @@ def expect(node: Node, key: str, text: str | None, users: Iterable[int]) -> None
         becomes(functools.partial(value, node, f"u{n}", key), text)
 
 
-def bad_settings_are_refused() -> None:
+def test_bad_settings_are_refused() -> None:
     topic = Topic("127.0.0.1:1", "t", 1)
     for properties, more, message in (
             ("\nsasl.jaas.config=Hidden-word\n", {}, "line 2: Java JAAS"),
@@ -108,7 +116,7 @@ def _kinds_of_records(node: Node, topic: Topic) -> None:
     assert "offset 6 of partition 0 was skipped: key is not UTF-8" in node.server.log_text()
 
 
-def failures_of_brokers_lose_and_repeat_nothing() -> None:
+def test_failures_of_brokers_lose_and_repeat_nothing() -> None:
     with mock_cluster(2) as cluster:
         topic = cluster.topic("input", 2)
         for partition in (0, 1):
@@ -146,7 +154,35 @@ def failures_of_brokers_lose_and_repeat_nothing() -> None:
             same(value(node, "ann", "last"), "by REST")
 
 
-def a_restored_cluster_stays_out_of_the_group_until_it_is_resumed() -> None:
+def _recreate(topic: Topic, records: list[Record]) -> None:
+    topic.delete()
+    topic.create()
+    topic.produce(records)
+
+
+def crashes_on_recreated_topics() -> bool:
+    return 0x02040000 <= rdkafka.call("version", gives=ctypes.c_int) < 0x020a0000
+
+
+def require_safe_recreation() -> None:
+    if crashes_on_recreated_topics():
+        raise SkipError("needs librdkafka before 2.4 or from 2.10; this one uses freed memory "
+                        "when a topic is recreated")
+
+
+def test_bugs_of_librdkafka_are_reported_at_startup() -> None:
+    is_old = rdkafka.call("version", gives=ctypes.c_int) < 0x02060100
+    for mechanism in ("SCRAM-SHA-512", "PLAIN"):
+        properties = (f"security.protocol=SASL_PLAINTEXT\nsasl.mechanism={mechanism}\n"
+                      f"sasl.username={USER}\nsasl.password={PASSWORD}\n")
+        with mock_cluster(1) as cluster, nodes(
+                1, settings_of(cluster.topic("t", 1), properties), name="kafka") as (node,):
+            same("cannot authenticate to Kafka 4" in node.server.log_text(),
+                 is_old and mechanism != "PLAIN")
+            same("can crash this node" in node.server.log_text(), crashes_on_recreated_topics())
+
+
+def test_a_restored_cluster_stays_out_of_the_group_until_it_is_resumed() -> None:
     with mock_cluster(1) as cluster:
         topic = cluster.topic("input", 1)
         with nodes(1, settings_of(topic), name="kafka") as (node,):
@@ -159,13 +195,7 @@ def a_restored_cluster_stays_out_of_the_group_until_it_is_resumed() -> None:
             expect(node, "k", "1", range(2))
 
 
-def _recreate(topic: Topic, records: list[Record]) -> None:
-    topic.delete()
-    topic.create()
-    topic.produce(records)
-
-
-def a_recreated_topic_is_read_from_its_beginning() -> None:
+def test_a_recreated_topic_is_read_from_its_beginning() -> None:
     """By TLS and a password, in a file as Windows saves it."""
     topic = real_topic("recreated", 1)
     properties = "\ufeff" + (
@@ -189,7 +219,7 @@ def a_recreated_topic_is_read_from_its_beginning() -> None:
         assert PASSWORD not in node.server.log_text()
 
 
-def a_running_node_notices_a_recreated_topic() -> None:
+def test_a_running_node_notices_a_recreated_topic() -> None:
     require_safe_recreation()
     topic = real_topic("recreated-unnoticed", 1)
     group = {"memquorum.kafka.group": topic.name}
@@ -204,7 +234,7 @@ def a_running_node_notices_a_recreated_topic() -> None:
         assert "rejoining the consumer group" not in node.server.log_text(), node.server.log_tail()
 
 
-def transaction_markers_are_not_records() -> None:
+def test_transaction_markers_are_not_records() -> None:
     topic = real_topic("transactions", 1)
     group = {"memquorum.kafka.group": topic.name}
     topic.transact(("commit", sets("k", "old", range(3))), ("abort", sets("k", "aborted", [0])))
@@ -230,7 +260,7 @@ def transaction_markers_are_not_records() -> None:
         same(metric(node, "new_beginnings_total"), 0)
 
 
-def a_consumer_of_a_deleted_topic_is_replaced() -> None:
+def test_a_consumer_of_a_deleted_topic_is_replaced() -> None:
     """librdkafka 2.0 never finishes destroying such a consumer."""
     require_safe_recreation()
     topic = real_topic("deleted", 2)
@@ -262,28 +292,6 @@ def a_consumer_of_a_deleted_topic_is_replaced() -> None:
         expect(node, "k", "later", range(4))
 
 
-def crashes_on_recreated_topics() -> bool:
-    return 0x02040000 <= rdkafka.call("version", gives=ctypes.c_int) < 0x020a0000
-
-
-def require_safe_recreation() -> None:
-    if crashes_on_recreated_topics():
-        raise SkipError("needs librdkafka before 2.4 or from 2.10; this one uses freed memory "
-                        "when a topic is recreated")
-
-
-def bugs_of_librdkafka_are_reported_at_startup() -> None:
-    is_old = rdkafka.call("version", gives=ctypes.c_int) < 0x02060100
-    for mechanism in ("SCRAM-SHA-512", "PLAIN"):
-        properties = (f"security.protocol=SASL_PLAINTEXT\nsasl.mechanism={mechanism}\n"
-                      f"sasl.username={USER}\nsasl.password={PASSWORD}\n")
-        with mock_cluster(1) as cluster, nodes(
-                1, settings_of(cluster.topic("t", 1), properties), name="kafka") as (node,):
-            same("cannot authenticate to Kafka 4" in node.server.log_text(),
-                 is_old and mechanism != "PLAIN")
-            same("can crash this node" in node.server.log_text(), crashes_on_recreated_topics())
-
-
 @contextlib.contextmanager
 def watched(node: Node, users: range) -> Iterator[None]:
     """Fails if a counter is ever seen to go back."""
@@ -307,7 +315,7 @@ def watched(node: Node, users: range) -> Iterator[None]:
         assert counts and counts == sorted(counts), counts
 
 
-def three_nodes_apply_each_record_once() -> None:
+def test_three_nodes_apply_each_record_once() -> None:
     topic = real_topic("memquorum-input", 3)
     users = range(12)
 
@@ -345,21 +353,3 @@ def three_nodes_apply_each_record_once() -> None:
         becomes(lambda: topic.committed(GROUP), [8006, 8005, 8005])
         expect(other, "k", "by REST", (0, 4, 8))
         same([metric(node, "new_beginnings_total") for node in (left, other)], [0, 0])
-
-
-def main() -> int:
-    with LASTING:
-        if not sys.argv[1:]:
-            broker()  # takes its time beside the first checks
-        return run_checks([bad_settings_are_refused, failures_of_brokers_lose_and_repeat_nothing,
-                           bugs_of_librdkafka_are_reported_at_startup,
-                           a_restored_cluster_stays_out_of_the_group_until_it_is_resumed,
-                           a_recreated_topic_is_read_from_its_beginning,
-                           a_running_node_notices_a_recreated_topic,
-                           transaction_markers_are_not_records,
-                           a_consumer_of_a_deleted_topic_is_replaced,
-                           three_nodes_apply_each_record_once])
-
-
-if __name__ == "__main__":
-    sys.exit(main())

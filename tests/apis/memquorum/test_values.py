@@ -15,14 +15,13 @@ from apis.memquorum.clients import (
     single,
     status_of,
 )
-from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.server import PortFamily, wait_until
 
 VALUE_BYTES_MAX = (4 << 20) - 4096
 
 
-def quick_start_on_one_node() -> None:
-    node = single()
+def test_quick_start_on_one_node(node: Node) -> None:
     quick_start.write(node)
     quick_start.read(node)
     node.server.kill9()
@@ -33,7 +32,7 @@ def quick_start_on_one_node() -> None:
     assert "no other node" in quick_start.curl(node, quick_start.TRANSFER)["error"]
 
 
-def an_engines_health_is_on_the_consoles_port() -> None:
+def test_an_engines_health_is_on_the_consoles_port() -> None:
     family = PortFamily()
     with nodes(1, {**ON, "storage.partitions": 1, "console.port": family.port},
                name="memquorum-console") as (node,):
@@ -42,8 +41,7 @@ def an_engines_health_is_on_the_consoles_port() -> None:
     family.release()
 
 
-def both_styles_and_grpc_are_one_memory() -> None:
-    node = single()
+def test_both_rest_styles_and_grpc_share_their_data(node: Node) -> None:
     for user, key, value in (("用户", "a/b c?", "🙂\n\"\0"), ("a:b", "c", ""), ("a", "b:c", "x")):
         assert rpc(node, "Set", userId=user, key=key, value=value).message == (
             "Value set successfully")
@@ -60,14 +58,14 @@ def both_styles_and_grpc_are_one_memory() -> None:
     assert ok(node.ask("GET", f"{MEMORY}/users/12/keys?pattern=%5Ba-j%5D")) == {"keys": []}
 
 
-def the_largest_value_comes_back() -> None:
+def test_the_largest_value_comes_back() -> None:
     node, value = single(), "v" * VALUE_BYTES_MAX
     ok(node.ask("POST", key_path("big", "k"), {"value": value}))
     refused(node.ask("POST", key_path("big", "k"), {"value": value + "v"}), 400, "longer than")
     assert rpc(node, "Get", userId="big", key="k").value == value
 
 
-def bad_input_changes_nothing() -> None:
+def test_bad_input_changes_nothing() -> None:
     node, path = single(), key_path("careless", "k")
     assert node.ask("POST", path, {}).json == {"error": "Value is required"}
     for body, cause in (({"value": None}, "Value is required"), ({"value": 1}, "a string"),
@@ -88,14 +86,14 @@ def bad_input_changes_nothing() -> None:
     assert not rpc(node, "List", userId="careless").keys
 
 
-def strangers_do_not_stop_a_node() -> None:
+def test_web_pages_and_remote_callers_cannot_stop_a_node() -> None:
     for headers, cause in (({"Origin": single().url}, "web pages"),
                            ({"X-Forwarded-For": "192.0.2.1"}, "own host")):
         refused(single().ask("POST", "/api/v1/admin/shutdown", headers=headers), 403, cause)
     assert ok(single().ask("GET", "/actuator/health/readiness")) == {"status": "UP"}
 
 
-def the_log_level_changes() -> None:
+def test_the_log_level_changes() -> None:
     node, path = single(), "/actuator/loggers/ROOT"
     quick_start.says(node, quick_start.LOG_LEVEL, None)
     assert ok(node.ask("GET", path))["effectiveLevel"] == "DEBUG"
@@ -106,16 +104,14 @@ def the_log_level_changes() -> None:
     assert ok(node.ask("GET", path))["effectiveLevel"] == "INFO"
 
 
-def outsiders_take_no_part_in_raft() -> None:
-    node = single()
+def test_raft_calls_from_clients_are_refused(node: Node) -> None:
     vote = rpc(node, "RequestVote", term=99, candidateId="x", lastLogIndex=1 << 40, lastLogTerm=99)
     added = rpc(node, "AppendEntries", term=99, leaderId="x", entries=[{"term": 99, "index": 1}])
     assert not vote.voteGranted and not added.success
     assert 0 < vote.term == added.term < 99
 
 
-def one_node_shows_itself() -> None:
-    node = single()
+def test_a_standalone_node_reports_its_status_and_metrics(node: Node) -> None:
     wait_until(lambda: engines(node), MAX_WAIT_S, "it is registered")
     assert engines(node)[node.grpc_port]["instanceId"] == "one"
     status = rpc(node, "GetClusterStatus")
@@ -128,9 +124,3 @@ def one_node_shows_itself() -> None:
     for name in ('memquorum_raft_leader_elections_total{group="shard-15"}', "http_requests_total",
                  "jvm_memory_used_bytes", "process_cpu_seconds_total"):
         assert f"\n{name}" in text, name
-
-
-CHECKS = [quick_start_on_one_node, an_engines_health_is_on_the_consoles_port,
-          both_styles_and_grpc_are_one_memory,
-          the_largest_value_comes_back, bad_input_changes_nothing, strangers_do_not_stop_a_node,
-          the_log_level_changes, outsiders_take_no_part_in_raft, one_node_shows_itself]

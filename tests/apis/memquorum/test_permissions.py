@@ -18,6 +18,7 @@ from apis.memquorum.clients import (
     status_of,
 )
 from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.http_client import log_in
 
 PASSWORD = "a long pass word 1"
 # What Nacos' API grants each of them.
@@ -73,11 +74,6 @@ METHODS: dict[str, tuple[dict[str, Any], set[str]]] = {
 }
 
 
-def log_in(node: Node, user: str) -> str:
-    return nacos(node, "POST", "/v3/auth/user/login", username=user,
-                 password=PASSWORD)["accessToken"]
-
-
 @functools.cache
 def guarded() -> tuple[Node, dict[str, str]]:
     """And the callers' tokens."""
@@ -85,7 +81,7 @@ def guarded() -> tuple[Node, dict[str, str]]:
         **ON, "storage.partitions": 2, "core.auth.enabled": "true",
         "core.auth.metrics.enabled": "true"}, name="memquorum-guarded")[0]
     nacos(node, "POST", "/v3/auth/user/admin", password=PASSWORD)
-    admin = log_in(node, "nacos")
+    admin = log_in(node.server, "nacos", PASSWORD)
     tokens = {"admin": admin, "nobody": "", "forger": admin[:-8] + "A" * 8}
     for user, grants in GRANTS.items():
         nacos(node, "POST", "/v3/auth/user", admin, username=user, password=PASSWORD)
@@ -93,11 +89,32 @@ def guarded() -> tuple[Node, dict[str, str]]:
         for resource, action in grants:
             nacos(node, "POST", "/v3/auth/permission", admin, role=user, resource=resource,
                   action=action)
-        tokens[user] = log_in(node, user)
+        tokens[user] = log_in(node.server, user, PASSWORD)
     return node, tokens
 
 
-def who_may_ask_which_route() -> None:
+def calling(method: str, who: str) -> Callable[[], Any]:
+    node, tokens = guarded()
+    if method != "Subscribe":
+        return lambda: rpc(node, method, tokens[who], **METHODS[method][0])
+    return lambda: next(rpc(node, method, tokens[who], groupId=who, **METHODS[method][0]))
+
+
+# This test must come first, because the audit log aggregates repeated refusals.
+def test_changes_and_refusals_are_audited() -> None:
+    node, tokens = guarded()
+    for who in ("everywhere", "reader"):
+        node.ask("POST", key_path("carol", "k"), {"value": "secret"}, token=tokens[who])
+        status_of(functools.partial(rpc, node, "Set", tokens[who], userId="carol", key="k"))
+    ok(node.ask("GET", key_path("carol", "k"), token=tokens["everywhere"]))
+    page = nacos(node, "GET", "/v3/console/audit/logs", tokens["admin"],
+                 resource="memquorum:users:carol")["data"]["pageItems"]
+    assert sorted((each["operator"], each["result"]) for each in page) == [
+        *[("everywhere", "SUCCESS")] * 2, *[("reader", "DENIED")] * 2], page
+    assert "secret" not in str(page)
+
+
+def test_every_route_checks_permissions() -> None:
     node, tokens = guarded()
     listed = subprocess.run([node.server.binary, "--list-interfaces"], capture_output=True,
                             text=True, check=True).stdout
@@ -113,14 +130,7 @@ def who_may_ask_which_route() -> None:
             assert got.status == wanted, f"{who}: {method} {path}: {got}, not {wanted}"
 
 
-def calling(method: str, who: str) -> Callable[[], Any]:
-    node, tokens = guarded()
-    if method != "Subscribe":
-        return lambda: rpc(node, method, tokens[who], **METHODS[method][0])
-    return lambda: next(rpc(node, method, tokens[who], groupId=who, **METHODS[method][0]))
-
-
-def who_may_call_which_method() -> None:
+def test_every_grpc_method_checks_permissions() -> None:
     assert METHODS.keys() == SERVICE_OF.keys()
     for method, (_, allowed) in METHODS.items():
         for who in ALL:
@@ -130,20 +140,7 @@ def who_may_call_which_method() -> None:
             assert got == wanted, f"{who}: {method}: {got}, not {wanted}"
 
 
-def changes_and_refusals_are_audited() -> None:
-    node, tokens = guarded()
-    for who in ("everywhere", "reader"):
-        node.ask("POST", key_path("carol", "k"), {"value": "secret"}, token=tokens[who])
-        status_of(functools.partial(rpc, node, "Set", tokens[who], userId="carol", key="k"))
-    ok(node.ask("GET", key_path("carol", "k"), token=tokens["everywhere"]))
-    page = nacos(node, "GET", "/v3/console/audit/logs", tokens["admin"],
-                 resource="memquorum:users:carol")["data"]["pageItems"]
-    assert sorted((each["operator"], each["result"]) for each in page) == [
-        *[("everywhere", "SUCCESS")] * 2, *[("reader", "DENIED")] * 2], page
-    assert "secret" not in str(page)
-
-
-def a_stream_ends_with_its_permission() -> None:
+def test_a_stream_ends_with_its_permission() -> None:
     node, tokens = guarded()
     stream = rpc(node, "Subscribe", tokens["reader"], topic="ends", groupId="g")
     rpc(node, "Produce", tokens["admin"], topic="ends", entry={"key": "before"})
@@ -154,13 +151,8 @@ def a_stream_ends_with_its_permission() -> None:
     assert status_of(lambda: next(stream)) == "PERMISSION_DENIED"
 
 
-def an_administrator_stops_a_node_from_anywhere() -> None:
+def test_an_administrator_stops_a_node_from_anywhere() -> None:
     node, tokens = guarded()
     ok(node.ask("POST", "/api/v1/admin/shutdown", token=tokens["admin"],
                 headers={"X-Forwarded-For": "192.0.2.1"}))
     assert node.server.process.wait(MAX_WAIT_S) == 0
-
-
-# The audit log comes first: it sums up refusals that it has seen before.
-CHECKS = [changes_and_refusals_are_audited, who_may_ask_which_route, who_may_call_which_method,
-          a_stream_ends_with_its_permission, an_administrator_stops_a_node_from_anywhere]

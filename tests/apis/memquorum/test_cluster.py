@@ -90,7 +90,7 @@ def read_at_a_deposed_leader(three: list[Node]) -> None:
     soon(lambda: other.ask("DELETE", path).status == 200, "the key is deleted")
 
 
-def three_nodes_outlive_a_leader() -> None:
+def test_three_nodes_outlive_a_leader() -> None:
     with nodes(3, SETTINGS, name="memquorum-three") as three:
         await_registry(three[0], three)
         meta = engines(three[0])[three[1].grpc_port]["metadata"]
@@ -142,7 +142,7 @@ def three_nodes_outlive_a_leader() -> None:
         assert right.ask("GET", key_path("user123", "mykey")).status in (503, 504)
 
 
-def a_node_without_a_replica_answers() -> None:
+def test_a_node_without_a_replica_answers() -> None:
     with nodes(4, SETTINGS, name="memquorum-four") as four:
         def replicas() -> list[str]:
             return shard_at(four[0])["replicas"]
@@ -165,6 +165,3 @@ def a_node_without_a_replica_answers() -> None:
         produce(holder, "t", b"far", partition=SHARD)
         assert take(stream, 1) == [b"far"]
         stream.cancel()
-
-
-CHECKS = [three_nodes_outlive_a_leader, a_node_without_a_replica_answers]
