@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # about: registries of MCP servers, agents, prompts and skills, on one node and three
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.5
 # seconds: 5
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/ai.py tests/clients/harness/
-exec python3 "$ROOT/tests/apis/nacos/ai.py" "$@"
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_ai.py tests/clients/harness/
+exec "$ROOT/tools/pytest" tests/apis/nacos/test_ai.py "$@"

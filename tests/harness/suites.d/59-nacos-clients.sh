@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # about: listeners, subscribers and publishers as any node shows them; the console's port
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.2
 # seconds: 15
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/watchers.py tests/clients/harness/
-exec python3 "$ROOT/tests/apis/nacos/watchers.py" "$@"
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_watchers.py tests/clients/harness/
+exec "$ROOT/tools/pytest" tests/apis/nacos/test_watchers.py "$@"

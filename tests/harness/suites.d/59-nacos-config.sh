@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: search, history, rollback, gray releases, parts and capacity of configs
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.35
 # seconds: 10
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/config.py tests/clients/harness/
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_config.py tests/clients/harness/
 # asan: long
-exec python3 "$ROOT/tests/apis/nacos/config.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/nacos/test_config.py "$@"

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: musterctl for configs and services; its progress output and shell completion
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.7
 # seconds: 5
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/musterctl.py tools/musterctl/ protocols/apis/consul/
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_musterctl.py tools/musterctl/ protocols/apis/consul/
 # covers: deploy/completion/ tests/system/operations/command_line.py tests/clients/harness/
-exec python3 "$ROOT/tests/apis/nacos/musterctl.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/nacos/test_musterctl.py "$@"

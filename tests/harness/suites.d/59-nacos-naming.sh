@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # about: administration of services, switches and health checks, on one node and three
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.2
 # seconds: 20
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/naming.py protocols/apis/consul/ tests/system/cluster/
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_naming.py protocols/apis/consul/ tests/system/cluster/
 # covers: tests/system/monitoring/asking.py
 # asan: long
-exec python3 "$ROOT/tests/apis/nacos/naming.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/nacos/test_naming.py "$@"

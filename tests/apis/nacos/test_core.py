@@ -1,25 +1,18 @@
-#!/usr/bin/env python3
 """Namespaces, operations on the cluster and locks: on one node, with accounts, and on three."""
 
 import contextlib
 import json
-import sys
 import threading
 import time
-import urllib.error
-import urllib.request
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
 from clients.harness.accounts import Admin, User, log_in
-from harness.support.checks import run_checks
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.grpc_connection import GrpcConnection
+from harness.support.http_client import fetch, metric
 from harness.support.server import CLUSTER_OFFSET, Server, wait_until
 from harness.support.stopping import CheckedServer
 from system.cluster.network import Loopback
@@ -42,13 +35,7 @@ def data(node: Server, method: str, path: str, status: int = 200, **parameters: 
 
 
 def post_json(node: Server, path: str, **members: object) -> int:
-    request = urllib.request.Request(node.url(path), json.dumps(members).encode(),
-                                     {"Content-Type": "application/json"})
-    try:
-        with urllib.request.urlopen(request, timeout=WAIT_S) as answer:
-            return answer.status
-    except urllib.error.HTTPError as refusal:
-        return refusal.code
+    return fetch("POST", node.url(path), members).status
 
 
 def by_sdk(node: Server, operation: str, key: str, ttl_ms: int = -1, token: str = "") -> Json:
@@ -57,11 +44,6 @@ def by_sdk(node: Server, operation: str, key: str, ttl_ms: int = -1, token: str 
         lock = {"key": key, "expiredTime": ttl_ms, "lockType": "NACOS_LOCK"}
         return link.call("LockOperationRequest",
                          {"lockInstance": lock, "lockOperationEnum": operation})[1]
-
-
-def metric(node: Server, series: str) -> float:
-    lines = call(node, "GET", "/actuator/prometheus")[1].splitlines()
-    return next(float(line.split()[-1]) for line in lines if line.startswith(f"{series} "))
 
 
 def leads(node: Server) -> bool:
@@ -79,7 +61,7 @@ def three_nodes() -> Iterator[Cluster]:
         yield cluster
 
 
-def operations() -> None:
+def test_core_operations_on_one_node() -> None:
     with CheckedServer(settings={"nacos.defaultGroupQuota": 7}) as node:
         def highest_id() -> int:
             return data(node, "GET", "/v1/core/ops/idInfo")["partition-0"]["currentId"]
@@ -105,7 +87,7 @@ def operations() -> None:
         wait_until(lambda: "write requested on" in node.log_text(), WAIT_S, "a line of debug")
 
 
-def locks_have_one_holder() -> None:
+def test_locks_have_one_holder() -> None:
     with CheckedServer() as node:
         fence = data(node, "POST", LOCK, key="a", owner="ann", ttlMs=LONG_MS)["fenceToken"]
         assert "ann" in data(node, "POST", LOCK, 409, key="a", owner="ann", waitMs=150)
@@ -137,7 +119,7 @@ def locks_have_one_holder() -> None:
         data(node, "DELETE", LOCK, 409, key="brief", fenceToken=late)
 
 
-def permissions() -> None:
+def test_core_routes_check_permissions() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
@@ -202,7 +184,7 @@ class Contest:
             self._ask(worker, "DELETE", owner=me)
 
 
-def locks_outlive_the_leader() -> None:
+def test_locks_outlive_the_leader() -> None:
     with three_nodes() as cluster, ThreadPoolExecutor(4) as pool:
         contest = Contest(cluster.nodes)
         workers = [pool.submit(contest.work, number) for number in range(4)]
@@ -225,7 +207,7 @@ def locks_outlive_the_leader() -> None:
         assert data(other, "POST", LOCK, key="brief", waitMs=60_000)["fenceToken"] > brief
 
 
-def members_are_operated() -> None:
+def test_member_operations_on_a_cluster() -> None:
     with three_nodes() as cluster:
         heir, third, first = sorted(cluster.nodes, key=leads)
         assert set(call(heir, "GET", "/serverlist")[1].split()) == {
@@ -242,8 +224,3 @@ def members_are_operated() -> None:
         data(first, "POST", raft, command="removePeer", value=third.address)
         cluster.wait_for_members(first, "it is forgotten",
                                  lambda left: left and third.address not in left)
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([operations, locks_have_one_holder, permissions, locks_outlive_the_leader,
-                         members_are_operated]))

@@ -1,24 +1,17 @@
 """The registries of MCP servers, agents, prompts, skills and agent specs."""
 
 import json
-import sys
-import urllib.error
-import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
 
 from clients.harness.accounts import Admin, User, log_in
 from harness.support.archives import MULTIPART, multipart, unzipped, zipped
-from harness.support.checks import run_checks
 from harness.support.cluster import three_nodes
 from harness.support.connection import Connection
 from harness.support.grpc_connection import GrpcConnection
+from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 from harness.support.stopping import CheckedServer
 
@@ -55,15 +48,13 @@ class Caller:
         assert expected == (status if expected < 600 else body["code"]), (path, given, body)
 
     def raw(self, path: str, file: bytes = b"") -> tuple[int, Any, bytes]:
-        request = urllib.request.Request(
-            self.node.url(f"{path}&namespaceId={self.space}&accessToken={self.token}"),
-            multipart({"file": file}) if file else None,
-            {"Content-Type": MULTIPART} if file else {})
-        try:
-            with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
-                return answer.status, answer.headers, answer.read()
-        except urllib.error.HTTPError as refusal:
-            return refusal.code, refusal.headers, refusal.read()
+        url = self.node.url(f"{path}&namespaceId={self.space}&accessToken={self.token}")
+        if file:
+            response = fetch("POST", url, multipart({"file": file}),
+                             headers={"Content-Type": MULTIPART})
+        else:
+            response = fetch("GET", url)
+        return response.status, response.headers, response.body
 
     def upload(self, files: dict[str, str], query: str = "", kind: str = "skills") -> int:
         return self.raw(f"/v3/admin/ai/{kind}/upload?{query}", zipped(files))[0]
@@ -376,7 +367,7 @@ def check_all(first: Server, second: Server) -> None:
         check(Caller(first, check.__name__), Caller(second, check.__name__))
 
 
-def one_node_keeps_the_registries() -> None:
+def test_one_node_keeps_the_registries() -> None:
     with CheckedServer() as node:
         check_all(node, node)
         status, _, archive = Caller(node, "check_official").raw("/v3/admin/cs/config/export?")
@@ -385,12 +376,12 @@ def one_node_keeps_the_registries() -> None:
         assert mark_of(copy, "io.x/b") == "two"
 
 
-def a_member_shows_what_another_took() -> None:
+def test_a_member_shows_writes_to_another_member() -> None:
     with three_nodes() as nodes:
         check_all(nodes[0], nodes[2])
 
 
-def a_change_that_was_cut_off_is_finished() -> None:
+def test_a_change_that_was_cut_off_is_finished() -> None:
     with CheckedServer() as node, ThreadPoolExecutor(1) as pool:
         at, done = Caller(node), [0]
         made = at("POST", "mcp", **marked("cut", "1", "0"))
@@ -415,33 +406,7 @@ def a_change_that_was_cut_off_is_finished() -> None:
         assert (at.config("mcp-tools", tools), at.config(*where)) == ({"tools": []}, index)
 
 
-def pending_writes_are_finished_without_a_reader() -> None:
-    """The agent is in a partition with the index, and the skill is as an older release left it."""
-    with CheckedServer() as node:
-        at = Caller(node)
-        at("POST", "a2a", agentCard=card("left"))
-        index = at.config("agent", "left")
-        at.publish("agent", "left", index | {"musterPending": {"parts": {"left-1": "[1]"}}})
-        at.publish("nacos-ai-skill", "gone.json", {"musterPending": {"parts": {"gone:1": "[2]"}}})
-        node.kill9()
-        node.start()
-        wait_until(lambda: (at.config("agent", "left"), at.config("nacos-ai-skill", "gone.json"))
-                   == (index, None), MAX_WAIT_S, "the job finishes both changes")
-        assert at.config("agent-version", "left-1") == [1]
-        assert at.config("nacos-ai-skill-version", "gone:1") == [2]
-
-
-def a_quota_limits_only_new_entries() -> None:
-    with CheckedServer(settings={"config.capacity.limit-check": "true"}) as node:
-        at = Caller(node, "small")
-        at("POST", "/v3/admin/cs/capacity", quota=1)
-        at("POST", "a2a", agentCard=card("first"))
-        at("PUT", "a2a", agentCard=card("first", "2"))
-        assert "reach quota" in str(at.send("POST", "a2a", agentCard=card("second"))[1])
-        assert at("GET", "a2a/list")["totalCount"] == 1
-
-
-def users_reach_only_their_entries() -> None:
+def test_users_reach_only_their_entries() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
@@ -485,8 +450,27 @@ def users_reach_only_their_entries() -> None:
         assert [each["name"] for each in ann("GET", "/v0/servers")["servers"]] == ["hers", "other"]
 
 
-if __name__ == "__main__":
-    sys.exit(run_checks([one_node_keeps_the_registries, a_member_shows_what_another_took,
-                         a_change_that_was_cut_off_is_finished, users_reach_only_their_entries,
-                         pending_writes_are_finished_without_a_reader,
-                         a_quota_limits_only_new_entries]))
+def test_pending_writes_are_finished_without_a_reader() -> None:
+    """The agent is in a partition with the index, and the skill is as an older release left it."""
+    with CheckedServer() as node:
+        at = Caller(node)
+        at("POST", "a2a", agentCard=card("left"))
+        index = at.config("agent", "left")
+        at.publish("agent", "left", index | {"musterPending": {"parts": {"left-1": "[1]"}}})
+        at.publish("nacos-ai-skill", "gone.json", {"musterPending": {"parts": {"gone:1": "[2]"}}})
+        node.kill9()
+        node.start()
+        wait_until(lambda: (at.config("agent", "left"), at.config("nacos-ai-skill", "gone.json"))
+                   == (index, None), MAX_WAIT_S, "the job finishes both changes")
+        assert at.config("agent-version", "left-1") == [1]
+        assert at.config("nacos-ai-skill-version", "gone:1") == [2]
+
+
+def test_a_quota_limits_only_new_entries() -> None:
+    with CheckedServer(settings={"config.capacity.limit-check": "true"}) as node:
+        at = Caller(node, "small")
+        at("POST", "/v3/admin/cs/capacity", quota=1)
+        at("POST", "a2a", agentCard=card("first"))
+        at("PUT", "a2a", agentCard=card("first", "2"))
+        assert "reach quota" in str(at.send("POST", "a2a", agentCard=card("second"))[1])
+        assert at("GET", "a2a/list")["totalCount"] == 1

@@ -1,23 +1,17 @@
 """Import, export, clone and validation of configs."""
 
 import contextlib
-import http.client
 import json
-import sys
 import urllib.parse
 import zipfile
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import Any
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
 
 from clients.harness.accounts import FORM, Admin, User, ask, log_in
 from harness.support.archives import MULTIPART, multipart, unzipped, zipped
-from harness.support.checks import run_checks
 from harness.support.cluster import three_nodes
 from harness.support.grpc_connection import GrpcConnection
+from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 from harness.support.stopping import CheckedServer
 
@@ -43,14 +37,9 @@ class Space:
 
     def send(self, path: str, query: dict[str, str], body: bytes | None = None,
              kind: str = FORM) -> tuple[int, bytes]:
-        shown = {"Authorization": f"Bearer {self.token}"} if self.token else {}
-        with contextlib.closing(
-                http.client.HTTPConnection(self.node.address, timeout=MAX_WAIT_S)) as link:
-            link.request("GET" if body is None else "POST",
-                         f"/nacos{path}?{urllib.parse.urlencode(query)}", body,
-                         {"Content-Type": kind, **shown})
-            answer = link.getresponse()
-            return answer.status, answer.read()
+        response = fetch("GET" if body is None else "POST", self.node.url(path), body, query=query,
+                         headers={"Content-Type": kind}, token=self.token, timeout_s=MAX_WAIT_S)
+        return response.status, response.body
 
     def post(self, path: str, **form: str) -> tuple[int, bytes]:
         return self.send(path, {"namespaceId": self.name}, urllib.parse.urlencode(form).encode())
@@ -99,7 +88,7 @@ def names(*those: str) -> list[dict[str, str]]:
     return [{"dataId": name, "group": "G"} for name in those]
 
 
-def all_arrives_as_it_left() -> None:
+def test_export_and_import_preserve_configs() -> None:
     configs = {
         "app.yml": {"type": "yaml", "appName": "shop", "configTags": "a,b",
                     "desc": " 订单: \"x\" \\ #\n\t\x85\u2028😀"},
@@ -138,7 +127,7 @@ def all_arrives_as_it_left() -> None:
             assert dots.contents() == source.contents()
 
 
-def policies_decide() -> None:
+def test_policies_resolve_conflicts() -> None:
     files = {"G/a": "new", "G/b": "new", "G/c": "new"}
     expected = {
         "ABORT": ({"succCount": 1, "skipCount": 1, "failData": names("b"), "skipData": names("c")},
@@ -167,7 +156,7 @@ def inside(folder: str, slash: str = "/") -> dict[str, str]:
     return {f"{folder}/{name}".replace("/", slash): text for name, text in files.items()}
 
 
-def as_other_tools_pack() -> None:
+def test_archives_from_other_tools_are_imported() -> None:
     fork = b"\0\5\26\7\0\2\xff"
     archives = {
         "stored": zipped(PLAIN, method=zipfile.ZIP_STORED),
@@ -196,7 +185,7 @@ def as_other_tools_pack() -> None:
         assert Space(node).contents() == {"G/a": "x"}
 
 
-def bad_archives_change_nothing() -> None:
+def test_bad_archives_change_nothing() -> None:
     def beside(name: str, content: str | bytes) -> bytes:
         return zipped({"G/a.yml": "a: 1", name: content})
 
@@ -226,7 +215,7 @@ def bad_archives_change_nothing() -> None:
             assert not space.contents(), cause
 
 
-def a_quota_ends_it() -> None:
+def test_an_import_stops_at_the_quota() -> None:
     settings = {"config.capacity.limit-check": "true", "config.capacity.default-tenant-quota": 3}
     with CheckedServer(settings=settings) as node:
         space = Space(node).another("small")
@@ -236,7 +225,7 @@ def a_quota_ends_it() -> None:
         assert reply["data"]["succCount"] == len(space.contents()) == 3, reply
 
 
-def each_config_needs_permission() -> None:
+def test_each_config_needs_permission() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
@@ -265,7 +254,7 @@ def each_config_needs_permission() -> None:
         assert list(public.contents()) == ["G/secret"]
 
 
-def many_on_three_nodes() -> None:
+def test_many_configs_are_transferred_on_three_nodes() -> None:
     files = {f"G{number % 7}/c{number}": f"n={number}" for number in range(700)}
     with three_nodes() as nodes:
         first, second, third = (Space(node) for node in nodes)
@@ -306,7 +295,7 @@ MALFORMED = [
     ("properties", "a=1\nb=C:\\users", 2, "escape")]
 
 
-def faults_have_line_and_cause() -> None:
+def test_validation_errors_have_a_line_and_cause() -> None:
     with CheckedServer() as node:
         space = Space(node)
         for kind, text in WELL_FORMED.items():
@@ -333,7 +322,7 @@ def check_publishes(node: Server, **asking: str) -> None:
     assert space.contents() == {"G/a": "{}"}
 
 
-def publishes_are_checked_on_request() -> None:
+def test_publishes_are_checked_on_request() -> None:
     with CheckedServer() as node:
         check_publishes(node, validate="true")
         Space(node).publish("a", "{", type="json")
@@ -341,10 +330,3 @@ def publishes_are_checked_on_request() -> None:
         check_publishes(node)
         Space(node).publish("cipher-aes-a", "0af3", type="json", encryptedDataKey="k")
         assert Space(node).load(zipped({"G/b.json": "{"}))[0] == 400
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([
-        all_arrives_as_it_left, policies_decide, as_other_tools_pack, bad_archives_change_nothing,
-        a_quota_ends_it, each_config_needs_permission, many_on_three_nodes,
-        faults_have_line_and_cause, publishes_are_checked_on_request]))

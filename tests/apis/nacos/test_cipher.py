@@ -3,20 +3,14 @@
 import base64
 import contextlib
 import hashlib
-import re
 import signal
-import sys
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
-from clients.harness.accounts import ask
-from harness.support.checks import run_checks
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
+from harness.support.http_client import metric
 from harness.support.server import Server, wait_until
 from harness.support.stored_bytes import files_with
 from system.backup.shell import MAX_WAIT_S, Shell
@@ -47,13 +41,6 @@ class KeyFile:
         self.path.write_bytes("\r\n".join(lines).encode())
 
 
-def figure(node: Server, name: str) -> float:
-    text = ask(node, "GET", "/actuator/prometheus")
-    values = re.findall(rf"^{name}(?:{{.*}})? (\S+)$", text, re.MULTILINE)
-    assert values, f"there is no {name}"
-    return sum(map(float, values))
-
-
 def reload(node: Server, says: str) -> None:
     before = len(node.log_text())
     node.process.send_signal(signal.SIGHUP)
@@ -61,9 +48,9 @@ def reload(node: Server, says: str) -> None:
 
 
 def settles(node: Server) -> None:
-    wait_until(lambda: figure(node, "muster_encryption_pending") == 0, MAX_WAIT_S,
+    wait_until(lambda: metric(node, "muster_encryption_pending") == 0, MAX_WAIT_S,
                node.log_tail, 0.1)
-    assert figure(node, "muster_encryption_key_needed") == 1
+    assert metric(node, "muster_encryption_key_needed") == 1
     assert not files_with(node.data, SECRET.encode())
 
 
@@ -130,7 +117,7 @@ def cut_their_logs(nodes: list[Server]) -> None:
     wait_until(flushed, MAX_WAIT_S, "flushes of the tables")
 
 
-def existing_data_is_encrypted_across_a_kill() -> None:
+def test_existing_data_is_encrypted_across_a_kill() -> None:
     with Shell() as shell:
         node = shell.node().start()
         names = [f"old-{number}" for number in range(100)]
@@ -152,7 +139,7 @@ def existing_data_is_encrypted_across_a_kill() -> None:
         assert node.stop(MAX_WAIT_S) == 0, node.log_tail()
 
 
-def no_start_without_the_key() -> None:
+def test_no_start_without_the_key() -> None:
     with Shell() as shell:
         keys = KeyFile(shell, "one")
         node = shell.node(keys.argument).start()
@@ -167,14 +154,14 @@ def no_start_without_the_key() -> None:
         refuses(node, f"config.encryption.key-file: {keys.path}")
         with contextlib.closing(Server(data=node.data)) as other:
             refuses(other, "key-file is not set")
-        # This line makes older servers refuse the directory (tests/system/upgrade/with_released.py).
+        # This line makes older servers refuse the directory, as tests/system/upgrade checks.
         assert "\nformat 2\n" in (node.data / "IDENTITY").read_text()
         keys.write("one")
         shows(node.start(), ["kept"])
         assert key("one")[:20] not in node.log_text()
 
 
-def keys_change_under_load_and_across_a_kill() -> None:
+def test_keys_change_under_load_and_across_a_kill() -> None:
     with Shell() as shell:
         keys = KeyFile(shell, "one")
         node = shell.node(keys.argument).start()
@@ -183,14 +170,14 @@ def keys_change_under_load_and_across_a_kill() -> None:
             reload(node, "keeping the previous keys: the data directory needs the key one")
             keys.write("two", "one")
             reload(node, "the key two; this node needs no other")
-        assert figure(node, "muster_encryption_rewrapped_total") > 10
+        assert metric(node, "muster_encryption_rewrapped_total") > 10
         # A running backup delays the next key change.
         with contextlib.closing(Connection(node.address, MAX_WAIT_S)) as link:
             assert link.call("POST", "/muster/v1/backup/pins?backup=1&partitions=0")[0] == 200
         keys.write("three", "two")
         reload(node, "new values are encrypted with the key three")
         publish_all(node, ["late"])
-        assert figure(node, "muster_encryption_pending") == 1
+        assert metric(node, "muster_encryption_pending") == 1
         node.kill9()
         for left, missing in (("three", "two"), ("two", "three")):
             keys.write(left)
@@ -202,7 +189,7 @@ def keys_change_under_load_and_across_a_kill() -> None:
         shows(node.start(), [*written, "late"])
 
 
-def an_archive_is_restored_with_any_key_or_none() -> None:
+def test_an_archive_is_restored_with_any_key_or_none() -> None:
     with Shell() as shell:
         node = shell.node(KeyFile(shell, "one").argument).start()
         publish_all(node, ["kept"])
@@ -215,7 +202,7 @@ def an_archive_is_restored_with_any_key_or_none() -> None:
         shows(restored, ["kept"])
 
 
-def members_have_their_own_keys_or_none() -> None:
+def test_members_have_their_own_keys_or_none() -> None:
     with (Shell() as shell, contextlib.closing(Loopback(3)) as network,
           contextlib.closing(Cluster.on_network(network, "sealed")) as cluster):
         sealed, plain, behind = cluster.nodes
@@ -236,23 +223,16 @@ def members_have_their_own_keys_or_none() -> None:
             cut_their_logs([sealed, plain])
 
         def comparisons() -> float:
-            return sum(figure(node, "muster_table_comparisons_total")
+            return sum(metric(node, "muster_table_comparisons_total")
                        for node in cluster.nodes if node.running())
 
         before = comparisons()
         behind.start()
         for node in cluster.nodes:
             shows(node, [*names[::50], *written[::10]])
-        assert figure(behind, "muster_snapshot_bytes_received_total") > 0
+        assert metric(behind, "muster_snapshot_bytes_received_total") > 0
         wait_until(lambda: comparisons() >= before + 2, MAX_WAIT_S, "tables are compared", 0.1)
-        assert not any(figure(node, "muster_table_differences_total") for node in cluster.nodes)
+        assert not any(metric(node, "muster_table_differences_total") for node in cluster.nodes)
         settles(sealed)
         settles(behind)
         assert files_with(plain.data, SECRET.encode())
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([
-        existing_data_is_encrypted_across_a_kill, no_start_without_the_key,
-        keys_change_under_load_and_across_a_kill, an_archive_is_restored_with_any_key_or_none,
-        members_have_their_own_keys_or_none]))

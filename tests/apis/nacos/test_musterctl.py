@@ -9,15 +9,11 @@ import os
 import pty
 import select
 import subprocess
-import sys
 import threading
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
 from clients.harness.accounts import ask
 from harness.support.archives import unzipped, zipped
-from harness.support.checks import run_checks
 from harness.support.consul_api import ConsulPorts
 from harness.support.server import ROOT, wait_until
 from system.operations.command_line import ACCOUNTS, MUSTERCTL, Operator, operator
@@ -26,7 +22,7 @@ MAX_WAIT_S = 60
 COMPLETION = ROOT / "deploy/completion"
 
 
-def a_config_and_its_versions() -> None:
+def test_a_config_and_its_versions() -> None:
     first = "".join(f"key{number}: 值\r\n" for number in range(30))
     second = first.replace("key2:", "two:").replace("key20: 值\r\n", "") + "last: 1\n"
     with operator(ACCOUNTS) as at:
@@ -94,7 +90,7 @@ def check_published_versions(at: Operator) -> None:
     assert "deleted" in at.does("config", "history", "ls")
 
 
-def archives_in_and_out() -> None:
+def test_archives_are_imported_and_exported() -> None:
     files = {f"G/c{number}": f"{number}\0" for number in range(210)}
     with operator() as at:
         made, exported = at.home / "in.zip", at.home / "out.zip"
@@ -125,7 +121,7 @@ def archives_in_and_out() -> None:
         assert kept.items() >= (remarks | {"content": "2"}).items(), kept
 
 
-def services_and_instances() -> None:
+def test_services_and_instances() -> None:
     with operator() as at:
         assert at.does("service", "list", "--output", "yaml") == "[]\n"
         for group, cluster, port in (("G", "east", "1"), ("G", "DEFAULT", "2"), ("G2", "a", "3")):
@@ -147,7 +143,7 @@ def services_and_instances() -> None:
             assert b"Desired state  State  Replicas  Voter  Leader" in shown.readline()
 
 
-def an_instance_keeps_what_is_not_given() -> None:
+def test_an_instance_update_keeps_omitted_fields() -> None:
     with operator() as at:
         for name, ip, is_ephemeral in (("short", "127.0.0.1", "true"), ("long", "::1", "false")):
             ask(at.node, "POST", "/v1/ns/instance", serviceName=name, groupName="G", ip=ip,
@@ -164,7 +160,7 @@ def an_instance_keeps_what_is_not_given() -> None:
                 assert (row["weight"], row["enabled"], row["metadata"]["v"]) == wanted, row
 
 
-def namespaces_come_and_go() -> None:
+def test_namespaces_are_created_and_deleted() -> None:
     with operator() as at:
         at.does("namespace", "add", "prod", "--name", "Live", "--description", "a, b")
         at.fails("namespace", "add", "prod", "--name", "Again", says="already exist")
@@ -181,7 +177,7 @@ def namespaces_come_and_go() -> None:
             ("public", 0, True), ("prod", 1, False)], rows
 
 
-def any_request() -> None:
+def test_the_api_command_sends_any_request() -> None:
     publish = ("api", "POST", "/nacos/v3/admin/cs/config", "-d", "dataId=a", "-d", "groupName=G")
     read = ("api", "GET", "/nacos/v1/cs/configs?dataId=a&group=G")
     with operator(ACCOUNTS) as at:
@@ -201,7 +197,7 @@ def any_request() -> None:
         assert at.tries(*publish, "--body", "x").returncode == 2
 
 
-def any_request_of_consuls() -> None:
+def test_the_api_command_sends_consul_requests() -> None:
     secret = "5b1f0c52-3d7e-4a19-8c60-2e94d7a1b3f8"
     acls = {"consul.acl.enabled": "true", "consul.acl.default-policy": "allow",
             "consul.acl.tokens.initial-management": secret}
@@ -227,7 +223,7 @@ def any_request_of_consuls() -> None:
         assert asks("GET", "/v1/acl/tokens", "-H", f"X-Consul-Token: {secret}")[0] == 0
 
 
-def long_work_shows_progress() -> None:
+def test_long_work_shows_progress() -> None:
     seen = threading.Event()
 
     class SlowNode(http.server.BaseHTTPRequestHandler):
@@ -281,12 +277,6 @@ def check_completion(shell: list[str], set_up: str) -> None:
             os.close(terminal)
 
 
-def shells_complete() -> None:
+def test_shells_complete() -> None:
     check_completion(["bash", "--norc", "-i"], ". ./musterctl.bash")
     check_completion(["zsh", "-fi"], "fpath=($PWD $fpath); autoload compinit; compinit -uD")
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([a_config_and_its_versions, archives_in_and_out, services_and_instances,
-                         an_instance_keeps_what_is_not_given, namespaces_come_and_go, any_request,
-                         any_request_of_consuls, long_work_shows_progress, shells_complete]))

@@ -4,17 +4,12 @@ import contextlib
 import hashlib
 import json
 import re
-import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
 from clients.harness.accounts import Admin, User, log_in
-from harness.support.checks import run_checks
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.grpc_pushes import PushedConnection
@@ -316,7 +311,7 @@ def check_all(writer: Server, reader: Server) -> None:
         check(writer, reader)
 
 
-def one_node_does_all_and_keeps_it() -> None:
+def test_config_operations_on_one_node_survive_a_crash() -> None:
     with running(1, LIMITED) as (node,):
         check_all(node, node)
         before = Operator(node, "search").names()
@@ -326,13 +321,13 @@ def one_node_does_all_and_keeps_it() -> None:
         same(Operator(node, "small").data("GET", CAPACITY)["quota"], 5)
 
 
-def three_nodes_do_all() -> None:
+def test_config_operations_on_three_nodes() -> None:
     with running(3, LIMITED) as nodes:
         check_exact_quota(nodes)
         check_all(nodes[0], nodes[2])
 
 
-def large_contents_are_read_in_portions() -> None:
+def test_large_contents_are_read_in_portions() -> None:
     with running(1, {}) as (node,):
         me, large = Operator(node), "x" * (1 << 20)
         for number in range(6):
@@ -346,7 +341,7 @@ def large_contents_are_read_in_portions() -> None:
         same((len(before), me.changes()[1:]), (6, before))
 
 
-def nobody_gets_more_than_was_checked() -> None:
+def test_users_reach_only_authorized_configs() -> None:
     with running(1, {"core.auth.enabled": "true"}) as (node,):
         admin = Admin(node)
         admin.create()
@@ -376,8 +371,3 @@ def nobody_gets_more_than_was_checked() -> None:
         same(boss.names(), ["a", "b"])
         ann.data("DELETE", "/v3/console/cs/config/batchDelete", ids=hers["id"])
         same(boss.names(), ["b"])
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([one_node_does_all_and_keeps_it, three_nodes_do_all,
-                         large_contents_are_read_in_portions, nobody_gets_more_than_was_checked]))

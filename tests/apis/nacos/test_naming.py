@@ -1,24 +1,19 @@
-#!/usr/bin/env python3
 """The administration of services, their switches, and checks of persistent instances."""
 
 import json
 import select
 import socket
-import sys
 from contextlib import closing
-from pathlib import Path
 from typing import Any
 
-sys.path[0] = str(Path(__file__).resolve().parents[2])
-
-from harness.support.checks import run_checks  # noqa: E402
-from harness.support.cluster import Cluster  # noqa: E402
-from harness.support.consul_api import consul_node  # noqa: E402
-from harness.support.naming_admin import HERE, MAX_WAIT_S, Operator, Port, web_server  # noqa: E402
-from harness.support.server import Server, wait_until  # noqa: E402
-from harness.support.stopping import CheckedServer  # noqa: E402
-from system.cluster.network import Loopback  # noqa: E402
-from system.monitoring.asking import PASSWORD, admin_token  # noqa: E402
+from harness.support.cluster import Cluster
+from harness.support.consul_api import consul_node
+from harness.support.http_client import log_in
+from harness.support.naming_admin import HERE, MAX_WAIT_S, Operator, Port, web_server
+from harness.support.server import Server, wait_until
+from harness.support.stopping import CheckedServer
+from system.cluster.network import Loopback
+from system.monitoring.asking import PASSWORD, admin_token
 
 AT: dict[str, Any] = {"serviceName": "web", "ip": HERE, "port": 1}
 CLUSTER: dict[str, Any] = {"serviceName": "web", "clusterName": "DEFAULT", "checkPort": 0,
@@ -33,7 +28,7 @@ def names(by: Operator, **filters: Any) -> list[str]:
     return [each["name"] for each in by.does("GET", "service/list", **filters)["pageItems"]]
 
 
-def lists_are_filtered_and_paged() -> None:
+def test_lists_are_filtered_and_paged() -> None:
     with server() as node:
         by = Operator(node)
         for name in ("web", "shop-a", "shop-b"):
@@ -64,7 +59,7 @@ def lists_are_filtered_and_paged() -> None:
         assert by.does("GET", "service", serviceName="web")["selector"] == selector
 
 
-def bad_input_changes_nothing() -> None:
+def test_bad_input_changes_nothing() -> None:
     with server() as node:
         by = Operator(node)
         by.check_by("web", type="NONE")
@@ -94,7 +89,7 @@ def bad_input_changes_nothing() -> None:
             "GET", "instance/list", serviceName="odd")] == [False], MAX_WAIT_S, "it is persistent")
 
 
-def overrides_outlive_the_instance_for_their_time() -> None:
+def test_overrides_outlive_the_instance_for_their_time() -> None:
     with server({"naming.clean.empty-service.expired-time": 0}) as node:
         by = Operator(node)
         by.register("web", 0)
@@ -114,7 +109,7 @@ def overrides_outlive_the_instance_for_their_time() -> None:
         assert by.does("GET", "instance", **AT | {"port": 0})["weight"] == 1
 
 
-def switches_act_and_last() -> None:
+def test_switches_take_effect_and_persist() -> None:
     with server() as node, socket.socket(type=socket.SOCK_DGRAM) as pushes:
         by = Operator(node)
         for entry in ("healthCheckEnabled", "pushEnabled", "lightBeatEnabled",
@@ -156,7 +151,7 @@ def switches_act_and_last() -> None:
         wait_until(lambda: by.targets() == 1, MAX_WAIT_S, "probes go on")
 
 
-def probes_decide_on_health() -> None:
+def test_probes_decide_on_health() -> None:
     with server() as node, Port() as port, Port() as silent, web_server() as web:
         by = Operator(node)
         by.hurry()
@@ -191,7 +186,7 @@ def probes_decide_on_health() -> None:
         assert by.health("web") == [False]
 
 
-def probes_stay_in_their_networks() -> None:
+def test_probes_stay_in_their_networks() -> None:
     with (server({"naming.healthcheck.networks": HERE}) as node, Port("127.0.0.2") as outside,
           Port() as inside):
         by = Operator(node)
@@ -204,7 +199,7 @@ def probes_stay_in_their_networks() -> None:
         assert by.targets() == 1 and not select.select([outside], [], [], 0)[0]
 
 
-def instances_of_consul_stay_its_own() -> None:
+def test_instances_of_consul_stay_its_own() -> None:
     with consul_node("naming", {}) as (node, ports):
         by = Operator(node)
         ports.api.call("PUT", "/v1/catalog/register", {
@@ -218,7 +213,7 @@ def instances_of_consul_stay_its_own() -> None:
         assert not by.does("GET", "instance", **AT)["enabled"]
 
 
-def a_poll_with_a_password_gets_pushes() -> None:
+def test_a_poll_with_a_password_gets_pushes() -> None:
     with (server({"core.auth.enabled": "true"}) as node,
           socket.socket(type=socket.SOCK_DGRAM) as pushes):
         admin_token(node)
@@ -232,7 +227,7 @@ def a_poll_with_a_password_gets_pushes() -> None:
             pass
 
 
-def accounts_see_and_change_only_their_own() -> None:
+def test_accounts_see_and_change_only_their_own() -> None:
     guarded = {f"core.auth.{scope}enabled": "true" for scope in ("", "admin.", "console.")}
     with server(guarded) as node:
         admin = Operator(node, accessToken=admin_token(node))
@@ -242,8 +237,7 @@ def accounts_see_and_change_only_their_own() -> None:
         admin.does("POST", "/v3/auth/role", username="ann", role="reader")
         admin.does("POST", "/v3/auth/permission", role="reader", action="r",
                    resource="public:DEFAULT_GROUP:naming/web")
-        ann = Operator(node, accessToken=Operator(node).does(
-            "POST", "/v3/auth/user/login", username="ann", password=PASSWORD)["accessToken"])
+        ann = Operator(node, accessToken=log_in(node, "ann", PASSWORD))
         assert (names(ann), names(admin)) == (["web"], ["other", "web"])
         assert ann.does("GET", "/v1/ns/service/names")["count"] == 1
         for path in ("service/list", "/v3/console/ns/service/list", "/v1/ns/catalog/services"):
@@ -259,7 +253,7 @@ def accounts_see_and_change_only_their_own() -> None:
             assert ann.call("PUT", path, **AT)[0] == 403, path
 
 
-def three_nodes_share_the_checks() -> None:
+def test_three_nodes_share_the_checks() -> None:
     count = 60
     with (closing(Loopback(3)) as network,
           closing(Cluster.on_network(network, "naming")) as cluster, Port() as port):
@@ -287,12 +281,3 @@ def three_nodes_share_the_checks() -> None:
         port.listen(4000)
         for by in others:
             by.sees("web", *[True] * count)
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([
-        lists_are_filtered_and_paged, bad_input_changes_nothing,
-        overrides_outlive_the_instance_for_their_time, switches_act_and_last,
-        probes_decide_on_health, probes_stay_in_their_networks, instances_of_consul_stay_its_own,
-        a_poll_with_a_password_gets_pushes,
-        accounts_see_and_change_only_their_own, three_nodes_share_the_checks]))

@@ -4,15 +4,10 @@ import contextlib
 import hashlib
 import json
 import socket
-import sys
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
 from clients.harness.accounts import Admin, User, ask, log_in
-from harness.support.checks import run_checks
 from harness.support.cluster import three_nodes
 from harness.support.connection import Connection
 from harness.support.grpc_pushes import PushedConnection
@@ -108,7 +103,7 @@ def check_subscribers(asked: Server, streamed: Server, polled: Server) -> None:
     sdk.close()
 
 
-def one_node_shows_its_watchers() -> None:
+def test_one_node_shows_its_watchers() -> None:
     with CheckedServer() as node:
         check_listeners(node, node, node)
         check_subscribers(node, node, node)
@@ -118,7 +113,7 @@ def one_node_shows_its_watchers() -> None:
         assert counts["ephemeralIpPortClientCount"] == 1, counts
 
 
-def a_member_shows_those_of_the_others() -> None:
+def test_a_member_shows_the_watchers_of_other_members() -> None:
     with three_nodes() as nodes:
         check_listeners(*nodes)
         check_subscribers(*nodes)
@@ -132,7 +127,7 @@ def a_member_shows_those_of_the_others() -> None:
                    MAX_WAIT_S, "a member that is down is not waited for")
 
 
-def users_see_listeners_of_what_they_may_read() -> None:
+def test_users_see_listeners_of_what_they_may_read() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
@@ -151,7 +146,7 @@ def users_see_listeners_of_what_they_may_read() -> None:
         sdk.close()
 
 
-def a_poll_is_not_notified_after_a_revocation() -> None:
+def test_a_poll_is_not_notified_after_a_revocation() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin, reading = Admin(node), ("public:*:*", "r")
         admin.create()
@@ -170,7 +165,7 @@ def a_poll_is_not_notified_after_a_revocation() -> None:
             assert held.result()[0] == 403, held.result()
 
 
-def side_ports_serve_only_their_routes() -> None:
+def test_side_ports_serve_only_their_routes() -> None:
     free = PortFamily()
     console = f"127.0.0.1:{free.port}"
     settings = {"nacos.console.port": free.port, "nacos.console.contextPath": "/ui",
@@ -188,10 +183,3 @@ def side_ports_serve_only_their_routes() -> None:
             wait_until(lambda: f"cannot open console.port {free.port};" in second.log_text(),
                        MAX_WAIT_S, "the log tells of the port that is taken")
     free.release()
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([one_node_shows_its_watchers, a_member_shows_those_of_the_others,
-                         users_see_listeners_of_what_they_may_read,
-                         a_poll_is_not_notified_after_a_revocation,
-                         side_ports_serve_only_their_routes]))

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Nodes that start with a conf/application.properties of Nacos 2 or 3.
 
 The files have the keys that those versions are shipped with, and the usual optional ones. Where
@@ -6,18 +5,13 @@ a check looks at the effect, the value is not the default."""
 
 import base64
 import hmac
-import http.client
 import json
 import os
 import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
-from harness.support.checks import run_checks
+from harness.support.http_client import fetch
 from harness.support.server import PortFamily, Server, wait_until
 
 KEY = b"thirty-two bytes of a test's key"
@@ -126,10 +120,8 @@ def started(text: str) -> Iterator[Node]:
 
 
 def ask(port: int, method: str, path: str, **headers: str) -> tuple[int, str]:
-    with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=30)) as link:
-        link.request(method, path, headers=headers)
-        answer = link.getresponse()
-        return answer.status, answer.read().decode()
+    response = fetch(method, f"http://127.0.0.1:{port}{path}", headers=headers)
+    return response.status, response.text
 
 
 def log_in(node: Node) -> tuple[str, int]:
@@ -142,14 +134,14 @@ def log_in(node: Node) -> tuple[str, int]:
     return response["accessToken"], response["tokenTtl"]
 
 
-def of_nacos_2() -> None:
+def test_nacos_2_properties() -> None:
     with started(OF_2 + WELL_KNOWN) as node:
         assert ask(node.port, "POST", PUBLISH, **{"Request-Source": "script"}) == (200, "true")
         wait_until(lambda: any(" script\n" in log.read_text() for log in node.data.glob("logs/*")),
                    20, "the access log has the file's pattern")
 
 
-def of_nacos_2_with_accounts() -> None:
+def test_nacos_2_properties_with_accounts() -> None:
     with started(OF_2 + OWN_SECRETS) as node:
         token, seconds = log_in(node)
         signed, _, signature = token.rpartition(".")
@@ -161,7 +153,7 @@ def of_nacos_2_with_accounts() -> None:
         assert ask(node.port, "POST", PUBLISH, Colleague="known-to-this-test-alone")[0] == 200
 
 
-def of_nacos_3() -> None:
+def test_nacos_3_properties() -> None:
     """Clients need no token; administrators and the console do."""
     console = PortFamily()
     with started(f"{OF_3}nacos.console.port={console.port}\n") as node:
@@ -173,7 +165,3 @@ def of_nacos_3() -> None:
             assert ask(port, "GET", path)[0] == 403
             assert '"content":"c"' in ask(port, "GET", path, accessToken=token)[1]
     console.release()
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([of_nacos_2, of_nacos_2_with_accounts, of_nacos_3]))
