@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: no API, health check or webhook bypasses the access control of another API; registrations show in all
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.3
 # seconds: 10
 # minutes: 10
@@ -10,4 +10,4 @@
 # covers: protocols/transport/http/
 # asan: yes
 # tsan: yes
-exec python3 "$ROOT/tests/apis/cross_api/run.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/cross_api "$@"

@@ -65,7 +65,7 @@ def use_all_kinds(server: Server, ports: ConsulPorts) -> None:
                       ("ephemeral", "persistent", "consul")))
 
 
-def a_standalone_node_shows_registrations_at_once() -> None:
+def test_a_standalone_node_shows_registrations_at_once() -> None:
     with consul_node("visibility", {}) as (server, ports):
         use_all_kinds(server, ports)
 
@@ -80,13 +80,13 @@ def three_members() -> Iterator[tuple[Cluster, dict[Server, ConsulPorts]]]:
         yield cluster, dict(zip(servers, ports, strict=True))
 
 
-def each_member_shows_its_registrations_at_once() -> None:
+def test_each_member_shows_its_registrations_at_once() -> None:
     with three_members() as (_, ports):
         for server, own in ports.items():
             use_all_kinds(server, own)
 
 
-def a_member_that_lags_hides_what_it_has_deregistered() -> None:
+def test_a_member_that_lags_hides_what_it_has_deregistered() -> None:
     """The member learns of the service and of the deregistration at nearly the same time."""
     with three_members() as (cluster, ports):
         first = ports[cluster.nodes[0]].api
@@ -107,7 +107,7 @@ def a_member_that_lags_hides_what_it_has_deregistered() -> None:
             assert Api(lagging.port).get(f"{INSTANCE}/list{query}")["hosts"] == [], service
 
 
-def a_stalled_member_does_not_repeat_a_registration() -> None:
+def test_a_stalled_member_does_not_repeat_a_registration() -> None:
     """The forwarded registration times out, and reaches the member when it runs again."""
     place = "ip=127.0.0.2&port=9000"
     lasting = quote('{"preserved.ip.delete.timeout":"3600000"}')
@@ -132,9 +132,3 @@ def a_stalled_member_does_not_repeat_a_registration() -> None:
             wait_until(partial(is_listed, server, "marker"), MAX_WAIT_S, "the marker is listed")
         wait_until(lambda: not any(is_listed(each, "gone") for each in cluster.nodes),
                    MAX_WAIT_S, "no member lists the deregistered instance")
-
-
-CHECKS = [a_standalone_node_shows_registrations_at_once,
-          each_member_shows_its_registrations_at_once,
-          a_member_that_lags_hides_what_it_has_deregistered,
-          a_stalled_member_does_not_repeat_a_registration]

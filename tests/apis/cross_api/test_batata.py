@@ -179,7 +179,7 @@ def other_paths_are_unchanged(at: Ports) -> None:
         assert answer.status == 404 and answer.json.keys() == unknown.json.keys(), (target, answer)
 
 
-def batatas_routes_work() -> None:
+def test_batatas_routes_work() -> None:
     with started(APOLLO) as at:
         for check in (console_routes, configs_are_imported_and_exported,
                       keys_are_imported_and_exported, consul_keeps_its_rules,
@@ -187,7 +187,7 @@ def batatas_routes_work() -> None:
             check(at)
 
 
-def transfers_follow_acls() -> None:
+def test_transfers_follow_acls() -> None:
     with started({"consul.acl.enabled": "true",
                   "consul.acl.tokens.initial-management": MANAGEMENT}) as at:
         manager = at.main.but(token=MANAGEMENT)
@@ -212,7 +212,7 @@ def transfers_follow_acls() -> None:
         refused(at.main, "PUT", IMPORT, [mine], 403, "Permission denied")
 
 
-def transfers_do_not_bypass_accounts() -> None:
+def test_transfers_do_not_bypass_accounts() -> None:
     with started({"core.auth.enabled": "true", "apollo.on-main-port": "false", **APOLLO}) as at:
         for api in (at.main, at.consul):
             refused(api, "GET", f"{EXPORT}?target=config", None, 403, "consul.acl.enabled")
@@ -222,10 +222,6 @@ def transfers_do_not_bypass_accounts() -> None:
         assert at.main.call("GET", "/services/config").status == 404
 
 
-def local_consul_api_stays_off_the_main_port() -> None:
+def test_local_consul_api_stays_off_the_main_port() -> None:
     with started({"consul.address": "127.0.0.2"}) as at:
         assert at.main.call("GET", "/v1/catalog/services").status == 404
-
-
-CHECKS = [batatas_routes_work, transfers_follow_acls, transfers_do_not_bypass_accounts,
-          local_consul_api_stays_off_the_main_port]

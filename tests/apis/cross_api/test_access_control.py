@@ -2,20 +2,15 @@
 
 import contextlib
 import subprocess
-import sys
 from collections.abc import Iterator, Mapping
-from pathlib import Path
 from typing import Any
-
-sys.path[0] = str(Path(__file__).resolve().parents[2])
 
 from apis.apollo import nacos_http
 from apis.apollo.shared import ADMIN_TOKEN, Portal, path_of
 from apis.conflux import webhooks
-from apis.cross_api import batata, cors, visibility
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.checks import run_checks
 from harness.support.consul_api import Api, ConsulPorts
+from harness.support.http_client import log_in
 from harness.support.naming_admin import Operator
 from harness.support.server import CLUSTER_OFFSET, wait_until
 from harness.support.stopping import stop_cleanly
@@ -55,7 +50,7 @@ def manager_of(ports: ConsulPorts) -> Api:
 
 def first_administrator(node: Node) -> str:
     nacos_http.done(node, "/v3/auth/user/admin", password=nacos_http.PASSWORD)
-    return nacos_http.log_in(node, "nacos")
+    return log_in(node.server, "nacos", nacos_http.PASSWORD)
 
 
 def await_log(node: Node, text: str) -> None:
@@ -105,7 +100,7 @@ def nacos_checks_reach_only_health_endpoints(node: Node) -> None:
     operator.sees("probed", True)
 
 
-def outgoing_requests_cannot_call_the_node() -> None:
+def test_outgoing_requests_cannot_call_the_node() -> None:
     with started({"memquorum.enabled": "true", "conflux.enabled": "true"}) as (node, ports):
         consul_checks_reach_only_health_endpoints(node, ports.api)
         nacos_checks_reach_only_health_endpoints(node)
@@ -122,7 +117,7 @@ def dig(ports: ConsulPorts, service: str, kind: str) -> str:
          f"{service}.svc.muster.local", kind], text=True, timeout=MAX_WAIT_S)
 
 
-def dns_shows_metadata_only_as_its_api_would() -> None:
+def test_dns_shows_metadata_only_as_its_api_would() -> None:
     settings = {**ACCOUNTS, **ACLS, "auth.anonymous.read": "public:*:naming/open"}
     with started(settings) as (node, ports):
         admin, manager = first_administrator(node), manager_of(ports)
@@ -152,7 +147,7 @@ def dns_shows_metadata_only_as_its_api_would() -> None:
         assert shown() == [["nacos"], ["consul"]], shown()
 
 
-def keys_and_snapshots_cannot_affect_configs() -> None:
+def test_keys_and_snapshots_cannot_affect_configs() -> None:
     with started({"consul.config-prefix": "other", **ACLS}) as (node, ports):
         manager = manager_of(ports)
         planted = manager.put("/v1/acl/token", {"Policies": [{"Name": "global-management"}]})
@@ -182,7 +177,7 @@ def keys_and_snapshots_cannot_affect_configs() -> None:
         assert manager.ok("GET", "/v1/kv/nacos/public/G/db?raw").text == "s3cret"
 
 
-def the_console_does_not_bypass_apollos_token() -> None:
+def test_the_console_does_not_bypass_apollos_token() -> None:
     with started({"apollo.enabled": "true", "apollo.admin-token": ADMIN_TOKEN}) as (node, ports):
         console, portal = Api(ports.api.port + CLUSTER_OFFSET), Portal(node)
         path = path_of(portal.new_app())
@@ -198,10 +193,3 @@ def the_console_does_not_bypass_apollos_token() -> None:
         assert not is_offered()
         restart(node, ports, {"apollo.admin-token": ""})
         assert is_offered()
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([
-        outgoing_requests_cannot_call_the_node, dns_shows_metadata_only_as_its_api_would,
-        keys_and_snapshots_cannot_affect_configs, the_console_does_not_bypass_apollos_token,
-        *batata.CHECKS, *cors.CHECKS, *visibility.CHECKS]))

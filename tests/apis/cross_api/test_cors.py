@@ -43,7 +43,7 @@ def varies(response: Response) -> bool:
     return any(value.startswith("Origin") for value in response.headers.get_all("Vary", []))
 
 
-def every_api_allows_only_listed_origins() -> None:
+def test_every_api_allows_only_listed_origins() -> None:
     with serving({"core.auth.enabled": "true", CORS + "allow-credentials": "true",
                   "nacos.console.cors.allowed-origins": f"http://a.test:81, {SHOP}/",
                   CORS + "allowed-methods": "GET,POST", CORS + "max-age": 60,
@@ -72,7 +72,7 @@ def every_api_allows_only_listed_origins() -> None:
         assert f"CORS lets web pages from http://a.test:81, {SHOP}" in server.log_text()
 
 
-def listed_origins_can_write_but_not_use_the_console() -> None:
+def test_listed_origins_can_write_but_not_use_the_console() -> None:
     with serving({CORS + "allowed-origins": f"{SHOP},*",
                   CORS + "allow-credentials": "true"}) as (server, ports):
         def post(port: str, target: str, body: object, origin: str) -> Response:
@@ -112,7 +112,7 @@ def listed_origins_can_write_but_not_use_the_console() -> None:
         assert "ignored" in mistyped and "CORS lets" not in mistyped, mistyped
 
 
-def by_default_pages_get_nothing_and_reads_write_nothing() -> None:
+def test_by_default_pages_get_nothing_and_reads_write_nothing() -> None:
     with serving({}) as (_, ports):
         for api in ports.values():
             for response in (preflight(api, "/v1/kv/a"), preflight(api, CONFIG),
@@ -121,7 +121,3 @@ def by_default_pages_get_nothing_and_reads_write_nothing() -> None:
         roots = ports["consul"].ok("GET", "/v1/connect/ca/roots")
         assert roots.index == roots.json["Roots"][0]["CreateIndex"] == 1, roots.index
         assert ports["consul"].get("/v1/agent/connect/ca/roots") == roots.json
-
-
-CHECKS = [every_api_allows_only_listed_origins, listed_origins_can_write_but_not_use_the_console,
-          by_default_pages_get_nothing_and_reads_write_nothing]
