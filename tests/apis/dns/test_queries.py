@@ -1,21 +1,13 @@
-#!/usr/bin/env python3
 """Nodes that answer DNS: asked by a real dig, from behind a real resolver, and with one."""
 
 import contextlib
 import os
 import subprocess
-import sys
-import urllib.parse
-import urllib.request
 from collections.abc import Iterator
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
-
-from harness.support.checks import run_checks  # noqa: E402
-from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until  # noqa: E402
-from harness.support.stopping import CheckedServer  # noqa: E402
+from harness.support.http_client import fetch
+from harness.support.server import ROOT, SDK_OFFSET, PortFamily, Server, wait_until
+from harness.support.stopping import CheckedServer
 
 SEEN_S = 60
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
@@ -62,10 +54,7 @@ def short(port: int, *words: str) -> list[str]:
 
 
 def instance(server: Server, method: str, **fields: str | int) -> None:
-    data = urllib.parse.urlencode(fields)
-    with urllib.request.urlopen(urllib.request.Request(
-            server.url(f"/v1/ns/instance?{data}"), method=method), timeout=SEEN_S) as answer:
-        assert answer.read() == b"ok"
+    assert fetch(method, server.url("/v1/ns/instance"), query=fields).ok().text == "ok"
 
 
 def register(server: Server, **fields: str | int) -> None:
@@ -75,7 +64,7 @@ def register(server: Server, **fields: str | int) -> None:
 # -- names ----------------------------------------------------------------------
 
 
-def services_have_names() -> None:
+def test_services_have_names() -> None:
     """What a Nacos client registers is found by both kinds of names, until it has gone."""
     with ports() as (port, _), node(port) as server:
         register(server, serviceName="web", ip="10.0.0.7", port=8080, weight=2,
@@ -101,13 +90,11 @@ def services_have_names() -> None:
         instance(server, "DELETE", serviceName="web", ip="10.0.0.7", port=8080)
         wait_until(lambda: "status: NXDOMAIN" in dig(port, "web.service.consul"), SEEN_S,
                    "the last instance has gone")
-        with urllib.request.urlopen(server.url("/actuator/prometheus"), timeout=SEEN_S) as answer:
-            figures = answer.read().decode()
-        assert 'muster_dns_answers_total{product="consul",transport="udp",code="NXDOMAIN"}' \
-            in figures, figures
+        series = 'muster_dns_answers_total{product="consul",transport="udp",code="NXDOMAIN"}'
+        assert series in fetch("GET", server.url("/actuator/prometheus")).ok().text
 
 
-def names_above_others_exist() -> None:
+def test_empty_non_terminals_exist() -> None:
     """Resolvers take NXDOMAIN to mean that nothing is below the name either (RFC 8020)."""
     def status(name: str) -> str:
         return dig(port, name).partition("status: ")[2].partition(",")[0]
@@ -125,7 +112,7 @@ def names_above_others_exist() -> None:
             assert status(f"{name}.svc.muster.local") == "NXDOMAIN", name
 
 
-def many_instances() -> None:
+def test_large_responses_fall_back_to_tcp() -> None:
     """What has no room in a datagram comes by TCP, which dig then asks by itself."""
     with ports() as (port, _), node(port) as server:
         for i in range(100):
@@ -136,7 +123,7 @@ def many_instances() -> None:
         assert len(short(port, "+tcp", "many.service.consul", "SRV")) == 100
 
 
-def too_many_questions() -> None:
+def test_queries_are_rate_limited() -> None:
     """One address may ask so often a second; what is beyond gets no answer."""
     with ports() as (port, _), node(port, requests_per_address=1) as server:
         assert dig(port, "consul", "SOA")
@@ -152,7 +139,7 @@ def too_many_questions() -> None:
 # -- other resolvers --------------------------------------------------------------
 
 
-def behind_a_resolver() -> None:
+def test_behind_a_resolver() -> None:
     """A host's own resolver sends the domains here."""
     with ports() as (port, front), node(port) as server:
         register(server, serviceName="Web", ip="10.0.0.7", port=8080)
@@ -163,7 +150,7 @@ def behind_a_resolver() -> None:
             assert "status: NXDOMAIN" in dig(front, "none.service.consul")
 
 
-def asks_others() -> None:
+def test_other_names_are_forwarded_upstream() -> None:
     """Foreign names go to other servers, by the client's own transport; dead ones are passed
     over."""
     with ports() as (port, other), ports() as (dead, _):
@@ -190,7 +177,7 @@ def asks_others() -> None:
 # -- start ------------------------------------------------------------------------
 
 
-def port_is_taken() -> None:
+def test_port_is_taken() -> None:
     """The second server does not share the port, and says which one it is."""
     with ports() as (port, _), node(port), ports() as (main, _):
         second = Server(name="dns-second", port=main,
@@ -203,15 +190,9 @@ def port_is_taken() -> None:
             second.close()
 
 
-def wrong_settings() -> None:
+def test_invalid_settings_are_rejected() -> None:
     for wrong in ("upstream=resolver", "suffix=a..b", "service-ttl=web", "port=0",
                   "upstream=127.0.0.1:8600"):
         done = subprocess.run([MUSTERD, "--check-config", "--dns.enabled=true", f"--dns.{wrong}"],
                               capture_output=True, text=True, timeout=40, check=False)
         assert done.returncode == 2 and f"dns.{wrong.split('=')[0]}" in done.stderr, (wrong, done)
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([services_have_names, names_above_others_exist, many_instances,
-                         too_many_questions, behind_a_resolver, asks_others, port_is_taken,
-                         wrong_settings]))
