@@ -1,4 +1,8 @@
-"""The endpoints of all APIs, and a node that serves them on the IPv6 loopback address."""
+"""The endpoints of all APIs, and a node that serves them on the IPv6 loopback address.
+
+The endpoints come from `musterd --list-permissions`, so a new product, route or gRPC method is
+tested without a change here. To test a new property, go through `all_endpoints()`.
+"""
 
 import contextlib
 import dataclasses
@@ -9,9 +13,9 @@ import re
 import socket
 import subprocess
 from collections.abc import Iterator, Mapping
+from pathlib import Path
 
 from harness.support.api_nodes import MAX_WAIT_S
-from harness.support.checks import SkipError
 from harness.support.cluster import member_arguments
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.grpc_curl import framed
@@ -30,14 +34,9 @@ def loopback_address() -> str:
 
 HOST = loopback_address()
 URL_HOST = f"[{HOST}]" if ":" in HOST else HOST
-
-
-def peers_with_ipv6_addresses() -> None:
-    raise SkipError("this kernel has no IPv6, so the other checks use 127.0.0.1")
-
-
-CHECKS = [] if ":" in HOST else [peers_with_ipv6_addresses]
-PROGRAM = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
+MUSTERD = Path(os.environ.get("MUSTERD") or ROOT / "build/release/musterd")
+# The same server with one more product, which has no code of its own for these tests.
+PROGRAM = str(MUSTERD.with_name("musterd-sample"))
 PATH_VALUES = {"env": "DEV", "cluster": "default", "namespace": "application"}
 QUERY = ("?appId=a&cluster=default&notifications="
          "%5B%7B%22namespaceName%22:%22application%22,%22notificationId%22:-1%7D%5D")
@@ -200,7 +199,7 @@ def node_with(settings: Mapping[str, object], has_majority: bool = True) -> Iter
                     & {words[0] for words in interfaces_of_kind("setting")})
         members = member_arguments(f"{URL_HOST}:{each.port}" for each in (main, absent))
         server = stack.enter_context(contextlib.closing(LoopbackServer(
-            name="conformance", host=HOST, port=main.port, ready_s=MAX_WAIT_S,
+            name="conformance", binary=PROGRAM, host=HOST, port=main.port, ready_s=MAX_WAIT_S,
             args=[] if has_majority else [*members, "--cluster.plaintext=true"],
             settings={**dict.fromkeys(switches, "true"),
                       **{setting: ports[name] for name, setting in listeners},

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # about: limits, authentication, audit, traces, metrics, draining and slow readers on every API
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.2
 # seconds: 25
 # minutes: 10
 # asan: long
 # tsan: yes
 # covers: tests/apis/conformance/ tests/apis/sample/ actors/node/ protocols/ proto/doors/
-exec python3 "$ROOT/tests/apis/conformance/run.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/conformance "$@"

@@ -21,6 +21,7 @@ from apis.conformance.endpoints import (
 )
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.grpc_connection import GrpcConnection
+from harness.support.http_client import log_in
 from harness.support.nacos_payload import field
 
 
@@ -90,7 +91,7 @@ def make(node: Node, to: Endpoint, change: Change, token: str) -> str:
     return trace
 
 
-def allowed_changes_are_recorded() -> None:
+def test_allowed_changes_are_recorded() -> None:
     changing = [each for each in all_endpoints() if can_change(each)]
     chosen = {each: change for change in CHANGES for each in changing
               if re.fullmatch(change.pattern, str(each))}
@@ -103,9 +104,7 @@ def allowed_changes_are_recorded() -> None:
             # Pruning fails while an import cannot reach Kubernetes.
             "k8s.sync.services": "false", "k8s.sync.export": "public",
             "otel.exporter.otlp.protocol": "http/protobuf"}) as node:
-        link = node.connect("main")
-        link.request("POST", f"/nacos/v3/auth/user/login?username=nacos&password={PASSWORD}")
-        token = json.loads(receive(link).text)["accessToken"]
+        token = log_in(node.server, "nacos", PASSWORD)
         traces = {each: make(node, each, change, token) for each, change in chosen.items()}
         assert node.server.stop(MAX_WAIT_S) == 0
         records = audit_records(node)
@@ -122,11 +121,8 @@ def allowed_changes_are_recorded() -> None:
     assert_none(faults)
 
 
-def conflux_routes_are_guarded() -> None:
+def test_conflux_routes_are_guarded() -> None:
     """Every account passes their row, so the handler must check. GraphQL guards each field."""
     assert_none([str(each) for each in all_endpoints()
                  if each.product == "conflux" and each.scope == "accounts"
                  and not each.has("checked-in-handler") and "/graphql" not in each.path])
-
-
-CHECKS = [allowed_changes_are_recorded, conflux_routes_are_guarded]

@@ -9,7 +9,7 @@ from apis.conformance.endpoints import CONSUL_ACLS, HOST, PASSWORD, STRICT, Node
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.consul_api import Api
 from harness.support.grpc_connection import GrpcConnection
-from harness.support.http_client import Response
+from harness.support.http_client import Response, log_in
 from harness.support.nacos_payload import field
 from harness.support.server import wait_until
 
@@ -22,10 +22,7 @@ class Operator:
     """An administrator who makes changes, and reads their records through the API."""
 
     def __init__(self, node: Node) -> None:
-        self.node, self.token = node, ""
-        self.token = self.call(
-            "main", f"POST /nacos/v3/auth/user/login?username=nacos&password={PASSWORD}",
-        ).json["accessToken"]
+        self.node, self.token = node, log_in(node.server, "nacos", PASSWORD)
         self.seen = 0
         self.next_record("/login")
 
@@ -154,7 +151,7 @@ def check_size_limit(admin: Operator) -> None:
     same(names, [f"key={each['Key']}" for each in keys[:len(names)]])
 
 
-def records_name_what_was_changed() -> None:
+def test_records_name_what_was_changed() -> None:
     with node_with(STRICT) as node:
         admin = Operator(node)
         for check in (check_nacos, check_updates, check_consul, check_other_apis, check_size_limit):
@@ -163,6 +160,3 @@ def records_name_what_was_changed() -> None:
         log = (node.server.data / "audit/audit.log").read_text()
         assert [json.loads(line) for line in log.splitlines()]
         assert "content" not in log and PASSWORD not in log
-
-
-CHECKS = [records_name_what_was_changed]

@@ -1,12 +1,12 @@
-"""The sample product in tests/apis/sample. The other checks cover it because it is in the tables."""
+"""The sample product in tests/apis/sample. The other tests cover it as they do any product."""
 
 import contextlib
-import json
 import subprocess
 from pathlib import Path
 
 from apis.conformance.endpoints import PROGRAM, URL_HOST, all_endpoints, node_with, receive
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.http_client import log_in
 
 PASSWORD = "Initial-pass-1"
 
@@ -16,7 +16,7 @@ def output_of(program: Path, *arguments: str) -> str:
                           text=True, timeout=MAX_WAIT_S, check=False).stdout
 
 
-def the_sample_is_listed_only_by_the_test_server() -> None:
+def test_the_sample_is_listed_only_by_the_test_server() -> None:
     own = [each for each in all_endpoints() if each.product == "sample"]
     assert [each.path for each in own if each.action == "read" and each.has("rate-limited")] == [
         "/sample/ticks", "/sample/ticks/stream", "/sample.Ticks/Get"], own
@@ -29,20 +29,18 @@ def the_sample_is_listed_only_by_the_test_server() -> None:
         program, "--check-config", "--sample.tick-ms=1")
 
 
-def the_port_of_the_sample_is_checked() -> None:
+def test_the_port_of_the_sample_is_checked() -> None:
     enabled = (Path(PROGRAM), "--check-config", "--bind=127.0.0.1", "--sample.enabled=true")
     assert "Sample gRPC on 127.0.0.1:9190; " in output_of(*enabled)
     assert "sample.grpc-port: port 8848 would be used twice" in output_of(
         *enabled, "--sample.grpc-port=8848")
 
 
-def the_sample_streams_what_its_job_counts() -> None:
+def test_the_sample_streams_what_its_job_counts() -> None:
     with node_with({"security.mode": "strict", "security.initial-admin-password": PASSWORD,
                     "sample.tick-ms": 10}) as node:
         assert f"Sample gRPC on {URL_HOST}:{node.ports['sample-grpc']};" in node.server.log_text()
-        link = node.connect("main")
-        link.request("POST", f"/nacos/v3/auth/user/login?username=nacos&password={PASSWORD}")
-        login = {"Authorization": f"Bearer {json.loads(receive(link).text)['accessToken']}"}
+        login = {"Authorization": f"Bearer {log_in(node.server, 'nacos', PASSWORD)}"}
         link = node.connect("shared")
         link.request("GET", "/sample/ticks", None, login)
         first = int(receive(link).text)
@@ -55,7 +53,3 @@ def the_sample_streams_what_its_job_counts() -> None:
                      if line.startswith(b"data:"))
             assert any(each > first + 2 for each in ticks), "the job does not count"
             assert node.server.stop(MAX_WAIT_S) == 0
-
-
-CHECKS = [the_sample_is_listed_only_by_the_test_server, the_port_of_the_sample_is_checked,
-          the_sample_streams_what_its_job_counts]

@@ -24,7 +24,7 @@ from harness.support.slow_reader import frame
 UNAVAILABLE = 14
 
 
-def a_starting_node_serves_no_data() -> None:
+def test_a_starting_node_serves_no_data() -> None:
     with node_with({}, has_majority=False) as node:
         # A Nacos SDK cannot even register its connection.
         closed = [each for each in all_endpoints() if each.has("rate-limited")
@@ -92,7 +92,7 @@ class GrpcCall:
         return False
 
 
-def a_draining_node_finishes_accepted_requests() -> None:
+def test_a_draining_node_finishes_accepted_requests() -> None:
     """The requests are anonymous in strict mode, so they change nothing."""
     with node_with({**STRICT, "server.shutdown.drain-timeout": 10 * MAX_WAIT_S}) as node:
         with_body = [each for each in all_endpoints() if each.method in ("POST", "PUT", "gRPC")
@@ -109,6 +109,3 @@ def a_draining_node_finishes_accepted_requests() -> None:
 
         wait_until(all_have_finished, MAX_WAIT_S, lambda: f"the ports of {list(pending)} close")
         assert node.server.process.wait(MAX_WAIT_S) == 0
-
-
-CHECKS = [a_starting_node_serves_no_data, a_draining_node_finishes_accepted_requests]

@@ -31,7 +31,7 @@ def stalled_call(node: Node, to: Endpoint) -> Http2Reader:
     return Http2Reader(port, b"".join(literal(*each) for each in fields.items()), b"", 1, HOST)
 
 
-def slow_readers_hold_up_nobody() -> None:
+def test_slow_readers_block_no_other_client() -> None:
     """The requests are anonymous in strict mode, so they change nothing."""
     # `literal` encodes only short paths.
     guarded = [each for each in all_endpoints()
@@ -55,6 +55,3 @@ def slow_readers_hold_up_nobody() -> None:
         assert_none(faults)
         # The first readers still do not read.
         assert node.server.stop(MAX_WAIT_S) == 0
-
-
-CHECKS = [slow_readers_hold_up_nobody]
