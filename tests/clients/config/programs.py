@@ -9,6 +9,7 @@ from pathlib import Path
 from apis.conflux.shared import PASSWORD, fresh, nacos, ok
 from clients.harness.accounts import ask
 from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.http_client import log_in
 from harness.support.server import wait_until
 
 
@@ -59,7 +60,7 @@ def restricted_user(node: Node, token: str, permissions: Mapping[str, str]) -> t
     nacos(node, "/v3/auth/role", token, username=user, role=user)
     for resource, action in permissions.items():
         nacos(node, "/v3/auth/permission", token, role=user, resource=resource, action=action)
-    return user, nacos(node, "/v3/auth/user/login", username=user, password=PASSWORD)["accessToken"]
+    return user, log_in(node.server, user, PASSWORD)
 
 
 def publish(node: Node, name: str, content: str, token: str = "", **more: str) -> None:

@@ -16,6 +16,7 @@ from harness.manual.pages import read
 from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.checks import SkipError, from_conda
 from harness.support.consul_api import ConsulPorts
+from harness.support.http_client import log_in
 from harness.support.interposer import interposed
 from harness.support.server import ROOT
 
@@ -34,7 +35,7 @@ def actions(shell: Shell, flags: str = "") -> dict[str, str]:
     return {row["config"].partition("/")[2]: row["action"] for row in rows}
 
 
-def a_folder_is_the_source_of_nacos_configs() -> None:
+def test_a_folder_is_the_source_of_nacos_configs() -> None:
     shell = in_a_new_namespace()
     space, get = f"repo/{shell.tenant}", f"config get -n {shell.tenant} -g G"
     shell.save({"G/a.yml": "\ufeffport: 80\r\n", "G/b": "x\r\n", "G/a.yml~": "old",
@@ -61,7 +62,7 @@ def a_folder_is_the_source_of_nacos_configs() -> None:
     shell.does(f"{APPLY} --check --prune", says="Nothing to change")
 
 
-def a_bad_file_changes_nothing() -> None:
+def test_a_bad_file_changes_nothing() -> None:
     shell = in_a_new_namespace()
     space = f"repo/{shell.tenant}"
     release(shell.node, f"{shell.tenant}/shop/prod/copy", "of Conflux", shell.token)
@@ -87,7 +88,7 @@ def a_bad_file_changes_nothing() -> None:
     assert actions(shell, "--prune") == {"shop.prod/a": "create"}
 
 
-def a_preview_names_what_has_no_file() -> None:
+def test_a_preview_names_what_has_no_file() -> None:
     shell = in_a_new_namespace()
     space = shell.tenant
     for group, name in (("G", "a"), ("G", "stray"), ("gone", "last")):
@@ -104,37 +105,6 @@ def a_preview_names_what_has_no_file() -> None:
     shell.fails("apply -f repo", "add --nacos")
 
 
-def groups_that_the_server_manages_are_left_alone() -> None:
-    shell = in_a_new_namespace()
-    space, listed = shell.tenant, f"config list -n {shell.tenant}"
-    release(shell.node, f"{space}/shop/prod/copy", "of Conflux", shell.token)
-    shared.nacos(shell.node, "/v3/admin/ai/mcp", shell.token, namespaceId=space,
-                 toolSpecification=json.dumps({"tools": [{"name": "add"}]}),
-                 serverSpecification=json.dumps(
-                     {"name": "sums", "protocol": "stdio", "versionDetail": {"version": "1"}}))
-    groups = {"mcp-server", "mcp-server-versions", "mcp-tools", "shop.prod"}
-    becomes(lambda: {row["groupName"] for row in shell.json(listed)}, groups)
-    shell.save({"G/a": "1"}, f"repo/{space}")
-    shell.does(f"{APPLY} --check", code=1)
-    assert "warning" not in shell.said and "not checked" not in shell.said, shell.said
-    shell.save({f"{group}/.gitkeep": "" for group in groups}, f"repo/{space}")
-    assert actions(shell, "--prune") == {"G/a": "create"}
-    assert "mcp-server belongs to an AI registry" in shell.said, shell.said
-    assert {row["groupName"] for row in shell.json(listed)} == {"G", *groups}
-
-
-def a_preview_says_that_the_run_would_be_denied() -> None:
-    shell = in_a_new_namespace()
-    space = shell.tenant
-    publish(shell.node, "stray", "1", shell.token, tenant=space, group="G")
-    shell.save({"G/a": "1", "G/own": "1"}, f"repo/{space}")
-    _, shell.environment["MUSTER_TOKEN"] = restricted_user(
-        shell.node, shell.token, {f"{space}:G:config/*": "r", f"{space}:G:config/own": "w"})
-    shell.does(f"{APPLY} --prune --dry-run", says="a real run would be denied")
-    assert f"changes to {space}/G/a, {space}/G/stray\n" in shell.said, shell.said
-    shell.fails(f"{APPLY} --prune", "403")
-
-
 @contextlib.contextmanager
 def relay(address: str, before_write: Callable[[], None]) -> Iterator[str]:
     """Yields an address that forwards to the node."""
@@ -146,7 +116,7 @@ def relay(address: str, before_write: Callable[[], None]) -> Iterator[str]:
         yield proxy
 
 
-def concurrent_changes_are_kept() -> None:
+def test_concurrent_changes_are_kept() -> None:
     # An empty text is a config or a file that does not exist.
     for before, in_git, theirs in (("", "git", "new"), ("old", "git", "new"), ("old", "git", ""),
                                    ("old", "git", "old"), ("old", "", "new"), ("old", "", "old")):
@@ -170,7 +140,7 @@ def concurrent_changes_are_kept() -> None:
     shell.fails(f"api POST {config}&ifRevision=0&content=x", "was not changed")
 
 
-def exit_codes_tell_drift_from_errors() -> None:
+def test_exit_codes_tell_drift_from_errors() -> None:
     for command, file in ((APPLY, "G/a.json"), ("apply -f repo", "shop/prod/a.json")):
         shell = in_a_new_namespace()
         for content, flags, released, detailed in (
@@ -182,12 +152,11 @@ def exit_codes_tell_drift_from_errors() -> None:
             shell.does(f"{command} {flags}", code=released)
 
 
-def a_denial_names_user_action_and_resource() -> None:
+def test_a_denial_names_user_action_and_resource() -> None:
     shell, user = in_a_new_namespace(), shared.fresh("ann")
     space = shell.tenant
     shared.nacos(shell.node, "/v3/auth/user", shell.token, username=user, password=shared.PASSWORD)
-    shell.environment["MUSTER_TOKEN"] = shared.nacos(
-        shell.node, "/v3/auth/user/login", username=user, password=shared.PASSWORD)["accessToken"]
+    shell.environment["MUSTER_TOKEN"] = log_in(shell.node.server, user, shared.PASSWORD)
     shell.save({f"repo/{space}/G/a": "1", f"conflux/{space}/shop/prod/a": "1"})
     for command, denied in (
             (f"{APPLY} --check --detailed-exit-code", f"read {space}:G:config/*"),
@@ -203,7 +172,38 @@ def a_denial_names_user_action_and_resource() -> None:
     assert "public" in shell.does("namespace list")
 
 
-def opentofu_manages_configs() -> None:
+def test_groups_that_the_server_manages_are_left_alone() -> None:
+    shell = in_a_new_namespace()
+    space, listed = shell.tenant, f"config list -n {shell.tenant}"
+    release(shell.node, f"{space}/shop/prod/copy", "of Conflux", shell.token)
+    shared.nacos(shell.node, "/v3/admin/ai/mcp", shell.token, namespaceId=space,
+                 toolSpecification=json.dumps({"tools": [{"name": "add"}]}),
+                 serverSpecification=json.dumps(
+                     {"name": "sums", "protocol": "stdio", "versionDetail": {"version": "1"}}))
+    groups = {"mcp-server", "mcp-server-versions", "mcp-tools", "shop.prod"}
+    becomes(lambda: {row["groupName"] for row in shell.json(listed)}, groups)
+    shell.save({"G/a": "1"}, f"repo/{space}")
+    shell.does(f"{APPLY} --check", code=1)
+    assert "warning" not in shell.said and "not checked" not in shell.said, shell.said
+    shell.save({f"{group}/.gitkeep": "" for group in groups}, f"repo/{space}")
+    assert actions(shell, "--prune") == {"G/a": "create"}
+    assert "mcp-server belongs to an AI registry" in shell.said, shell.said
+    assert {row["groupName"] for row in shell.json(listed)} == {"G", *groups}
+
+
+def test_a_preview_says_that_the_run_would_be_denied() -> None:
+    shell = in_a_new_namespace()
+    space = shell.tenant
+    publish(shell.node, "stray", "1", shell.token, tenant=space, group="G")
+    shell.save({"G/a": "1", "G/own": "1"}, f"repo/{space}")
+    _, shell.environment["MUSTER_TOKEN"] = restricted_user(
+        shell.node, shell.token, {f"{space}:G:config/*": "r", f"{space}:G:config/own": "w"})
+    shell.does(f"{APPLY} --prune --dry-run", says="a real run would be denied")
+    assert f"changes to {space}/G/a, {space}/G/stray\n" in shell.said, shell.said
+    shell.fails(f"{APPLY} --prune", "403")
+
+
+def test_opentofu_manages_configs() -> None:
     tofu, folder = ROOT / "build/opentofu", shared.folder() / "tofu"
     if not tofu.exists():
         raise SkipError(from_conda("OpenTofu"))
@@ -239,10 +239,3 @@ def opentofu_manages_configs() -> None:
         assert content() == "port: 80\n"
         run("destroy -auto-approve")
         assert ports.api.call("GET", "/v1/kv/nacos/public/shop/app.yml").status == 404
-
-
-CHECKS = [a_folder_is_the_source_of_nacos_configs, a_bad_file_changes_nothing,
-          a_preview_names_what_has_no_file, concurrent_changes_are_kept,
-          exit_codes_tell_drift_from_errors, a_denial_names_user_action_and_resource,
-          groups_that_the_server_manages_are_left_alone,
-          a_preview_says_that_the_run_would_be_denied, opentofu_manages_configs]

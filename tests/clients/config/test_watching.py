@@ -10,6 +10,7 @@ from apis.conflux import shared
 from apis.conflux.command_line import Shell
 from clients.config.programs import Program, becomes, publish, release, restricted_user, running
 from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.http_client import log_in
 from system.operations.command_line import MUSTERCTL
 
 
@@ -27,7 +28,7 @@ def has_seen(shell: Shell, text: str) -> None:
     becomes(lambda: seen.exists() and seen.read_bytes().decode(), text)
 
 
-def a_nacos_config_reaches_its_file() -> None:
+def test_a_nacos_config_reaches_its_file() -> None:
     shell, name = Shell(), shared.fresh("app:")
     at = f"{name} --node {shell.node.server.address}"
     shell.fails(f"config watch {at} --to out --once", "does not exist")
@@ -55,7 +56,36 @@ def a_nacos_config_reaches_its_file() -> None:
     shell.fails(f"config watch {at} --to out", "HTTP 403")
 
 
-def read_permission_for_the_config_is_enough() -> None:
+def test_a_local_edit_is_reported_or_undone() -> None:
+    warning, restoring, name = Shell(), Shell(), shared.fresh("app")
+    publish(warning.node, name, "one", warning.token)
+    at = f"{name} --node {warning.node.server.address}"
+    with watching(warning, at) as program, watching(restoring, f"{at} --restore"):
+        for shell in (warning, restoring):
+            has_seen(shell, "one")
+            becomes((shell.home / ".out.pending").exists, False)
+            shell.save({"edit": "own"})
+            (shell.home / "edit").replace(shell.home / "out")
+        program.says("out was changed locally")
+        has_seen(restoring, "oneone")
+    assert (warning.home / "out").read_text() == "own"
+
+
+def test_a_conflux_config_follows_its_labels_and_a_failed_command_is_repeated() -> None:
+    shell = Shell()
+    path = f"{shell.tenant}/shop/prod/a.txt"
+    release(shell.node, path, "one", shell.token)
+    with watching(shell, f"a.txt {shell.at} --labels region=eu",
+                  "test -e ready && cat out >> seen") as program:
+        program.says("the command exited with 1; trying again")
+        shell.save({"ready": ""})
+        has_seen(shell, "one")
+        release(shell.node, path, "for others", shell.token, region="us")
+        release(shell.node, path, "two", shell.token, region="eu")
+        has_seen(shell, "onetwo")
+
+
+def test_read_permission_for_the_config_is_enough() -> None:
     shell, name = Shell(), shared.fresh("app")
     user, shell.environment["MUSTER_TOKEN"] = restricted_user(
         shell.node, shell.token, {f"public:DEFAULT_GROUP:config/{name}": "r"})
@@ -76,36 +106,7 @@ def read_permission_for_the_config_is_enough() -> None:
         assert "HTTP 403" not in program.output(), program.output()
 
 
-def a_local_edit_is_reported_or_undone() -> None:
-    warning, restoring, name = Shell(), Shell(), shared.fresh("app")
-    publish(warning.node, name, "one", warning.token)
-    at = f"{name} --node {warning.node.server.address}"
-    with watching(warning, at) as program, watching(restoring, f"{at} --restore"):
-        for shell in (warning, restoring):
-            has_seen(shell, "one")
-            becomes((shell.home / ".out.pending").exists, False)
-            shell.save({"edit": "own"})
-            (shell.home / "edit").replace(shell.home / "out")
-        program.says("out was changed locally")
-        has_seen(restoring, "oneone")
-    assert (warning.home / "out").read_text() == "own"
-
-
-def a_conflux_config_follows_its_labels_and_a_failed_command_is_repeated() -> None:
-    shell = Shell()
-    path = f"{shell.tenant}/shop/prod/a.txt"
-    release(shell.node, path, "one", shell.token)
-    with watching(shell, f"a.txt {shell.at} --labels region=eu",
-                  "test -e ready && cat out >> seen") as program:
-        program.says("the command exited with 1; trying again")
-        shell.save({"ready": ""})
-        has_seen(shell, "one")
-        release(shell.node, path, "for others", shell.token, region="us")
-        release(shell.node, path, "two", shell.token, region="eu")
-        has_seen(shell, "onetwo")
-
-
-def it_logs_in_again_and_starts_from_its_snapshot() -> None:
+def test_it_logs_in_again_and_starts_from_its_snapshot() -> None:
     shell, other = Shell(is_admin=False), Shell(is_admin=False)
     login = f"--user {shared.ADMIN} --password-file password"
     for each in (shell, other):
@@ -123,8 +124,7 @@ def it_logs_in_again_and_starts_from_its_snapshot() -> None:
             node.server.args.append("--core.auth.plugin.nacos.token.secret.key="
                                     + base64.b64encode(bytes(range(48))).decode())
             node.server.restart()
-            token = shared.nacos(node, "/v3/auth/user/login", username=shared.ADMIN,
-                                 password=shared.PASSWORD)["accessToken"]
+            token = log_in(node.server, shared.ADMIN, shared.PASSWORD)
             publish(node, "a", "two", token)
             release(node, "acme/shop/prod/a", "two", token)
             for each in (shell, other):
@@ -133,8 +133,3 @@ def it_logs_in_again_and_starts_from_its_snapshot() -> None:
         shell.does(f"config watch {of_nacos} --to restored --once", says="from the snapshot")
         assert (shell.home / "restored").read_text() == "two"
         shell.fails(f"config watch {of_nacos} --to restored --once -g OTHER", "has another key")
-
-
-CHECKS = [a_nacos_config_reaches_its_file, a_local_edit_is_reported_or_undone,
-          a_conflux_config_follows_its_labels_and_a_failed_command_is_repeated,
-          read_permission_for_the_config_is_enough, it_logs_in_again_and_starts_from_its_snapshot]

@@ -52,7 +52,7 @@ def check_starts_without_servers(shop: Path, folder: Path, urls: list[str]) -> N
     snapshot.write_bytes(saved)
 
 
-def the_example_follows_a_cluster_through_failures() -> None:
+def test_the_example_follows_a_cluster_through_failures() -> None:
     folder = shared.folder() / "library"
     shop = built_example(folder)
     with nodes(3, shared.SETTINGS, name="library") as cluster:
@@ -83,6 +83,3 @@ def the_example_follows_a_cluster_through_failures() -> None:
             last.server.wait_ready()
             release(last, CONFIG, settings(32), region="eu")
             program.says("pool=32")
-
-
-CHECKS = [the_example_follows_a_cluster_through_failures]
