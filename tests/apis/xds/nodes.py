@@ -2,7 +2,6 @@
 
 import contextlib
 import dataclasses
-import functools
 import json
 import subprocess
 from collections.abc import Iterator, Mapping
@@ -13,6 +12,7 @@ from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.consul_api import Api, ConsulPorts
+from harness.support.http_client import metric
 from harness.support.server import PortFamily, Server, wait_until
 from harness.support.stopping import stop_cleanly
 
@@ -74,8 +74,7 @@ class Node:
                    MAX_WAIT_S, lambda: f"{words} in {problems()}")
 
     def metric(self, series: str) -> float:
-        lines = self.call("GET", "/nacos/actuator/prometheus").splitlines()
-        return float(next(line for line in lines if line.startswith(f"{series} ")).split()[-1])
+        return metric(self.server, series)
 
     def try_musterctl(self, *words: str, typed: str = "") -> subprocess.CompletedProcess[str]:
         program = Path(self.server.binary).with_name("musterctl")
@@ -131,17 +130,3 @@ def nodes(count: int, settings: Mapping[str, object],
             cluster.wait_all_up()
         yield made
         stop_cleanly(node.server for node in made)
-
-
-class SharedNode(contextlib.ExitStack):
-    """The checks that use it have services of their own."""
-
-    @functools.cached_property
-    def node(self) -> Node:
-        return self.enter_context(nodes(1, {}))[0]
-
-    def shared_nodes_stop_cleanly(self) -> None:
-        self.close()
-
-
-SHARED = SharedNode()

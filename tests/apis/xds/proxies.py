@@ -2,7 +2,6 @@
 
 import collections
 import contextlib
-import http.client
 import http.server
 import json
 import subprocess
@@ -14,6 +13,7 @@ from typing import Any, Self
 
 from apis.xds.nodes import Node
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.http_client import fetch
 from harness.support.server import SDK_OFFSET, PortFamily, wait_until
 
 
@@ -102,15 +102,12 @@ class Envoy(contextlib.ExitStack):
     def get(self, host: str, path: str = "/", headers: Mapping[str, str] | None = None,
             port: int = 0) -> str:
         """The body, or else the status or the error."""
-        with contextlib.closing(http.client.HTTPConnection(
-                "127.0.0.1", port or self.port, timeout=MAX_WAIT_S)) as link:
-            try:
-                link.request("GET", path, None, {"Host": host, **(headers or {})})
-                response = link.getresponse()
-                body = response.read().decode().strip()
-            except (OSError, http.client.HTTPException) as problem:
-                return repr(problem)
-            return body if response.status == 200 else str(response.status)
+        try:
+            response = fetch("GET", f"http://127.0.0.1:{port or self.port}{path}",
+                             headers={"Host": host, **(headers or {})})
+        except OSError as problem:
+            return repr(problem)
+        return response.text.strip() if response.status == 200 else str(response.status)
 
     def count(self, host: str, requests: int) -> collections.Counter[str]:
         return collections.Counter(self.get(host).split()[0] for _ in range(requests))

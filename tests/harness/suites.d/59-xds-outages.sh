@@ -6,4 +6,4 @@
 # seconds: 85
 # minutes: 15
 # covers: protocols/apis/xds/ tools/musterctl/xds/ actors/runtime/naming/ tests/apis/xds/
-exec "$ROOT/build/xds-venv/bin/python" "$ROOT/tests/apis/xds/outages.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/xds/test_outages.py "$@"

@@ -8,4 +8,4 @@
 # covers: protocols/apis/xds/ protocols/frontend/ proto/xds/ tools/musterctl/xds/ tests/apis/xds/ tests/apis/grpc_interop/go/ tests/clients/go/ tests/clients/harness/
 # asan: long
 # tsan: yes
-exec "$ROOT/build/xds-venv/bin/python" "$ROOT/tests/apis/xds/run.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/xds --ignore tests/apis/xds/test_outages.py "$@"

@@ -3,7 +3,9 @@
 import contextlib
 from typing import Any
 
-from apis.xds.nodes import REQUESTS, SHARED, TENTH, Node, nodes, rule, split, versions
+import pytest
+
+from apis.xds.nodes import REQUESTS, TENTH, Node, nodes, rule, split, versions
 from apis.xds.proxies import Backend, Envoy, one_stream_per_type
 from apis.xds.registration import NacosSdk, register_in_consul
 from apis.xds.streams import CDS, EDS, Stream
@@ -38,8 +40,9 @@ def follows_routes(node: Node, envoy: Envoy, web: str) -> None:
         wait_until(lambda: f"{web}|v1" not in envoy.admin("/clusters"), MAX_WAIT_S, "no subsets")
 
 
-def envoy_carries_traffic(web: str, *flags: str) -> None:
-    node = SHARED.node
+@pytest.mark.parametrize(("web", "flags"), [("web-sotw", []), ("web-delta", ["--delta"])],
+                         ids=["state_of_the_world", "delta"])
+def test_envoy_carries_traffic(node: Node, web: str, flags: list[str]) -> None:
     with (Backend("v1") as one, Backend("v2") as two, Envoy(node, *flags) as envoy,
           NacosSdk(node) as sdk):
         envoy.wait_for(web, "404")
@@ -66,20 +69,11 @@ def envoy_carries_traffic(web: str, *flags: str) -> None:
         assert "Clients: 1." in shown and "envoy 1.40.0" in shown, shown
 
 
-def envoy_carries_traffic_by_state_of_the_world() -> None:
-    envoy_carries_traffic("web-sotw")
-
-
-def envoy_carries_traffic_by_delta() -> None:
-    envoy_carries_traffic("web-delta", "--delta")
-
-
-def envoy_works_without_an_aggregated_stream() -> None:
+def test_envoy_works_without_an_aggregated_stream(node: Node) -> None:
     def for_one_service(file: Any) -> None:
         one_stream_per_type(file)
         file["node"]["metadata"]["CLUSTERS"] = ["single"]
 
-    node = SHARED.node
     node.define("single")
     with Backend("one") as backend:
         node.register("single", backend.port)
@@ -89,9 +83,7 @@ def envoy_works_without_an_aggregated_stream() -> None:
                 envoy.assert_accepted_all()
 
 
-def envoy_follows_consuls_config_entries() -> None:
-    node = SHARED.node
-
+def test_envoy_follows_consuls_config_entries(node: Node) -> None:
     def entry(kind: str, **fields: object) -> None:
         node.consul.put("/v1/config", {"Kind": f"service-{kind}", "Name": "pay", **fields})
 
@@ -122,8 +114,7 @@ def envoy_follows_consuls_config_entries() -> None:
         envoy.assert_accepted_all()
 
 
-def no_value_makes_envoy_reject_an_update() -> None:
-    node = SHARED.node
+def test_no_value_makes_envoy_reject_an_update(node: Node) -> None:
     with Backend("good") as backend, Envoy(node) as envoy:
         for name in ("Odd", "odd", "*", "a/b|c", "providers:a.B::", "odd.DEFAULT_GROUP",
                      "xdstp:a"):
@@ -145,7 +136,7 @@ def no_value_makes_envoy_reject_an_update() -> None:
         node.wait_for_problem("service bad", '"127.0.0.256", port 4, is left out')
 
 
-def a_killed_node_fails_no_request() -> None:
+def test_a_killed_node_fails_no_request() -> None:
     def version_at(node: Node) -> list[str]:
         with Stream(node.xds_port, host=node.xds_host) as stream:
             return [stream.ask(CDS).version_info, stream.ask(EDS, ["web"]).version_info]
@@ -187,8 +178,3 @@ def a_killed_node_fails_no_request() -> None:
         for node in trio[1:]:
             node.server.kill9()
         assert version_at(trio[0]) == before
-
-
-CHECKS = [envoy_carries_traffic_by_state_of_the_world, envoy_carries_traffic_by_delta,
-          envoy_works_without_an_aggregated_stream, envoy_follows_consuls_config_entries,
-          no_value_makes_envoy_reject_an_update, a_killed_node_fails_no_request]

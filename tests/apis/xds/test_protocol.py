@@ -7,14 +7,13 @@ import grpc
 from envoy.service.discovery.v3 import discovery_pb2
 from google.protobuf import empty_pb2, unknown_fields
 
-from apis.xds.nodes import SHARED, nodes, rule
+from apis.xds.nodes import Node, nodes, rule
 from apis.xds.streams import CDS, EDS, LDS, RDS, Stream, endpoints_in, resources_in
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 
 
-def instances_become_endpoints() -> None:
-    node = SHARED.node
+def test_instances_become_endpoints(node: Node) -> None:
     where: dict[str, Any] = {"namespaceId": "prod", "groupName": "G"}
     node.define("map", {"region": "eu"}, **where)
     node.register("map", 1, {"region": "us", "zone": "b", "v": "1"}, weight=0.5, **where)
@@ -40,8 +39,30 @@ def instances_become_endpoints() -> None:
                      lambda known: endpoints_in(known[names[0]])[2]["health_status"] == "HEALTHY")
 
 
-def metadata_and_rules_shape_the_cluster() -> None:
-    node = SHARED.node
+def test_a_long_subscription_can_change_between_acks(node: Node) -> None:
+    missing = [f"missing-{number}" for number in range(100)]
+    for name in ("long-a", "long-b", "long-c"):
+        node.define(name)
+        node.register(name, 1)
+    with Stream(node.xds_port) as stream:
+        names = [*missing, "long-a"]
+        nonce = stream.ask(EDS, names).nonce
+        # The same names, then the same with one more, and then as many but another one.
+        for port, wanted in enumerate((names, [*names, "long-b"], [*names, "long-c"]), start=2):
+            for _ in range(2):
+                stream.send(EDS, wanted, response_nonce=nonce)
+            node.register(wanted[-1], port)
+            while True:
+                response = stream.receive()
+                nonce = response.nonce
+                if port in endpoints_in(resources_in(response).get(wanted[-1], {})):
+                    break
+                stream.send(EDS, wanted, response_nonce=nonce)
+        # The same bytes for another type are that type's own subscription.
+        assert "long-c" in resources_in(stream.ask(CDS, wanted, response_nonce="old"))
+
+
+def test_metadata_and_rules_shape_the_cluster(node: Node) -> None:
     node.define("shape", {"lb_policy": "random", "max_connections": "7", "max_requests": "8",
                           "outlier_interval_ms": "1500", "protocol": "grpc",
                           "health_check": "true", "envoy.lb_subset_keys": "a,b;c"})
@@ -76,8 +97,7 @@ def metadata_and_rules_shape_the_cluster() -> None:
         assert action["max_stream_duration"] == {"max_stream_duration": "2s"}
 
 
-def a_nack_is_counted_and_not_repeated() -> None:
-    node = SHARED.node
+def test_a_nack_is_counted_and_not_repeated(node: Node) -> None:
     node.define("nack")
     series = 'muster_xds_nack_total{type="EDS"}'
     before = node.metric(series)
@@ -97,8 +117,7 @@ def a_nack_is_counted_and_not_repeated() -> None:
         assert all(resources_in(each.receive())["nack"]["endpoints"] for each in (stream, twin))
 
 
-def a_delta_client_gets_only_differences() -> None:
-    node = SHARED.node
+def test_a_delta_client_gets_only_differences(node: Node) -> None:
     scope = {"metadata": {"NAMESPACE": "delta"}}
     for name in ("a", "b"):
         node.define(name, namespaceId="delta")
@@ -120,8 +139,16 @@ def a_delta_client_gets_only_differences() -> None:
         assert stream.receive().removed_resources == ["delta/b"]
 
 
-def fetch_and_health_are_unary() -> None:
-    node = SHARED.node
+def fields(message: bytes, *path: int) -> list[Any]:
+    """The values at a path of field numbers, read without a definition."""
+    def below(found: list[Any], number: int) -> list[Any]:
+        return [field.data for one in found
+                for field in unknown_fields.UnknownFieldSet(empty_pb2.Empty.FromString(one))
+                if field.field_number == number]
+    return functools.reduce(below, path, [message])
+
+
+def test_fetch_and_health_are_unary(node: Node) -> None:
     node.define("fetch")
     with grpc.insecure_channel(f"127.0.0.1:{node.xds_port}") as channel:
         fetch = channel.unary_unary(
@@ -133,17 +160,7 @@ def fetch_and_health_are_unary() -> None:
         assert channel.unary_unary("/grpc.health.v1.Health/Check")(b"") == b"\x08\x01"
 
 
-def fields(message: bytes, *path: int) -> list[Any]:
-    """The values at a path of field numbers, read without a definition."""
-    def below(found: list[Any], number: int) -> list[Any]:
-        return [field.data for one in found
-                for field in unknown_fields.UnknownFieldSet(empty_pb2.Empty.FromString(one))
-                if field.field_number == number]
-    return functools.reduce(below, path, [message])
-
-
-def istio_gets_service_entries() -> None:
-    node = SHARED.node
+def test_istio_gets_service_entries(node: Node) -> None:
     node.define("for_istio")
     node.register("for_istio", 8080, {"protocol": "tri", "App": "shop", "bad label": "x"})
     node.register("for_istio", 8079, healthy=False)
@@ -173,7 +190,7 @@ def istio_gets_service_entries() -> None:
     node.wait_for_problem("service for_istio", "set the service metadata istio.port")
 
 
-def limits_and_bad_requests_end_the_stream() -> None:
+def test_limits_and_bad_requests_end_the_stream() -> None:
     with nodes(1, {"xds.streams-max": 1, "xds.ack-timeout-seconds": 1}) as (node,):
         def fails(code: grpc.StatusCode, words: str, url: str = CDS, **options: Any) -> None:
             wait_until(lambda: node.metric("muster_xds_streams") == 0, MAX_WAIT_S, "no streams")
@@ -196,34 +213,3 @@ def limits_and_bad_requests_end_the_stream() -> None:
                 assert second.failure()[0] == grpc.StatusCode.RESOURCE_EXHAUSTED
             assert node.server.stop(MAX_WAIT_S) == 0
             assert first.failure()[0] == grpc.StatusCode.UNAVAILABLE
-
-
-def a_long_subscription_can_change_between_acks() -> None:
-    node = SHARED.node
-    missing = [f"missing-{number}" for number in range(100)]
-    for name in ("long-a", "long-b", "long-c"):
-        node.define(name)
-        node.register(name, 1)
-    with Stream(node.xds_port) as stream:
-        names = [*missing, "long-a"]
-        nonce = stream.ask(EDS, names).nonce
-        # The same names, then the same with one more, and then as many but another one.
-        for port, wanted in enumerate((names, [*names, "long-b"], [*names, "long-c"]), start=2):
-            for _ in range(2):
-                stream.send(EDS, wanted, response_nonce=nonce)
-            node.register(wanted[-1], port)
-            while True:
-                response = stream.receive()
-                nonce = response.nonce
-                if port in endpoints_in(resources_in(response).get(wanted[-1], {})):
-                    break
-                stream.send(EDS, wanted, response_nonce=nonce)
-        # The same bytes for another type are that type's own subscription.
-        assert "long-c" in resources_in(stream.ask(CDS, wanted, response_nonce="old"))
-
-
-CHECKS = [instances_become_endpoints, a_long_subscription_can_change_between_acks,
-          metadata_and_rules_shape_the_cluster,
-          a_nack_is_counted_and_not_repeated, a_delta_client_gets_only_differences,
-          fetch_and_health_are_unary, istio_gets_service_entries,
-          limits_and_bad_requests_end_the_stream]

@@ -53,7 +53,7 @@ def follow_routes(node: Node, clients: GrpcClients) -> None:
         clients.wait_for("v1", "v2", user="ann")
 
 
-def grpc_clients_carry_traffic() -> None:
+def test_grpc_clients_carry_traffic() -> None:
     # The clients use the first node of their bootstrap file.
     with (nodes(3, {}) as (first, second, third), NacosSdk(second) as sdk,
           grpc_backend("v1") as one, grpc_backend("v2") as two,
@@ -87,6 +87,3 @@ def grpc_clients_carry_traffic() -> None:
             sdk.deregister("rpc", one)
             clients.wait_for("v2")
         assert_accepted_all(first, clients)
-
-
-CHECKS = [grpc_clients_carry_traffic]

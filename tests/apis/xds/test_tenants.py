@@ -86,7 +86,7 @@ def change(node: Node, chance: random.Random, port: int, defined: set[tuple[str,
     node.register(name, port, metadata, ip=address, **where)
 
 
-def no_change_affects_another_namespace() -> None:
+def test_no_change_affects_another_namespace() -> None:
     def victims() -> list[Any]:
         dump = json.loads(envoy.admin("/config_dump?resource=dynamic_route_configs"))
         return [one for one in dump["configs"][0]["route_config"]["virtual_hosts"]
@@ -115,6 +115,3 @@ def no_change_affects_another_namespace() -> None:
             assert victims() == before, f"seed {seed}, step {step}: {victims()}"
         assert len(before) == 4 and envoy.get("web.SHOP.prod.nacos") == "own /"
         envoy.assert_accepted_all()
-
-
-CHECKS = [no_change_affects_another_namespace]

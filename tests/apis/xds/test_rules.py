@@ -3,7 +3,7 @@
 import json
 from typing import Any
 
-from apis.xds.nodes import SHARED, rule, split, versions
+from apis.xds.nodes import Node, rule, split, versions
 from apis.xds.proxies import Backend, Envoy
 from apis.xds.streams import CDS, RDS, Stream
 from harness.support.api_nodes import MAX_WAIT_S
@@ -27,11 +27,11 @@ def at(path: str, **more: object) -> list[dict[str, object]]:
     return [{"uri": {"prefix": path}, **more}]
 
 
-def envoy_follows_istios_fields() -> None:
+def test_envoy_follows_istios_fields(node: Node) -> None:
     def for_shop(file: Any) -> None:
         file["node"]["metadata"]["CLUSTERS"] = "shop"
 
-    node, host = SHARED.node, "shop.store.svc.cluster.local"
+    host = "shop.store.svc.cluster.local"
     where: dict[str, Any] = {"namespaceId": "store"}
     own = [{"destination": {"host": "shop.store"}}]
     routes = [
@@ -85,7 +85,7 @@ def envoy_follows_istios_fields() -> None:
     assert cluster["outlier_detection"]["consecutive_gateway_failure"] == 70
 
 
-def musterctl_checks_and_explains_rules() -> None:
+def test_musterctl_checks_and_explains_rules(node: Node) -> None:
     def run(*words: str, typed: str = "") -> tuple[int, str]:
         done = node.try_musterctl(*words, "--node", node.server.address, typed=typed)
         return done.returncode, done.stdout + done.stderr
@@ -97,7 +97,6 @@ def musterctl_checks_and_explains_rules() -> None:
                  "route": split("bill", **{subset: 1})},
                 {"match": at("/a"), "route": split("bill", v1=75, v2=25)}]))
 
-    node = SHARED.node
     node.two_versions("bill", 1, 2)
     put = ("config", "put", "bill.yaml", "--group", "ISTIO")
     status, shown = run("xds", "check", "-", typed=text("v2"))
@@ -124,7 +123,7 @@ def musterctl_checks_and_explains_rules() -> None:
                      for name, share in (("v1", "75%"), ("v2", "25%"))], found
 
 
-def explanations_agree_with_envoy() -> None:
+def test_explanations_agree_with_envoy(node: Node) -> None:
     matches: list[dict[str, object]] = [
         {"uri": {"exact": "/e"}}, {"uri": {"prefix": "/P"}, "ignoreUriCase": True},
         {"uri": {"regex": "/r/[0-9]+"}}, {"queryParams": {"q": {"exact": "a b"}}},
@@ -137,7 +136,6 @@ def explanations_agree_with_envoy() -> None:
     requests = [*(("map", path, {}) for path in paths),
                 *(("map", path, one) for one in headers for path in ("/", "/w")),
                 *((host, "/", {}) for host in ("map:81", "MAP", "map.", "map.:82", "map.."))]
-    node = SHARED.node
     with Backend("v1") as one, Backend("v2") as two, Envoy(node) as envoy:
         node.two_versions("map", one.port, two.port)
         subsets: Any = versions("map")
@@ -161,7 +159,3 @@ def explanations_agree_with_envoy() -> None:
             "xds", "check", "-", "--node", node.server.address, typed=json.dumps(rule(
                 "VirtualService", hosts=["atlas"], http=[{"route": split("map", v3=1)}])))
         assert "subset map|v3, so its routes fail" in done.stdout + done.stderr, done
-
-
-CHECKS = [envoy_follows_istios_fields, musterctl_checks_and_explains_rules,
-          explanations_agree_with_envoy]

@@ -4,16 +4,10 @@ import contextlib
 import os
 import signal
 import subprocess
-import sys
-from pathlib import Path
-
-if __name__ == "__main__":
-    sys.path[0] = str(Path(__file__).resolve().parents[2])
 
 from apis.xds.nodes import Node, nodes
 from apis.xds.proxies import Backend, Envoy
 from harness.support.api_nodes import MAX_WAIT_S
-from harness.support.checks import run_checks
 from harness.support.server import SDK_OFFSET, wait_until
 
 WAIT_S = MAX_WAIT_S + 60
@@ -27,7 +21,7 @@ def freeze(node: Node, stack: contextlib.ExitStack) -> None:
     stack.callback(os.kill, node.server.pid, signal.SIGCONT)
 
 
-def envoy_leaves_a_frozen_node() -> None:
+def test_envoy_leaves_a_frozen_node() -> None:
     with (nodes(3, {}) as trio, Backend("old") as old, Backend("new") as new,
           Envoy(trio[0]) as envoy, contextlib.ExitStack() as frozen):
         trio[0].define("web")
@@ -42,7 +36,7 @@ def envoy_leaves_a_frozen_node() -> None:
             envoy.wait_for("web", "old", "new")
 
 
-def a_node_without_a_majority_removes_nothing() -> None:
+def test_a_node_without_a_majority_removes_nothing() -> None:
     def addresses() -> list[str]:
         listed = last.call("GET", "/nacos/v1/ns/instance/list", serviceName="web")["hosts"]
         in_consul = last.consul.get("/v1/health/service/web?stale&passing")
@@ -67,7 +61,3 @@ def a_node_without_a_majority_removes_nothing() -> None:
                 wait_until(lambda: last.metric(series) >= 2, WAIT_S, "Envoy is sent away", 0.2)
             assert addresses() == ["127.0.0.1"] * 3, addresses()
         wait_until(lambda: not addresses(), WAIT_S, "the instance expires after all", 0.2)
-
-
-if __name__ == "__main__":
-    sys.exit(run_checks([envoy_leaves_a_frozen_node, a_node_without_a_majority_removes_nothing]))

@@ -69,7 +69,7 @@ def routes_at(node: Node) -> str:
         return str(stream.ask(RDS, ["muster_outbound"]).version_info)
 
 
-def all_routes_survive_a_restart_of_all_nodes() -> None:
+def test_all_routes_survive_a_restart_of_all_nodes() -> None:
     with nodes(3, {}) as trio, Backend("v1") as one, Backend("v2") as two:
         publish_valid_data(trio[0], one.port, two.port)
         with Envoy(trio[0]) as envoy:
@@ -104,6 +104,3 @@ def all_routes_survive_a_restart_of_all_nodes() -> None:
             trio[2].remove_rule("till")
             envoy.wait_for("pay", "v2")
             envoy.wait_for("till", "v1", "v2")
-
-
-CHECKS = [all_routes_survive_a_restart_of_all_nodes]

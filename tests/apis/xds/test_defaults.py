@@ -4,14 +4,14 @@ import collections
 import concurrent.futures
 import socket
 
-from apis.xds.nodes import SHARED
+from apis.xds.nodes import Node
 from apis.xds.proxies import Backend, Envoy
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 
 
-def usual_requests_arrive() -> None:
-    node, envoy = SHARED.node, Envoy(SHARED.node)
+def test_usual_requests_arrive(node: Node) -> None:
+    envoy = Envoy(node)
     busy = socket.create_server(("127.0.0.1", envoy.port))
     with Backend("usual") as backend, busy, envoy:
         # The bootstrap file's own cluster has the second name.
@@ -32,8 +32,7 @@ def usual_requests_arrive() -> None:
         assert '"stream_idle_timeout": "0s"' in listeners
 
 
-def failing_instances_are_avoided() -> None:
-    node = SHARED.node
+def test_failing_instances_are_avoided(node: Node) -> None:
     with (Backend("up") as one, Backend("up") as two, Backend("bad", 500) as failing,
           socket.socket() as closed, Envoy(node) as envoy):
         closed.bind(("127.0.0.1", 0))
@@ -49,6 +48,3 @@ def failing_instances_are_avoided() -> None:
             seen = collections.Counter(pool.map(lambda _: envoy.get("crashed"), range(150)))
         assert seen == {"up /": 150}, seen
         assert envoy.admin("/stats?filter=outlier.outlier_detection.ejections_active")[-3:] == ": 1"
-
-
-CHECKS = [usual_requests_arrive, failing_instances_are_avoided]
