@@ -3,7 +3,6 @@
 import contextlib
 import functools
 import json
-import os
 import re
 import shutil
 import tempfile
@@ -83,10 +82,3 @@ class World(contextlib.ExitStack):
 
     def delete(self, resource: str, name: str, namespace: str = "default") -> None:
         self.control.api.call("DELETE", path_of(resource, namespace, name))
-
-    def shared_nodes_stop_cleanly(self) -> None:
-        self.close()
-
-
-os.environ["NO_PROXY"] = "*"
-WORLD = World()

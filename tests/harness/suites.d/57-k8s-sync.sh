@@ -8,4 +8,4 @@
 # covers: protocols/apis/k8s/ actors/core/model/sync/ tools/musterctl/k8s/ deploy/helm/ tests/apis/k8s/ tests/harness/kubernetes/
 # asan: long
 # tsan: yes
-exec "$ROOT/build/xds-venv/bin/python" "$ROOT/tests/apis/k8s/run.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/k8s "$@"

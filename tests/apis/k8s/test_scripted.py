@@ -3,7 +3,9 @@
 import contextlib
 import json
 import subprocess
+import tempfile
 from collections.abc import Iterator
+from pathlib import Path
 
 from apis.k8s.objects import (
     addresses,
@@ -17,7 +19,6 @@ from apis.k8s.objects import (
     wait_for_error,
 )
 from apis.k8s.scripted_server import ScriptedServer, event
-from apis.k8s.world import WORLD
 from apis.xds.nodes import Node, nodes
 from harness.kubernetes.api import Object
 from harness.support.restoring import replace_by_backup, resume, wait_for_suspension
@@ -32,7 +33,7 @@ def three_services(**more: list[Object]) -> ScriptedServer:
                           **more)
 
 
-def write_kubeconfig(*servers: ScriptedServer, user: object = None) -> str:
+def write_kubeconfig(folder: Path, *servers: ScriptedServer, user: object = None) -> str:
     """It is saved as an editor on Windows would."""
     text = json.dumps({
         "current-context": "0", "users": [{"name": "u", "user": user or {"token": "t"}}],
@@ -40,17 +41,18 @@ def write_kubeconfig(*servers: ScriptedServer, user: object = None) -> str:
                      for n in range(len(servers))],
         "clusters": [{"name": str(n), "cluster": {"server": f"http://127.0.0.1:{one.server_port}/"}}
                      for n, one in enumerate(servers)]}, indent=1)
-    (WORLD.folder / "scripted").write_text(text, encoding="utf-8-sig", newline="\r\n")
-    return str(WORLD.folder / "scripted")
+    (folder / "scripted").write_text(text, encoding="utf-8-sig", newline="\r\n")
+    return str(folder / "scripted")
 
 
 @contextlib.contextmanager
-def node_for(*servers: ScriptedServer, user: object = None, **settings: object) -> Iterator[Node]:
-    own = {"enabled": "true", "outside-cluster": "true",
-           "kube-config": write_kubeconfig(*servers, user=user), **settings}
-    with nodes(1, {f"k8s.sync.{key.replace('_', '-')}": value
-                   for key, value in own.items()}) as (node,):
-        yield node
+def node_for(*servers: ScriptedServer, **settings: object) -> Iterator[Node]:
+    with tempfile.TemporaryDirectory() as folder:
+        own = {"enabled": "true", "outside_cluster": "true",
+               "kube_config": write_kubeconfig(Path(folder), *servers), **settings}
+        with nodes(1, {f"k8s.sync.{key.replace('_', '-')}": value
+                       for key, value in own.items()}) as (node,):
+            yield node
 
 
 def present(node: Node) -> list[str]:
@@ -61,7 +63,7 @@ def prune(node: Node, cluster: str) -> str:
     return node.musterctl("k8s", "--node", node.server.address, "prune", cluster)
 
 
-def lists_and_watches_follow_the_protocol() -> None:
+def test_lists_and_watches_follow_the_protocol() -> None:
     with three_services() as server:
         server.replies += [("services?limit", (429, {"message": "slow"}, {"Retry-After": "1"})),
                            ("slices?limit=500&continue=2", (410, {}, {}))]
@@ -92,7 +94,7 @@ def lists_and_watches_follow_the_protocol() -> None:
             assert present(node) == ["b", "c"]
 
 
-def a_list_never_empties_the_registry() -> None:
+def test_a_list_never_empties_the_registry() -> None:
     marked = {"metadata": {"name": "m", "annotations": {"muster.io/sync": "true"}},
               "data": {"k": "v"}}
     with (three_services(configmaps=[marked]) as server,
@@ -120,7 +122,7 @@ def a_list_never_empties_the_registry() -> None:
         becomes(lambda: (present(node), config(node, "k")), ([], 404))
 
 
-def missing_roles_are_reported_and_fail_a_prune() -> None:
+def test_missing_roles_are_reported_and_fail_a_prune() -> None:
     def problems() -> list[str]:
         return [row["message"] for row in tasks(node)["import-services"]["problems"]]
 
@@ -143,7 +145,7 @@ def missing_roles_are_reported_and_fail_a_prune() -> None:
         assert "is removed" in prune(node, "default")
 
 
-def a_misspelled_namespace_removes_nothing() -> None:
+def test_a_misspelled_namespace_removes_nothing() -> None:
     marked = {"metadata": {"name": "m", "annotations": {"muster.io/sync": "true"}},
               "data": {"k": "v"}}
     with (three_services(configmaps=[marked]) as server,
@@ -163,7 +165,7 @@ def a_misspelled_namespace_removes_nothing() -> None:
         becomes(lambda: (present(node), config(node, "k")), ([], 404))
 
 
-def several_clusters_feed_one_service() -> None:
+def test_several_clusters_feed_one_service() -> None:
     old_style = {"metadata": {"name": "a"}, "subsets": [{
         "ports": [{"name": "http", "port": 81}], "notReadyAddresses": [{"ip": "10.9.0.1"}]}]}
     with (three_services() as new, ScriptedServer(services=[service("a")],
@@ -181,15 +183,17 @@ def several_clusters_feed_one_service() -> None:
         becomes(lambda: addresses(node, "a"), ["10.7.0.1:8080"])
 
 
-def unusable_credentials_are_reported_and_read_again() -> None:
-    with three_services() as server, node_for(server, user={"exec": {"command": "aws"}}) as node:
-        wait_for_error(node, "Muster runs no plugins")
-        assert not server.requests
-        write_kubeconfig(server)
-        becomes(lambda: present(node), ["a", "b", "c"])
+def test_unusable_credentials_are_reported_and_read_again(tmp_path: Path) -> None:
+    with three_services() as server:
+        kubeconfig = write_kubeconfig(tmp_path, server, user={"exec": {"command": "aws"}})
+        with node_for(server, kube_config=kubeconfig) as node:
+            wait_for_error(node, "Muster runs no plugins")
+            assert not server.requests
+            write_kubeconfig(tmp_path, server)
+            becomes(lambda: present(node), ["a", "b", "c"])
 
 
-def a_restored_cluster_waits_for_the_operator() -> None:
+def test_a_restored_cluster_waits_for_the_operator() -> None:
     with three_services() as server, node_for(server) as node:
         becomes(lambda: (present(node), len(server.watches("services")),
                          len(server.watches("endpointslices"))), (["a", "b", "c"], 1, 1))
@@ -204,7 +208,7 @@ def a_restored_cluster_waits_for_the_operator() -> None:
         becomes(lambda: present(node), ["c"])
 
 
-def roles_need_named_namespaces() -> None:
+def test_roles_need_named_namespaces() -> None:
     with contextlib.closing(Server()) as node:
         for namespaces, is_valid in (("east,west", True), ("*", False), ("east,team-*", False)):
             done = subprocess.run(
@@ -213,9 +217,3 @@ def roles_need_named_namespaces() -> None:
                 capture_output=True, text=True, timeout=60, check=False)
             assert (done.returncode == 0) == is_valid, done
             assert ("must name each namespace" in done.stdout + done.stderr) != is_valid, done
-
-
-CHECKS = [lists_and_watches_follow_the_protocol, a_list_never_empties_the_registry,
-          missing_roles_are_reported_and_fail_a_prune, a_misspelled_namespace_removes_nothing,
-          several_clusters_feed_one_service, unusable_credentials_are_reported_and_read_again,
-          a_restored_cluster_waits_for_the_operator, roles_need_named_namespaces]
