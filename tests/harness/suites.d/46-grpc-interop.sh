@@ -6,6 +6,4 @@
 # seconds: 25
 # minutes: 15
 # covers: tests/apis/grpc_interop/ tests/requirements.txt tests/clients/harness/ tests/clients/go/ protocols/transport/grpc/ protocols/transport/http/ protocols/apis/nacos/ tools/musterctl/
-. "$ROOT/tools/lib/venv.sh"
-exec "$(python_with test-venv "$ROOT/tests/requirements.txt")" \
-  "$ROOT/tests/apis/grpc_interop/run.py"
+exec "$ROOT/tools/pytest" tests/apis/grpc_interop "$@"

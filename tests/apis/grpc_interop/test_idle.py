@@ -5,6 +5,8 @@ import resource
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
+import pytest
+
 from apis.grpc_interop.frame_proxy import GOAWAY, HEADERS, PING, FrameProxy, Side
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
@@ -14,7 +16,7 @@ from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
 CONNECTIONS = 2000
 # SDKs ask every 5 s; ten minutes of it are 120 rounds.
-ROUNDS, ROUNDS_LONG = 10, 120
+ROUNDS = 120 if os.environ.get("MUSTER_TEST_LONG") == "1" else 10
 GROWTH_BYTES_MAX = 1024
 # Two minutes of them, and how long that may take.
 CHECKS, CHECKS_WITHIN_S = 24, 300
@@ -33,7 +35,7 @@ def open_files(count: int) -> Iterator[None]:
         resource.setrlimit(resource.RLIMIT_NOFILE, before)
 
 
-def memory_of_idle_clients(long: bool) -> str:
+def test_memory_of_idle_clients() -> None:
     """Connections cost what they cost at first, however often they ask."""
     with open_files(2 * CONNECTIONS + 500), Server(name="grpc-idle") as node, \
             ExitStack() as stack:
@@ -51,29 +53,29 @@ def memory_of_idle_clients(long: bool) -> str:
             return (node.rss_bytes() - before) // CONNECTIONS
 
         first = rounds(3)
-        last = rounds(ROUNDS_LONG if long else ROUNDS)
+        last = rounds(ROUNDS)
     assert last - first <= GROWTH_BYTES_MAX, f"{first} bytes per connection, later {last}"
-    return f"{last} bytes per connection"
+    print(f"{last} bytes per connection")
 
 
-def keep_alive_of_the_go_sdk() -> str:
+@pytest.mark.long
+def test_keep_alive_of_the_go_sdk(stack: ExitStack) -> None:
     """It stays on its connections, with the shortest keep-alive it can be given. Its health
     checks come more often, so that most pings are never sent."""
-    with ExitStack() as stack:
-        node = stack.enter_context(Server(name="grpc-keep-alive"))
-        family = PortFamily()
-        stack.callback(family.release)
-        proxy = stack.enter_context(FrameProxy(node.sdk_port, family.port + SDK_OFFSET))
-        os.environ[KEEP_ALIVE] = "10000"
-        stack.callback(os.environ.pop, KEEP_ALIVE)
-        command = INSTALLERS["go"]()
-        folder = stack.enter_context(workdir("keep-alive"))
-        sdk = Adapter("go", command, f"127.0.0.1:{family.port}", folder / "sdk")
-        stack.callback(sdk.close)
-        assert sdk.call("publish", dataId="a", group="b", content="c")
-        made, calls = proxy.connections, proxy.count(Side.CLIENT, HEADERS)
-        wait_until(lambda: proxy.count(Side.CLIENT, HEADERS) - calls >= CHECKS,
-                   CHECKS_WITHIN_S, "the SDK asks now and then whether the server is well")
-        assert proxy.connections == made, f"{proxy.connections} connections instead of {made}"
-        assert proxy.count(Side.SERVER, GOAWAY) == 0, "the server sent GOAWAY"
-    return f"{proxy.count(Side.CLIENT, PING)} pings"
+    node = stack.enter_context(Server(name="grpc-keep-alive"))
+    family = PortFamily()
+    stack.callback(family.release)
+    proxy = stack.enter_context(FrameProxy(node.sdk_port, family.port + SDK_OFFSET))
+    os.environ[KEEP_ALIVE] = "10000"
+    stack.callback(os.environ.pop, KEEP_ALIVE)
+    command = INSTALLERS["go"]()
+    folder = stack.enter_context(workdir("keep-alive"))
+    sdk = Adapter("go", command, f"127.0.0.1:{family.port}", folder / "sdk")
+    stack.callback(sdk.close)
+    assert sdk.call("publish", dataId="a", group="b", content="c")
+    made, calls = proxy.connections, proxy.count(Side.CLIENT, HEADERS)
+    wait_until(lambda: proxy.count(Side.CLIENT, HEADERS) - calls >= CHECKS,
+               CHECKS_WITHIN_S, "the SDK asks now and then whether the server is well")
+    assert proxy.connections == made, f"{proxy.connections} connections instead of {made}"
+    assert proxy.count(Side.SERVER, GOAWAY) == 0, "the server sent GOAWAY"
+    print(f"{proxy.count(Side.CLIENT, PING)} pings")
