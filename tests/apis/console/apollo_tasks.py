@@ -1,4 +1,4 @@
-"""The daily tasks of an Apollo user. pages/apollo_apps.py runs them on shared nodes."""
+"""The daily tasks of an Apollo user. pages/test_apollo_apps.py runs them on shared nodes."""
 
 from typing import Any
 

@@ -2,14 +2,12 @@
 
 import contextlib
 import json
-import urllib.error
-import urllib.parse
-import urllib.request
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from harness.support import cluster as harness
 from harness.support.consul_api import Api, ConsulPorts
+from harness.support.http_client import fetch, log_in
 from harness.support.server import CLUSTER_OFFSET, Server, wait_until
 from harness.support.stopping import stop_cleanly
 
@@ -76,17 +74,12 @@ class Cluster:
 
     def _send(self, method: str, path: str, params: Mapping[str, object] | None = None,
               headers: Mapping[str, str] | None = None, node: int = -1) -> tuple[int, str]:
-        encoded = urllib.parse.urlencode(params or {})
         has_form = method in ("POST", "PUT")
-        request = urllib.request.Request(
-            self.nodes[node].url(path if has_form else f"{path}?{encoded}", context=""),
-            encoded.encode() if has_form else None,
-            {"Authorization": f"Bearer {self.token}", **(headers or {})}, method=method)
-        try:
-            with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
-                return answer.status, answer.read().decode()
-        except urllib.error.HTTPError as refusal:
-            return refusal.code, refusal.read().decode()
+        response = fetch(method, self.nodes[node].url(path, context=""),
+                         form=(params or {}) if has_form else None,
+                         query=None if has_form else params,
+                         headers={"Authorization": f"Bearer {self.token}", **(headers or {})})
+        return response.status, response.text
 
     def api(self, method: str, path: str, params: Mapping[str, object] | None = None,
             headers: Mapping[str, str] | None = None, node: int = -1) -> Any:
@@ -101,8 +94,7 @@ class Cluster:
 
     def log_in(self, user: str) -> str:
         """At the first node, which knows all of the accounts once this has worked."""
-        credentials = {"username": user, "password": PASSWORD}
-        return self.api("POST", "/nacos/v3/auth/user/login", credentials, node=0)["accessToken"]
+        return log_in(self.nodes[0], user, PASSWORD)
 
     def add_user(self, name: str, permissions: Mapping[str, str]) -> None:
         """With a role of the same name that has these actions on these resources."""

@@ -7,4 +7,4 @@
 # minutes: 20
 # covers: protocols/apis/console/ tests/apis/console/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/
 # covers: tools/musterctl/ tests/clients/harness/
-exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/apis/console/run.py" --guarded "$@"
+exec "$ROOT/tools/pytest" tests/apis/console/pages -m accounts "$@"

@@ -2,9 +2,9 @@
 # about: types, formatting and translations of the console's sources
 # check: yes
 # lane: full
-# needs: console-tools
+# needs: console-tools test-venv
 # cpu: 1.35
 # seconds: 10
 # minutes: 10
 # covers: protocols/apis/console/ tests/apis/console/ tests/clients/harness/
-exec python3 "$ROOT/tests/apis/console/sources.py" "$@"
+exec "$ROOT/tools/pytest" tests/apis/console/test_sources.py "$@"

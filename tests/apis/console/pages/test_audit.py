@@ -10,6 +10,7 @@ from playwright.sync_api import Browser, Route, expect
 
 from apis.console.cluster import MAX_WAIT_S, running
 from apis.console.desk import HOSTILE, Desk, Look
+from apis.console.variants import with_accounts
 from harness.support.server import wait_until
 
 LOGS = "/nacos/v3/console/audit/logs"
@@ -29,7 +30,8 @@ def download(desk: Desk) -> list[dict[str, str]]:
         return list(csv.DictReader(file))
 
 
-def what_users_wrote_stays_text(desk: Desk) -> None:
+@with_accounts
+def test_what_users_wrote_stays_text(desk: Desk) -> None:
     formula = desk.name("=1+1")
     desk.open("audit")
     desk.field("User").fill(formula)
@@ -51,7 +53,8 @@ def what_users_wrote_stays_text(desk: Desk) -> None:
     desk.inspect()
 
 
-def times_are_the_readers(desk: Desk) -> None:
+@with_accounts
+def test_times_use_the_browsers_time_zone(desk: Desk) -> None:
     devtools = desk.context.new_cdp_session(desk.page)
     devtools.send("Emulation.setTimezoneOverride", {"timezoneId": ZONE})
     role = desk.name("timed")
@@ -68,7 +71,8 @@ def times_are_the_readers(desk: Desk) -> None:
                ).to_be_visible()
 
 
-def what_is_cut_says_so(desk: Desk) -> None:
+@with_accounts
+def test_truncation_is_reported(desk: Desk) -> None:
     """The node's answers are played here: it would take 100,000 changes to get them."""
     role = desk.name("many")
     leave_a_record(desk, role)
@@ -97,7 +101,8 @@ def what_is_cut_says_so(desk: Desk) -> None:
     expect(older).to_be_visible()
 
 
-def all_members_are_searched(desk: Desk) -> None:
+@with_accounts
+def test_all_members_are_searched(desk: Desk) -> None:
     cluster, role = desk.cluster, desk.name("spread")
     for number, node in enumerate((0, 1, 1, 2, 0, 2, 2)):
         cluster.api("DELETE", "/nacos/v3/auth/role", {"role": f"{role}-{number}"}, node=node)
@@ -115,7 +120,7 @@ def all_members_are_searched(desk: Desk) -> None:
     assert [row["member"] for row in download(desk)] == [row["member"] for row in expected]
 
 
-def missing_members_are_named(browser: Browser) -> None:
+def test_missing_members_are_named(browser: Browser) -> None:
     with (running(False, 3, {"audit.enabled": "true"}) as cluster,
           contextlib.closing(Desk(browser, cluster, Look())) as desk):
         member = cluster.nodes[2]
@@ -132,8 +137,3 @@ def missing_members_are_named(browser: Browser) -> None:
         member.start()
         expect(desk.main).to_contain_text(f"{missing}keeps no audit log")
         wait_until(cluster.is_whole, MAX_WAIT_S, "the member is back")
-
-
-GUARDED = [what_users_wrote_stays_text, times_are_the_readers, what_is_cut_says_so,
-           all_members_are_searched]
-ALONE = [missing_members_are_named]

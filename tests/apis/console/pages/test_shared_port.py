@@ -183,7 +183,7 @@ def keys_are_set_and_deleted(desk: Desk, at: Products) -> None:
     desk.inspect()
 
 
-def both_apis_without_accounts(browser: Browser) -> None:
+def test_both_apis_without_accounts(browser: Browser) -> None:
     with tempfile.NamedTemporaryFile("wb", buffering=0) as keys:
         keys.write(b"main: " + base64.b64encode(os.urandom(32)))
         with (products(False, {"conflux.encryption.key-file": keys.name}) as at,
@@ -296,7 +296,7 @@ def audit_and_quota_apply(at: Products, developer: str, reader: str) -> None:
     assert 429 in [at.relayed(at.cluster.token, "GET", CONFIG).status for _ in range(3)]
 
 
-def both_apis_with_accounts(browser: Browser) -> None:
+def test_both_apis_with_accounts(browser: Browser) -> None:
     with products(True) as at, contextlib.closing(Desk(browser, at.cluster, Look())) as desk:
         at.add_config("db.txt", "pool = 10\n", "pool = 20\n")
         at.do("POST", f"{MEMORY}/set", {"userId": "ann", "key": "cart", "value": "apples"})
@@ -308,13 +308,9 @@ def both_apis_with_accounts(browser: Browser) -> None:
         audit_and_quota_apply(at, "dev", "reader")
 
 
-def an_address_of_their_own_is_not_bypassed(_browser: Browser) -> None:
+def test_an_address_of_their_own_is_not_bypassed() -> None:
     with products(False, {"shared.address": "127.0.0.2"}) as at:
         session = ask(at.cluster.nodes[0], "session", None, method="GET").json
         assert not session["ports"].keys() & {"conflux", "memquorum"}, session
         for path in ("/api/v1/mgt/configs", f"{MEMORY}/shards"):
             assert at.relayed("", "GET", path).status == 404, path
-
-
-ALONE = [both_apis_without_accounts, both_apis_with_accounts,
-         an_address_of_their_own_is_not_bypassed]

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from playwright.sync_api import Locator, expect
 
 from apis.console.desk import Desk
+from apis.console.variants import daily_task, with_accounts, without_accounts
 from harness.support.grpc_pushes import PushedConnection
 
 SUBSCRIPTIONS = "/nacos/v3/console/ns/service/subscriptions"
@@ -53,7 +54,8 @@ def left_edge(desk: Desk, name: str) -> float:
     return float(box(desk, name).evaluate("(box) => box.getBoundingClientRect().left"))
 
 
-def see_who_depends_on_an_unhealthy_service(desk: Desk) -> None:
+@daily_task(language_with_accounts="zh")
+def test_see_who_depends_on_an_unhealthy_service(desk: Desk) -> None:
     with Sdks(desk) as sdks:
         sdks.start("shop", ["shop", "orders", "stock"])
         sdks.start("orders", ["stock", HOSTILE_NAME])
@@ -86,7 +88,8 @@ def see_who_depends_on_an_unhealthy_service(desk: Desk) -> None:
         expect(desk.row("127.0.0.3")).to_contain_text(desk.t("Unhealthy"))
 
 
-def a_large_graph_states_its_limits(desk: Desk) -> None:
+@without_accounts
+def test_a_large_graph_states_its_limits(desk: Desk) -> None:
     with Sdks(desk) as sdks:
         needs = [f"db-{at}" for at in range(51)]
         for at in range(10):
@@ -96,7 +99,8 @@ def a_large_graph_states_its_limits(desk: Desk) -> None:
         expect(graph(desk).locator(".edge")).to_have_count(500)
 
 
-def all_edges_are_drawn_and_highlighted(desk: Desk) -> None:
+@without_accounts
+def test_all_edges_are_drawn_and_highlighted(desk: Desk) -> None:
     names = [f"service-{at:02}" for at in range(60)]
     chance = random.Random(1)
     edges = {(chance.choice(names[:at]), names[at]) for at in range(1, 60)}
@@ -130,7 +134,8 @@ def all_edges_are_drawn_and_highlighted(desk: Desk) -> None:
         expect(box(desk, names[1])).to_be_focused()
 
 
-def the_graph_hides_unreadable_services(desk: Desk) -> None:
+@with_accounts
+def test_the_graph_hides_unreadable_services(desk: Desk) -> None:
     with Sdks(desk) as sdks:
         reader = desk.name("reader")
         desk.cluster.add_user(reader, {f"{sdks.space}:DEFAULT_GROUP:naming/open*": "r"})
@@ -143,8 +148,3 @@ def the_graph_hides_unreadable_services(desk: Desk) -> None:
             assert "secret" not in other.page.content()
         whole = desk.cluster.api("GET", SUBSCRIPTIONS, {"namespaceId": sdks.space})
         assert whole["totalCount"] == 3, whole
-
-
-TASKS = [see_who_depends_on_an_unhealthy_service]
-OPEN = [a_large_graph_states_its_limits, all_edges_are_drawn_and_highlighted]
-GUARDED = [the_graph_hides_unreadable_services]

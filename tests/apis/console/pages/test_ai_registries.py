@@ -6,6 +6,7 @@ from typing import Any
 from playwright.sync_api import expect
 
 from apis.console.desk import HOSTILE, Desk
+from apis.console.variants import with_accounts, without_accounts
 
 MCP, A2A = "/nacos/v3/admin/ai/mcp", "/nacos/v3/admin/ai/a2a"
 
@@ -28,7 +29,8 @@ def add_agent(desk: Desk, space: str) -> None:
     desk.cluster.api("POST", A2A, {"namespaceId": space, "agentCard": json.dumps(card)})
 
 
-def servers_and_agents_are_shown_and_deleted(desk: Desk) -> None:
+@without_accounts
+def test_servers_and_agents_are_shown_and_deleted(desk: Desk) -> None:
     space = desk.name("ai")
     add_server(desk, space, "POST", "1.0.0", "geocode")
     add_server(desk, space, "PUT", "2.0.0", "route")
@@ -72,38 +74,25 @@ def is_refused(desk: Desk, label: str, reason: str) -> None:
     expect(desk.dialog.get_by_role("alert")).to_contain_text(reason)
 
 
-def a_server_is_created_and_gets_a_version(desk: Desk) -> None:
-    space = desk.name("ai")
-    desk.open(f"ai?namespace={space}")
-    desk.button("New MCP server").click()
-    expect(desk.dialog.locator(".place")).to_contain_text(space)
-    desk.field("Name", desk.dialog).press_sequentially("maps")
-    desk.enter({"Address": "127.0.0.1", "Port": "9"})
-    desk.button("Add a tool", desk.dialog).click()
-    is_refused(desk, "Create", "Tool 1 needs a name")
-    text = desk.dialog.locator("text-editor").evaluate("(editor) => editor.value")
-    desk.enter({"Full definition": text.replace('"name": ""', '"name": "geocode"')})
-    desk.inspect()
-    desk.confirm("Create")
-    expect(desk.row("127.0.0.1:9/mcp")).to_be_visible()
-    desk.button("New version").click()
-    desk.enter({"Version": "1.0.0"})
-    is_refused(desk, "Create", "already exists")
-    desk.enter({"Version": "2.0.0"})
-    desk.confirm("Create")
-    expect(desk.row("2.0.0")).to_contain_text("Latest version")
-    desk.main.get_by_role("link", name="1.0.0").click()
-    expect(desk.main.locator(".facts")).to_contain_text("1.0.0")
-    desk.button("Edit").click()
-    desk.enter({"Port": "10"})
-    desk.confirm("Save")
-    for wanted, version, port in (("", "2.0.0", 9), ("1.0.0", "1.0.0", 10)):
-        server = read_server(desk, space, wanted)
-        assert (server["version"], server["toolSpec"]["tools"][0]["name"]) == (version, "geocode")
-        assert [endpoint["port"] for endpoint in server["backendEndpoints"]] == [port], server
+@with_accounts
+def test_a_reader_cannot_delete(desk: Desk) -> None:
+    space, user = desk.name("ai"), desk.name("reader")
+    add_agent(desk, space)
+    desk.cluster.add_user(user, {f"{space}:*:ai/*": "r"})
+    with desk.other(user) as other:
+        other.open(f"ai/agents?namespace={space}&name=planner")
+        expect(other.row("1.0.0")).to_contain_text("Latest version")
+        other.inspect()
+        expect(other.main.get_by_role("button", name="Delete")).to_have_count(0)
+        add_server(desk, space, "POST", "1.0.0", "geocode")
+        other.open(f"ai?namespace={space}&name=maps")
+        expect(other.row("geocode")).to_be_visible()
+        other.settle()
+        expect(other.main.get_by_role("button")).to_have_count(0)
 
 
-def an_edit_keeps_all_else_and_merges(desk: Desk) -> None:
+@without_accounts
+def test_an_edit_keeps_all_else_and_merges(desk: Desk) -> None:
     space = desk.name("ai")
     server = {"name": "maps", "protocol": "mcp-sse", "version": "1", "description": "old",
               "enabled": False, "x-owner": {"team": HOSTILE}, "versionDetail": {"note": "kept"},
@@ -133,7 +122,8 @@ def an_edit_keeps_all_else_and_merges(desk: Desk) -> None:
     assert saved == {**theirs, "description": "mine"}, saved
 
 
-def a_stdio_server_gets_a_command_and_one_description(desk: Desk) -> None:
+@without_accounts
+def test_a_stdio_server_gets_a_command_and_one_description(desk: Desk) -> None:
     space = desk.name("ai")
     desk.open(f"ai?namespace={space}")
     desk.button("New MCP server").click()
@@ -162,22 +152,33 @@ def a_stdio_server_gets_a_command_and_one_description(desk: Desk) -> None:
     assert read_server(desk, space)["description"] == "mine"
 
 
-def a_reader_cannot_delete(desk: Desk) -> None:
-    space, user = desk.name("ai"), desk.name("reader")
-    add_agent(desk, space)
-    desk.cluster.add_user(user, {f"{space}:*:ai/*": "r"})
-    with desk.other(user) as other:
-        other.open(f"ai/agents?namespace={space}&name=planner")
-        expect(other.row("1.0.0")).to_contain_text("Latest version")
-        other.inspect()
-        expect(other.main.get_by_role("button", name="Delete")).to_have_count(0)
-        add_server(desk, space, "POST", "1.0.0", "geocode")
-        other.open(f"ai?namespace={space}&name=maps")
-        expect(other.row("geocode")).to_be_visible()
-        other.settle()
-        expect(other.main.get_by_role("button")).to_have_count(0)
-
-
-OPEN = [servers_and_agents_are_shown_and_deleted, an_edit_keeps_all_else_and_merges,
-        a_stdio_server_gets_a_command_and_one_description]
-GUARDED = [a_reader_cannot_delete, a_server_is_created_and_gets_a_version]
+@with_accounts
+def test_a_server_is_created_and_gets_a_version(desk: Desk) -> None:
+    space = desk.name("ai")
+    desk.open(f"ai?namespace={space}")
+    desk.button("New MCP server").click()
+    expect(desk.dialog.locator(".place")).to_contain_text(space)
+    desk.field("Name", desk.dialog).press_sequentially("maps")
+    desk.enter({"Address": "127.0.0.1", "Port": "9"})
+    desk.button("Add a tool", desk.dialog).click()
+    is_refused(desk, "Create", "Tool 1 needs a name")
+    text = desk.dialog.locator("text-editor").evaluate("(editor) => editor.value")
+    desk.enter({"Full definition": text.replace('"name": ""', '"name": "geocode"')})
+    desk.inspect()
+    desk.confirm("Create")
+    expect(desk.row("127.0.0.1:9/mcp")).to_be_visible()
+    desk.button("New version").click()
+    desk.enter({"Version": "1.0.0"})
+    is_refused(desk, "Create", "already exists")
+    desk.enter({"Version": "2.0.0"})
+    desk.confirm("Create")
+    expect(desk.row("2.0.0")).to_contain_text("Latest version")
+    desk.main.get_by_role("link", name="1.0.0").click()
+    expect(desk.main.locator(".facts")).to_contain_text("1.0.0")
+    desk.button("Edit").click()
+    desk.enter({"Port": "10"})
+    desk.confirm("Save")
+    for wanted, version, port in (("", "2.0.0", 9), ("1.0.0", "1.0.0", 10)):
+        server = read_server(desk, space, wanted)
+        assert (server["version"], server["toolSpec"]["tools"][0]["name"]) == (version, "geocode")
+        assert [endpoint["port"] for endpoint in server["backendEndpoints"]] == [port], server

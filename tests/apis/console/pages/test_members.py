@@ -9,6 +9,7 @@ from playwright.sync_api import Browser, Locator, expect
 
 from apis.console.cluster import MAX_WAIT_S, Cluster, Node, running
 from apis.console.desk import Desk, Look
+from apis.console.variants import daily_task, without_accounts
 from harness.support.server import wait_until
 
 MEMBERS = "/muster/v1/cluster/members"
@@ -37,7 +38,8 @@ def roles(desk: Desk, address: str, *names: str) -> Locator:
     return cells.filter(has_text=re.compile("|".join(map(desk.t, names))))
 
 
-def drain_and_take_back(desk: Desk) -> None:
+@daily_task(language_with_accounts="en")
+def test_drain_and_reactivate_a_member(desk: Desk) -> None:
     cluster = desk.cluster
     before = members(cluster)
     address = max((node.address for node in cluster.nodes[1:]), key=lambda at: before[at]["leads"])
@@ -71,7 +73,7 @@ def drain_and_take_back(desk: Desk) -> None:
     expect(remarks(desk)).to_be_empty()
 
 
-def a_fourth_node_comes_and_goes(browser: Browser) -> None:
+def test_a_fourth_node_joins_and_leaves(browser: Browser) -> None:
     with (running(is_guarded=False) as cluster,
           contextlib.closing(Node({**cluster.settings, "muster.zone": "east"})) as fourth,
           contextlib.closing(Desk(browser, cluster, Look())) as desk):
@@ -151,14 +153,15 @@ def draw_status(desk: Desk, status: dict[str, object]) -> None:
     }""", json.dumps(status))
 
 
-def many_partitions_fit_the_screen(desk: Desk) -> None:
+@without_accounts
+def test_many_partitions_fit_the_screen(desk: Desk) -> None:
     """Thirty nodes are too many to start, so only the layout is tested at this size."""
     draw_status(desk, status_of(30, 64))
     expect(partitions(desk).locator(".leader")).to_have_count(64)
     expect(partitions(desk).get_by_role("columnheader", name="63")).to_be_in_viewport(ratio=1)
 
 
-def a_node_that_stands_alone(browser: Browser) -> None:
+def test_a_standalone_node(browser: Browser) -> None:
     with (running(is_guarded=False, size=1) as cluster,
           contextlib.closing(Desk(browser, cluster, Look(width=390))) as desk):
         desk.open("cluster")
@@ -171,8 +174,3 @@ def a_node_that_stands_alone(browser: Browser) -> None:
         desk.confirm("Create administrator")
         expect(desk.row("nacos")).to_be_visible()
         expect(desk.button("Create administrator")).to_have_count(0)
-
-
-TASKS = [drain_and_take_back]
-OPEN = [many_partitions_fit_the_screen]
-ALONE = [a_fourth_node_comes_and_goes, a_node_that_stands_alone]

@@ -7,9 +7,11 @@ from playwright.sync_api import expect
 
 from apis.console.cluster import PASSWORD
 from apis.console.desk import Desk
+from apis.console.variants import with_accounts
 
 
-def the_commands_back_up_and_restore(desk: Desk) -> None:
+@with_accounts
+def test_the_commands_back_up_and_restore(desk: Desk) -> None:
     desk.open("backup")
     commands = desk.main.locator("pre")
     expect(commands).to_have_count(4)
@@ -24,6 +26,3 @@ def the_commands_back_up_and_restore(desk: Desk) -> None:
                  Path(folder))
         assert len(list(Path(folder).glob("muster-*.archive"))) == 1
         assert any((Path(folder) / "restored").iterdir())
-
-
-GUARDED = [the_commands_back_up_and_restore]

@@ -5,11 +5,13 @@ import re
 from playwright.sync_api import expect
 
 from apis.console.desk import Desk
+from apis.console.variants import daily_task, without_accounts
 
 NAMESPACE = "/nacos/v3/console/core/namespace"
 
 
-def mark_a_namespace_as_production(desk: Desk) -> None:
+@daily_task(language_with_accounts="zh")
+def test_mark_a_namespace_as_production(desk: Desk) -> None:
     space = desk.name("live")
     desk.open("namespaces")
     desk.button("New namespace").click()
@@ -38,7 +40,8 @@ def mark_a_namespace_as_production(desk: Desk) -> None:
     desk.cluster.api("DELETE", NAMESPACE, {"namespaceId": space})
 
 
-def the_chosen_namespace_persists(desk: Desk) -> None:
+@without_accounts
+def test_the_chosen_namespace_persists(desk: Desk) -> None:
     first, second = desk.name("first"), desk.name("second")
     for space in (first, second):
         desk.cluster.api("POST", NAMESPACE, {"customNamespaceId": space, "namespaceName": space})
@@ -65,7 +68,3 @@ def the_chosen_namespace_persists(desk: Desk) -> None:
         desk.confirm("Delete")
     desk.link("Services", nav).click()
     expect(desk.field("Namespace")).to_have_value("public")
-
-
-TASKS = [mark_a_namespace_as_production]
-OPEN = [the_chosen_namespace_persists]

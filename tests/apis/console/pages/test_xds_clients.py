@@ -76,7 +76,7 @@ def reports_an_invalid_rule(desk: Desk) -> None:
     expect(desk.row("web.yaml")).to_contain_text("the last valid version stays in force")
 
 
-def a_rejecting_client_is_shown_until_it_leaves(browser: Browser) -> None:
+def test_a_rejecting_client_is_shown_until_it_leaves(browser: Browser) -> None:
     with contextlib.ExitStack() as stack:
         ports = PortFamily()
         stack.callback(ports.release)
@@ -129,6 +129,3 @@ def a_rejecting_client_is_shown_until_it_leaves(browser: Browser) -> None:
             expect(guest.main).to_contain_text("You do not have permission to do this.")
             guest.settle()
             expect(guest.link("xDS clients", guest.page.get_by_role("navigation"))).to_be_hidden()
-
-
-ALONE = [a_rejecting_client_is_shown_until_it_leaves]

@@ -10,9 +10,11 @@ from playwright.sync_api import Browser, expect
 from apis.console.cluster import running
 from apis.console.crowd import FOR_AN_HOUR
 from apis.console.desk import Desk, Look
+from apis.console.variants import daily_task
 
 
-def see_that_all_is_well(desk: Desk) -> None:
+@daily_task(language_with_accounts="zh")
+def test_a_healthy_cluster_is_shown(desk: Desk) -> None:
     desk.open()
     nodes = desk.main.get_by_role("table", name=desk.t("Nodes"), exact=True)
     rows = [nodes.get_by_role("row").filter(has_text=node.address) for node in desk.cluster.nodes]
@@ -38,7 +40,7 @@ def see_that_all_is_well(desk: Desk) -> None:
     desk.inspect()
 
 
-def problems_are_shown_while_they_last(browser: Browser) -> None:
+def test_problems_are_shown_while_they_last(browser: Browser) -> None:
     with running(False) as cluster, contextlib.closing(Desk(browser, cluster, Look())) as desk:
         first, second, third = cluster.nodes
         desk.open()
@@ -74,7 +76,7 @@ def problems_are_shown_while_they_last(browser: Browser) -> None:
         expect(status).not_to_contain_text(re.compile("is down|no leader|starting"))
 
 
-def warnings_of_nodes_are_shown_as_text(browser: Browser) -> None:
+def test_warnings_of_nodes_are_shown_as_text(browser: Browser) -> None:
     """The image's entrypoint sets this variable, and the warning quotes it."""
     with (mock.patch.dict(os.environ, CONTAINER_TEMPORARY_STORAGE="in <b>memory</b>"),
           running(False, 1) as cluster,
@@ -85,7 +87,3 @@ def warnings_of_nodes_are_shown_as_text(browser: Browser) -> None:
         expect(status).to_contain_text(f"{cluster.nodes[0].address} is in <b>memory</b>")
         expect(status).not_to_contain_text("No problems detected.")
         desk.inspect()
-
-
-TASKS = [see_that_all_is_well]
-ALONE = [problems_are_shown_while_they_last, warnings_of_nodes_are_shown_as_text]

@@ -18,6 +18,7 @@ from apis.console.pages.services import (
     probed,
     register,
 )
+from apis.console.variants import without_accounts
 
 
 class NeedsHeader(http.server.BaseHTTPRequestHandler):
@@ -36,7 +37,8 @@ def save_is_refused(desk: Desk, reason: str) -> None:
     expect(desk.dialog.get_by_role("alert")).to_contain_text(reason)
 
 
-def a_health_checker_is_set(desk: Desk) -> None:
+@without_accounts
+def test_a_health_checker_is_set(desk: Desk) -> None:
     cluster, name = desk.cluster, desk.name("probed")
     cluster.api("POST", f"{ADMIN}/service", {"serviceName": name})
     desk.open(f"services/service?name={name}")
@@ -80,7 +82,8 @@ def a_health_checker_is_set(desk: Desk) -> None:
     assert (settings["metadata"], settings["useInstancePortForCheck"]) == ({"rack": "7"}, True)
 
 
-def metadata_edits_are_merged(desk: Desk) -> None:
+@without_accounts
+def test_metadata_edits_are_merged(desk: Desk) -> None:
     cluster, name = desk.cluster, desk.name("merged")
     first, merged = {"a": "1", "z": "1"}, {"a": "mine", "z": "theirs"}
     make_service(cluster, name, metadata=json.dumps(first))
@@ -101,6 +104,3 @@ def metadata_edits_are_merged(desk: Desk) -> None:
     service = stored(desk, name)
     assert (service["metadata"], service["protectThreshold"]) == (merged, 0.5), service
     await_instance(cluster, name, 8080, metadata=merged, weight=0.5)
-
-
-OPEN = [a_health_checker_is_set, metadata_edits_are_merged]

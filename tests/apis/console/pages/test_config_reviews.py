@@ -19,6 +19,7 @@ from apis.console.pages.configs import (
     stored,
     visit,
 )
+from apis.console.variants import with_accounts, without_accounts
 
 
 def production_space(desk: Desk) -> str:
@@ -41,7 +42,8 @@ def expect_refused(desk: Desk, label: str, cause: str = "Someone else has change
     expect(desk.dialog.get_by_role("alert")).to_contain_text(cause)
 
 
-def a_clone_writes_only_what_was_reviewed(desk: Desk) -> None:
+@without_accounts
+def test_a_clone_writes_only_what_was_reviewed(desk: Desk) -> None:
     source, target = new_space(desk), production_space(desk)
     for name in ("db", "new", "same"):
         put(desk, key_of(source, name), f"{name}=1\n")
@@ -73,7 +75,8 @@ def a_clone_writes_only_what_was_reviewed(desk: Desk) -> None:
     assert stored(desk, key_of(target, "sealed"))["encryptedDataKey"] == "SECRET-key"
 
 
-def an_import_writes_only_what_was_reviewed(desk: Desk) -> None:
+@without_accounts
+def test_an_import_writes_only_what_was_reviewed(desk: Desk) -> None:
     space = production_space(desk)
     desk.open(f"configs?namespace={space}")
     desk.button("Import").click()
@@ -96,7 +99,8 @@ def an_import_writes_only_what_was_reviewed(desk: Desk) -> None:
     assert stored(desk, key_of(space, "z")) is None
 
 
-def a_preview_hides_what_a_writer_cannot_read(desk: Desk) -> None:
+@with_accounts
+def test_a_preview_hides_what_a_writer_cannot_read(desk: Desk) -> None:
     space, user = new_space(desk), desk.name("deployer")
     desk.cluster.add_user(user, {f"{space}:orders:*": "w", f"{space}:mail:*": "r"})
     put(desk, key_of(space, "db"), "guess")
@@ -111,7 +115,8 @@ def a_preview_hides_what_a_writer_cannot_read(desk: Desk) -> None:
         expect(writer.dialog).to_contain_text("no permission to write vault/db")
 
 
-def rollbacks_and_promotions_keep_later_changes(desk: Desk) -> None:
+@without_accounts
+def test_rollbacks_and_promotions_keep_later_changes(desk: Desk) -> None:
     key = key_of(production_space(desk), "flags")
     for version in ("old", "new"):
         put(desk, key, version, desc=version)
@@ -132,7 +137,8 @@ def rollbacks_and_promotions_keep_later_changes(desk: Desk) -> None:
     assert len(desk.cluster.api("GET", f"{CONFIG}/gray/list", key)) == 1
 
 
-def configs_deleted_together_return_together(desk: Desk) -> None:
+@without_accounts
+def test_configs_deleted_together_return_together(desk: Desk) -> None:
     space = production_space(desk)
     keys = [key_of(space, f"app-{number:02}") for number in range(61)]
 
@@ -164,8 +170,3 @@ def configs_deleted_together_return_together(desk: Desk) -> None:
     desk.confirm("Restore")
     expect_found(desk, ["app-retired"])
     assert {row["md5"] for row in listed()} == {row["md5"] for row in before}
-
-
-OPEN = [a_clone_writes_only_what_was_reviewed, an_import_writes_only_what_was_reviewed,
-        rollbacks_and_promotions_keep_later_changes, configs_deleted_together_return_together]
-GUARDED = [a_preview_hides_what_a_writer_cannot_read]

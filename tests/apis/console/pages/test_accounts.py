@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 
 from apis.console.cluster import CONSUL_TOKEN, PASSWORD
 from apis.console.desk import HOSTILE, Desk
+from apis.console.variants import daily_task, with_accounts, without_accounts
 
 AUTH = "/nacos/v3/auth"
 OTHER_PASSWORD = "An'other $ 2 & more"
@@ -33,7 +34,8 @@ def find(desk: Desk, label: str, name: str) -> None:
     expect(desk.row(name)).to_have_count(1)
 
 
-def a_new_colleague(desk: Desk) -> None:
+@daily_task(language_with_accounts="zh")
+def test_a_new_user_gets_a_role_and_permissions(desk: Desk) -> None:
     user, role = desk.name("colleague"), desk.name("shop")
     desk.open("accounts/users")
     off = desk.t("Authentication is disabled, so anyone can do anything here. To enable it:")
@@ -70,7 +72,8 @@ def a_new_colleague(desk: Desk) -> None:
     expect(desk.dialog).to_contain_text("public:shop:*")
 
 
-def picked_permissions_work(desk: Desk) -> None:
+@with_accounts
+def test_picked_permissions_work(desk: Desk) -> None:
     cluster, user, space = desk.cluster, desk.name("picker"), desk.name("dev")
     admin = "/nacos/v3/admin"
     key = {"namespaceId": space, "groupName": "SHOP", "dataId": "app.yml", "serviceName": "app"}
@@ -115,7 +118,8 @@ def picked_permissions_work(desk: Desk) -> None:
     assert len(listed(desk, "permission", role=user)) == 5
 
 
-def hostile_names_stay_text(desk: Desk) -> None:
+@without_accounts
+def test_hostile_names_stay_text(desk: Desk) -> None:
     name = f"-{HOSTILE}"
     desk.cluster.add_user(name, {name: "r"})
     for tab, label, press, confirm, kind, key in (
@@ -135,7 +139,8 @@ def hostile_names_stay_text(desk: Desk) -> None:
         assert not listed(desk, kind, **{key: name})
 
 
-def the_lines_do_the_same(desk: Desk) -> None:
+@with_accounts
+def test_the_command_lines_do_the_same(desk: Desk) -> None:
     """Nothing is confirmed in the page here."""
     def run(tool: str, **variables: str) -> None:
         desk.run(desk.line(tool), variables)
@@ -170,7 +175,8 @@ def the_lines_do_the_same(desk: Desk) -> None:
         assert not listed(desk, "role", role=name) + listed(desk, "permission", role=name)
 
 
-def nothing_is_offered_that_would_be_refused(desk: Desk) -> None:
+@with_accounts
+def test_nothing_is_offered_that_would_be_refused(desk: Desk) -> None:
     desk.open("accounts/users?username=nacos")
     expect(desk.row("nacos").get_by_role("button")).to_have_text(["New password"])
     desk.open("accounts/roles?username=nacos")
@@ -195,7 +201,8 @@ def nothing_is_offered_that_would_be_refused(desk: Desk) -> None:
         expect(plain.main).to_have_text("You do not have permission to do this.")
 
 
-def own_password_and_a_token_for_scripts(desk: Desk) -> None:
+@with_accounts
+def test_own_password_and_a_token_for_scripts(desk: Desk) -> None:
     user = desk.name("scripter")
     desk.cluster.add_user(user, {"muster/cluster": "r"})
     with desk.other(user) as own:
@@ -239,7 +246,8 @@ def reveal(desk: Desk) -> str:
     return secret
 
 
-def consuls_tokens_and_policies(desk: Desk) -> None:
+@with_accounts
+def test_consuls_tokens_and_policies(desk: Desk) -> None:
     policy, description = desk.name("auditors"), desk.name(HOSTILE)
     consul = desk.cluster.nodes[0].ports.api.but(token=CONSUL_TOKEN)
     desk.open("accounts/policies")
@@ -287,7 +295,8 @@ def consuls_tokens_and_policies(desk: Desk) -> None:
     assert policy not in [one["Name"] for one in consul.get("/v1/acl/policies")]
 
 
-def a_consul_role_passes_a_policy_to_a_token(desk: Desk) -> None:
+@with_accounts
+def test_a_consul_role_passes_a_policy_to_a_token(desk: Desk) -> None:
     consul, name = desk.cluster.consul, desk.name("deployers")
     policy, role, description = f"{name}-policy", f"{name}-role", f"{name}-token"
     identities = [{"ServiceName": "web"}]
@@ -320,14 +329,7 @@ def a_consul_role_passes_a_policy_to_a_token(desk: Desk) -> None:
     assert role not in [one["Name"] for one in consul.get("/v1/acl/roles")]
 
 
-def disabled_consul_acls_are_explained(desk: Desk) -> None:
+@without_accounts
+def test_disabled_consul_acls_are_explained(desk: Desk) -> None:
     desk.open("accounts/tokens")
     expect(desk.main).to_contain_text("set consul.acl.enabled=true")
-
-
-TASKS = [a_new_colleague]
-OPEN = [hostile_names_stay_text, disabled_consul_acls_are_explained]
-GUARDED = [picked_permissions_work,
-           the_lines_do_the_same, nothing_is_offered_that_would_be_refused,
-           own_password_and_a_token_for_scripts, consuls_tokens_and_policies,
-           a_consul_role_passes_a_policy_to_a_token]

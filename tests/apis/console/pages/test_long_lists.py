@@ -56,12 +56,9 @@ def scroll_through(desk: Desk, area: str, label: str, search: str) -> None:
         expect(desk.main).to_contain_text("Up to 10,000 configs can be compared.")
 
 
-def configs_and_services(browser: Browser) -> None:
+def test_long_lists_of_configs_and_services_scroll(browser: Browser) -> None:
     with running(False, 1) as cluster:
         crowd.fill(cluster.nodes[0], COUNT)
         for list_of in (("configs", "Configs", "Data ID"), ("services", "Services", "Name")):
             with contextlib.closing(Desk(browser, cluster, Look())) as desk:
                 scroll_through(desk, *list_of)
-
-
-ALONE = [configs_and_services]

@@ -74,7 +74,7 @@ def check_datacenter(desk: Desk, there: Cluster) -> None:
     expect(desk.link("Show the datacenters")).to_be_visible()
 
 
-def copies_are_read_only_and_link_to_their_source(browser: Browser) -> None:
+def test_copies_are_read_only_and_link_to_their_source(browser: Browser) -> None:
     with contextlib.ExitStack() as stack:
         def port() -> int:
             ports = PortFamily()
@@ -101,6 +101,3 @@ def copies_are_read_only_and_link_to_their_source(browser: Browser) -> None:
         check_conflux(desk, Node(here.nodes[0], http_port, 0))
         check_kubernetes(desk)
         check_datacenter(desk, there)
-
-
-ALONE = [copies_are_read_only_and_link_to_their_source]

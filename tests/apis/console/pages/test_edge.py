@@ -7,11 +7,13 @@ from playwright.sync_api import Browser, expect
 from apis.console.cluster import MAX_WAIT_S, Node
 from apis.console.desk import Desk
 from apis.console.routes import JSON, ask, publish
+from apis.console.variants import with_accounts, without_accounts
 from harness.support.consul_api import Api
 from harness.support.server import wait_until
 
 
-def the_browser_refuses_markup_and_other_hosts(desk: Desk) -> None:
+@without_accounts
+def test_the_browser_refuses_markup_and_other_hosts(desk: Desk) -> None:
     desk.open()
     made = desk.page.evaluate("""() => {
       try { document.body.innerHTML = "<b>"; } catch (error) { return error.name; } }""")
@@ -23,7 +25,8 @@ def the_browser_refuses_markup_and_other_hosts(desk: Desk) -> None:
     desk.faults.clear()
 
 
-def the_main_port_links_to_the_page(desk: Desk) -> None:
+@without_accounts
+def test_the_main_port_links_to_the_page(desk: Desk) -> None:
     node = desk.cluster.nodes[0]
     desk.page.goto(node.url("/", context=""))
     desk.page.get_by_role("link", name="Open the console").click()
@@ -33,7 +36,8 @@ def the_main_port_links_to_the_page(desk: Desk) -> None:
     assert main.call("POST", "/ui/api/call", publish("main"), JSON).status == 404
 
 
-def bookmarks_lead_to_the_page(desk: Desk) -> None:
+@with_accounts
+def test_bookmarks_lead_to_the_page(desk: Desk) -> None:
     node = desk.cluster.nodes[0]
     for port, path in ((node.port, "/nacos/index.html"), (node.ports.api.port, "/ui/")):
         desk.page.goto(f"http://127.0.0.1:{port}{path}#/serviceManagement")
@@ -45,7 +49,7 @@ def bookmarks_lead_to_the_page(desk: Desk) -> None:
     assert Api(node.port).call("GET", "/nacos/").status == 200
 
 
-def settings_move_the_page(browser: Browser) -> None:
+def test_settings_move_the_page(browser: Browser) -> None:
     moved = {"console.context-path": "/ops", "server.context-path": "/api"}
     with contextlib.closing(Node({**moved, "consul.address": "127.0.0.2"})) as node:
         node.start(wait=False)
@@ -64,8 +68,3 @@ def settings_move_the_page(browser: Browser) -> None:
         assert ask(node, "call", publish("moved")).status == 200
         # Only its address guards Consul's port, so the console has no way there.
         assert ask(node, "call", {"method": "GET", "target": "/v1/session/list"}).status == 404
-
-
-OPEN = [the_browser_refuses_markup_and_other_hosts, the_main_port_links_to_the_page]
-GUARDED = [bookmarks_lead_to_the_page]
-ALONE = [settings_move_the_page]

@@ -5,6 +5,7 @@ from playwright.sync_api import expect
 from apis.console.cluster import MAX_WAIT_S
 from apis.console.desk import Desk
 from apis.console.pages.services import HERE, named
+from apis.console.variants import with_accounts
 from harness.support.server import wait_until
 
 
@@ -27,7 +28,8 @@ def register(desk: Desk, node: str, name: str, port: int, status: str) -> None:
     )
 
 
-def workers_and_warnings_are_shown(desk: Desk) -> None:
+@with_accounts
+def test_workers_and_warnings_are_shown(desk: Desk) -> None:
     node = desk.name("rack")
     mailer, billing, cron = (f"{node}-{name}" for name in ("mailer", "billing", "cron"))
     for name, port, status in (
@@ -65,6 +67,3 @@ def workers_and_warnings_are_shown(desk: Desk) -> None:
         expect(tokenless.row(billing)).to_contain_text("1 of 2, 1 warning")
         expect(tokenless.main.get_by_text("Without a Consul token")).to_be_visible()
     desk.cluster.consul.put("/v1/catalog/deregister", {"Node": node})
-
-
-GUARDED = [workers_and_warnings_are_shown]

@@ -7,6 +7,7 @@ from playwright.sync_api import expect
 from apis.console.cluster import MAX_WAIT_S
 from apis.console.desk import HOSTILE, Desk
 from apis.console.routes import ask
+from apis.console.variants import with_accounts, without_accounts
 from harness.support.server import wait_until
 
 LOCK = "/nacos/v3/client/lock"
@@ -17,7 +18,8 @@ def acquire(desk: Desk, space: str, key: str, owner: str) -> None:
                      {"namespaceId": space, "key": key, "owner": owner, "ttlMs": 600_000})
 
 
-def a_lock_is_listed_and_released(desk: Desk) -> None:
+@without_accounts
+def test_a_lock_is_listed_and_released(desk: Desk) -> None:
     space = desk.name("locks")
     report = {"namespaceId": space, "key": "report"}
     acquire(desk, space, "report", "host-1")
@@ -42,7 +44,8 @@ def a_lock_is_listed_and_released(desk: Desk) -> None:
     assert desk.cluster.api("GET", LOCK, report)["state"] == "free"
 
 
-def permissions_apply_and_a_release_is_audited(desk: Desk) -> None:
+@with_accounts
+def test_permissions_apply_and_a_release_is_audited(desk: Desk) -> None:
     space, user, node = desk.name("locks"), desk.name("locker"), desk.cluster.nodes[0]
     desk.cluster.add_user(user, {f"{space}:DEFAULT_GROUP:lock/mine": "rw"})
     with desk.other(user) as other:
@@ -62,7 +65,3 @@ def permissions_apply_and_a_release_is_audited(desk: Desk) -> None:
     wanted = {(f"{space}:DEFAULT_GROUP:lock/mine", "ok"),
               (f"{space}:DEFAULT_GROUP:lock/theirs", "denied")}
     wait_until(lambda: wanted <= recorded(), MAX_WAIT_S, lambda: str(recorded()))
-
-
-OPEN = [a_lock_is_listed_and_released]
-GUARDED = [permissions_apply_and_a_release_is_audited]

@@ -10,6 +10,7 @@ from apis.console.cluster import CONSUL_TOKEN, PASSWORD
 from apis.console.desk import Desk
 from apis.console.pages import keys
 from apis.console.pages.configs import CONFIG, editor, expect_diff, key_of, put, stored, visit
+from apis.console.variants import with_accounts, without_accounts
 
 LONG_YAML = "".join(f"service{number}:\n  port: {number}\n" for number in range(1000))
 
@@ -33,7 +34,50 @@ def edit_key(desk: Desk, key: str, value: str) -> Locator:
     return desk.field("Value", desk.page.locator("dialog"))
 
 
-def edits_two_thousand_lines_of_yaml(desk: Desk) -> None:
+@without_accounts
+def test_random_diffs_show_both_versions(desk: Desk) -> None:
+    rng = random.Random(7)
+    pairs = [["".join(rng.choices(["a\n", "ab\n", "b a\n", " \n", "\n"], k=rng.randint(0, 5)))
+              for _ in range(2)] for _ in range(150)]
+    pairs = [pair for pair in pairs if pair[0] != pair[1]]
+    desk.open("configs")
+    shown = desk.page.evaluate("""async (pairs) => {
+      const { showDiff } = await import("/ui/editor/index.js");
+      const element = document.createElement("div");
+      return pairs.map(([before, after]) => {
+        const view = showDiff(element, { before, after, format: "text", firstLine: 1 });
+        const texts = [".cm-line:not(.cm-changedLine), .cm-deletedLine", ".cm-line"].map((lines) =>
+          [...element.querySelectorAll(lines)].map((line) => line.textContent).join("\\n"));
+        view.destroy();
+        return texts;
+      });
+    }""", pairs)
+    wrong = [(pair, texts) for pair, texts in zip(pairs, shown, strict=True) if pair != texts]
+    assert not wrong, wrong
+
+
+@with_accounts
+def test_a_page_asks_before_it_discards_a_draft(desk: Desk) -> None:
+    visit(desk, "edit", put(desk, key_of("public", desk.name("draft")), "old"))
+    append(desk, editor(desk), " new")
+    for leave in (desk.button("Discard my changes").click, desk.link("History").click,
+                  desk.button("Log out", desk.page.get_by_role("banner")).click,
+                  lambda: desk.page.evaluate("setTimeout(() => location.reload())")):
+        with desk.asked_to_discard(accepts=False):
+            leave()
+        desk.expect_text(editor(desk), "old new")
+    with desk.asked_to_discard():
+        desk.button("Discard my changes").click()
+    desk.expect_text(editor(desk), "old")
+    append(desk, editor(desk), "er")
+    with desk.asked_to_discard():
+        desk.button("Log out", desk.page.get_by_role("banner")).click()
+    expect(desk.field("Password")).to_be_visible()
+    expect(desk.page.locator("body")).not_to_contain_text("expired")
+
+
+@without_accounts
+def test_edits_two_thousand_lines_of_yaml(desk: Desk) -> None:
     key = put(desk, key_of("public", desk.name("long")), LONG_YAML, type="yaml")
     requested = []
     desk.page.on("request", lambda request: requested.append(request.url))
@@ -67,52 +111,8 @@ def edits_two_thousand_lines_of_yaml(desk: Desk) -> None:
         LONG_YAML.replace("port: 500", r"path: D:\new") + "  retries: 3\n  delay: 1\n")
 
 
-def a_page_asks_before_it_discards_a_draft(desk: Desk) -> None:
-    visit(desk, "edit", put(desk, key_of("public", desk.name("draft")), "old"))
-    append(desk, editor(desk), " new")
-    for leave in (desk.button("Discard my changes").click, desk.link("History").click,
-                  desk.button("Log out", desk.page.get_by_role("banner")).click,
-                  lambda: desk.page.evaluate("setTimeout(() => location.reload())")):
-        with desk.asked_to_discard(accepts=False):
-            leave()
-        desk.expect_text(editor(desk), "old new")
-    with desk.asked_to_discard():
-        desk.button("Discard my changes").click()
-    desk.expect_text(editor(desk), "old")
-    append(desk, editor(desk), "er")
-    with desk.asked_to_discard():
-        desk.button("Log out", desk.page.get_by_role("banner")).click()
-    expect(desk.field("Password")).to_be_visible()
-    expect(desk.page.locator("body")).not_to_contain_text("expired")
-
-
-def a_dialog_keeps_its_draft(desk: Desk) -> None:
-    key = desk.name("draft")
-    desk.open("kv")
-    value = edit_key(desk, key, "old")
-    expect(value).to_be_focused()
-    append(desk, value, " new")
-    press(desk, "Escape", "Escape", "Escape", "Tab")
-    for leave in (*[lambda: press(desk, "Escape")] * 3, desk.button("Cancel", desk.dialog).click,
-                  lambda: desk.page.evaluate("history.back()"),
-                  lambda: desk.page.evaluate("setTimeout(() => location.reload())")):
-        with desk.asked_to_discard(accepts=False):
-            leave()
-        desk.expect_text(value, "old new")
-    desk.page.route("**/ui/api/call", lambda route: route.abort())
-    desk.button("Save", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("not responding")
-    desk.page.unroute("**/ui/api/call")
-    append(desk, value, "er")
-    expect(desk.dialog.get_by_role("alert")).to_be_empty()
-    press(desk, "Tab")
-    expect(value).not_to_be_focused()
-    expect_diff(desk, ["old"], ["old newer"])
-    desk.confirm("Save")
-    assert keys.stored(desk.cluster, key)["Value"] == b"old newer"
-
-
-def drafts_outlive_an_expired_login(desk: Desk) -> None:
+@with_accounts
+def test_drafts_outlive_an_expired_login(desk: Desk) -> None:
     user = desk.name("writer")
     desk.cluster.add_user(user, {"public:*:*": "rw", "consul/kv": "rw"})
     with desk.other(user, CONSUL_TOKEN) as own:
@@ -151,7 +151,35 @@ def drafts_outlive_an_expired_login(desk: Desk) -> None:
         assert stored(desk, key)["content"] == "old newer"
 
 
-def two_people_keep_their_edits(desk: Desk) -> None:
+@without_accounts
+def test_a_dialog_keeps_its_draft(desk: Desk) -> None:
+    key = desk.name("draft")
+    desk.open("kv")
+    value = edit_key(desk, key, "old")
+    expect(value).to_be_focused()
+    append(desk, value, " new")
+    press(desk, "Escape", "Escape", "Escape", "Tab")
+    for leave in (*[lambda: press(desk, "Escape")] * 3, desk.button("Cancel", desk.dialog).click,
+                  lambda: desk.page.evaluate("history.back()"),
+                  lambda: desk.page.evaluate("setTimeout(() => location.reload())")):
+        with desk.asked_to_discard(accepts=False):
+            leave()
+        desk.expect_text(value, "old new")
+    desk.page.route("**/ui/api/call", lambda route: route.abort())
+    desk.button("Save", desk.dialog).click()
+    expect(desk.dialog.get_by_role("alert")).to_contain_text("not responding")
+    desk.page.unroute("**/ui/api/call")
+    append(desk, value, "er")
+    expect(desk.dialog.get_by_role("alert")).to_be_empty()
+    press(desk, "Tab")
+    expect(value).not_to_be_focused()
+    expect_diff(desk, ["old"], ["old newer"])
+    desk.confirm("Save")
+    assert keys.stored(desk.cluster, key)["Value"] == b"old newer"
+
+
+@without_accounts
+def test_two_people_keep_their_edits(desk: Desk) -> None:
     key = put(desk, key_of("public", desk.name("shared")), LONG_YAML)
     visit(desk, "edit", key)
     append(desk, editor(desk), "mine")
@@ -177,7 +205,8 @@ def two_people_keep_their_edits(desk: Desk) -> None:
     assert gray["content"] == "A\nb\ngray\n", gray
 
 
-def conflicts_are_decided_by_the_user(desk: Desk) -> None:
+@without_accounts
+def test_conflicts_are_decided_by_the_user(desk: Desk) -> None:
     key = desk.name("shared")
     value = edit_key(desk, key, "a=1\r\nb=1\r\nc=1\r\nd=1\r\ne=1")
     value.fill("a=mine\nb=1\nc=1\nd=1\ne=1\nf=mine")
@@ -208,67 +237,8 @@ def conflicts_are_decided_by_the_user(desk: Desk) -> None:
     assert keys.stored(desk.cluster, key)["Value"] == b"again"
 
 
-def repeated_keys_are_pointed_out(desk: Desk) -> None:
-    key = put(desk, key_of("public", desk.name("twice")), "a=1\nb=2\n", type="properties")
-    visit(desk, "edit", key)
-    editor(desk).fill("timeout=5\na=1\nb=2\n")
-    put(desk, key, "a=1\nb=2\ntimeout=60\n", type="properties")
-    desk.button("Merge into my draft").click()
-    warning = "Line 4 repeats the key timeout of line 1."
-    expect(desk.main.locator(".verdict")).to_contain_text(warning)
-    desk.button("Review and publish").click()
-    expect(desk.dialog).to_contain_text(warning)
-    desk.confirm("Publish anyway")
-    assert stored(desk, key)["content"] == "timeout=5\na=1\nb=2\ntimeout=60\n"
-    for kind, content, line in (
-            ("properties", "a=1\\\n  a=2\n#a=3\n#a=3\na\\:b=1\n#---\na=4", None),
-            ("properties", "# c\\\r\na:1\\\\\r\n\r\n  \\u0061 2", 4),
-            ("json", '{"a": {"a": "a", "b": "\\"b\\":}"}, "b": [{"c": 1}, {"c": 2}]}', None),
-            ("json", '{"a": {"b": "{"},\n"\\u0061" : 2}', 2)):
-        assert line == desk.page.evaluate("""async ([format, content]) =>
-          (await import("/ui/lib/duplicates.js")).duplicateKey(format, content)?.line
-        """, [kind, content]), content
-
-
-def a_retry_recognizes_its_own_write(desk: Desk) -> None:
-    name, known = desk.name("retry"), "The server already has this content."
-    key = put(desk, key_of("public", name), "old")
-    visit(desk, "edit", key)
-    append(desk, editor(desk), "er")
-    desk.field("Tags").fill("b, a")
-    desk.button("Review and publish").click()
-    desk.confirm_without_a_response("Publish")
-    desk.confirm("Publish")
-    expect(desk.page.get_by_text(known)).to_be_visible()
-    assert stored(desk, key)["content"] == "older"
-
-    visit(desk, "gray", key)
-    desk.field("Rule").fill("127.0.0.2")
-    desk.button("Review and publish").click()
-    desk.confirm_without_a_response("Publish")
-    desk.button("Publish", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text(known)
-    desk.confirm("Publish")
-
-    value = edit_key(desk, name, "old")
-    for ending in ("e", "r"):
-        append(desk, value, ending)
-        desk.confirm_without_a_response("Save")
-    desk.button("Save", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text(known)
-    desk.button("Cancel", desk.dialog).click()
-    expect(desk.dialog).to_have_count(0)
-    assert keys.stored(desk.cluster, name)["Value"] == b"older"
-
-
-def call_for_each(desk: Desk, function: str, cases: list[list[str]]) -> Any:
-    return json.loads(desk.page.evaluate("""async ([name, cases]) => {
-      const module = await import("/ui/editor/index.js");
-      return JSON.stringify(JSON.parse(cases).map((texts) => module[name](...texts)));
-    }""", [function, json.dumps(cases)]))
-
-
-def random_merges_lose_no_edit(desk: Desk) -> None:
+@without_accounts
+def test_random_merges_lose_no_edit(desk: Desk) -> None:
     rng = random.Random(7)
 
     def edited(lines: list[str], side: str) -> str:
@@ -299,29 +269,63 @@ def random_merges_lose_no_edit(desk: Desk) -> None:
         assert patched == after, (text, after)
 
 
-def random_diffs_show_both_versions(desk: Desk) -> None:
-    rng = random.Random(7)
-    pairs = [["".join(rng.choices(["a\n", "ab\n", "b a\n", " \n", "\n"], k=rng.randint(0, 5)))
-              for _ in range(2)] for _ in range(150)]
-    pairs = [pair for pair in pairs if pair[0] != pair[1]]
-    desk.open("configs")
-    shown = desk.page.evaluate("""async (pairs) => {
-      const { showDiff } = await import("/ui/editor/index.js");
-      const element = document.createElement("div");
-      return pairs.map(([before, after]) => {
-        const view = showDiff(element, { before, after, format: "text", firstLine: 1 });
-        const texts = [".cm-line:not(.cm-changedLine), .cm-deletedLine", ".cm-line"].map((lines) =>
-          [...element.querySelectorAll(lines)].map((line) => line.textContent).join("\\n"));
-        view.destroy();
-        return texts;
-      });
-    }""", pairs)
-    wrong = [(pair, texts) for pair, texts in zip(pairs, shown, strict=True) if pair != texts]
-    assert not wrong, wrong
+def call_for_each(desk: Desk, function: str, cases: list[list[str]]) -> Any:
+    return json.loads(desk.page.evaluate("""async ([name, cases]) => {
+      const module = await import("/ui/editor/index.js");
+      return JSON.stringify(JSON.parse(cases).map((texts) => module[name](...texts)));
+    }""", [function, json.dumps(cases)]))
 
 
-OPEN = [random_diffs_show_both_versions,
-        edits_two_thousand_lines_of_yaml, a_dialog_keeps_its_draft, two_people_keep_their_edits,
-        conflicts_are_decided_by_the_user, random_merges_lose_no_edit,
-        repeated_keys_are_pointed_out, a_retry_recognizes_its_own_write]
-GUARDED = [a_page_asks_before_it_discards_a_draft, drafts_outlive_an_expired_login]
+@without_accounts
+def test_repeated_keys_are_pointed_out(desk: Desk) -> None:
+    key = put(desk, key_of("public", desk.name("twice")), "a=1\nb=2\n", type="properties")
+    visit(desk, "edit", key)
+    editor(desk).fill("timeout=5\na=1\nb=2\n")
+    put(desk, key, "a=1\nb=2\ntimeout=60\n", type="properties")
+    desk.button("Merge into my draft").click()
+    warning = "Line 4 repeats the key timeout of line 1."
+    expect(desk.main.locator(".verdict")).to_contain_text(warning)
+    desk.button("Review and publish").click()
+    expect(desk.dialog).to_contain_text(warning)
+    desk.confirm("Publish anyway")
+    assert stored(desk, key)["content"] == "timeout=5\na=1\nb=2\ntimeout=60\n"
+    for kind, content, line in (
+            ("properties", "a=1\\\n  a=2\n#a=3\n#a=3\na\\:b=1\n#---\na=4", None),
+            ("properties", "# c\\\r\na:1\\\\\r\n\r\n  \\u0061 2", 4),
+            ("json", '{"a": {"a": "a", "b": "\\"b\\":}"}, "b": [{"c": 1}, {"c": 2}]}', None),
+            ("json", '{"a": {"b": "{"},\n"\\u0061" : 2}', 2)):
+        assert line == desk.page.evaluate("""async ([format, content]) =>
+          (await import("/ui/lib/duplicates.js")).duplicateKey(format, content)?.line
+        """, [kind, content]), content
+
+
+@without_accounts
+def test_a_retry_recognizes_its_own_write(desk: Desk) -> None:
+    name, known = desk.name("retry"), "The server already has this content."
+    key = put(desk, key_of("public", name), "old")
+    visit(desk, "edit", key)
+    append(desk, editor(desk), "er")
+    desk.field("Tags").fill("b, a")
+    desk.button("Review and publish").click()
+    desk.confirm_without_a_response("Publish")
+    desk.confirm("Publish")
+    expect(desk.page.get_by_text(known)).to_be_visible()
+    assert stored(desk, key)["content"] == "older"
+
+    visit(desk, "gray", key)
+    desk.field("Rule").fill("127.0.0.2")
+    desk.button("Review and publish").click()
+    desk.confirm_without_a_response("Publish")
+    desk.button("Publish", desk.dialog).click()
+    expect(desk.dialog.get_by_role("alert")).to_contain_text(known)
+    desk.confirm("Publish")
+
+    value = edit_key(desk, name, "old")
+    for ending in ("e", "r"):
+        append(desk, value, ending)
+        desk.confirm_without_a_response("Save")
+    desk.button("Save", desk.dialog).click()
+    expect(desk.dialog.get_by_role("alert")).to_contain_text(known)
+    desk.button("Cancel", desk.dialog).click()
+    expect(desk.dialog).to_have_count(0)
+    assert keys.stored(desk.cluster, name)["Value"] == b"older"

@@ -4,6 +4,7 @@ from playwright.sync_api import expect
 
 from apis.console.cluster import CONSUL_TOKEN, Cluster
 from apis.console.desk import HOSTILE, Desk
+from apis.console.variants import daily_task, with_accounts
 
 
 def register(cluster: Cluster, node: str, status: str) -> None:
@@ -15,7 +16,8 @@ def register(cluster: Cluster, node: str, status: str) -> None:
                   "Output": "disk /data is 97 % full"}})
 
 
-def find_a_failing_node_and_deregister_it(desk: Desk) -> None:
+@daily_task(language_with_accounts="en")
+def test_find_a_failing_node_and_deregister_it(desk: Desk) -> None:
     cluster, stem = desk.cluster, desk.name("host")
     fine, failing = f"{stem}-a", f"{stem}-b"
     register(cluster, fine, "passing")
@@ -46,7 +48,8 @@ def find_a_failing_node_and_deregister_it(desk: Desk) -> None:
     assert cluster.consul.get(f"/v1/catalog/node/{failing}") is None
 
 
-def nodes_need_a_token_and_permissions(desk: Desk) -> None:
+@with_accounts
+def test_nodes_need_a_token_and_permissions(desk: Desk) -> None:
     cluster, name = desk.cluster, desk.name("rack")
     register(cluster, name, "warning")
     cluster.add_user(name, {"consul/health": "rw"})
@@ -63,7 +66,3 @@ def nodes_need_a_token_and_permissions(desk: Desk) -> None:
         reader.button("Deregister", reader.row(name)).click()
         reader.confirm("Deregister")
         expect(reader.row(name)).to_have_count(0)
-
-
-TASKS = [find_a_failing_node_and_deregister_it]
-GUARDED = [nodes_need_a_token_and_permissions]

@@ -10,7 +10,7 @@ from apis.console.desk import Desk, Look
 from harness.support.server import PortFamily
 
 
-def links_and_homes_are_shown(browser: Browser) -> None:
+def test_links_and_homes_are_shown(browser: Browser) -> None:
     with contextlib.ExitStack() as stack:
         clusters = []
         for name in ("east", "west"):
@@ -39,6 +39,3 @@ def links_and_homes_are_shown(browser: Browser) -> None:
         there.nodes[0].kill9()
         expect(desk.row("west")).to_contain_text("Stale")
         expect(desk.main).to_contain_text("the link to west is down")
-
-
-ALONE = [links_and_homes_are_shown]

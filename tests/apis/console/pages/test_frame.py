@@ -10,11 +10,13 @@ from playwright.sync_api import Browser, expect
 from apis.console.cluster import GUARDED as WITH_ACCOUNTS
 from apis.console.cluster import PASSWORD, Cluster, Node
 from apis.console.desk import Desk, Look
+from apis.console.variants import with_accounts, without_accounts
 from system.ldap.certificates import Authority
 from system.oidc.run import SECRET, provider_program
 
 
-def log_in_and_out_by_keyboard(desk: Desk) -> None:
+@with_accounts
+def test_log_in_and_out_by_keyboard(desk: Desk) -> None:
     with desk.other("") as guest:
         guest.open("services")
         guest.inspect()
@@ -37,7 +39,8 @@ def log_in_and_out_by_keyboard(desk: Desk) -> None:
         assert not guest.context.cookies()
 
 
-def permissions_change_without_a_reload(desk: Desk) -> None:
+@with_accounts
+def test_permissions_change_without_a_reload(desk: Desk) -> None:
     cluster, user = desk.cluster, desk.name("newcomer")
     cluster.add_user(user, {})
     with desk.other(user) as own:
@@ -58,7 +61,8 @@ def permissions_change_without_a_reload(desk: Desk) -> None:
         expect(own.page.get_by_role("table")).to_have_count(0)
 
 
-def language_and_colours_are_kept(desk: Desk) -> None:
+@without_accounts
+def test_language_and_colours_are_kept(desk: Desk) -> None:
     desk.open()
     banner, root = desk.page.get_by_role("banner"), desk.page.locator("html")
     desk.page.keyboard.press("Tab")
@@ -76,7 +80,8 @@ def language_and_colours_are_kept(desk: Desk) -> None:
     expect(desk.page.get_by_role("heading", level=1)).to_have_text("页面不存在")
 
 
-def the_menu_fits_a_phone(desk: Desk) -> None:
+@without_accounts
+def test_the_menu_fits_a_phone(desk: Desk) -> None:
     desk.page.set_viewport_size({"width": 390, "height": 800})
     desk.open("cluster")
     nav = desk.page.get_by_role("navigation", name="Main navigation")
@@ -93,7 +98,7 @@ def the_menu_fits_a_phone(desk: Desk) -> None:
     expect(menu).to_have_attribute("aria-expanded", "false")
 
 
-def the_first_visitor_makes_the_administrator(browser: Browser) -> None:
+def test_the_first_user_creates_the_administrator(browser: Browser) -> None:
     with (Node(WITH_ACCOUNTS) as node,
           contextlib.closing(Desk(browser, Cluster([node], WITH_ACCOUNTS), Look(), "")) as desk):
         desk.open()
@@ -110,7 +115,7 @@ def the_first_visitor_makes_the_administrator(browser: Browser) -> None:
         expect(desk.row("leader")).to_contain_text(node.address)
 
 
-def strict_mode_offers_no_first_administrator(browser: Browser) -> None:
+def test_strict_mode_offers_no_first_administrator(browser: Browser) -> None:
     settings = {**WITH_ACCOUNTS, "security.mode": "strict"}
     with (Node(settings) as node,
           contextlib.closing(Desk(browser, Cluster([node], settings), Look(), "")) as desk):
@@ -125,7 +130,7 @@ def strict_mode_offers_no_first_administrator(browser: Browser) -> None:
         expect(desk.main).to_contain_text("Security mode: strict")
 
 
-def log_in_by_a_provider(browser: Browser) -> None:
+def test_log_in_by_a_provider(browser: Browser) -> None:
     with contextlib.ExitStack() as stack:
         authority = Authority(Path(stack.enter_context(tempfile.TemporaryDirectory())), "authority")
         certificate = authority.signs("provider", "IP:127.0.0.1")
@@ -159,9 +164,3 @@ def log_in_by_a_provider(browser: Browser) -> None:
             page.get_by_role("link", name="Log in with single sign-on").click()
         expect(page.get_by_role("dialog")).to_have_count(0)
         Desk.expect_text(draft, "unsaved")
-
-
-OPEN = [language_and_colours_are_kept, the_menu_fits_a_phone]
-GUARDED = [log_in_and_out_by_keyboard, permissions_change_without_a_reload]
-ALONE = [the_first_visitor_makes_the_administrator, strict_mode_offers_no_first_administrator,
-         log_in_by_a_provider]

@@ -13,6 +13,7 @@ from apis.console.crowd import FOR_AN_HOUR
 from apis.console.desk import Desk, Look
 from apis.console.pages.apollo_apps import desk_with_apollo
 from apis.console.pages.configs import CONFIG, NAMESPACE, key_of, listening, put
+from apis.console.variants import daily_task, with_accounts, without_accounts
 from harness.support.server import wait_until
 
 SEARCH = "/nacos/v3/console/search"
@@ -46,7 +47,8 @@ def calls_of(desk: Desk) -> list[str]:
     return targets
 
 
-def find_anything_by_keyboard(desk: Desk) -> None:
+@daily_task(language_with_accounts="en")
+def test_find_anything_by_keyboard(desk: Desk) -> None:
     word = desk.name("needle")
     desk.cluster.consul.put(f"/v1/kv/{word}-<img src=x>".replace(" ", "%20"), "x")
     register(desk, "SEARCH", f"the-{word}")
@@ -77,7 +79,8 @@ def find_anything_by_keyboard(desk: Desk) -> None:
     expect(nothing).to_be_hidden()
 
 
-def all_namespaces_are_searched_in_any_case(desk: Desk) -> None:
+@without_accounts
+def test_all_namespaces_are_searched_in_any_case(desk: Desk) -> None:
     word, spaces = desk.name("Straw"), [desk.name("zone") for _ in range(12)]
     for space in spaces:
         publish(desk, space, "SEARCH", "hay")
@@ -104,7 +107,8 @@ def all_namespaces_are_searched_in_any_case(desk: Desk) -> None:
         assert desk.cluster.ask("GET", SEARCH, wrong, node=0)[0] == 400, wrong
 
 
-def finds_addresses_and_applications(desk: Desk) -> None:
+@without_accounts
+def test_finds_addresses_and_applications(desk: Desk) -> None:
     app, address = desk.name("Checkout"), "127.0.0.77"
     name = "com.example.checkout.payment-gateway-production-datasource.properties"
     key = put(desk, key_of("public", name), "Pool", appName=app)
@@ -126,7 +130,8 @@ def finds_addresses_and_applications(desk: Desk) -> None:
             expect(desk.row(address)).to_be_visible()
 
 
-def finds_namespaces_that_were_never_created(desk: Desk) -> None:
+@without_accounts
+def test_finds_namespaces_that_were_never_created(desk: Desk) -> None:
     with_config, with_service, name = desk.name("prdo"), desk.name("stgae"), desk.name("lost")
     publish(desk, with_config, "SEARCH", name)
     register(desk, "SEARCH", name, namespaceId=with_service)
@@ -143,7 +148,27 @@ def finds_namespaces_that_were_never_created(desk: Desk) -> None:
     assert desk.cluster.api("GET", NAMESPACE, {"namespaceId": with_config})["configCount"] == 1
 
 
-def ignoring_case_widens_no_permission(desk: Desk) -> None:
+@with_accounts
+def test_only_what_the_user_can_read_is_found(desk: Desk) -> None:
+    word, user = desk.name("secret"), desk.name("seeker")
+    desk.cluster.consul.put(f"/v1/kv/{word}", "x")
+    for group in ("MINE", "THEIRS"):
+        register(desk, group, word)
+        publish(desk, "public", group, word)
+    desk.cluster.add_user(user, {"public:MINE:*": "r"})
+    with desk.other(user) as own:
+        own.open("accounts")
+        denied: list[str] = []
+        own.page.on("response", lambda got: denied.append(got.url) if got.status == 403 else None)
+        box_of(own).fill(word)
+        for title in ("Configs", "Services"):
+            expect(hits(own, title)).to_have_text([f"{word} MINE · public"])
+        expect(own.page.get_by_role("listbox")).not_to_contain_text(re.compile("THEIRS|Consul"))
+        assert not denied, denied
+
+
+@with_accounts
+def test_ignoring_case_widens_no_permission(desk: Desk) -> None:
     space, own, user = desk.name("hidden"), desk.name("own"), desk.name("narrow")
     for group, name in (("team", "app-Db"), ("team", "APP-db"), ("TEAM", "app-db")):
         put(desk, key_of(space, name, group), "x", appName=space)
@@ -167,25 +192,7 @@ def ignoring_case_widens_no_permission(desk: Desk) -> None:
     assert status in (401, 403), status
 
 
-def only_what_the_user_can_read_is_found(desk: Desk) -> None:
-    word, user = desk.name("secret"), desk.name("seeker")
-    desk.cluster.consul.put(f"/v1/kv/{word}", "x")
-    for group in ("MINE", "THEIRS"):
-        register(desk, group, word)
-        publish(desk, "public", group, word)
-    desk.cluster.add_user(user, {"public:MINE:*": "r"})
-    with desk.other(user) as own:
-        own.open("accounts")
-        denied: list[str] = []
-        own.page.on("response", lambda got: denied.append(got.url) if got.status == 403 else None)
-        box_of(own).fill(word)
-        for title in ("Configs", "Services"):
-            expect(hits(own, title)).to_have_text([f"{word} MINE · public"])
-        expect(own.page.get_by_role("listbox")).not_to_contain_text(re.compile("THEIRS|Consul"))
-        assert not denied, denied
-
-
-def finds_apollo_apps_and_items(browser: Browser) -> None:
+def test_finds_apollo_apps_and_items(browser: Browser) -> None:
     with desk_with_apollo(browser, True, Look()) as (desk, portal):
         app = portal.new_app()
         portal.put(path_of(app, env="PRO"), {"readTimeout": "100"})
@@ -198,10 +205,3 @@ def finds_apollo_apps_and_items(browser: Browser) -> None:
         box_of(desk).fill("readtimeout")
         hits(desk, "Apollo items").click()
         expect(desk.row("readTimeout")).to_contain_text("100")
-
-
-ALONE = [finds_apollo_apps_and_items]
-TASKS = [find_anything_by_keyboard]
-OPEN = [all_namespaces_are_searched_in_any_case, finds_addresses_and_applications,
-        finds_namespaces_that_were_never_created]
-GUARDED = [only_what_the_user_can_read_is_found, ignoring_case_widens_no_permission]

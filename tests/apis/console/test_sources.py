@@ -1,0 +1,48 @@
+"""Static checks of the console's sources: types, formatting and translations."""
+
+import re
+import shutil
+from pathlib import Path
+
+from apis.console.sources import CONSOLE, WEB, chinese, libraries, run_tool
+
+SHARED = (WEB / "lib", WEB / "shell")
+TEXT = re.compile(r'(?<![\w.])t\(\s*(?:"((?:[^"\\]|\\.)*)"|\'((?:[^\'\\]|\\.)*)\'|(?!english\b))')
+
+
+def texts_in(folder: Path) -> set[str]:
+    files = [*folder.glob("*.js"), *(WEB.glob("*.js") if folder.name == "shell" else ())]
+    found = set()
+    for file in files:
+        for match in TEXT.finditer(file.read_text()):
+            assert match[1] or match[2], f"{file.relative_to(WEB)}: t() without a literal"
+            found.add(re.sub(r"\\(.)", r"\1", match[1] or match[2]))
+    return found
+
+
+def test_types_are_correct(tmp_path: Path) -> None:
+    # TypeScript looks for packages only beside the sources, or above them.
+    shutil.copytree(WEB, Path(tmp_path, "web"))
+    Path(tmp_path, "node_modules").symlink_to(libraries())
+    run_tool("tsc", "--project", shutil.copy(CONSOLE / "jsconfig.json", tmp_path))
+
+
+def test_files_are_formatted() -> None:
+    run_tool("prettier", "--check", "web", "build.cjs")
+
+
+def test_each_text_has_a_chinese_translation() -> None:
+    shared = {english: words for folder in SHARED for english, words in chinese()[folder].items()}
+    first: dict[str, str] = {}
+    wrong = []
+    for folder, own in chinese().items():
+        used = texts_in(folder)
+        wrong += [f"{folder.name} lacks {each!r}" for each in sorted(used - {*own, *shared})]
+        wrong += [f"{folder.name} does not use {each!r}" for each in sorted(set(own) - used)]
+        for english, words in own.items():
+            if set(re.findall(r"{\w+}", english)) != set(re.findall(r"{\w+}", words)):
+                wrong.append(f"{folder.name}: {english!r} has other values in Chinese")
+            # The page has one dictionary for all folders that it has loaded.
+            if first.setdefault(english, words) != words:
+                wrong.append(f"{folder.name}: {english!r} is {first[english]!r} elsewhere")
+    assert not wrong, "\n".join(wrong)
