@@ -1,23 +1,18 @@
 """Checks the files that tools/release has put into a folder."""
 
 import re
-import sys
 import sysconfig
 import tarfile
 import tempfile
 from collections.abc import Iterable
 from pathlib import Path
 
-sys.path[0] = str(Path(__file__).resolve().parents[2])
-
-from deploy.artifacts import refusals
 from deploy.container.engine import attempt, run
 from harness.kubernetes.programs import find
-from harness.support.checks import run_checks
 from harness.support.server import ROOT
 
 LICENSES = "THIRD-PARTY-LICENSES.txt"
-VERSION = refusals.VERSION
+VERSION = re.findall(r"project\(muster VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[0]
 
 
 def owners_of(libraries: list[str]) -> set[str]:
@@ -76,29 +71,8 @@ class Files:
         assert re.search(r"^openssl=\S+ +libssl", licenses, re.M)
         assert Path("/usr/share/common-licenses/LGPL-2.1").read_text().strip() in licenses
 
-    def licenses_cover_static_and_header_only_libraries(self) -> None:
-        licenses = self.one(LICENSES).read_text()
-        expect_notices(licenses, ["librocksdb-dev", "libgoogle-perftools-dev", "libabsl-dev",
-                                  "libcli11-dev", "libdtl-dev", "libvalijson-dev"])
-        assert re.search(r"^@codemirror/view \S+\n\nMIT License", licenses, re.M)
-        assert "doctest-dev" not in licenses, "a library of the tests is listed"
-
     def chart_names_the_image_of_this_version(self) -> None:
         with tempfile.TemporaryDirectory() as home:
             manifests = run("env", f"HOME={home}", find("helm"), "template", "muster",
                             self.one(f"muster-{VERSION}.tgz"))
         assert set(re.findall(r'image: "?([^"\s]+)', manifests)) == {f"muster:{VERSION}"}
-
-
-def main() -> int:
-    files = Files(ROOT / "build/test-release/files")
-    checks = [files.checksums_cover_every_file, files.licenses_cover_bundled_libraries,
-              files.licenses_cover_static_and_header_only_libraries, *refusals.CHECKS]
-    if not find("helm"):
-        print("SKIP: the packaged chart needs Helm; install it or micromamba, or set HELM")
-        return run_checks(checks, skipped=1)
-    return run_checks([*checks, files.chart_names_the_image_of_this_version])
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -2,18 +2,14 @@
 
 import contextlib
 import re
-import sys
 import tempfile
 from collections.abc import Callable, Iterator
 from pathlib import Path
-
-sys.path[0] = str(Path(__file__).resolve().parents[2])
 
 from deploy.artifacts.files import Files
 from deploy.container import engine
 from deploy.container.engine import CGROUP, Word, attempt, podman, run
 from deploy.container.node import Node, status
-from harness.support.server import ROOT
 
 PREFIX = "/opt/my programs/muster"
 # The host's network is the suite's own namespace.
@@ -114,15 +110,3 @@ def node_is_ready(node: Node) -> bool:
         return True
     assert engine.inspect(node.container)["State"]["Running"], engine.log_of(node.container)
     return False
-
-
-def main() -> int:
-    folder = ROOT / "build/test-release"
-    tarball = Tarball(Files(folder / "files"), "localhost/debian-base:latest")
-    if not (folder / "base.tar").exists():
-        return engine.skip(tarball.checks(), "the base image needs root and mount namespaces")
-    return engine.main(folder / "base.tar", tarball.checks(), tarball.unpacked)
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -139,20 +139,30 @@ def _cleaned_up(folder: Path) -> Iterator[None]:
         wait_until(_remove_cgroups, DEADLINE_S, f"the control group {CGROUP} is empty", 0.1)
 
 
+def start(stack: contextlib.ExitStack) -> str:
+    """Podman works until the stack closes. Returns why containers cannot run here, or ""."""
+    folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="podman-")))
+    try:
+        _isolate(folder)
+        stack.enter_context(_cleaned_up(folder))
+        _probe(folder)
+    except (AssertionError, OSError) as problem:
+        return f"containers cannot run here ({' '.join(str(problem).split())})"
+    return ""
+
+
+def load(archive: Word) -> None:
+    podman("load", "--quiet", "--input", archive)
+
+
 def main(archive: Path, checks: Sequence[Callable[[], None]],
-         fixture: Callable[[], contextlib.AbstractContextManager[None]] = contextlib.nullcontext,
-         ) -> int:
-    """Runs the checks inside the fixture, with the archive's image loaded as IMAGE."""
+         fixture: Callable[[], contextlib.AbstractContextManager[None]]) -> int:
+    """Runs the checks without pytest, inside the fixture and with the archive's image loaded."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
     with contextlib.ExitStack() as stack:
-        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="podman-")))
-        try:
-            _isolate(folder)
-            stack.enter_context(_cleaned_up(folder))
-            _probe(folder)
-        except (AssertionError, OSError) as problem:
-            return skip(checks, f"containers cannot run here ({' '.join(str(problem).split())})")
-        podman("load", "--quiet", "--input", archive)
+        if obstacle := start(stack):
+            return skip(checks, obstacle)
+        load(archive)
         with fixture():
             return run_checks(checks)
 

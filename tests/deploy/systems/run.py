@@ -113,8 +113,8 @@ def nodes_move_between_the_systems() -> None:
 
 
 def unit_tests_pass() -> None:
-    run_inside("unit", "user",
-               f"QEMU_CPU={ARM_CPU} python3 tests/harness/support/ctest_counts.py build/release/tests")
+    run_inside("unit", "user", f"QEMU_CPU={ARM_CPU} python3 "
+               "tests/harness/support/ctest_counts.py build/release/tests")
 
 
 def nacos_sdks_work() -> None:

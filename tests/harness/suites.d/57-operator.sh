@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # about: the operator on a real Kubernetes API server: upgrades, failures, volumes and backups
-# needs: release kubernetes
+# needs: release kubernetes test-venv
 # cpu: 0.5
 # seconds: 60
 # minutes: 20
 # covers: deploy/helm/ tests/deploy/operator/ tests/deploy/helm/ tests/harness/kubernetes/ tools/musterctl/ protocols/apis/k8s/client/
-exec python3 "$ROOT/tests/deploy/operator/run.py" "$@"
+exec "$ROOT/tools/pytest" tests/deploy/operator "$@"

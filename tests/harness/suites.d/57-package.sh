@@ -1,7 +1,7 @@
 # about: the Debian packages: their contents, the unit, and a start from them
-# needs: package
+# needs: package test-venv
 # cpu: 0.9
 # seconds: 15
 # minutes: 15
 # covers: tests/deploy/package/ tests/harness/manual/pages.py deploy/ conf/ README.md LICENSE
-exec python3 "$ROOT/tests/deploy/package/check.py"
+exec "$ROOT/tools/pytest" tests/deploy/package "$@"

@@ -11,7 +11,6 @@ import json
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import textwrap
 import urllib.parse
@@ -20,7 +19,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-sys.path[0] = str(Path(__file__).resolve().parents[2])
+import pytest
 
 from deploy.container import engine
 from deploy.container.engine import (
@@ -48,6 +47,10 @@ STAND_INS: dict[str, dict[str, Any]] = {
                                {"type": "tmpfs", "target": "/prometheus"}]},
     "jaeger": {"image": IMAGE, "entrypoint": ["sh", "-c", "exec nc -ll -p 4318 -e "
                                               "sh -c 'head -1 >/proc/1/fd/1'"]}}
+
+pytestmark = pytest.mark.skipif(
+    not shutil.which(COMPOSE),
+    reason="Docker Compose is missing; set DOCKER_COMPOSE, or install micromamba")
 
 
 class Project:
@@ -108,8 +111,9 @@ def project(name: str) -> Iterator[Project]:
             podman("volume", "rm", "--all")
 
 
-@contextlib.contextmanager
-def docker_api() -> Iterator[None]:
+@pytest.fixture(scope="module", autouse=True)
+def docker_api(container_engine: None) -> Iterator[None]:
+    engine.load(ROOT / "build/container/image.tar")
     socket = Path("/run/podman.sock")
     # The user's own Docker settings must not apply. This /run is private to the suite.
     Path("/run/config.json").write_text("{}")
@@ -130,7 +134,7 @@ def published_addresses(model: Any) -> set[str]:
             for port in service.get("ports", ())}
 
 
-def one_node_keeps_its_data() -> None:
+def test_one_node_keeps_its_data() -> None:
     with project("single") as single:
         assert published_addresses(single.model()) == {"127.0.0.1"}
         single.adapt_to_the_test()
@@ -144,7 +148,7 @@ def one_node_keeps_its_data() -> None:
         assert node.get("a").text == "kept"
 
 
-def secrets_are_generated() -> None:
+def test_secrets_are_generated() -> None:
     with project("cluster") as one, project("cluster") as other:
         done = attempt(*one.command, "config")
         assert done.returncode != 0 and "run ./make-secrets first" in done.stderr, done
@@ -164,7 +168,7 @@ def read_yaml(path: str) -> Any:
     return json.loads(run(COMPOSE, "--file=-", "config", "--format=json", stdin=text))["x-file"]
 
 
-def monitoring_files_fit_together() -> None:
+def test_monitoring_files_fit_together() -> None:
     with project("cluster") as cluster:
         run(cluster.folder / "make-secrets")
         model = cluster.model()
@@ -224,7 +228,7 @@ def monitoring_works(cluster: Project) -> None:
     file.write_text(password)
 
 
-def three_nodes_survive_failures() -> None:
+def test_three_nodes_survive_failures() -> None:
     first, second, third = NODES
     with project("cluster") as cluster:
         run(cluster.folder / "make-secrets")
@@ -257,13 +261,3 @@ def three_nodes_survive_failures() -> None:
         cluster.compose("kill", "muster-3")
         first.publish("after", "3")
         second.wait_content("after", "3")
-
-
-CHECKS = [one_node_keeps_its_data, secrets_are_generated, monitoring_files_fit_together,
-          three_nodes_survive_failures]
-
-if __name__ == "__main__":
-    if not shutil.which(COMPOSE):
-        sys.exit(engine.skip(CHECKS, "Docker Compose is missing; set DOCKER_COMPOSE, or install "
-                                     "micromamba"))
-    sys.exit(engine.main(ROOT / "build/container/image.tar", CHECKS, docker_api))

@@ -8,6 +8,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import pytest
+
 from deploy.helm.load import Load, stored_configs
 from deploy.helm.release import ASSIGNED_ID, NO_IDS, request
 from deploy.operator import limits
@@ -40,7 +42,7 @@ def leading_member(cluster: Managed) -> str:
     return leaders[0]
 
 
-def upgrade_through_failures(control: ControlPlane, node: Node) -> None:
+def test_upgrade_through_failures(control: ControlPlane, node: Node) -> None:
     """The cluster grows at the same time, so only one member needs the time for a restart.
     Also: the limits of a spec, assigned user IDs, and a deletion that keeps the claims."""
     node.assigned_ids["upgrade"] = ASSIGNED_ID
@@ -85,7 +87,8 @@ def upgrade_through_failures(control: ControlPlane, node: Node) -> None:
         assert cluster.claims() == claims and sorted(claims) == CLAIMS, cluster.claims()
 
 
-def scaling(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_scaling(control: ControlPlane, node: Node) -> None:
     """Also: nothing is removed while a member is down, and a stopped operator hands over."""
     with Managed(control, node, "scaling") as cluster:
         cluster.create()
@@ -122,7 +125,8 @@ def scaling(control: ControlPlane, node: Node) -> None:
                 cluster.change(size=1)
 
 
-def lost_volumes(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_lost_volumes(control: ControlPlane, node: Node) -> None:
     with Managed(control, node, "volumes") as cluster:
         cluster.create()
         cluster.await_ready()
@@ -146,7 +150,8 @@ def lost_volumes(control: ControlPlane, node: Node) -> None:
         assert cluster.claims()[CLAIMS[2]] == before[CLAIMS[2]]
 
 
-def broken_spec(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_broken_spec(control: ControlPlane, node: Node) -> None:
     """A setting that stops musterd reaches only the temporary member. Also: other mistakes."""
     with Managed(control, node, "broken") as cluster:
         # A container that is stopped while it starts ends with the signal.
@@ -183,7 +188,8 @@ def broken_spec(control: ControlPlane, node: Node) -> None:
             cluster.await_ready()
 
 
-def backup_and_restore(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_backup_and_restore(control: ControlPlane, node: Node) -> None:
     """The steps of the manual, with an archive that the schedule has made."""
     with Managed(control, node, "restore") as cluster:
         cluster.create(storage={"whenDeleted": "Delete"})
@@ -229,7 +235,8 @@ def create_tls_secret(cluster: Managed, folder: Path) -> None:
                  for key, name in files.items()}})
 
 
-def single_member_with_tls(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_single_member_with_tls(control: ControlPlane, node: Node) -> None:
     """TLS is turned on later, so the operator manages pods with and without it."""
     with Managed(control, node, "tls") as cluster, tempfile.TemporaryDirectory() as scratch:
         cluster.create(size=1, backup={})
@@ -248,7 +255,30 @@ def single_member_with_tls(control: ControlPlane, node: Node) -> None:
         assert len(cluster.run_backup("backup-now")) == 1
 
 
-def larger_volumes(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_deletion(control: ControlPlane, node: Node) -> None:
+    """A new resource continues with the retained data, even if its size differs."""
+    with Managed(control, node, "deletion") as cluster:
+        cluster.create(storage={"whenDeleted": "Delete"}, securityMode="compatible")
+        cluster.await_ready()
+        write = request(cluster.addresses()[0], 8848, "POST", "/nacos/v1/cs/configs", {},
+                        "dataId=a&group=b&content=kept")
+        assert write == (200, "true"), write
+        cluster.change(storage={"whenDeleted": "Retain"})
+        cluster.delete()
+        assert sorted(cluster.claims()) == CLAIMS
+        cluster.create(size=2, storage={"whenDeleted": "Delete"}, securityMode="compatible")
+        cluster.await_ready()
+        assert sorted(cluster.pods()) == ["muster-0", "muster-1"]
+        read = request(cluster.addresses()[0], 8848, "GET", "/nacos/v1/cs/configs?dataId=a&group=b",
+                       {})
+        assert read == (200, "kept"), read
+        cluster.delete()
+        cluster.wait(lambda: not cluster.claims(), "the claims are deleted")
+
+
+@pytest.mark.long
+def test_larger_volumes(control: ControlPlane, node: Node) -> None:
     """Also: the backup claim is bound before the first backup."""
     classes = "/apis/storage.k8s.io/v1/storageclasses"
     control.api.call("POST", classes, {"metadata": {"name": "disk"}, "provisioner": "test"})
@@ -281,7 +311,8 @@ def larger_volumes(control: ControlPlane, node: Node) -> None:
         cluster.delete()
 
 
-def five_replicas(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_five_replicas(control: ControlPlane, node: Node) -> None:
     """The setting is added to a running cluster, which then tolerates two failures."""
     with Managed(control, node, "five") as cluster:
         cluster.create(size=5)
@@ -296,7 +327,8 @@ def five_replicas(control: ControlPlane, node: Node) -> None:
                 load.progress()
 
 
-def one_cluster_syncs(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_one_cluster_syncs(control: ControlPlane, node: Node) -> None:
     with Managed(control, node, "syncing") as cluster:
         cluster.apply("--wait", sync={"enabled": True, "musterCluster": "muster",
                                       "services": {"namespaces": ["syncing"]}})
@@ -309,28 +341,9 @@ def one_cluster_syncs(control: ControlPlane, node: Node) -> None:
         assert "serviceAccountToken" not in str(cluster.pods()["other-0"]["spec"])
 
 
-def deletion(control: ControlPlane, node: Node) -> None:
-    """A new resource continues with the retained data, even if its size differs."""
-    with Managed(control, node, "deletion") as cluster:
-        cluster.create(storage={"whenDeleted": "Delete"}, securityMode="compatible")
-        cluster.await_ready()
-        write = request(cluster.addresses()[0], 8848, "POST", "/nacos/v1/cs/configs", {},
-                        "dataId=a&group=b&content=kept")
-        assert write == (200, "true"), write
-        cluster.change(storage={"whenDeleted": "Retain"})
-        cluster.delete()
-        assert sorted(cluster.claims()) == CLAIMS
-        cluster.create(size=2, storage={"whenDeleted": "Delete"}, securityMode="compatible")
-        cluster.await_ready()
-        assert sorted(cluster.pods()) == ["muster-0", "muster-1"]
-        read = request(cluster.addresses()[0], 8848, "GET", "/nacos/v1/cs/configs?dataId=a&group=b",
-                       {})
-        assert read == (200, "kept"), read
-        cluster.delete()
-        cluster.wait(lambda: not cluster.claims(), "the claims are deleted")
-
-
-def api_server_failures(control: ControlPlane, node: Node) -> None:
+# This one is last, because the controllers need a while to recover from it.
+@pytest.mark.long
+def test_api_server_failures(control: ControlPlane, node: Node) -> None:
     """In mid-step, the API server restarts, the watches expire and the token is revoked."""
     with Managed(control, node, "outage") as cluster:
         cluster.create()

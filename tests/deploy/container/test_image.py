@@ -7,12 +7,11 @@ import base64
 import contextlib
 import os
 import secrets
-import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-sys.path[0] = str(Path(__file__).resolve().parents[2])
+import pytest
 
 from clients.harness.adapter import Adapter, SdkError
 from clients.harness.context import Context
@@ -40,6 +39,11 @@ RUN = ("run", "--cgroup-parent", CGROUP, "--read-only", "--read-only-tmpfs=false
        "--security-opt=no-new-privileges")
 OFFLINE = (*RUN, "--rm", "--network=none")
 PORTS = [f"--publish=127.0.0.1:{port}:{port}" for port in (8848, 9848, 8080, 8081)]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def loaded_image(container_engine: None) -> None:
+    engine.load(os.environ.get("MUSTER_TEST_IMAGE") or ROOT / "build/container/image.tar")
 
 
 @contextlib.contextmanager
@@ -82,7 +86,7 @@ def summary(*words: Word) -> dict[str, str]:
     return {line.split()[0]: line.partition(" ")[2].strip() for line in lines if line.strip()}
 
 
-def metadata() -> None:
+def test_size_user_ports_and_labels() -> None:
     image = inspect(IMAGE)
     print(f"the image has {image['Size'] / 1e6:.0f} MB")
     assert image["Size"] <= SIZE_MAX, image["Size"]
@@ -97,7 +101,7 @@ def metadata() -> None:
     assert labels["version"] in version.split() and labels["revision"] in version, (labels, version)
 
 
-def files_needed_at_run_time() -> None:
+def test_files_needed_at_run_time() -> None:
     podman(*OFFLINE, "--image-volume=ignore", IMAGE, "sh", "-exc", """
         test "$(stat -c '%u %g %a' /var/lib/muster /home/nacos/data | uniq)" = '10001 0 770'
         test "$(TZ=Asia/Shanghai date +%z)" = +0800
@@ -111,7 +115,7 @@ def files_needed_at_run_time() -> None:
         """)
 
 
-def serves_without_settings_and_keeps_its_data() -> None:
+def test_serves_without_settings_and_keeps_its_data() -> None:
     volume = "--volume=plain:/var/lib/muster"
     with serving("first", volume) as node:
         assert is_healthy("first")
@@ -125,7 +129,7 @@ def serves_without_settings_and_keeps_its_data() -> None:
         assert node.get("a").text == "kept"
 
 
-def is_unhealthy_while_it_waits_to_join() -> None:
+def test_is_unhealthy_while_it_waits_to_join() -> None:
     token = variables(MUSTER_CLUSTER_JOIN_TOKEN=secrets.token_hex(16))
     podman(*RUN, "--detach", "--name=waiting", *PORTS, *token, IMAGE, "--join", "127.0.0.1:1")
     try:
@@ -135,7 +139,7 @@ def is_unhealthy_while_it_waits_to_join() -> None:
         podman("rm", "--force", "--time=0", "--volumes", "waiting")
 
 
-def java_sdk_with_256_mib() -> None:
+def test_java_sdk_with_256_mib() -> None:
     with (serving("small", "--memory=256m", "--memory-swap=256m") as node,
           workdir("container") as folder,
           contextlib.closing(Adapter("java3", INSTALLERS["java3"](), node.address,
@@ -148,7 +152,7 @@ def java_sdk_with_256_mib() -> None:
         assert value_in(ask(8848, "/metrics").text, "muster_memory_limit_bytes") == 256 << 20
 
 
-def secret_files_seeding_and_any_user_id() -> None:
+def test_secret_files_seeding_and_any_user_id() -> None:
     with (folder_with({"password": f"{PASSWORD}\n"}) as secret,
           folder_with({"public/DEFAULT_GROUP/app.yml": "a: 1\n"}) as seed,
           serving("seeded", "--user=1000650000:0", f"--volume={secret}:/run/secrets:ro",
@@ -168,7 +172,7 @@ def secret_files_seeding_and_any_user_id() -> None:
         assert PASSWORD not in log_of("seeded")
 
 
-def nacos_variables_and_paths() -> None:
+def test_nacos_variables_and_paths() -> None:
     settings = variables(
         MODE="standalone", PREFER_HOST_MODE="hostname", JVM_XMX="1g", NACOS_AUTH_ENABLE="true",
         NACOS_AUTH_TOKEN=base64.b64encode(secrets.token_bytes(32)).decode(),
@@ -194,7 +198,7 @@ def nacos_variables_and_paths() -> None:
             podman("exec", "nacos-again", "muster-entrypoint", "--reset-password", "nacos")
 
 
-def nacos_cluster() -> None:
+def test_nacos_cluster() -> None:
     names = ("nacos1", "nacos2", "nacos3")
     settings = variables(PREFER_HOST_MODE="hostname",
                          NACOS_SERVERS=" ".join(f"{name}:8848" for name in names),
@@ -211,7 +215,7 @@ def nacos_cluster() -> None:
         nodes[2].wait_content("a", "shared")
 
 
-def nacos_pods_do_not_run_alone() -> None:
+def test_nacos_pods_do_not_run_alone() -> None:
     finder = variables(SERVICE_NAME="nacos-headless", DOMAIN_NAME="cluster.local")
     for settings, cause in ((finder, "no members are configured"),
                             (variables(NACOS_REPLICAS="3"), "no members are configured"),
@@ -226,7 +230,7 @@ def nacos_pods_do_not_run_alone() -> None:
     assert "3 needed" in summary(*finder, *joining, IMAGE)["members"]
 
 
-def temporary_storage_is_reported() -> None:
+def test_temporary_storage_is_reported() -> None:
     for options, place in (((), "in an anonymous volume"),
                            (("--image-volume=ignore", "--read-only=false"),
                             "in the container's own file system"),
@@ -237,13 +241,13 @@ def temporary_storage_is_reported() -> None:
                         else "its data is lost" not in text), text
 
 
-def console_port_avoids_other_settings() -> None:
+def test_console_port_avoids_other_settings() -> None:
     standalone = ("--env=MODE=standalone", IMAGE)
     assert summary(*standalone, "--apollo.enabled=true")["console"].endswith(":8081")
     assert summary("--env=NACOS_CONSOLE_PORT=8082", *standalone)["console"].endswith(":8082")
 
 
-def settings_files_are_found() -> None:
+def test_settings_files_are_found() -> None:
     with folder_with({"application.yml": "batata:\n  server:\n    main:\n      port: 8849\n",
                       "cluster.conf": "127.0.0.1:8848\n127.0.0.1:8858\n"}) as conf:
         found = summary(f"--volume={conf}/application.yml:/app/conf/application.yml",
@@ -258,7 +262,7 @@ def settings_files_are_found() -> None:
         assert found["file"] == "/own/application.yml", found
 
 
-def data_folder_of_root_is_explained() -> None:
+def test_data_folder_of_root_is_explained() -> None:
     with folder_with({}) as data:
         done = attempt("podman", *OFFLINE, f"--volume={data}:/home/nacos/data", IMAGE)
         # The manual's remedy.
@@ -267,15 +271,3 @@ def data_folder_of_root_is_explained() -> None:
         assert data.stat().st_uid == USER
     assert done.returncode == 2, done
     assert "/home/nacos/data" in done.stderr and f"chown -R {USER}" in done.stderr, done.stderr
-
-
-CHECKS = [metadata, files_needed_at_run_time, serves_without_settings_and_keeps_its_data,
-          is_unhealthy_while_it_waits_to_join, java_sdk_with_256_mib,
-          secret_files_seeding_and_any_user_id, nacos_variables_and_paths, nacos_cluster,
-          nacos_pods_do_not_run_alone, temporary_storage_is_reported,
-          console_port_avoids_other_settings, settings_files_are_found,
-          data_folder_of_root_is_explained]
-
-if __name__ == "__main__":
-    archive = Path(os.environ.get("MUSTER_TEST_IMAGE", ROOT / "build/container/image.tar"))
-    sys.exit(engine.main(archive, CHECKS))

@@ -22,7 +22,7 @@ CASES: list[tuple[list[str], dict[str, str], str, str]] = [
     ([IPV6], {}, "server:\n  address: 127.0.0.1\n", "127.0.0.1")]
 
 
-def listen_address() -> None:
+def test_listen_address() -> None:
     for addresses, variables, settings, expected in CASES:
         script = ["ip link set lo up", "ip link add eth0 up type veth peer name other",
                   "ip link set other up",
@@ -38,7 +38,7 @@ def listen_address() -> None:
             addresses, variables, settings, report)
 
 
-def ipv4_client_of_a_dual_stack_node() -> None:
+def test_ipv4_client_of_a_dual_stack_node() -> None:
     """Rules name the client as 127.0.0.1, and not as ::ffff:127.0.0.1."""
     with Server(host="::", name="dual-stack") as server:
         def call(method: str, headers: dict[str, str], content: str = "") -> tuple[int, str]:
@@ -47,4 +47,4 @@ def ipv4_client_of_a_dual_stack_node() -> None:
 
         assert call("POST", {}, "formal") == (200, "true")
         assert call("POST", {"betaIps": "127.0.0.1"}, "beta") == (200, "true")
-        assert (response := call("GET", {})) == (200, "beta"), response
+        assert call("GET", {}) == (200, "beta")

@@ -9,6 +9,8 @@ import urllib.parse
 from collections.abc import Callable
 from pathlib import Path
 
+import pytest
+
 from deploy.helm.load import Load, stored_configs
 from deploy.helm.manifests import ALL_APIS
 from deploy.helm.release import ASSIGNED_ID, MUSTERCTL, NO_IDS, QUICK, Release, request
@@ -142,10 +144,10 @@ def check_backup(release: Release, load: Load) -> None:
         subprocess.run([MUSTERCTL, "restore", files[1], "--data", data], check=True, timeout=120)
         with Server(data=data, settings=QUICK["settings"], name="restored", ready_s=120) as server:
             stored = stored_configs(server.host, server.port, {})
-    assert not (lost := [name for name in acknowledged if stored.get(name) != name]), lost
+    assert not [name for name in acknowledged if stored.get(name) != name]
 
 
-def scale_upgrade_and_back_up(control: ControlPlane, node: Node) -> None:
+def test_scale_upgrade_and_back_up(control: ControlPlane, node: Node) -> None:
     values = CONSUL | NO_IDS | {"seed": SEED, "serviceMonitor": {"enabled": True},
                                 "backup": {"enabled": True, "keep": 2},
                                 "dns": {"enabled": True, "consulToken": True}}
@@ -173,7 +175,8 @@ def scale_upgrade_and_back_up(control: ControlPlane, node: Node) -> None:
         check_lost_majority(release, load)
 
 
-def retained_claims(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_retained_claims(control: ControlPlane, node: Node) -> None:
     """Also: kubectl scale, a new image, a rollback, and an installation onto existing claims."""
     with Release(control, node, "retained", CONSUL | {"replicas": 5}) as release:
         release.apply()
@@ -194,7 +197,8 @@ def retained_claims(control: ControlPlane, node: Node) -> None:
         assert release.secret() == secret, "the Secret did not survive"
 
 
-def single_node(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_single_node(control: ControlPlane, node: Node) -> None:
     """Also: a Secret of the user's, and every API."""
     with Release(control, node, "single",
                  ALL_APIS | {"replicas": 1, "existingSecret": "mine"}) as release:
@@ -212,18 +216,8 @@ def single_node(control: ControlPlane, node: Node) -> None:
                 scale(release, load, replicas)
 
 
-def cut_off_pod(control: ControlPlane, node: Node) -> None:
-    """Unlike the last pod of a cluster, one that cannot reach the others leaves the Service."""
-    with Release(control, node, "cut-off", {}) as release:
-        release.apply()
-        release.settle(3)
-        with node.network.isolated(release.pods()["muster-0"]["status"]["podIP"]):
-            release.await_probe("muster-0", 503)
-            assert len(release.endpoints()) == 2, release.endpoints()
-        release.settle(3)
-
-
-def no_second_cluster(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_no_second_cluster(control: ControlPlane, node: Node) -> None:
     """Three empty pods must wait while the pods with the data cannot be scheduled."""
     with Release(control, node, "waiting", CONSUL) as release:
         release.apply()
@@ -243,7 +237,20 @@ def no_second_cluster(control: ControlPlane, node: Node) -> None:
             under_load(release, load, 6, "the data returns", node.unschedulable.clear)
 
 
-def restore(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_cut_off_pod(control: ControlPlane, node: Node) -> None:
+    """Unlike the last pod of a cluster, one that cannot reach the others leaves the Service."""
+    with Release(control, node, "cut-off", {}) as release:
+        release.apply()
+        release.settle(3)
+        with node.network.isolated(release.pods()["muster-0"]["status"]["podIP"]):
+            release.await_probe("muster-0", 503)
+            assert len(release.endpoints()) == 2, release.endpoints()
+        release.settle(3)
+
+
+@pytest.mark.long
+def test_restore(control: ControlPlane, node: Node) -> None:
     """The steps of the manual."""
     with Release(control, node, "restore", CONSUL | {"backup": {"enabled": True}}) as release:
         release.apply()
@@ -262,7 +269,8 @@ def restore(control: ControlPlane, node: Node) -> None:
         load.verify()
 
 
-def compatible_mode(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_compatible_mode(control: ControlPlane, node: Node) -> None:
     values = {"replicas": 1, "security": {"mode": "compatible"}, "backup": {"enabled": True}}
     with Release(control, node, "compatible", values) as release:
         assert "WARNING: security.mode is compatible" in release.apply("--wait")
@@ -272,7 +280,8 @@ def compatible_mode(control: ControlPlane, node: Node) -> None:
         assert len(release.run_backup("backup-now")) == 1
 
 
-def a_pod_calls_a_vm(control: ControlPlane, node: Node) -> None:
+@pytest.mark.long
+def test_a_pod_calls_a_vm(control: ControlPlane, node: Node) -> None:
     """The first steps of the manual's page on the sync."""
     sync = {"enabled": True, "services": {"namespaces": ["sync"]},
             "export": {"services": ["billing"]}}

@@ -1,21 +1,18 @@
-#!/usr/bin/env python3
 """Unpacks the Debian package of the step `package`, and starts what its unit starts.
 
 Environment: MUSTER_TEST_LOGS = where the log goes (default build/test-logs).
 """
 
-import os
 import re
 import shlex
 import subprocess
-import sys
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT))
-from tests.manual.pages import broken_links, read  # noqa: E402  (needs the path)
-from tests.support.server import Server  # noqa: E402  (needs the path)
+import pytest
+
+from harness.manual.pages import broken_links, read
+from harness.support.server import ROOT, Server
 
 UNIT = "usr/lib/systemd/system/muster.service"
 # apt upgrades a host that has this one.
@@ -29,6 +26,20 @@ def run(*command):
     return done.stdout
 
 
+@pytest.fixture(scope="module")
+def package():
+    [path] = (ROOT / "build/test-packages").glob("muster_*.deb")
+    return str(path)
+
+
+@pytest.fixture(scope="module")
+def unpacked(package):
+    with tempfile.TemporaryDirectory(prefix="muster-package-") as folder:
+        root = Path(folder) / "root"
+        run("dpkg-deb", "-x", package, root)
+        yield root
+
+
 def exec_start(unpacked):
     """The unit's command, with what the package has taken from where it is unpacked."""
     [line] = [line for line in (unpacked / UNIT).read_text().splitlines()
@@ -38,7 +49,7 @@ def exec_start(unpacked):
             for word in words]
 
 
-def contents(package, unpacked):
+def test_contents(package, unpacked):
     """Files, rights and dependencies are those of the documentation."""
     for name, mode in (("usr/bin/musterd", 0o755), ("usr/bin/musterctl", 0o755),
                        ("etc/muster/application.yml", 0o644), (UNIT, 0o644),
@@ -65,7 +76,7 @@ def is_stripped(program):
     return not re.search(r"\.(symtab|debug_)", run("readelf", "-SW", program))
 
 
-def symbols_are_apart(package, unpacked):
+def test_symbols_are_apart(package, unpacked):
     """The programs are stripped, and the second package has their functions and lines."""
     symbols = package.replace("/muster_", "/muster-dbgsym_")
     version = run("dpkg-deb", "-f", package, "Version").strip()
@@ -81,7 +92,7 @@ def symbols_are_apart(package, unpacked):
         assert re.search(r"main\.cpp:\d+", place), f"main of {name} is at {place}"
 
 
-def links_lead_somewhere(_, unpacked):
+def test_links_lead_somewhere(unpacked):
     """Links of the installed pages, without those to other hosts."""
     pages = sorted((unpacked / "usr/share/doc/muster").rglob("*.md"))
     assert any(list(read(page).links()) for page in pages), "no page has a link"
@@ -89,7 +100,7 @@ def links_lead_somewhere(_, unpacked):
     assert not broken, f"these links lead nowhere: {', '.join(broken)}"
 
 
-def unit_is_valid(_, unpacked):
+def test_unit_is_valid(unpacked):
     """systemd finds nothing to say about the unit, and makes its user."""
     text = (unpacked / UNIT).read_text()
     copy = unpacked / "muster.service"
@@ -101,7 +112,16 @@ def unit_is_valid(_, unpacked):
     assert "muster:" in (unpacked / "etc/passwd").read_text()
 
 
-def installs_below_prefix(_, unpacked):
+def test_unit_starts(unpacked):
+    """The unit's command serves, with another data directory and port, and ends at SIGTERM."""
+    program, *words = exec_start(unpacked)
+    at = words.index("--data")
+    del words[at:at + 2]
+    with Server(binary=program, args=words, name="package") as node:
+        assert node.stop() == 0
+
+
+def test_installs_below_prefix(unpacked):
     """`cmake --install --prefix` puts all files there, and its unit names those."""
     prefix = unpacked / "opt/muster"
     run("cmake", "--install", ROOT / "build/release", "--prefix", prefix)
@@ -117,34 +137,3 @@ def installs_below_prefix(_, unpacked):
         "opt/muster")
     assert settings.read_text() == "muster: {}\n"
     assert (prefix / "lib/systemd/system/muster.service").read_text() == unit
-
-
-def unit_starts(_, unpacked):
-    """The unit's command serves, with another data directory and port, and ends at SIGTERM."""
-    program, *words = exec_start(unpacked)
-    at = words.index("--data")
-    del words[at:at + 2]
-    with Server(binary=program, args=words, name="package") as node:
-        assert node.stop() == 0
-
-
-def main():
-    passed = failed = 0
-    with tempfile.TemporaryDirectory(prefix="muster-package-") as folder:
-        unpacked = Path(folder) / "root"
-        [package] = map(str, (ROOT / "build/test-packages").glob("muster_*.deb"))
-        run("dpkg-deb", "-x", package, unpacked)
-        for check in (contents, symbols_are_apart, links_lead_somewhere, unit_is_valid,
-                      unit_starts, installs_below_prefix):
-            try:
-                check(package, unpacked)
-                passed += 1
-            except (AssertionError, OSError) as problem:
-                failed += 1
-                print(f"FAIL: {check.__name__}: {problem}")
-    print(f"{passed} passed, {failed} failed, 0 skipped")
-    return 1 if failed else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
