@@ -15,7 +15,7 @@ from clients.consul import programs as consul
 from clients.harness import java_apps
 from clients.harness.install import INSTALLERS
 from system.oidc import keycloak
-from system.oidc.run import provider_program
+from system.oidc.provider import provider_program
 from system.traces import jaeger_build
 
 STEPS: dict[str, list[Callable[[], object]]] = {

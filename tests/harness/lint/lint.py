@@ -372,10 +372,11 @@ def settings_are_obeyed(tree):
 
 MEMBERS_FLAG = r"""["'](?:--members["'=]|(?:--)?member\.list["'=])"""
 # The harness, and the tests of the flag itself and of messages that name it.
-MEMBERS_FLAG_ALLOWED = ("tests/harness/support/cluster.py", "tests/harness/lint/", "tests/system/cluster/growing.py",
-                        "tests/system/cluster/joining.py", "tests/system/cluster/mistakes.py",
-                        "tests/apis/conflux/members.py", "tests/system/operations/check.py",
-                        "tests/system/strict/startup.py")
+MEMBERS_FLAG_ALLOWED = (
+    "tests/harness/support/cluster.py", "tests/harness/lint/", "tests/apis/conflux/test_members.py",
+    "tests/system/cluster/test_growing.py", "tests/system/cluster/test_joining.py",
+    "tests/system/cluster/mistakes.py", "tests/system/operations/test_musterd.py",
+    "tests/system/strict/test_startup.py")
 
 
 def one_cluster_harness(tree):

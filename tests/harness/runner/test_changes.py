@@ -21,7 +21,7 @@ def chosen(path: str, **more: str) -> str:
 
 def test_selects_by_path() -> None:
     for path, expected in (
-            ("tests/apis/apollo/run.py", "apollo"), ("protocols/apis/apollo/a.cpp", "apollo unit"),
+            ("tests/apis/apollo/a.py", "apollo"), ("protocols/apis/apollo/a.cpp", "apollo unit"),
             ("java.sh", "java"), ("step-jars.sh", "java"), ("tests/java/pom.xml", "java"),
             ("storage/rocksdb/a.cpp", "apollo java unit"), ("CMakeLists.txt", "apollo java unit"),
             ("tests/harness/support/java.py", EVERYTHING), ("protocols/new/a.cpp", EVERYTHING),
@@ -32,7 +32,7 @@ def test_selects_by_path() -> None:
 def test_wide_covers_hide_nothing() -> None:
     assert chosen("new.txt", lint="covers: *") == f"{EVERYTHING} lint"
     assert chosen("README.md", lint="covers: *") == "lint"
-    assert chosen("tests/apis/apollo/run.py", silent="") == "apollo silent"
+    assert chosen("tests/apis/apollo/a.py", silent="") == "apollo silent"
 
 
 def test_reads_the_diff_from_git() -> None:

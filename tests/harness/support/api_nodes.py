@@ -67,5 +67,3 @@ class SharedNodes(contextlib.ExitStack):
         """Fails unless every node stops cleanly."""
         with self:
             stop_cleanly(self._servers)
-
-    shared_nodes_stop_cleanly = close

@@ -1,12 +1,10 @@
 """Runs functions that check something, one after the other, and counts them."""
 
-import importlib
 import subprocess
 import sys
 import traceback
 import unittest
 from collections.abc import Callable, Sequence
-from pathlib import Path
 
 
 class SkipError(unittest.SkipTest):
@@ -39,19 +37,3 @@ def run_checks(checks: Sequence[Callable[[], None]], skipped: int = 0) -> int:
                   flush=True)
     print(f"{passed} passed, {failed} failed, {skipped} skipped")
     return 1 if failed else 0
-
-
-def run_modules(folder: Path, *last: Callable[[], None]) -> int:
-    """The list CHECKS of every module there; or the modules and checks that are named.
-    The checks in `last` always run, at the end."""
-    modules = sorted(file.stem for file in folder.glob("*.py") if file.stem != "run")
-    package = f"{folder.parent.name}.{folder.name}"
-    named = sys.argv[1:]
-    only_modules = bool(named) and set(named) <= set(modules)
-    checks = [check for module in (named if only_modules else modules)
-              for check in getattr(importlib.import_module(f"{package}.{module}"), "CHECKS", [])
-              if not named or module in named or check.__name__ in named]
-    if unknown := set(named) - set(modules) - {check.__name__ for check in checks}:
-        sys.exit(f"no such module or check: {', '.join(sorted(unknown))}")
-    del sys.argv[1:]
-    return run_checks([*checks, *last])

@@ -14,7 +14,7 @@ from harness.support.server import Server, wait_until
 from system.ldap.certificates import Authority
 from system.oidc.browser import Answer, Browser
 from system.oidc.keycloak import Keycloak
-from system.oidc.run import SECRET, provider_program
+from system.oidc.provider import SECRET, provider_program
 
 
 class Deployment:

@@ -12,7 +12,7 @@ from apis.console.cluster import PASSWORD, Cluster, Node
 from apis.console.desk import Desk, Look
 from apis.console.variants import with_accounts, without_accounts
 from system.ldap.certificates import Authority
-from system.oidc.run import SECRET, provider_program
+from system.oidc.provider import SECRET, provider_program
 
 
 @with_accounts
