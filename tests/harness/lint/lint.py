@@ -37,7 +37,7 @@ EXAMPLES, RECOVERY = "actors/node/settings/command_line.cpp", "actors/node/recov
 # missing because the node's own ports, settings and accounts follow it.
 CONFINED = {
     "memquorum": ("(?i)(?<!core/model/)memquorum", SERVER_FILES,
-                  (*MODULE_LISTS, "protocols/apis/console/web/")),
+                  (*MODULE_LISTS, "actors/core/model/README.md", "protocols/apis/console/web/")),
     "conflux": ("(?i)conflux", SERVER_FILES, (*MODULE_LISTS, "actors/core/",
                 "actors/support/sealing/README.md", "protocols/apis/apollo/module.cpp",
                 "protocols/apis/console/web/")),
