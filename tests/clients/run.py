@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests"))
+sys.path[0] = str(ROOT / "tests")  # This folder has another package named harness.
 
 from clients.harness.adapter import Adapter, SdkError  # noqa: E402
 from clients.harness.context import Context  # noqa: E402

@@ -11,7 +11,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests"))
+sys.path[0] = str(ROOT / "tests")  # This folder has another package named harness.
 
 from clients.harness.account_cases import ON_ONE_NODE, ON_THREE_NODES, WITH_BRIEF_TOKENS, Desk
 from clients.harness.account_kill import Killed, find_leader

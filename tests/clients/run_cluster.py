@@ -14,7 +14,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests"))
+sys.path[0] = str(ROOT / "tests")  # This folder has another package named harness.
 
 from clients.harness import cluster_probe  # noqa: E402
 from clients.harness.cluster_sdk import ClusterSdk  # noqa: E402

@@ -15,7 +15,7 @@ from functools import partial
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests"))
+sys.path[0] = str(ROOT / "tests")  # This folder has another package named harness.
 
 from clients.harness.accounts import SignedIn, User
 from clients.harness.adapter import Adapter, SdkError
