@@ -12,8 +12,8 @@ from apis.grpc_interop import install as grpc
 from apis.xds import install as xds
 from clients.apollo import programs as apollo
 from clients.consul import programs as consul
-from clients.harness import java_apps
-from clients.harness.install import INSTALLERS
+from clients.support import java_apps
+from clients.support.install import INSTALLERS
 from system.oidc import keycloak
 from system.oidc.provider import provider_program
 from system.traces import jaeger_build

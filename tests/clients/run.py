@@ -11,14 +11,14 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[0] = str(ROOT / "tests")  # This folder has another package named harness.
+sys.path.insert(0, str(ROOT / "tests"))
 
-from clients.harness.adapter import Adapter, SdkError  # noqa: E402
-from clients.harness.context import Context  # noqa: E402
-from clients.harness.install import INSTALLERS  # noqa: E402
-from clients.harness.restart import AFTER_RESTART, NOT_FOR, Restart  # noqa: E402
-from clients.harness.scenarios import ALONE, CROSS, ONLY_FOR, cross_language  # noqa: E402
-from clients.harness.workdir import workdir  # noqa: E402
+from clients.support.adapter import Adapter, SdkError  # noqa: E402
+from clients.support.context import Context  # noqa: E402
+from clients.support.install import INSTALLERS  # noqa: E402
+from clients.support.restart import AFTER_RESTART, NOT_FOR, Restart  # noqa: E402
+from clients.support.scenarios import ALONE, CROSS, ONLY_FOR, cross_language  # noqa: E402
+from clients.support.workdir import workdir  # noqa: E402
 from harness.support.server import Server  # noqa: E402
 
 ALL_SCENARIOS = [*ALONE, *AFTER_RESTART, CROSS]

@@ -11,14 +11,14 @@ from contextlib import ExitStack
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[0] = str(ROOT / "tests")  # This folder has another package named harness.
+sys.path.insert(0, str(ROOT / "tests"))
 
-from clients.harness.account_cases import ON_ONE_NODE, ON_THREE_NODES, WITH_BRIEF_TOKENS, Desk
-from clients.harness.account_kill import Killed, find_leader
-from clients.harness.accounts import Admin
-from clients.harness.adapter import Adapter
-from clients.harness.install import INSTALLERS
-from clients.harness.workdir import workdir
+from clients.support.account_cases import ON_ONE_NODE, ON_THREE_NODES, WITH_BRIEF_TOKENS, Desk
+from clients.support.account_kill import Killed, find_leader
+from clients.support.accounts import Admin
+from clients.support.adapter import Adapter
+from clients.support.install import INSTALLERS
+from clients.support.workdir import workdir
 from clients.run import Results, chosen
 from harness.support.cluster import Cluster
 from harness.support.server import Server

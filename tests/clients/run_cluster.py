@@ -14,12 +14,12 @@ from contextlib import ExitStack
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[0] = str(ROOT / "tests")  # This folder has another package named harness.
+sys.path.insert(0, str(ROOT / "tests"))
 
-from clients.harness import cluster_probe  # noqa: E402
-from clients.harness.cluster_sdk import ClusterSdk  # noqa: E402
-from clients.harness.install import INSTALLERS  # noqa: E402
-from clients.harness.workdir import workdir  # noqa: E402
+from clients.support import cluster_probe  # noqa: E402
+from clients.support.cluster_sdk import ClusterSdk  # noqa: E402
+from clients.support.install import INSTALLERS  # noqa: E402
+from clients.support.workdir import workdir  # noqa: E402
 from harness.support.cluster import Cluster  # noqa: E402
 from system.cluster.network import (  # noqa: E402
     Loopback, Namespaces, enter_own_network, missing_for_namespaces)

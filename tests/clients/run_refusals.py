@@ -15,13 +15,13 @@ from functools import partial
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[0] = str(ROOT / "tests")  # This folder has another package named harness.
+sys.path.insert(0, str(ROOT / "tests"))
 
-from clients.harness.accounts import SignedIn, User
-from clients.harness.adapter import Adapter, SdkError
-from clients.harness.context import GROUP, Context, Http, expect, expect_equal, instance, refused
-from clients.harness.install import INSTALLERS
-from clients.harness.workdir import workdir
+from clients.support.accounts import SignedIn, User
+from clients.support.adapter import Adapter, SdkError
+from clients.support.context import GROUP, Context, Http, expect, expect_equal, instance, refused
+from clients.support.install import INSTALLERS
+from clients.support.workdir import workdir
 from clients.run import Results, chosen
 from harness.support.cluster import Cluster
 from harness.support.server import Server, wait_until

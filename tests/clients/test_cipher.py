@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from clients.harness.accounts import ask
-from clients.harness.adapter import Adapter
-from clients.harness.install import INSTALLERS
-from clients.harness.workdir import workdir
+from clients.support.accounts import ask
+from clients.support.adapter import Adapter
+from clients.support.install import INSTALLERS
+from clients.support.workdir import workdir
 from harness.support.cluster import Cluster
 from harness.support.server import Server
 from harness.support.stored_bytes import files_with

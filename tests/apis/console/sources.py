@@ -10,7 +10,7 @@ HERE = Path(__file__).resolve().parent
 if __name__ == "__main__":
     sys.path[0] = str(HERE.parents[1])
 
-from clients.harness import packages
+from clients.support import packages
 
 CONSOLE = HERE.parents[2] / "protocols/apis/console"
 WEB = CONSOLE / "web"

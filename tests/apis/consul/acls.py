@@ -10,7 +10,7 @@ from typing import Any
 
 from apis.consul.consul_cluster import ConsulCluster, register
 from clients.consul.programs import scratch
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.consul_api import Api
 from harness.support.consul_tally import becomes, same
 from harness.support.consul_waiting import hold

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.cluster import Cluster
 from harness.support.consul_api import MAX_WAIT_S, Api, ConsulPorts
 from harness.support.consul_tally import becomes, same

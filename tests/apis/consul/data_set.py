@@ -14,8 +14,8 @@ from typing import Any
 
 from apis.consul.consul_cluster import ConsulCluster, addresses, passing
 from clients.consul.programs import adapter
-from clients.harness.accounts import User, ask
-from clients.harness.adapter import Adapter
+from clients.support.accounts import User, ask
+from clients.support.adapter import Adapter
 from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.consul_tally import at_once, becomes, same
 from harness.support.consul_waiting import after, hold

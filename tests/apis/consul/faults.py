@@ -9,7 +9,7 @@ from apis.consul.consul_cluster import ConsulCluster, addresses, holder, locked,
 from apis.consul.data_set import Ends
 from apis.consul.load import Load
 from apis.consul.probes import shows
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.consul_tally import becomes, same
 from harness.support.consul_target import Target

@@ -4,7 +4,7 @@ import time
 
 from apis.consul.consul_cluster import ConsulCluster, register, statuses
 from apis.consul.probes import shows
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.consul_tally import becomes, same
 from harness.support.server import wait_until

@@ -13,7 +13,7 @@ from typing import Any
 
 from apis.consul.acls import MANAGEMENT, Issuer, known
 from apis.consul.consul_cluster import ConsulCluster, passing, register
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.interfaces.check import printed_by
 from harness.support.consul_api import Api
 

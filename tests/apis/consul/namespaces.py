@@ -4,7 +4,7 @@ from functools import partial
 
 from apis.consul.consul_cluster import addresses
 from apis.consul.data_set import Ends, instance
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.consul_api import consul_node
 from harness.support.consul_tally import becomes, same
 from harness.support.consul_waiting import hold

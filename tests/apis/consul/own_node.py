@@ -11,7 +11,7 @@ from functools import partial
 from pathlib import Path
 
 from apis.consul.consul_cluster import ConsulCluster, three_nodes
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.consul_api import MAX_WAIT_S, Api, consul_node
 from harness.support.consul_tally import becomes, same
 from harness.support.http_client import Response, receive

@@ -23,7 +23,7 @@ from apis.consul import (
     snapshots,
 )
 from apis.consul.consul_cluster import three_nodes
-from clients.harness.accounts import Admin, RefusedError
+from clients.support.accounts import Admin, RefusedError
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.consul_tally import Tally, at_once
 from harness.support.server import wait_until

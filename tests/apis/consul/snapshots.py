@@ -10,7 +10,7 @@ from typing import Any
 
 from apis.consul.data_set import CONFIGS, Ends
 from apis.consul.faults import contents, fill
-from clients.harness.accounts import READING, Admin, User
+from clients.support.accounts import READING, Admin, User
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.consul_tally import becomes, same
 from harness.support.consul_waiting import hold

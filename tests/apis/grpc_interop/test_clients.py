@@ -12,7 +12,7 @@ import pytest
 from apis.grpc_interop import install
 from apis.grpc_interop.frame_proxy import RESET, FrameProxy, Side
 from apis.grpc_interop.interop_server import InteropServer
-from clients.harness import jvm
+from clients.support import jvm
 from harness.support.nacos_payload import field, varint
 from harness.support.server import ROOT, wait_until
 

@@ -8,9 +8,9 @@ from contextlib import ExitStack, contextmanager
 import pytest
 
 from apis.grpc_interop.frame_proxy import GOAWAY, HEADERS, PING, FrameProxy, Side
-from clients.harness.adapter import Adapter
-from clients.harness.install import INSTALLERS
-from clients.harness.workdir import workdir
+from clients.support.adapter import Adapter
+from clients.support.install import INSTALLERS
+from clients.support.workdir import workdir
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
 

@@ -6,7 +6,7 @@ from contextlib import closing, suppress
 from dataclasses import dataclass
 from typing import Any
 
-from clients.harness.accounts import Admin, User, log_in
+from clients.support.accounts import Admin, User, log_in
 from harness.support.archives import MULTIPART, multipart, unzipped, zipped
 from harness.support.cluster import three_nodes
 from harness.support.connection import Connection

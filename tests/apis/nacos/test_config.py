@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from typing import Any
 
-from clients.harness.accounts import Admin, User, log_in
+from clients.support.accounts import Admin, User, log_in
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.grpc_pushes import PushedConnection

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from clients.harness.accounts import Admin, User, log_in
+from clients.support.accounts import Admin, User, log_in
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.grpc_connection import GrpcConnection

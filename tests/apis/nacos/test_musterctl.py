@@ -12,7 +12,7 @@ import subprocess
 import threading
 from pathlib import Path
 
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.archives import unzipped, zipped
 from harness.support.consul_api import ConsulPorts
 from harness.support.server import ROOT, wait_until

@@ -7,7 +7,7 @@ import zipfile
 from dataclasses import dataclass, replace
 from typing import Any
 
-from clients.harness.accounts import FORM, Admin, User, ask, log_in
+from clients.support.accounts import FORM, Admin, User, ask, log_in
 from harness.support.archives import MULTIPART, multipart, unzipped, zipped
 from harness.support.cluster import three_nodes
 from harness.support.grpc_connection import GrpcConnection

@@ -7,7 +7,7 @@ import socket
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from clients.harness.accounts import Admin, User, ask, log_in
+from clients.support.accounts import Admin, User, ask, log_in
 from harness.support.cluster import three_nodes
 from harness.support.connection import Connection
 from harness.support.grpc_pushes import PushedConnection

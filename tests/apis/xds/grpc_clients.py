@@ -17,8 +17,8 @@ import grpc
 
 from apis.xds import install
 from apis.xds.nodes import Node
-from clients.harness import jvm
-from clients.harness.workdir import workdir
+from clients.support import jvm
+from clients.support.workdir import workdir
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 

@@ -3,7 +3,7 @@
 import shutil
 from pathlib import Path
 
-from clients.harness import packages
+from clients.support import packages
 
 SOURCES = Path(__file__).parent
 # Building in this module shares its pinned versions, downloads and compiled packages.

@@ -5,9 +5,9 @@ from collections.abc import Mapping
 from typing import Any, Self
 
 from apis.xds.nodes import Node
-from clients.harness.adapter import Adapter
-from clients.harness.install import INSTALLERS
-from clients.harness.workdir import workdir
+from clients.support.adapter import Adapter
+from clients.support.install import INSTALLERS
+from clients.support.workdir import workdir
 
 
 class NacosSdk(contextlib.ExitStack):

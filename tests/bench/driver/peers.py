@@ -9,7 +9,7 @@ import tempfile
 import urllib.request
 from pathlib import Path
 
-from clients.harness.accounts import Admin
+from clients.support.accounts import Admin
 from harness.support.server import ROOT, PortFamily, Server, wait_until
 
 HERE = ROOT / "tests/bench"

@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from contextlib import ExitStack, closing
 
-from clients.harness.adapter import Adapter
-from clients.harness.context import PUSH_DEADLINE_S, Context, instance
-from clients.harness.install import INSTALLERS
-from clients.harness.workdir import workdir
+from clients.support.adapter import Adapter
+from clients.support.context import PUSH_DEADLINE_S, Context, instance
+from clients.support.install import INSTALLERS
+from clients.support.workdir import workdir
 from harness.support.server import Server
 
 from .resources import Row

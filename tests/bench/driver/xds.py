@@ -6,7 +6,7 @@ import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
 
-from clients.harness import packages
+from clients.support import packages
 from harness.support.server import SDK_OFFSET, PortFamily
 
 from . import loadgen

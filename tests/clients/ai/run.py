@@ -5,8 +5,8 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from clients.harness import java_apps
-from clients.harness.accounts import Admin
+from clients.support import java_apps
+from clients.support.accounts import Admin
 from harness.support.server import Server
 
 

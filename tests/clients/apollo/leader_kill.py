@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from apis.apollo.shared import USER, Portal, path_of
 from clients.apollo.readers import Readers, await_change
-from clients.harness.account_kill import find_leader
+from clients.support.account_kill import find_leader
 from harness.support.api_nodes import MAX_WAIT_S, Node
 from harness.support.http_client import Response
 from harness.support.server import wait_until

@@ -6,7 +6,7 @@ from typing import Any
 
 from apis.apollo.shared import USER, Portal, fresh
 from clients.apollo.readers import await_equal
-from clients.harness.adapter import Adapter, SdkError
+from clients.support.adapter import Adapter, SdkError
 from harness.support.api_nodes import Node
 from harness.support.apollo_api import new_consumer
 

@@ -8,10 +8,10 @@ import os
 from collections.abc import Mapping
 from pathlib import Path
 
-from clients.harness import jvm, packages
-from clients.harness.adapter import Adapter
-from clients.harness.java_apps import PARENT_POM
-from clients.harness.workdir import workdir
+from clients.support import jvm, packages
+from clients.support.adapter import Adapter
+from clients.support.java_apps import PARENT_POM
+from clients.support.workdir import workdir
 
 HERE = Path(__file__).resolve().parent
 # In place of one second, which a busy machine does not keep.

@@ -7,8 +7,8 @@ from typing import Any
 
 from apis.apollo.shared import USER, Portal, path_of
 from clients.apollo.programs import Programs
-from clients.harness.account_kill import find_leader
-from clients.harness.adapter import Adapter, SdkError
+from clients.support.account_kill import find_leader
+from clients.support.adapter import Adapter, SdkError
 from harness.support.api_nodes import MAX_WAIT_S, Node
 from harness.support.apollo_api import held_polls
 from harness.support.server import wait_until

@@ -16,7 +16,7 @@ from clients.apollo.leader_kill import LeaderKill
 from clients.apollo.open_api import OpenApi
 from clients.apollo.programs import Programs
 from clients.apollo.readers import Readers
-from clients.harness.adapter import Adapter, SdkError
+from clients.support.adapter import Adapter, SdkError
 from harness.support.api_nodes import Node
 
 

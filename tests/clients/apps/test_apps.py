@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from clients.harness import java_apps, jvm
-from clients.harness.accounts import EVERYTHING, Admin, RefusedError, User, ask
-from clients.harness.adapter import Adapter, SdkError
-from clients.harness.workdir import workdir
+from clients.support import java_apps, jvm
+from clients.support.accounts import EVERYTHING, Admin, RefusedError, User, ask
+from clients.support.adapter import Adapter, SdkError
+from clients.support.workdir import workdir
 from harness.support.server import Server, wait_until
 from system.cluster.network import enter_own_network, missing_for_namespaces
 

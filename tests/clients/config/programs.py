@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
 from apis.conflux.shared import PASSWORD, fresh, nacos, ok
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.api_nodes import MAX_WAIT_S, Node
 from harness.support.http_client import log_in
 from harness.support.server import wait_until

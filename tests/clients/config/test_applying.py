@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from apis.conflux import shared
 from apis.conflux.command_line import Shell
 from clients.config.programs import becomes, publish, release, restricted_user
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.manual.pages import read
 from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.checks import SkipError, from_conda

@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from clients.harness import packages
-from clients.harness.adapter import Adapter
-from clients.harness.install import INSTALLERS, ROOT
-from clients.harness.workdir import LOGS, workdir
+from clients.support import packages
+from clients.support.adapter import Adapter
+from clients.support.install import INSTALLERS, ROOT
+from clients.support.workdir import LOGS, workdir
 from harness.support.server import PortFamily
 
 HERE = Path(__file__).resolve().parent

@@ -18,7 +18,7 @@ from apis.consul.consul_cluster import holder, passing, three_nodes
 from apis.consul.data_set import CONFIGS, Ends
 from clients.consul import programs
 from clients.consul.programs import adapter, environment, free_port, running, scratch
-from clients.harness import jvm
+from clients.support import jvm
 from harness.support.consul_api import MAX_WAIT_S, Api
 from harness.support.consul_tally import Tally, becomes, same
 from harness.support.consul_target import Target

@@ -2,8 +2,8 @@
 
 from contextlib import closing
 
-from clients.harness import java_apps
-from clients.harness.accounts import READING, Admin, User
+from clients.support import java_apps
+from clients.support.accounts import READING, Admin, User
 from harness.support.cluster import Cluster
 from harness.support.server import Server
 from system.cluster.network import Loopback

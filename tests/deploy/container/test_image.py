@@ -13,11 +13,11 @@ from pathlib import Path
 
 import pytest
 
-from clients.harness.adapter import Adapter, SdkError
-from clients.harness.context import Context
-from clients.harness.install import INSTALLERS
-from clients.harness.scenarios import ALONE
-from clients.harness.workdir import workdir
+from clients.support.adapter import Adapter, SdkError
+from clients.support.context import Context
+from clients.support.install import INSTALLERS
+from clients.support.scenarios import ALONE
+from clients.support.workdir import workdir
 from deploy.container import engine
 from deploy.container.engine import (
     CGROUP,

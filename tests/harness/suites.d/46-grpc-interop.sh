@@ -5,5 +5,5 @@
 # cpu: 0.6
 # seconds: 25
 # minutes: 15
-# covers: tests/apis/grpc_interop/ tests/requirements.txt tests/clients/harness/ tests/clients/go/ protocols/transport/grpc/ protocols/transport/http/ protocols/apis/nacos/ tools/musterctl/
+# covers: tests/apis/grpc_interop/ tests/requirements.txt tests/clients/support/ tests/clients/go/ protocols/transport/grpc/ protocols/transport/http/ protocols/apis/nacos/ tools/musterctl/
 exec "$ROOT/tools/pytest" tests/apis/grpc_interop "$@"

@@ -5,6 +5,6 @@
 # cpu: 0.9
 # seconds: 5
 # minutes: 10
-# covers: tests/system/oidc/ tests/system/ldap/certificates.py tests/clients/harness/ tests/apis/consul/acls.py
+# covers: tests/system/oidc/ tests/system/ldap/certificates.py tests/clients/support/ tests/apis/consul/acls.py
 # covers: protocols/apis/nacos/ protocols/apis/consul/
 exec "$ROOT/tools/pytest" tests/system/oidc "$@"

@@ -5,6 +5,6 @@
 # cpu: 0.3
 # seconds: 35
 # minutes: 15
-# covers: tests/system/traces/ tests/apis/consul/consul_cluster.py tests/system/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
+# covers: tests/system/traces/ tests/apis/consul/consul_cluster.py tests/system/cluster/ tests/clients/support/ protocols/ tools/musterctl/
 export MUSTER_TEST_JAEGER=1
 exec "$ROOT/tools/pytest" tests/system/traces/test_{trees,backend}.py "$@"

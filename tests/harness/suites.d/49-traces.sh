@@ -5,5 +5,5 @@
 # cpu: 0.2
 # seconds: 30
 # minutes: 15
-# covers: tests/system/traces/ tests/apis/consul/consul_cluster.py tests/system/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
+# covers: tests/system/traces/ tests/apis/consul/consul_cluster.py tests/system/cluster/ tests/clients/support/ protocols/ tools/musterctl/
 exec "$ROOT/tools/pytest" tests/system/traces "$@"

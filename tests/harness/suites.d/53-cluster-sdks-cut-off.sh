@@ -5,6 +5,6 @@
 # cpu: 0.5
 # seconds: 100
 # minutes: 30
-# covers: tests/clients/run_cluster.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/system/cluster/ protocols/apis/nacos/ protocols/transport/grpc/
+# covers: tests/clients/run_cluster.py tests/clients/support/ tests/clients/java/ tests/clients/go/ tests/system/cluster/ protocols/apis/nacos/ protocols/transport/grpc/
 # With --long it adds the Java 2 SDK, and each scenario lasts three minutes.
 exec python3 "$ROOT/tests/clients/run_cluster.py" --scenario freeze,partition

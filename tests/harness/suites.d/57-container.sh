@@ -3,5 +3,5 @@
 # cpu: 0.6
 # seconds: 30
 # minutes: 20
-# covers: tests/deploy/container/ tests/system/monitoring/asking.py tests/clients/harness/ deploy/container/
+# covers: tests/deploy/container/ tests/system/monitoring/asking.py tests/clients/support/ deploy/container/
 exec "$ROOT/tools/pytest" tests/deploy/container/test_image.py "$@"

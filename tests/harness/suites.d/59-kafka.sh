@@ -5,6 +5,6 @@
 # cpu: 0.35
 # seconds: 100
 # minutes: 15
-# covers: protocols/apis/memquorum/ tests/apis/memquorum/ tests/clients/harness/ tests/system/monitoring/asking.py
+# covers: protocols/apis/memquorum/ tests/apis/memquorum/ tests/clients/support/ tests/system/monitoring/asking.py
 # asan: long
 exec "$ROOT/tools/pytest" tests/apis/memquorum/kafka "$@"

@@ -5,5 +5,5 @@
 # cpu: 0.5
 # seconds: 5
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/test_ai.py tests/clients/harness/
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_ai.py tests/clients/support/
 exec "$ROOT/tools/pytest" tests/apis/nacos/test_ai.py "$@"

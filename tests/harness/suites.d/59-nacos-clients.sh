@@ -5,5 +5,5 @@
 # cpu: 0.2
 # seconds: 15
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/test_watchers.py tests/clients/harness/
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_watchers.py tests/clients/support/
 exec "$ROOT/tools/pytest" tests/apis/nacos/test_watchers.py "$@"

@@ -5,7 +5,7 @@
 # cpu: 0.2
 # seconds: 10
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/test_core.py protocols/apis/admin/ tests/clients/harness/
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_core.py protocols/apis/admin/ tests/clients/support/
 # covers: tests/system/cluster/
 # asan: long
 # tsan: yes

@@ -6,5 +6,5 @@
 # seconds: 5
 # minutes: 10
 # covers: protocols/apis/nacos/ tests/apis/nacos/test_musterctl.py tools/musterctl/ protocols/apis/consul/
-# covers: deploy/completion/ tests/system/operations/command_line.py tests/clients/harness/
+# covers: deploy/completion/ tests/system/operations/command_line.py tests/clients/support/
 exec "$ROOT/tools/pytest" tests/apis/nacos/test_musterctl.py "$@"

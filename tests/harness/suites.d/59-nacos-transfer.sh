@@ -5,6 +5,6 @@
 # cpu: 0.55
 # seconds: 10
 # minutes: 10
-# covers: protocols/apis/nacos/ tests/apis/nacos/test_transfer.py tests/clients/harness/
+# covers: protocols/apis/nacos/ tests/apis/nacos/test_transfer.py tests/clients/support/
 # asan: long
 exec "$ROOT/tools/pytest" tests/apis/nacos/test_transfer.py "$@"

@@ -5,6 +5,6 @@
 # cpu: 0.35
 # seconds: 80
 # minutes: 15
-# covers: tests/clients/run.py tests/clients/harness/ tests/clients/java/ tests/clients/java_old/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/apis/nacos/ protocols/transport/grpc/
+# covers: tests/clients/run.py tests/clients/support/ tests/clients/java/ tests/clients/java_old/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/apis/nacos/ protocols/transport/grpc/
 # asan: long
 exec python3 "$ROOT/tests/clients/run.py"

@@ -5,5 +5,5 @@
 # cpu: 0.25
 # seconds: 120
 # minutes: 15
-# covers: tests/clients/run.py tests/clients/run_refusals.py tests/clients/harness/ tests/clients/java/ tests/clients/java_old/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/system/monitoring/asking.py protocols/apis/nacos/ protocols/transport/grpc/ protocols/transport/http/
+# covers: tests/clients/run.py tests/clients/run_refusals.py tests/clients/support/ tests/clients/java/ tests/clients/java_old/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/system/monitoring/asking.py protocols/apis/nacos/ protocols/transport/grpc/ protocols/transport/http/
 exec python3 "$ROOT/tests/clients/run_refusals.py"

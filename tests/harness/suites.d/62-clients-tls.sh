@@ -5,6 +5,6 @@
 # cpu: 1.05
 # seconds: 10
 # minutes: 10
-# covers: tests/clients/run.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/apis/nacos/ protocols/transport/grpc/ tools/musterctl/
+# covers: tests/clients/run.py tests/clients/support/ tests/clients/java/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/apis/nacos/ protocols/transport/grpc/ tools/musterctl/
 exec python3 "$ROOT/tests/clients/run.py" --tls --sdk java3,java2,go,python-grpc \
   --scenario publish-get-remove,listen-20-changes,subscribe

@@ -5,5 +5,5 @@
 # cpu: 0.55
 # seconds: 15
 # minutes: 15
-# covers: tests/clients/consul/ tests/clients/harness/ tests/clients/java/ tests/apis/consul/ tests/system/cluster/ protocols/apis/consul/ protocols/apis/nacos/
+# covers: tests/clients/consul/ tests/clients/support/ tests/clients/java/ tests/apis/consul/ tests/system/cluster/ protocols/apis/consul/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/clients/consul/run.py"

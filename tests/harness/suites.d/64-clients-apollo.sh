@@ -5,5 +5,5 @@
 # cpu: 0.6
 # seconds: 35
 # minutes: 20
-# covers: tests/clients/apollo/ tests/clients/apps/shared/ tests/clients/java/pom.xml tests/clients/harness/ tests/apis/apollo/shared.py protocols/apis/apollo/
+# covers: tests/clients/apollo/ tests/clients/apps/shared/ tests/clients/java/pom.xml tests/clients/support/ tests/apis/apollo/shared.py protocols/apis/apollo/
 exec python3 "$ROOT/tests/clients/apollo/run.py"

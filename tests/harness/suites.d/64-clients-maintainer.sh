@@ -5,5 +5,5 @@
 # cpu: 0.5
 # seconds: 15
 # minutes: 15
-# covers: tests/clients/maintainer/ tests/clients/harness/ tests/system/cluster/ protocols/apis/nacos/
+# covers: tests/clients/maintainer/ tests/clients/support/ tests/system/cluster/ protocols/apis/nacos/
 exec "$ROOT/tools/pytest" tests/clients/maintainer "$@"

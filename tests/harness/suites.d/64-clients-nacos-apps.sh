@@ -5,5 +5,5 @@
 # cpu: 0.75
 # seconds: 25
 # minutes: 15
-# covers: tests/clients/apps/ tests/clients/java/pom.xml tests/clients/harness/ tests/system/cluster/network.py protocols/apis/nacos/ protocols/transport/grpc/
+# covers: tests/clients/apps/ tests/clients/java/pom.xml tests/clients/support/ tests/system/cluster/network.py protocols/apis/nacos/ protocols/transport/grpc/
 exec "$ROOT/tools/pytest" tests/clients/apps "$@"

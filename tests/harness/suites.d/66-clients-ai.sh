@@ -5,5 +5,5 @@
 # cpu: 0.45
 # seconds: 10
 # minutes: 12
-# covers: tests/clients/ai/ tests/clients/harness/ protocols/apis/nacos/
+# covers: tests/clients/ai/ tests/clients/support/ protocols/apis/nacos/
 exec python3 "$ROOT/tests/clients/ai/run.py"

@@ -6,5 +6,5 @@
 # seconds: 135
 # minutes: 20
 # covers: protocols/apis/console/ tests/apis/console/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/
-# covers: tools/musterctl/ tests/clients/harness/
+# covers: tools/musterctl/ tests/clients/support/
 exec "$ROOT/tools/pytest" tests/apis/console/pages -m accounts "$@"

@@ -6,6 +6,6 @@
 # seconds: 20
 # minutes: 10
 # covers: protocols/apis/console/ tests/apis/console/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/
-# covers: tests/clients/harness/
+# covers: tests/clients/support/
 # asan: yes
 exec "$ROOT/tools/pytest" tests/apis/console/test_routes.py "$@"

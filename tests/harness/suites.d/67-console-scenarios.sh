@@ -7,5 +7,5 @@
 # minutes: 20
 # covers: protocols/apis/console/ tests/apis/console/ protocols/apis/nacos/ protocols/apis/consul/ protocols/apis/admin/
 # covers: protocols/apis/apollo/ tests/apis/apollo/shared.py tests/system/oidc/ tests/system/ldap/certificates.py
-# covers: tests/clients/harness/ protocols/apis/xds/server/status.cpp protocols/apis/k8s/sync/
+# covers: tests/clients/support/ protocols/apis/xds/server/status.cpp protocols/apis/k8s/sync/
 exec "$ROOT/tools/pytest" tests/apis/console/pages -m "not accounts and not no_accounts" "$@"

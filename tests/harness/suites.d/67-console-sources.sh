@@ -6,5 +6,5 @@
 # cpu: 1.35
 # seconds: 10
 # minutes: 10
-# covers: protocols/apis/console/ tests/apis/console/ tests/clients/harness/
+# covers: protocols/apis/console/ tests/apis/console/ tests/clients/support/
 exec "$ROOT/tools/pytest" tests/apis/console/test_sources.py "$@"

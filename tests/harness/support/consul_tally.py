@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
-from clients.harness.adapter import SdkError
+from clients.support.adapter import SdkError
 from harness.support.checks import SkipError
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import wait_until

@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import urlencode
 from urllib.request import urlopen
 
-from clients.harness.cluster_probe import hosts
+from clients.support.cluster_probe import hosts
 from harness.support.connection import Connection
 from harness.support.server import Server, wait_until
 from system.cluster.stage import Stage

@@ -6,7 +6,7 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
-from clients.harness.accounts import RefusedError, ask
+from clients.support.accounts import RefusedError, ask
 from harness.support import http_client
 from harness.support.server import Server, wait_until
 from system.database.servers import MAX_WAIT_S, PASSWORD

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, Portal, path_of
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.api_nodes import Node, nodes
 from system.database import apollo_rows as rows
 from system.database.apollo_rows import BRANCH, CONFIG_DB, GRAY, SERVED, database, place, release

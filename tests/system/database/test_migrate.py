@@ -1,7 +1,7 @@
 """musterctl migrate. What came in is looked at in the node's mirror."""
 
 
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from system.database.mirror import shows
 from system.database.nacos_api import CIPHERTEXT, encrypted, nacos
 from system.database.nodes import (

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from apis.apollo.shared import SETTINGS as APOLLO
 from apis.apollo.shared import Portal
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.api_nodes import nodes
 from harness.support.server import PortFamily, Server
 from system.database.mirror import (

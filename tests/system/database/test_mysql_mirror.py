@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.server import PortFamily
 from system.database.mirror import CONTENTS, shows, stands, survives_kills_under_load
 from system.database.nodes import (

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from harness.support.http_client import fetch
 from harness.support.restoring import replace_by_backup, resume
 from harness.support.server import Server

@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from clients.harness.accounts import ask
+from clients.support.accounts import ask
 from system.database.mirror import shows
 from system.database.nodes import (
     NACOS,

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from clients.harness import jvm, packages
+from clients.support import jvm, packages
 from harness.support.http_client import fetch
 from harness.support.server import PortFamily, wait_until
 

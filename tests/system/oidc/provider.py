@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from clients.harness import packages
+from clients.support import packages
 
 HERE = Path(__file__).parent
 SECRET = "known to two"

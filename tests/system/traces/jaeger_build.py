@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from clients.harness import packages
+from clients.support import packages
 from harness.support import golang
 
 PACKAGE, VERSION = "github.com/jaegertracing/jaeger/cmd/all-in-one", "v1.76.0"

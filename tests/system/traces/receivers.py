@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from clients.harness.workdir import LOGS
+from clients.support.workdir import LOGS
 from harness.support.consul_api import MAX_WAIT_S
 from harness.support.http_client import fetch
 from harness.support.server import PortFamily, wait_until

@@ -5,7 +5,7 @@ import socket
 import subprocess
 from pathlib import Path
 
-from clients.harness import jvm, packages
+from clients.support import jvm, packages
 from harness.support.server import SDK_OFFSET, PortFamily, wait_until
 
 READY_S = 180
