@@ -14,6 +14,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "actors/core/base/ascii.hpp"
 #include "tools/musterctl/cli/arguments.hpp"
 #include "tools/musterctl/cli/options.hpp"
 
@@ -150,12 +151,10 @@ std::string value_name(const CLI::Option& option) {
     std::ranges::replace(values, ',', '|');
     return values;
   }
-  auto name = option.get_single_name();
+  const auto name = option.get_single_name();
   if (const auto found = by_option.find(name); found != by_option.end())
     return found->second;
-  for (auto& c : name)
-    c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return name;
+  return ascii::upper(name);
 }
 
 std::string option_entry(const CLI::Option& option) {

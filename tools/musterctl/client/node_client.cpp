@@ -14,6 +14,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/denial_header.hpp"
 #include "actors/core/base/error_reason.hpp"
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/support/tls/pem.hpp"
@@ -221,13 +222,9 @@ std::string user_in_token(const std::string& token) {
 }
 
 std::string encoded(const parameters& all) {
-  std::string out;
-  for (const auto& [name, value] : all) {
-    if (!out.empty())
-      out += '&';
-    out += percent_encode(name) + '=' + percent_encode(value);
-  }
-  return out;
+  return join(all, "&", [](const auto& pair) {
+    return percent_encode(pair.first) + '=' + percent_encode(pair.second);
+  });
 }
 
 error refusal_in(unsigned status, const std::string& body) {
@@ -398,43 +395,48 @@ node_client node_client::at_port(std::uint16_t port, std::string token) const {
   return out;
 }
 
-result<node_response> node_client::send(const node_request& what) const {
+result<node_response> node_client::fetch(const node_request& request) const {
   outbound::request sent{.url = {.is_secure = trusted_ != nullptr,
                                  .host = where_.host,
                                  .port = where_.port,
-                                 .path = what.path,
-                                 .query = encoded(what.query)},
-                         .method = what.method};
-  if (!what.form.empty()) {
+                                 .path = request.path,
+                                 .query = encoded(request.query)},
+                         .method = request.method};
+  if (!request.form.empty()) {
     sent.headers.emplace_back("Content-Type",
                               "application/x-www-form-urlencoded");
-    sent.body = encoded(what.form);
-  } else if (!what.bytes.empty()) {
+    sent.body = encoded(request.form);
+  } else if (!request.bytes.empty()) {
     sent.headers.emplace_back("Content-Type", "application/octet-stream");
-    sent.body = what.bytes;
+    sent.body = request.bytes;
   }
   if (!login_.token.empty())
     sent.headers.emplace_back("Authorization", "Bearer " + login_.token);
   sent.headers.emplace_back(denial_header, "explain");
-  for (const auto& [name, value] : what.headers)
+  for (const auto& [name, value] : request.headers)
     sent.set_header(name, value);
-  auto answer = outbound::fetch_blocking(
-      std::move(sent), {.timeout = what.at_most,
-                        .body_bytes_max = what.response_bytes_max,
+  auto response = outbound::fetch_blocking(
+      std::move(sent), {.timeout = request.at_most,
+                        .body_bytes_max = request.response_bytes_max,
                         .tls = {.trusted = trusted_},
                         .proxies = nullptr});
-  if (answer && answer->status == 403) {
-    const auto denial = percent_decode(answer->header(denial_header));
-    return node_response{answer->status, std::move(answer->body),
-                         denial.empty() ? denied_request(login_, what)
-                                        : denial};
+  MUSTER_TRY(response);
+  node_response out{response->status, std::move(response->body)};
+  if (out.status == 403) {
+    const auto denial = percent_decode(response->header(denial_header));
+    out.denial = denial.empty() ? denied_request(login_, request) : denial;
   }
-  if (answer)
-    return node_response{answer->status, std::move(answer->body)};
-  auto why = answer.error();
+  return out;
+}
+
+result<node_response> node_client::send(const node_request& request) const {
+  auto response = fetch(request);
+  if (response)
+    return response;
+  auto why = response.error();
   if (why.reason == error_reason::connection_refused)
     why.message += "; is Muster running there?";
-  else if (what.method != "GET" && !what.path.ends_with("/login"))
+  else if (request.method != "GET" && !request.path.ends_with("/login"))
     why = with_unknown_outcome(std::move(why));
   return std::unexpected(why);
 }

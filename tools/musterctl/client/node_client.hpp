@@ -105,7 +105,12 @@ public:
   /// Returns a client for another port of this host that uses `token`.
   node_client at_port(std::uint16_t port, std::string token) const;
 
-  /// The response, whatever its status.
+  /// Replaces the token for later requests, but not the saved login.
+  void set_token(std::string token) { login_.token = std::move(token); }
+
+  /// Returns the response, whatever its status, or the transport's error.
+  result<node_response> fetch(const node_request& request) const;
+  /// Like `fetch`, but an error also says what it means for the user.
   result<node_response> send(const node_request& what) const;
   /// Describes a response whose status is not 200.
   error failure(const node_response& response) const;
@@ -120,10 +125,6 @@ public:
   const login_credentials& login() const noexcept { return login_; }
   /// As `saved_login::ca`.
   const std::optional<std::string>& ca() const noexcept { return ca_; }
-  /// Null without TLS.
-  const std::shared_ptr<const outbound::trust_store>& tls() const noexcept {
-    return trusted_;
-  }
 
 private:
   explicit node_client(host_port where);

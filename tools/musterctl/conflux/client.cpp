@@ -10,8 +10,8 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/percent.hpp"
-#include "protocols/outbound/blocking.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
@@ -29,10 +29,6 @@ json::value parsed(std::string_view text) {
   boost::system::error_code broken;
   auto out = json::parse(text, broken);
   return broken ? json::value() : std::move(out);
-}
-
-std::string decoded(base64 form, const std::string& text) {
-  return decode(form, text.substr(0, text.find('='))).value_or("");
 }
 
 void add_defaults(command_options& to) {
@@ -101,12 +97,8 @@ std::string server_or_default(const std::string& server) {
 }
 
 std::string with_port(std::string server) {
-  if (const auto all = addresses_in(server); all.size() > 1) {
-    std::string out;
-    for (const auto& each : all)
-      out.append(out.empty() ? "" : ",").append(with_port(each));
-    return out;
-  }
+  if (const auto all = addresses_in(server); all.size() > 1)
+    return join(all, ",", with_port);
   while (server.ends_with('/'))
     server.pop_back();
   std::string scheme;
@@ -152,13 +144,9 @@ std::string path_to_put(const command_options& of) {
 std::string content_of(const json::value& version) {
   const auto text = text_at(version, "content");
   return text_at(version, "content_encoding") == "base64"
-             ? decoded(base64::plain, text)
+             ? decode(base64::plain, text.substr(0, text.find('=')))
+                   .value_or("")
              : text;
-}
-
-client::client(node_client node)
-    : node_(std::move(node)), token_(node_.login().token) {
-  trusted_ = node_.tls();
 }
 
 client client::without_login(const command_options& wanted) {
@@ -173,7 +161,7 @@ client client::of_user(const command_options& wanted) {
 }
 
 void client::renew() {
-  const auto left = number_at(claims_of(token_), "exp") - std::time(nullptr);
+  const auto left = number_at(claims_of(token()), "exp") - std::time(nullptr);
   if (node_.login().from != login_credentials::source::file
       || left > renewed_within_s)
     return;
@@ -181,31 +169,32 @@ void client::renew() {
   if (!saved || saved->refresh_token.empty())
     return;
   try {
-    auto nobody = *this;
-    nobody.token_.clear();
-    keep_login(saved->user, nobody.send("POST", "/api/v1/auth/refresh",
-                                        json::object{{"refresh_token",
-                                                      saved->refresh_token}}));
+    auto anonymous = *this;
+    anonymous.node_.set_token({});
+    keep_login(
+        saved->user,
+        anonymous.send("POST", "/api/v1/auth/refresh",
+                       json::object{{"refresh_token", saved->refresh_token}}));
   } catch (const stop&) {
     // The old token may still be valid. If not, the command reports it.
   }
 }
 
-void client::keep_login(const std::string& user, const json::value& answer) {
-  auto token = text_at(answer, "token");
+void client::keep_login(const std::string& user, const json::value& response) {
+  auto token = text_at(response, "token");
   if (token.empty())
     refuse(node_.name() + " returned no token", errc::data_loss);
   const auto saved =
       must(login_files::of_user())
           .save(node_.where(),
-                {user, token, node_.ca(), text_at(answer, "refresh_token")});
+                {user, token, node_.ca(), text_at(response, "refresh_token")});
   if (!saved)
     throw stop{saved.error()};
-  token_ = std::move(token);
+  node_.set_token(std::move(token));
 }
 
 std::string client::url() const {
-  return (trusted_ ? "https://" : "http://") + node_.name();
+  return (node_.ca() ? "https://" : "http://") + node_.name();
 }
 
 void client::refused(unsigned status, const std::string& body) const {
@@ -215,7 +204,7 @@ void client::refused(unsigned status, const std::string& body) const {
   if (status == 401) {
     const auto ca = node_.ca().value_or("");
     refuse("Authentication failed: "
-               + (token_.empty() ? "not logged in at " + node_.name() : reason)
+               + (token().empty() ? "not logged in at " + node_.name() : reason)
                + (node_.login().from == login_credentials::source::environment
                       ? "; replace the token in MUSTER_TOKEN"
                       : "; log in with: musterctl login --server " + url()
@@ -230,7 +219,7 @@ void client::refused(unsigned status, const std::string& body) const {
                                                  : errc::failed_precondition;
   error why{code, node_.name() + " returned HTTP " + std::to_string(status)
                       + (reason.empty() ? "" : ": ") + reason};
-  if (const auto user = user_in_token(token_);
+  if (const auto user = user_in_token(token());
       code == errc::permission_denied && !user.empty())
     why.message += " (user '" + user + "')";
   if (status == 404)
@@ -240,30 +229,23 @@ void client::refused(unsigned status, const std::string& body) const {
 
 json::value client::send(const std::string& method, const std::string& target,
                          const json::value& body) const {
-  outbound::request sent{.url = {.is_secure = trusted_ != nullptr,
-                                 .host = node_.where().host,
-                                 .port = node_.where().port,
-                                 .path = target},
-                         .method = method};
+  node_request request{.method = method,
+                       .path = target,
+                       .at_most = milliseconds(60'000),
+                       .response_bytes_max = response_bytes_max};
   if (!body.is_null()) {
-    sent.headers.emplace_back("Content-Type", "application/json");
-    sent.body = json::serialize(body);
+    request.headers.emplace_back("Content-Type", "application/json");
+    request.bytes = json::serialize(body);
   }
-  if (!token_.empty())
-    sent.headers.emplace_back("Authorization", "Bearer " + token_);
   for (int waits = 0;; ++waits) {
-    const auto answer =
-        outbound::fetch_blocking(sent, {.timeout = milliseconds(60'000),
-                                        .body_bytes_max = response_bytes_max,
-                                        .tls = {.trusted = trusted_},
-                                        .proxies = nullptr});
-    if (!answer) {
-      auto why = answer.error();
+    const auto response = node_.fetch(request);
+    if (!response) {
+      auto why = response.error();
       why.code = errc::unavailable;
       throw stop{method == "GET" ? why : with_unknown_outcome(why)};
     }
-    if (answer->status / 100 == 2) {
-      auto out = parsed(answer->body);
+    if (response->status / 100 == 2) {
+      auto out = parsed(response->body);
       if (!out.is_structured())
         refuse(
             node_.name()
@@ -271,8 +253,8 @@ json::value client::send(const std::string& method, const std::string& target,
             errc::unavailable);
       return out;
     }
-    if (answer->status != 429 || !waits_for_quota_ || waits == waits_max)
-      refused(answer->status, answer->body);
+    if (response->status != 429 || !waits_for_quota_ || waits == waits_max)
+      refused(response->status, response->body);
     if (waits == 0)
       print_notice(
           "The tenant has reached its request limit for this minute; waiting");

@@ -4,7 +4,6 @@
 #include <optional>
 #include <string>
 
-#include "protocols/outbound/trust_store.hpp"
 #include "tools/musterctl/client/node_client.hpp"
 #include "tools/musterctl/conflux/command_options.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
@@ -32,7 +31,7 @@ void print_notice(const std::string& line);
 /// invalid.
 std::string segment(const std::string& name, const std::string& what);
 
-/// Sends requests with the login and TLS settings that `node_client` chooses.
+/// Adds Conflux's JSON bodies, errors and token renewal to `node_client`.
 /// All calls block. A rejected request throws `stop` with the node's reason.
 class client {
 public:
@@ -52,22 +51,20 @@ public:
                    const json::value& body) const;
 
   /// Saves the login for later commands.
-  void keep_login(const std::string& user, const json::value& answer);
+  void keep_login(const std::string& user, const json::value& response);
   /// Makes later requests wait while the tenant's per-minute quota is used up.
   void enable_quota_wait() noexcept { waits_for_quota_ = true; }
 
   const node_client& node() const noexcept { return node_; }
-  const std::string& token() const noexcept { return token_; }
+  const std::string& token() const noexcept { return node_.login().token; }
   std::string url() const;
 
 private:
-  explicit client(node_client node);
+  explicit client(node_client node) : node_(std::move(node)) {}
   void renew();
   [[noreturn]] void refused(unsigned status, const std::string& body) const;
 
   node_client node_;
-  std::string token_;
-  outbound::trust_store_ptr trusted_;
   bool waits_for_quota_ = false;
 };
 

@@ -1,7 +1,6 @@
 #include "tools/musterctl/conflux/documents.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -99,8 +98,7 @@ std::string shown_as(const std::string& output, const json::value& what,
     return to_yaml(what);
   text_table table{columns, {}};
   for (auto& name : table.names)
-    for (auto& c : name)
-      c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    name = ascii::upper(name);
   const auto add = [&](const json::value& from) {
     auto& row = table.rows.emplace_back();
     for (const auto& name : columns) {

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/support/accounts/sha256.hpp"
 #include "tools/musterctl/conflux/preconditions.hpp"
@@ -31,12 +32,8 @@ command_options name_of(const wanted_config& config) {
 std::string labels_text(const json::value& labels) {
   std::map<std::string, std::string> sorted;
   if (labels.is_object())
-    for (const auto& each : labels.get_object()) {
-      std::string name = each.key();
-      for (auto& c : name)
-        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-      sorted[name] = text_of(each.value());
-    }
+    for (const auto& each : labels.get_object())
+      sorted[ascii::lower(each.key())] = text_of(each.value());
   std::string out;
   for (const auto& [name, value] : sorted)
     out.append(out.empty() ? "" : ",").append(name).append("=").append(value);

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
@@ -22,13 +23,6 @@ std::vector<std::string> texts_at(const boost::json::value& in,
   std::vector<std::string> out;
   for (const auto& one : conflux::list_of(conflux::member(in, name)))
     out.push_back(conflux::text_of(one));
-  return out;
-}
-
-std::string joined(const std::vector<std::string>& all, const char* separator) {
-  std::string out;
-  for (const auto& one : all)
-    out.append(out.empty() ? "" : separator).append(one);
   return out;
 }
 
@@ -65,9 +59,9 @@ result<rule_findings> check_rule(const node_client& node,
                       {"dataId", data_id},
                       {"content", content.substr(0, checked_bytes_max)}}});
   MUSTER_TRY(found);
-  return rule_findings{printable(joined(texts_at(*found, "errors"), ". ")),
+  return rule_findings{printable(join(texts_at(*found, "errors"), ". ")),
                        texts_at(*found, "warnings"), texts_at(*found, "notes"),
-                       joined(texts_at(*found, "services"), ", ")};
+                       join(texts_at(*found, "services"), ", ")};
 }
 
 rule_findings check_if_rule(const node_client& node, const std::string& space,

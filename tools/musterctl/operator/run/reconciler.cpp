@@ -9,6 +9,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/support/accounts/random.hpp"
@@ -36,11 +37,7 @@ std::string new_entropy() {
 
 /// musterd ignores the whitespace around a secret in a file.
 std::string without_padding(const std::string& text) {
-  constexpr const char* blanks = " \t\r\n";
-  const auto first = text.find_first_not_of(blanks);
-  return first == std::string::npos
-             ? std::string()
-             : text.substr(first, text.find_last_not_of(blanks) - first + 1);
+  return std::string(ascii::trim(text, " \t\r\n"));
 }
 
 } // namespace
