@@ -125,6 +125,10 @@ public:
   const login_credentials& login() const noexcept { return login_; }
   /// As `saved_login::ca`.
   const std::optional<std::string>& ca() const noexcept { return ca_; }
+  /// Null without TLS.
+  const std::shared_ptr<const outbound::trust_store>& tls() const noexcept {
+    return trusted_;
+  }
 
 private:
   explicit node_client(host_port where);
