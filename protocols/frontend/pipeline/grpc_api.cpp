@@ -2,16 +2,17 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
 
+#include "actors/api/tallies.hpp"
 #include "actors/support/trace/propagation.hpp"
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/base/limits/limits.hpp"
 #include "protocols/frontend/auth/audit_record.hpp"
+#include "protocols/frontend/pipeline/grpc_steps.hpp"
 #include "protocols/frontend/pipeline/peer_address.hpp"
 #include "protocols/frontend/pipeline/unchecked.hpp"
 
@@ -50,13 +51,10 @@ public:
   void count(const grpc_method& method, errc code,
              std::chrono::nanoseconds took) {
     const auto row = static_cast<std::size_t>(&method - api.methods.data());
-    auto& cell =
-        counts_[row][std::min(static_cast<std::size_t>(code), grpc_codes - 1)];
-    cell.calls.fetch_add(1, std::memory_order_relaxed);
-    cell.total_ns.fetch_add(static_cast<std::uint64_t>(took.count()),
-                            std::memory_order_relaxed);
+    counts_[row][std::min(static_cast<std::size_t>(code), grpc_codes - 1)].add(
+        took);
   }
-  void collect(prometheus::MetricFamily& into) const;
+  void collect(prometheus::MetricFamily& into);
 
   const grpc_api api;
   const grpc_dependencies with;
@@ -66,10 +64,6 @@ public:
 private:
   class unary_job;
   class stream_job;
-  struct totals {
-    std::atomic<std::uint64_t> calls{0};
-    std::atomic<std::uint64_t> total_ns{0};
-  };
 
   template <class Exchange>
   std::shared_ptr<grpc_call> begin(const grpc_method& method, Exchange& from) {
@@ -82,7 +76,7 @@ private:
     return call;
   }
 
-  std::vector<std::array<totals, grpc_codes>> counts_;
+  std::vector<std::array<muster::api::timing, grpc_codes>> counts_;
 };
 
 /// Responds to its call in any case, also if the coroutine is destroyed.
@@ -99,11 +93,9 @@ public:
 
   boost::asio::awaitable<void> run() {
     auto& call = *call_;
-    if (from_->is_excess() && call.method_.needs.is_rate_limited()) {
-      if (const auto& traffic = call.api_->with.traffic)
-        traffic->count_overload({});
+    if (reject_for_overload(*from_, call.method_.needs, {},
+                            call.api_->with.traffic.get()))
       co_return respond(fail(errc::resource_exhausted, rpc::overload_text));
-    }
     auto found = call.begin_admission(from_->request());
     if (!found)
       co_return respond(std::unexpected(std::move(found.error())));
@@ -239,18 +231,18 @@ void served_api::add_to(rpc::method_table& table) {
   }
 }
 
-void served_api::collect(prometheus::MetricFamily& into) const {
+void served_api::collect(prometheus::MetricFamily& into) {
   for (std::size_t row = 0; row < counts_.size(); ++row)
     for (std::size_t code = 0; code < grpc_codes; ++code) {
-      const auto& cell = counts_[row][code];
-      if (cell.calls == 0)
+      const auto times = counts_[row][code].read();
+      if (times.count == 0)
         continue;
-      auto& one = into.metric.emplace_back();
-      one.label = {{"product", std::string(api.product)},
-                   {"method", api.path_of(api.methods[row])},
-                   {"code", std::to_string(code)}};
-      one.summary.sample_count = cell.calls;
-      one.summary.sample_sum = static_cast<double>(cell.total_ns) / 1e9;
+      auto& series = into.metric.emplace_back();
+      series.label = {{"product", std::string(api.product)},
+                      {"method", api.path_of(api.methods[row])},
+                      {"code", std::to_string(code)}};
+      series.summary.sample_count = static_cast<std::uint64_t>(times.count);
+      series.summary.sample_sum = times.sum;
     }
 }
 
@@ -304,9 +296,8 @@ grpc_call::grpc_call(std::shared_ptr<served_api> api, const grpc_method& method,
       request_view(method.needs, {}, access::transport_kind::grpc, peer_ip),
       api_(std::move(api)), method_(method),
       began_(std::chrono::steady_clock::now()),
-      meta_{trace::parse_traceparent(traceparent).value_or(trace_context{}),
-            node().time().steady() + unary_timeout},
-      span_(trace::span::enter(meta_.trace)) {
+      meta_{{}, node().time().steady() + unary_timeout},
+      span_(begin_grpc_span(traceparent, meta_.trace)) {
   read_credentials(authorization);
 }
 
@@ -435,12 +426,9 @@ void grpc_call::write_audit_record(errc code) const {
 void grpc_call::end_span(errc code) {
   const auto path = api_->api.path_of(method_);
   const auto name = std::string_view(path).substr(1);
-  span_.name(name)
-      .set("rpc.system", "grpc")
-      .set("rpc.service", name.substr(0, name.find('/')))
-      .set("rpc.method", method_.name)
-      .set("rpc.grpc.status_code", static_cast<std::uint64_t>(code))
-      .set("muster.door", api_->api.product)
+  set_grpc_attributes(span_, api_->api.product, name.substr(0, name.find('/')),
+                      method_.name, code)
+      .name(name)
       .set("client.address", address)
       .set_sensitive("muster.resource", decoded_.resource);
   if (code != errc::ok && code != errc::cancelled)

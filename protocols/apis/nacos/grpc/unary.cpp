@@ -22,6 +22,7 @@
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/pipeline/chain.hpp"
+#include "protocols/frontend/pipeline/grpc_steps.hpp"
 #include "protocols/apis/nacos/codec/limit_points.hpp"
 #include "protocols/apis/nacos/grpc/message_table.hpp"
 #include "protocols/apis/nacos/grpc/request_audit.hpp"
@@ -173,8 +174,7 @@ std::optional<reply> job::open() {
   // Code around an SDK can set a message's headers, but not gRPC's metadata.
   if (parent.empty() && trace::is_on())
     parent = wire_.header("traceparent");
-  meta_.trace = trace::parse_traceparent(parent).value_or(trace_context{});
-  traced_ = trace::span::enter(meta_.trace);
+  traced_ = pipeline::begin_grpc_span(parent, meta_.trace);
   return admit();
 }
 
@@ -189,11 +189,9 @@ std::optional<reply> job::admit() {
   if (auto refused = check_sender())
     return refused;
   // Before anything of the body is read.
-  if (call_.is_excess() && type_->needs.is_rate_limited()) {
-    if (parts_.streams.traffic)
-      traffic().count_overload(type_->point);
+  if (pipeline::reject_for_overload(call_, type_->needs, type_->point,
+                                    parts_.streams.traffic.get()))
     return overloaded();
-  }
   if (const auto over = chain().limit_address(view()))
     return refusal_of(*over);
   if (!is_parsed_)
@@ -340,12 +338,9 @@ void job::end_span(const reply& r) {
   const auto type = type_ != nullptr             ? type_->name
                     : wire_.type == server_check ? server_check
                                                  : "unknown";
-  traced_.name("Request/request " + std::string(type))
-      .set("rpc.system", "grpc")
-      .set("rpc.service", "Request")
-      .set("rpc.method", "request")
-      .set("rpc.grpc.status_code", std::uint64_t{0})
-      .set("muster.door", "nacos")
+  pipeline::set_grpc_attributes(traced_, "nacos", "Request", "request",
+                                errc::ok)
+      .name("Request/request " + std::string(type))
       .set("nacos.request.type", type);
   if (from_)
     traced_.set("client.address", address());
