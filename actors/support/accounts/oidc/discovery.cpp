@@ -6,6 +6,8 @@
 
 #include <boost/json/parse.hpp>
 
+#include "actors/support/accounts/oidc/member_text.hpp"
+
 namespace muster::oidc {
 
 namespace {
@@ -18,17 +20,11 @@ std::unexpected<error> invalid_metadata(std::string_view what) {
                   + std::string(what));
 }
 
-std::string_view metadata_text(const json::object& in, std::string_view name) {
-  const auto* value = in.if_contains(name);
-  const auto* text = value ? value->if_string() : nullptr;
-  return text ? std::string_view(*text) : std::string_view{};
-}
-
 /// An endpoint that is as well protected as the issuer.
 std::optional<http_url> endpoint_of(const json::object& in,
                                     std::string_view name,
                                     const configuration& of) {
-  auto parsed = parse_http_url(metadata_text(in, name));
+  auto parsed = parse_http_url(member_text(in, name));
   if (!parsed)
     return std::nullopt;
   const bool may_be_plain =
@@ -70,7 +66,7 @@ result<provider_metadata> read_metadata(std::string_view text,
     return invalid_metadata("not a JSON object");
   const auto& in = parsed.get_object();
   // Otherwise one provider could impersonate another.
-  if (metadata_text(in, "issuer") != of.values.issuer)
+  if (member_text(in, "issuer") != of.values.issuer)
     return invalid_metadata(
         "`issuer` does not exactly match core.auth.plugin.oidc.issuer-uri");
   provider_metadata out;
@@ -86,7 +82,7 @@ result<provider_metadata> read_metadata(std::string_view text,
   if (!endpoint_of(in, "authorization_endpoint", of))
     return invalid_metadata(
         "`authorization_endpoint` is not a valid URL or does not use TLS");
-  out.authorization_endpoint = metadata_text(in, "authorization_endpoint");
+  out.authorization_endpoint = member_text(in, "authorization_endpoint");
   const auto basic = takes_basic(in);
   if (!basic)
     return invalid_metadata(

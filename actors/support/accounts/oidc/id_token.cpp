@@ -9,6 +9,7 @@
 #include <boost/json/parse.hpp>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/support/accounts/oidc/member_text.hpp"
 
 namespace muster::oidc {
 
@@ -36,13 +37,6 @@ std::optional<json::object> read_part(std::string_view encoded) {
   if (broken || !parsed.is_object())
     return std::nullopt;
   return std::move(parsed.get_object());
-}
-
-/// Returns "" if the claim is missing or not a string.
-std::string_view claim_text(const json::object& in, std::string_view name) {
-  const auto* value = in.if_contains(name);
-  const auto* text = value ? value->if_string() : nullptr;
-  return text ? std::string_view(*text) : std::string_view{};
 }
 
 /// Names with such characters would be ambiguous in a log.
@@ -75,12 +69,12 @@ result<void> check_audience(const json::object& claims,
                                       return each.is_string()
                                              && each.get_string() == client;
                                     })
-              : claim_text(claims, "aud") == client;
+              : member_text(claims, "aud") == client;
   if (!is_ours)
     return refuse("is for another client (aud)");
   const bool has_party = claims.contains("azp");
   if ((several && several->size() > 1 && !has_party)
-      || (has_party && claim_text(claims, "azp") != client))
+      || (has_party && member_text(claims, "azp") != client))
     return refuse("was issued to another client (azp)");
   return {};
 }
@@ -107,11 +101,11 @@ result<void> check_signature(std::string_view token, const key_set& keys) {
   const auto signature = decode(base64::url, token.substr(last + 1));
   if (!head || !signature || head->contains("crit"))
     return refuse("is malformed");
-  const auto how = algorithm_of(claim_text(*head, "alg"));
+  const auto how = algorithm_of(member_text(*head, "alg"));
   if (!how)
     return refuse("uses an unsupported signature algorithm; expected RS256, "
                   "ES256 or EdDSA");
-  const auto* key = keys.find(*how, claim_text(*head, "kid"));
+  const auto* key = keys.find(*how, member_text(*head, "kid"));
   if (!key)
     return fail(errc::not_found, "the ID token is signed by a key that the "
                                  "provider does not publish");
@@ -133,11 +127,11 @@ result<json::object> check_id_token(std::string_view token, const key_set& keys,
   auto claims = read_part(token.substr(first, token.rfind('.') - first));
   if (!claims)
     return refuse("is malformed");
-  if (claim_text(*claims, "iss") != of.values.issuer)
+  if (member_text(*claims, "iss") != of.values.issuer)
     return refuse("is from another issuer (iss)");
   MUSTER_TRY(check_audience(*claims, of.values.client_id));
   MUSTER_TRY(check_times(*claims, what, now));
-  if (!is_same(claim_text(*claims, "nonce"), what.nonce))
+  if (!is_same(member_text(*claims, "nonce"), what.nonce))
     return refuse("is for another login (nonce)");
   return std::move(*claims);
 }

@@ -14,6 +14,7 @@
 #include <openssl/param_build.h>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/support/accounts/oidc/member_text.hpp"
 
 namespace muster::oidc {
 
@@ -55,15 +56,9 @@ big_number number_of(std::string_view bytes) {
       BN_bin2bn(as_bytes(bytes), static_cast<int>(bytes.size()), nullptr)};
 }
 
-std::string_view text_of(const json::object& in, std::string_view name) {
-  const auto* value = in.if_contains(name);
-  const auto* text = value ? value->if_string() : nullptr;
-  return text ? std::string_view(*text) : std::string_view{};
-}
-
 /// Decodes a field of a key. Returns "" if it is missing.
 std::string decoded_member(const json::object& key, std::string_view name) {
-  return decode(base64::url, text_of(key, name)).value_or(std::string{});
+  return decode(base64::url, member_text(key, name)).value_or(std::string{});
 }
 
 key_ptr make_key(const char* kind, OSSL_PARAM_BLD* from) {
@@ -95,7 +90,7 @@ key_ptr rsa_key(const json::object& in) {
 key_ptr ec_key(const json::object& in) {
   const auto x = decoded_member(in, "x");
   const auto y = decoded_member(in, "y");
-  if (text_of(in, "crv") != "P-256" || x.size() != ec_bytes
+  if (member_text(in, "crv") != "P-256" || x.size() != ec_bytes
       || y.size() != ec_bytes)
     return nullptr;
   const auto point = '\x04' + x + y; // not compressed
@@ -113,7 +108,7 @@ key_ptr ec_key(const json::object& in) {
 
 key_ptr ed25519_key(const json::object& in) {
   const auto x = decoded_member(in, "x");
-  if (text_of(in, "crv") != "Ed25519")
+  if (member_text(in, "crv") != "Ed25519")
     return nullptr;
   return {EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, as_bytes(x),
                                       x.size()),
@@ -131,16 +126,17 @@ std::optional<public_key> read_key(const json::object& in) {
       {{"RSA", algorithm::rs256, &rsa_key},
        {"EC", algorithm::es256, &ec_key},
        {"OKP", algorithm::eddsa, &ed25519_key}}};
-  const auto found = std::ranges::find(kinds, text_of(in, "kty"), &kind::name);
-  const auto use = text_of(in, "use");
-  const auto told = text_of(in, "alg");
+  const auto found =
+      std::ranges::find(kinds, member_text(in, "kty"), &kind::name);
+  const auto use = member_text(in, "use");
+  const auto told = member_text(in, "alg");
   if (found == kinds.end() || (!use.empty() && use != "sig")
       || (!told.empty() && algorithm_of(told) != found->how))
     return std::nullopt;
   auto key = found->make(in);
   if (!key)
     return std::nullopt;
-  return public_key{std::string(text_of(in, "kid")), found->how,
+  return public_key{std::string(member_text(in, "kid")), found->how,
                     std::move(key)};
 }
 

@@ -6,6 +6,7 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/percent.hpp"
+#include "actors/support/accounts/oidc/member_text.hpp"
 #include "actors/support/accounts/sha256.hpp"
 
 namespace muster::oidc {
@@ -39,13 +40,6 @@ std::string basic_credentials(const configuration& of) {
          + encode(base64::plain,
                   percent_encode(of.values.client_id) + ':'
                       + percent_encode(of.values.client_secret.text));
-}
-
-std::string field_text(const json::value& in, std::string_view name) {
-  const auto* all = in.if_object();
-  const auto* value = all ? all->if_contains(name) : nullptr;
-  const auto* text = value ? value->if_string() : nullptr;
-  return text ? std::string(*text) : std::string{};
 }
 
 } // namespace
@@ -98,17 +92,17 @@ result<std::string> read_token_response(const provider_response& from) {
                 "the provider's token endpoint returned HTTP " + status
                     + " without JSON");
   if (from.status != status_ok) {
-    const auto code = field_text(answer, "error");
+    const auto code = member_text(answer.get_object(), "error");
     return fail(code.empty() ? errc::unavailable : errc::unauthenticated,
                 "the provider's token endpoint returned HTTP " + status + ' '
                     + shown_error(code));
   }
-  auto token = field_text(answer, "id_token");
+  const auto token = member_text(answer.get_object(), "id_token");
   if (token.empty())
     return fail(
         errc::unavailable,
         "the provider returned no ID token; the scope must include openid");
-  return token;
+  return std::string(token);
 }
 
 std::string shown_error(std::string_view code) {
