@@ -4,7 +4,7 @@ add_subdirectory(filter)
 muster_check_closely()
 muster_library(muster_protocols_base
   DEPS muster_accounts muster_api Boost::headers Boost::json OpenSSL::SSL OpenSSL::Crypto
-    Threads::Threads prometheus-cpp::core spdlog::spdlog ZLIB::ZLIB
+    muster_lenient_fields Threads::Threads prometheus-cpp::core spdlog::spdlog ZLIB::ZLIB
   PCH net SUBFOLDERS)
 target_link_libraries(muster_protocols_base PRIVATE ${MUSTER_ZIP} ${MUSTER_YAML} ${MUSTER_EXPAT}
   ${MUSTER_TOML})

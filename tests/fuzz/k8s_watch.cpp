@@ -28,12 +28,12 @@ struct service {
 std::optional<service> read_service(const k8s::json::value& object) {
   // Otherwise the sync would patch an unchanged object forever.
   require(k8s::satisfies(object, object));
-  if (k8s::text_at(object, {"spec", "type"}) == "ExternalName")
+  if (text_at(object, {"spec", "type"}) == "ExternalName")
     return std::nullopt;
   service out{.labels = k8s::texts_at(object, {"metadata", "labels"}),
-              .is_ready = k8s::flag_at(object, {"status", "ready"})};
-  for (const auto& port : k8s::items_at(object, {"spec", "ports"}))
-    out.ports ^= k8s::number_at(port, {"port"});
+              .is_ready = flag_at(object, {"status", "ready"})};
+  for (const auto& port : items_at(object, {"spec", "ports"}))
+    out.ports ^= number_at(port, {"port"});
   return out;
 }
 

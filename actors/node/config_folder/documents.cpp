@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 
-#include <boost/json/serialize.hpp>
 #include <yaml-cpp/yaml.h>
 
 #include "actors/core/base/ascii.hpp"
@@ -53,24 +52,6 @@ json::value value_of(const YAML::Node& node, int depth, int& room) {
 }
 
 } // namespace
-
-const json::value& member(const json::value& of, std::string_view name) {
-  static const json::value none;
-  const auto* found =
-      of.is_object() ? of.get_object().if_contains(name) : nullptr;
-  return found == nullptr ? none : *found;
-}
-
-const json::array& list_of(const json::value& what) {
-  static const json::array none;
-  return what.is_array() ? what.get_array() : none;
-}
-
-std::string text_of(const json::value& what) {
-  if (what.is_string())
-    return std::string(what.get_string());
-  return what.is_null() ? "" : json::serialize(what);
-}
 
 void check_encoding(std::string_view bytes) {
   if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF"))
@@ -122,7 +103,7 @@ void allow_only(const json::value& in, const std::string& what,
 
 std::optional<bool> optional_bool_at(const json::value& in,
                                      const std::string& name) {
-  const auto word = ascii::lower(text_at(in, name));
+  const auto word = ascii::lower(stringify(in, name));
   if (word.empty())
     return std::nullopt;
   if (word == "true" || word == "yes" || word == "on")

@@ -9,6 +9,7 @@
 #include <boost/json/value.hpp>
 
 #include "actors/core/base/result.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 
 /// Parses text and YAML as people save them. These functions do no I/O.
 namespace muster::config_folder {
@@ -30,16 +31,6 @@ T must(result<T> done) {
   if (!done)
     throw stop{done.error()};
   return *std::move(done);
-}
-
-/// Null if there is no such member.
-const json::value& member(const json::value& of, std::string_view name);
-/// Returns an empty array if `what` is not an array.
-const json::array& list_of(const json::value& what);
-/// Returns a string as is, null as "", and anything else as JSON.
-std::string text_of(const json::value& what);
-inline std::string text_at(const json::value& of, std::string_view name) {
-  return text_of(member(of, name));
 }
 
 /// Throws `stop` unless the bytes are valid UTF-8.

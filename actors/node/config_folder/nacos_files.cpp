@@ -19,10 +19,11 @@ void describe(const json::value& side, nacos_file& to) {
                                      {"tags", "configTags"}}) {
     if (!side.get_object().contains(ours))
       continue;
-    const auto& given = member(side, ours);
-    auto& value = to.metadata[theirs] = given.is_array() ? "" : text_of(given);
-    for (const auto& each : list_of(given))
-      value.append(value.empty() ? "" : ",").append(text_of(each));
+    const auto& given = value_at(side, ours);
+    auto& value = to.metadata[theirs] =
+        given.is_array() ? "" : stringify(given);
+    for (const auto& each : items_at(given))
+      value.append(value.empty() ? "" : ",").append(stringify(each));
   }
   if (const auto type = to.metadata.find("type"); type != to.metadata.end()) {
     const auto word = ascii::lower(type->second);

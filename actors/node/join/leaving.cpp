@@ -14,6 +14,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/runtime/node/node.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/outbound/blocking.hpp"
 
 namespace muster {
@@ -68,9 +69,7 @@ result<std::int64_t> wanted_replicas(const std::string& stateful_set) {
     return fail(errc::unavailable, "the Kubernetes API responded with status "
                                        + std::to_string(got->status));
   // Kubernetes omits the field if it is 0.
-  const auto* replicas = scale.find_pointer("/spec/replicas", problem);
-  return replicas != nullptr && replicas->is_int64() ? replicas->get_int64()
-                                                     : 0;
+  return number_at(scale, {"spec", "replicas"});
 }
 
 /// Scaling to 0 stops the whole cluster, which keeps its members.

@@ -1,6 +1,6 @@
 #include "tools/musterctl/accounts/account_client.hpp"
 
-#include "tools/musterctl/client/json_fields.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 
 namespace muster::ctl {
 
@@ -18,7 +18,7 @@ result<std::string> log_in(const node_client& at, const std::string& user,
   MUSTER_TRY(body);
   const auto fields = object_in(*body);
   MUSTER_TRY(fields);
-  auto token = text_in(*fields, "accessToken");
+  auto token = string_at(*fields, "accessToken");
   if (token.empty())
     return fail(errc::data_loss, at.name() + " returned no token");
   // Nacos returns this token for any password while authentication is off.

@@ -1,8 +1,8 @@
 #include "tools/musterctl/accounts/cluster_login.hpp"
 
 #include "actors/core/cluster/members.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/accounts/account_client.hpp"
-#include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 
@@ -23,11 +23,11 @@ std::vector<std::string> conflux_addresses(const node_client& node) {
   if (!fields)
     return {};
   const boost::json::value reported = *fields;
-  if (conflux::number_at(reported, "mainPort") != node.where().port)
+  if (conflux::integer_at(reported, "mainPort") != node.where().port)
     return {};
   const auto port =
-      static_cast<std::uint16_t>(conflux::number_at(reported, "port"));
-  const auto host = text_in(*fields, "host");
+      static_cast<std::uint16_t>(conflux::integer_at(reported, "port"));
+  const auto host = string_at(*fields, "host");
   std::vector out{
       cluster::address_text(host.empty() ? node.where().host : host, port)};
   if (is_local_address(out.front()) && !is_local_address(node.name()))

@@ -6,6 +6,7 @@
 
 #include <boost/json.hpp>
 
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/io/contents.hpp"
 
@@ -102,11 +103,11 @@ result<void> check_answer(const api_request& wanted, const std::string& body) {
       || !envelope->contains("message"))
     return {};
   // The v1 envelopes use code 200 for success.
-  if (const auto code = number_in(*envelope, "code"); code != 0 && code != 200)
+  if (const auto code = number_at(*envelope, "code", -1);
+      code != 0 && code != 200)
     return fail(errc::failed_precondition, "code " + std::to_string(code) + ": "
                                                + refusal_in(200, body).message);
-  if (const auto* data = envelope->if_contains("data");
-      !reads && data != nullptr && *data == false)
+  if (!reads && value_at(*envelope, "data") == false)
     return said_no;
   return {};
 }

@@ -108,8 +108,8 @@ private:
     std::set<std::string> spaces{"public"};
     const auto listed =
         must(ask_data(node_, {.path = "/v3/console/core/namespace/list"}));
-    for (const auto& each : list_of(listed))
-      spaces.insert(text_at(each, "namespace"));
+    for (const auto& each : items_at(listed))
+      spaces.insert(stringify(each, "namespace"));
     return spaces;
   }
 
@@ -155,7 +155,7 @@ private:
     auto found = ask_data(node_, request);
     if (!found && found.error().reason == error_reason::config_not_found)
       return nullptr;
-    if (found && member(*found, "revision").is_null()) {
+    if (found && value_at(*found, "revision").is_null()) {
       // An older node says only on this route whether a config is a copy.
       request.path = "/v3/console/cs/config";
       found = ask_data(node_, request);
@@ -170,9 +170,9 @@ private:
     const bool exists = !file.there.is_null();
     if (!exists)
       file.metadata.try_emplace("type", nacos::type_by_extension(name.data_id));
-    if (!text_at(file.there, "encryptedDataKey").empty())
+    if (!stringify(file.there, "encryptedDataKey").empty())
       refuse("its clients encrypt it, so they must publish it");
-    const auto before = text_at(file.there, "content");
+    const auto before = stringify(file.there, "content");
     // Logs of pipelines must not show secrets.
     if (name.data_id.starts_with("cipher-"))
       file.diff = before == file.content ? "" : "The content differs.\n";
@@ -180,13 +180,13 @@ private:
       file.diff = unified_diff({exists ? name.path() : "/dev/null", before},
                                {name.path(), file.content});
     for (const auto& [field, value] : file.metadata)
-      if (const auto was = text_at(file.there, field); exists && was != value)
+      if (const auto was = stringify(file.there, field); exists && was != value)
         file.diff.append(field)
             .append(": '" + was)
             .append("' -> '" + value + "'\n");
     if (file.diff.empty())
       return;
-    if (const auto reason = text_at(file.there, "readOnlyReason");
+    if (const auto reason = stringify(file.there, "readOnlyReason");
         !reason.empty())
       refuse("it is a copy; " + reason);
     file.action = exists ? "update" : "create";
@@ -197,7 +197,7 @@ private:
                               const std::string& field) {
     const auto given = file.metadata.find(field);
     return given != file.metadata.end() ? given->second
-                                        : text_at(file.there, field);
+                                        : stringify(file.there, field);
   }
 
   static parameters form_of(const config_name& name, const config_file& file) {
@@ -230,11 +230,11 @@ private:
         && verdict.error().code == errc::failed_precondition)
       return;
     const auto found = must(verdict);
-    if (const auto refusal = text_at(found, "refusal"); !refusal.empty())
+    if (const auto refusal = stringify(found, "refusal"); !refusal.empty())
       refuse("the server would reject it: " + refusal);
-    if (has_syntax && member(found, "valid") == false)
-      refuse("invalid " + type + " in line " + text_at(found, "line") + ": "
-             + text_at(found, "cause"));
+    if (has_syntax && value_at(found, "valid") == false)
+      refuse("invalid " + type + " in line " + stringify(found, "line") + ": "
+             + stringify(found, "cause"));
   }
 
   void plan(bool prunes) {
@@ -273,7 +273,7 @@ private:
 
   void plan_deletion(const config_name& name) {
     auto config = fetch(name);
-    if (!config.is_object() || !text_at(config, "readOnlyReason").empty())
+    if (!config.is_object() || !stringify(config, "readOnlyReason").empty())
       return;
     config.get_object().erase("content");
     auto& file = files_[name];
@@ -313,9 +313,9 @@ private:
                                           {"search", "accurate"},
                                           {"pageSize", "20"}}}));
       return std::ranges::none_of(
-          list_of(member(page, "pageItems")), [&](const json::value& row) {
-            const auto config = fetch({space, group, text_at(row, "dataId")});
-            return text_at(config, "readOnlyReason").empty();
+          items_at(page, "pageItems"), [&](const json::value& row) {
+            const auto config = fetch({space, group, stringify(row, "dataId")});
+            return stringify(config, "readOnlyReason").empty();
           });
     } catch (const stop&) {
       return false;
@@ -336,8 +336,8 @@ private:
              + groups.error().message);
         continue;
       }
-      for (const auto& row : list_of(*groups))
-        if (const auto group = text_at(row, "groupName");
+      for (const auto& row : items_at(*groups))
+        if (const auto group = stringify(row, "groupName");
             !std::ranges::binary_search(tree_.scopes, std::pair(space, group))
             && !is_registry_group(group) && !has_only_copies(space, group))
           out.push_back((space + '/').append(group));
@@ -348,11 +348,12 @@ private:
   /// An older node has no revisions, and cannot make a deletion conditional.
   bool has_changed_on_older_node(const config_name& name,
                                  const json::value& compared) const {
-    if (compared.is_null() || !member(compared, "revision").is_null())
+    if (compared.is_null() || !value_at(compared, "revision").is_null())
       return false;
     const auto current = fetch(name);
-    return member(current, "md5") != member(compared, "md5")
-           || member(current, "modifyTime") != member(compared, "modifyTime");
+    return value_at(current, "md5") != value_at(compared, "md5")
+           || value_at(current, "modifyTime")
+                  != value_at(compared, "modifyTime");
   }
 
   /// Writes only if the config is as it was at the comparison.
@@ -367,9 +368,9 @@ private:
       sent.headers.emplace_back("casMd5",
                                 file.there.is_null()
                                     ? "absent"
-                                    : printable(text_at(file.there, "md5")));
+                                    : printable(stringify(file.there, "md5")));
     }
-    if (auto revision = text_at(file.there, "revision"); !revision.empty())
+    if (auto revision = stringify(file.there, "revision"); !revision.empty())
       sent.query.emplace_back("ifRevision", std::move(revision));
     constexpr const char* conflict =
         "someone else changed it during this run, and their change was kept";

@@ -7,7 +7,7 @@
 
 #include <boost/json.hpp>
 
-#include "tools/musterctl/client/json_fields.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 
 namespace muster::ctl {
 
@@ -25,13 +25,13 @@ std::uint64_t count_in(const json::value& from, const char* name) {
 
 backup_survey survey_in(const json::value& told) {
   backup_survey out;
-  out.runs.version = text_in(told.as_object(), "version");
+  out.runs.version = string_at(told.as_object(), "version");
   out.runs.data_format = count_in(told, "dataFormat");
   out.runs.command_set = count_in(told, "commandSet");
-  out.process = text_in(told.as_object(), "process");
+  out.process = string_at(told.as_object(), "process");
   for (const auto& each : told.at("others").as_array())
-    out.others.push_back({text_in(each.as_object(), "address"),
-                          text_in(each.as_object(), "process")});
+    out.others.push_back({string_at(each.as_object(), "address"),
+                          string_at(each.as_object(), "process")});
   for (const auto& each : told.at("partitions").as_array())
     out.partitions.push_back({log_index{count_in(each, "index")},
                               each.at("held").as_bool(),

@@ -7,10 +7,10 @@
 #include <boost/json/value.hpp>
 
 #include "actors/core/jobs/integration.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"
-#include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl {
@@ -25,8 +25,8 @@ struct resume_request {
 
 std::string names_at(const boost::json::value& response, const char* field) {
   std::string out;
-  for (const auto& each : conflux::list_of(conflux::member(response, field)))
-    out.append(out.empty() ? "" : ", ").append(conflux::text_of(each));
+  for (const auto& each : items_at(response, field))
+    out.append(out.empty() ? "" : ", ").append(stringify(each));
   return printable(out);
 }
 

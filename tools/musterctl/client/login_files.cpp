@@ -15,7 +15,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/cluster/members.hpp"
-#include "tools/musterctl/client/json_fields.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 
 namespace muster::ctl {
 
@@ -105,24 +105,19 @@ login_files::find(const host_port& node) const {
     return std::nullopt;
   }
   const std::string text{std::istreambuf_iterator<char>(in), {}};
-  boost::system::error_code broken;
-  const auto parsed = json::parse(text, broken);
-  const auto* fields = broken ? nullptr : parsed.if_object();
-  if (fields == nullptr || text_in(*fields, "accessToken").empty())
+  const auto parsed = parse_or_null(text);
+  const auto* fields = parsed.if_object();
+  if (fields == nullptr || string_at(*fields, "accessToken").empty())
     return fail(
         errc::data_loss,
         path.string()
             + " is not a valid login file; remove it with 'musterctl logout'");
-  saved_login out{text_in(*fields, "username"),
-                  text_in(*fields, "accessToken")};
+  saved_login out{string_at(*fields, "username"),
+                  string_at(*fields, "accessToken")};
   if (fields->contains("ca"))
-    out.ca = text_in(*fields, "ca");
-  out.refresh_token = text_in(*fields, "refreshToken");
-  if (const auto* members = fields->if_contains("members");
-      members != nullptr && members->is_array())
-    for (const auto& each : members->get_array())
-      if (each.is_string())
-        out.members.emplace_back(each.get_string());
+    out.ca = string_at(*fields, "ca");
+  out.refresh_token = string_at(*fields, "refreshToken");
+  out.members = strings_at(*fields, "members");
   return out;
 }
 

@@ -8,7 +8,7 @@
 
 #include <boost/json.hpp>
 
-#include "tools/musterctl/client/json_fields.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 
 namespace muster::ctl {
 
@@ -20,28 +20,20 @@ namespace json = boost::json;
 constexpr const char* rows_a_page = "200";
 
 /// Boost would write a weight of 2.5 as 2.5E0.
-std::string json_text_of(const json::value* value) {
-  if (value == nullptr)
-    return "null";
-  if (!value->is_double())
-    return json::serialize(*value);
+std::string json_text_of(const json::value& value) {
+  if (!value.is_double())
+    return json::serialize(value);
   std::array<char, 32> digits{};
   const auto end =
-      std::to_chars(digits.begin(), digits.end(), value->get_double());
+      std::to_chars(digits.begin(), digits.end(), value.get_double());
   return {digits.data(), end.ptr};
 }
 
 } // namespace
 
-std::int64_t number_in(const json::object& from, const char* name) {
-  const auto* value = from.if_contains(name);
-  return value != nullptr && value->is_int64() ? value->get_int64() : -1;
-}
-
 result<json::object> object_in(const std::string& body) {
-  boost::system::error_code broken;
-  auto parsed = json::parse(body, broken);
-  if (broken || !parsed.is_object())
+  auto parsed = parse_or_null(body);
+  if (!parsed.is_object())
     return fail(errc::data_loss,
                 "unexpected response; is this the main port of a Muster node?");
   return std::move(parsed.get_object());
@@ -56,10 +48,9 @@ result<json::object> ask_json(const node_client& at, const char* path) {
 result<json::value> data_in(const std::string& body) {
   auto envelope = object_in(body);
   MUSTER_TRY(envelope);
-  if (number_in(*envelope, "code") != 0)
+  if (number_at(*envelope, "code", -1) != 0)
     return std::unexpected(refusal_in(200, body));
-  const auto* data = envelope->if_contains("data");
-  return data != nullptr ? *data : json::value{};
+  return value_at(*envelope, "data");
 }
 
 result<json::value> ask_data(const node_client& at, const node_request& what) {
@@ -79,8 +70,8 @@ result<text_table> rows_in(const json::value& items, const list_kind& of) {
     auto& row = out.rows.emplace_back();
     for (const auto& name : of.names)
       row.push_back(of.json_names.contains(name)
-                        ? json_text_of(fields->if_contains(name))
-                        : text_in(*fields, name.c_str()));
+                        ? json_text_of(value_at(*fields, name))
+                        : string_at(*fields, name));
   }
   return out;
 }
@@ -88,16 +79,14 @@ result<text_table> rows_in(const json::value& items, const list_kind& of) {
 result<list_page> parse_page(const std::string& body, const list_kind& of) {
   const auto data = data_in(body);
   MUSTER_TRY(data);
-  const auto* page = data->if_object();
-  const auto* items =
-      page != nullptr ? page->if_contains("pageItems") : nullptr;
-  if (items == nullptr || !items->is_array())
+  const auto& items = value_at(*data, "pageItems");
+  if (!items.is_array())
     return fail(errc::data_loss, "unexpected response: not a list");
   list_page out;
-  out.is_last =
-      items->get_array().empty()
-      || number_in(*page, "pageNumber") >= number_in(*page, "pagesAvailable");
-  auto rows = rows_in(*items, of);
+  out.is_last = items.get_array().empty()
+                || number_at(*data, "pageNumber", -1)
+                       >= number_at(*data, "pagesAvailable", -1);
+  auto rows = rows_in(items, of);
   MUSTER_TRY(rows);
   out.rows = std::move(rows->rows);
   return out;

@@ -10,9 +10,6 @@
 /// Helpers for what Nacos' v3 APIs share: envelopes and paginated lists.
 namespace muster::ctl {
 
-/// Returns -1 if the field is missing or not an integer.
-std::int64_t number_in(const boost::json::object& from, const char* name);
-
 result<boost::json::object> object_in(const std::string& body);
 
 /// The enabled APIs with their addresses. For administrators only.

@@ -18,9 +18,9 @@
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/support/tls/pem.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "protocols/outbound/trust_store.hpp"
-#include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/environment.hpp"
@@ -103,14 +103,13 @@ choose_ca(const node_options& wanted, const std::optional<saved_login>& last) {
 /// Extracts the most informative message from a response body.
 std::string sentence_in(const std::string& body) {
   constexpr std::size_t bytes_max = 500; // excludes a proxy's error page
-  boost::system::error_code broken;
-  const auto parsed = json::parse(body, broken);
-  const auto* fields = broken ? nullptr : parsed.if_object();
+  const auto parsed = parse_or_null(body);
+  const auto* fields = parsed.if_object();
   if (fields == nullptr)
     return body.size() <= bytes_max && !body.starts_with('<') ? body : "";
   // Nacos' envelopes put the code's name in `message` and the reason in `data`.
-  auto reason = text_in(*fields, "data");
-  return reason.empty() ? text_in(*fields, "message") : reason;
+  auto reason = string_at(*fields, "data");
+  return reason.empty() ? string_at(*fields, "message") : reason;
 }
 
 constexpr std::string_view wrong_credentials = "wrong user name or password";
@@ -211,14 +210,12 @@ std::string denied_request(const login_credentials& login,
 
 json::value claims_of(const std::string& token) {
   const auto rest = token.substr(token.find('.') + 1);
-  boost::system::error_code broken;
-  return json::parse(
-      decode(base64::url, rest.substr(0, rest.find('.'))).value_or(""), broken);
+  return parse_or_null(
+      decode(base64::url, rest.substr(0, rest.find('.'))).value_or(""));
 }
 
 std::string user_in_token(const std::string& token) {
-  const auto claims = claims_of(token);
-  return claims.is_object() ? text_in(claims.get_object(), "sub") : "";
+  return string_at(claims_of(token), "sub");
 }
 
 std::string encoded(const parameters& all) {

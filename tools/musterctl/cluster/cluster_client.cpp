@@ -5,6 +5,7 @@
 
 #include <boost/json.hpp>
 
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
 namespace muster::ctl {
@@ -24,10 +25,10 @@ std::string cell_text(const json::object& row, const char* name) {
 }
 
 std::optional<wall_time> time_in(const json::object& row) {
-  const auto* value = row.if_contains("since");
-  if (!value || !value->is_int64() || value->get_int64() == 0)
+  const auto since = number_at(row, "since");
+  if (since == 0)
     return std::nullopt;
-  return wall_time(milliseconds(value->get_int64()));
+  return wall_time(milliseconds(since));
 }
 
 std::optional<std::vector<std::size_t>> partitions_in(const json::object& row,
@@ -68,28 +69,21 @@ const member_row* member_table::find(const std::string& address) const {
 }
 
 result<member_table> parse_members(const std::string& body) {
-  boost::system::error_code broken;
-  const auto parsed = json::parse(body, broken);
-  const auto* whole = broken ? nullptr : parsed.if_object();
-  const auto* rows = whole ? whole->if_contains("members") : nullptr;
-  if (!rows || !rows->is_array())
+  const auto parsed = parse_or_null(body);
+  const auto* rows = value_at(parsed, "members").if_array();
+  if (!rows)
     return fail(errc::data_loss, "unexpected response: not a member list");
   member_table out;
-  for (const auto& each : rows->get_array())
+  for (const auto& each : *rows)
     if (each.is_object())
       out.rows.push_back(member_of(each.get_object()));
   std::ranges::sort(out.rows, natural_less, &member_row::address);
   // Older nodes omit the field; they respond only with a confirmed list.
-  out.confirmed = cell_text(*whole, "confirmed") != "false";
-  if (const auto* lost = whole->if_contains("leaderless");
-      lost && lost->is_array())
-    for (const auto& each : lost->get_array())
-      if (const auto* group = each.if_object())
-        if (const auto* number = group->if_contains("partition");
-            number && number->is_int64())
-          out.without_leader.push_back(
-              {static_cast<std::uint64_t>(number->get_int64()),
-               time_in(*group)});
+  out.confirmed = cell_text(parsed.get_object(), "confirmed") != "false";
+  for (const auto& group : items_at(parsed, "leaderless"))
+    if (const auto* number = value_at(group, "partition").if_int64())
+      out.without_leader.push_back(
+          {static_cast<std::uint64_t>(*number), time_in(group.get_object())});
   return out;
 }
 
@@ -152,9 +146,8 @@ result<bool> cluster_client::change(const member_change& what,
                                .path = members_path + what.path,
                                .query = {{"address", address}}});
   MUSTER_TRY(body);
-  boost::system::error_code broken;
-  const auto parsed = json::parse(*body, broken);
-  const auto* fields = broken ? nullptr : parsed.if_object();
+  const auto parsed = parse_or_null(*body);
+  const auto* fields = parsed.if_object();
   if (fields == nullptr)
     return fail(errc::data_loss,
                 node_.name() + " returned an unexpected response");

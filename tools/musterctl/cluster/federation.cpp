@@ -60,48 +60,43 @@ result<value> call(const command_options& wanted, const std::string& method,
 
 output line_of(const result<value>& done, const char* field = "message") {
   MUSTER_TRY(done);
-  return printable(doc::text_at(*done, field)) + '\n';
-}
-
-const boost::json::array& items_in(const value& of, const char* name) {
-  return doc::list_of(doc::member(of, name));
+  return printable(stringify(*done, field)) + '\n';
 }
 
 std::string joined(const value& of, const char* name) {
   std::string out;
-  for (const auto& one : items_in(of, name))
-    out += (out.empty() ? "" : ", ") + doc::text_of(one);
+  for (const auto& one : items_at(of, name))
+    out += (out.empty() ? "" : ", ") + stringify(one);
   return out.empty() ? "none" : printable(out);
 }
 
 std::string status_as_text(const value& status) {
   const auto yes_no = [](const value& of) {
-    return doc::text_at(of, "takesRequests") == "true" ? "yes" : "no";
+    return stringify(of, "takesRequests") == "true" ? "yes" : "no";
   };
   auto out =
-      "Datacenter:          " + printable(doc::text_at(status, "datacenter"))
+      "Datacenter:          " + printable(stringify(status, "datacenter"))
       + "\nAddresses:           " + joined(status, "addresses")
       + "\nExported services:   " + joined(status, "services")
       + "\nForwarded requests:  " + yes_no(status) + '\n';
   text_table links{{"link", "state", "lag", "round trip", "takes requests"},
                    {}};
-  for (const auto& one : items_in(status, "links"))
-    links.rows.push_back({doc::text_at(one, "name"), doc::text_at(one, "state"),
-                          doc::text_at(one, "lagMs") + " ms",
-                          doc::text_at(one, "roundTripMs") + " ms",
-                          yes_no(one)});
+  for (const auto& one : items_at(status, "links"))
+    links.rows.push_back({stringify(one, "name"), stringify(one, "state"),
+                          stringify(one, "lagMs") + " ms",
+                          stringify(one, "roundTripMs") + " ms", yes_no(one)});
   out +=
       links.rows.empty() ? "\nThere are no links.\n" : '\n' + as_table(links);
   text_table spaces{{"namespace", "home"}, {}};
-  for (const auto& one : items_in(status, "namespaces"))
+  for (const auto& one : items_at(status, "namespaces"))
     spaces.rows.push_back(
-        {doc::text_at(one, "namespace"), doc::text_at(one, "home")});
+        {stringify(one, "namespace"), stringify(one, "home")});
   if (!spaces.rows.empty())
     out += '\n' + as_table(spaces);
-  if (!items_in(status, "warnings").empty())
+  if (!items_at(status, "warnings").empty())
     out += "\nWarnings:\n";
-  for (const auto& one : items_in(status, "warnings"))
-    out += "  - " + printable(doc::text_of(one)) + '\n';
+  for (const auto& one : items_at(status, "warnings"))
+    out += "  - " + printable(stringify(one)) + '\n';
   return out;
 }
 
@@ -153,8 +148,8 @@ output change_exports(const command_options& wanted) {
   const auto done =
       call(wanted, Adds ? "POST" : "DELETE", "exports", std::move(given));
   if (done)
-    for (const auto& one : items_in(*done, "warnings"))
-      warn(printable(doc::text_of(one)));
+    for (const auto& one : items_at(*done, "warnings"))
+      warn(printable(stringify(one)));
   return line_of(done);
 }
 
@@ -175,28 +170,28 @@ output unfollow(const command_options& wanted) {
 }
 
 output conflicts_as_text(const value& found, bool shows_content) {
-  const auto& all = items_in(found, "conflicts");
+  const auto& all = items_at(found, "conflicts");
   if (all.empty())
     return "There are no conflicts.\n";
   if (shows_content) {
-    const auto& content = doc::member(all.front(), "content");
+    const auto& content = value_at(all.front(), "content");
     if (content.is_null())
       return fail(errc::not_found, "this conflict is a removal, or has only "
                                    "gray versions; see --output json");
-    return for_output(doc::text_of(content));
+    return for_output(stringify(content));
   }
   text_table rows{
       {"id", "namespace", "group", "data ID", "local change", "replaced at"},
       {}};
   for (const auto& one : all)
     rows.rows.push_back(
-        {doc::text_at(one, "id"), doc::text_at(one, "namespace"),
-         doc::text_at(one, "group"), doc::text_at(one, "dataId"),
-         doc::text_at(one, "removed") == "true" ? "removal" : "write",
-         utc_text(static_cast<std::uint64_t>(doc::number_at(one, "time")))
+        {stringify(one, "id"), stringify(one, "namespace"),
+         stringify(one, "group"), stringify(one, "dataId"),
+         stringify(one, "removed") == "true" ? "removal" : "write",
+         utc_text(static_cast<std::uint64_t>(doc::integer_at(one, "time")))
              + 'Z'});
   return as_table(rows)
-         + (doc::text_at(found, "hasMore") == "true"
+         + (stringify(found, "hasMore") == "true"
                 ? "There are more; they are listed once these are gone.\n"
                 : "");
 }

@@ -5,9 +5,9 @@
 #include <CLI/CLI.hpp>
 #include <boost/asio/ssl/context.hpp>
 
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/outbound/trust_store.hpp"
 #include "tools/musterctl/cli/options.hpp"
-#include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/cluster/local_node.hpp"
 #include "tools/musterctl/commands.hpp"
@@ -45,13 +45,13 @@ result<std::string> check_health(const health_request& wanted) {
                   .at_most = milliseconds{1'000} * wanted.timeout_seconds});
   MUSTER_TRY(probe);
   const auto health = object_in(probe->body);
-  const auto status = health ? text_in(*health, "status") : std::string();
+  const auto status = health ? string_at(*health, "status") : std::string();
   if (probe->status == 200 && status == "UP")
     return node->name() + " is ready\n";
   if (status == "DOWN")
     return fail(errc::unavailable,
                 node->name() + " is not ready: "
-                    + printable(text_in(*health, "message")));
+                    + printable(string_at(*health, "message")));
   if (probe->status == 200 || probe->status == 404)
     return fail(errc::data_loss,
                 node->name() + " is not the main port of a Muster node");

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/core/cluster/leaderless.hpp"
-#include "tools/musterctl/conflux/documents.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
 namespace muster::ctl {
@@ -17,39 +17,37 @@ namespace {
 namespace status_parts {
 
 namespace json = boost::json;
-namespace doc = conflux;
 
 /// Null if that member did not respond.
 json::value metrics_of(const json::value& status, const std::string& address) {
-  for (const auto& each : doc::list_of(doc::member(status, "figures")))
-    if (doc::text_at(each, "address") == address)
+  for (const auto& each : items_at(status, "figures"))
+    if (stringify(each, "address") == address)
       return each;
   return nullptr;
 }
 
 bool is_positive(const json::value& of, const char* name) {
-  const auto& value = doc::member(of, name);
+  const auto& value = value_at(of, name);
   return value.is_number() && value.to_number<double>() > 0;
 }
 
 json::array members_in(const json::value& status) {
-  auto all = doc::list_of(doc::member(status, "members"));
-  std::sort(all.begin(), all.end(),
-            [](const json::value& a, const json::value& b) {
-              return natural_less(doc::text_at(a, "address"),
-                                  doc::text_at(b, "address"));
-            });
+  auto all = items_at(status, "members");
+  std::sort(
+      all.begin(), all.end(), [](const json::value& a, const json::value& b) {
+        return natural_less(stringify(a, "address"), stringify(b, "address"));
+      });
   json::array out;
   for (const auto& each : all) {
-    const auto metrics = metrics_of(status, doc::text_at(each, "address"));
-    json::object row{{"address", doc::member(each, "address")},
-                     {"state", doc::member(each, "state")},
-                     {"version", doc::member(each, "version")},
+    const auto metrics = metrics_of(status, stringify(each, "address"));
+    json::object row{{"address", value_at(each, "address")},
+                     {"state", value_at(each, "state")},
+                     {"version", value_at(each, "version")},
                      {"leaderCount", nullptr}};
-    if (const auto zone = doc::text_at(each, "zone"); !zone.empty())
+    if (const auto zone = stringify(each, "zone"); !zone.empty())
       row["zone"] = zone;
     if (!metrics.is_null())
-      row["leaderCount"] = doc::list_of(doc::member(metrics, "leads")).size();
+      row["leaderCount"] = items_at(metrics, "leads").size();
     out.push_back(std::move(row));
   }
   return out;
@@ -59,8 +57,8 @@ void add_member_warnings(const json::value& status, const json::array& members,
                          json::array& out) {
   std::set<std::string> versions;
   for (const auto& each : members) {
-    const auto address = doc::text_at(each, "address");
-    const auto state = doc::text_at(each, "state");
+    const auto address = stringify(each, "address");
+    const auto state = stringify(each, "state");
     const auto metrics = metrics_of(status, address);
     const auto add = [&](const std::string& what) {
       out.emplace_back(("member " + address + ' ').append(what));
@@ -75,7 +73,7 @@ void add_member_warnings(const json::value& status, const json::array& members,
       add("is rebuilding a partition");
     if (is_positive(metrics, "auditLost"))
       add("has lost audit records");
-    if (const auto version = doc::text_at(each, "version"); !version.empty())
+    if (const auto version = stringify(each, "version"); !version.empty())
       versions.insert(version);
   }
   if (versions.size() > 1)
@@ -89,10 +87,10 @@ using broken_link = std::pair<std::string, std::string>;
 /// Pairs of members that both respond to the asked node, but not to each other.
 std::set<broken_link> broken_links(const json::value& status) {
   std::set<broken_link> out;
-  for (const auto& member : doc::list_of(doc::member(status, "figures")))
-    for (const auto& each : doc::list_of(doc::member(member, "unreachable"))) {
-      const std::string one = doc::text_at(member, "address");
-      const std::string other = doc::text_of(each);
+  for (const auto& member : items_at(status, "figures"))
+    for (const auto& each : items_at(member, "unreachable")) {
+      const std::string one = stringify(member, "address");
+      const std::string other = stringify(each);
       if (!metrics_of(status, other).is_null())
         out.emplace(std::min(one, other), std::max(one, other));
     }
@@ -101,17 +99,17 @@ std::set<broken_link> broken_links(const json::value& status) {
 
 void add_reported_warnings(const json::value& status, json::array& out) {
   std::set<std::string> seen;
-  for (const auto& member : doc::list_of(doc::member(status, "figures")))
-    for (const auto& each : doc::list_of(doc::member(member, "warnings")))
-      seen.insert(doc::text_at(each, "message"));
+  for (const auto& member : items_at(status, "figures"))
+    for (const auto& each : items_at(member, "warnings"))
+      seen.insert(stringify(each, "message"));
   for (const auto& text : seen)
     out.emplace_back(text);
 }
 
 std::set<std::size_t> leaderless_in(const json::value& status) {
   std::set<std::size_t> out;
-  for (const auto& each : doc::list_of(doc::member(status, "figures")))
-    for (const auto& number : doc::list_of(doc::member(each, "leaderless")))
+  for (const auto& each : items_at(status, "figures"))
+    for (const auto& number : items_at(each, "leaderless"))
       if (number.is_int64())
         out.insert(static_cast<std::size_t>(number.get_int64()));
   return out;
@@ -134,18 +132,18 @@ json::array warnings_in(const status_sources& from,
           "stop a survivor and run `musterd --recovery-report` there");
   if (is_positive(from.status, "servicesDown"))
     out.emplace_back("services without a healthy instance: "
-                     + doc::text_at(from.status, "servicesDown"));
+                     + stringify(from.status, "servicesDown"));
   if (std::ranges::any_of(
-          doc::list_of(doc::member(from.status, "figures")),
+          items_at(from.status, "figures"),
           [](const auto& each) { return is_positive(each, "zoneDependent"); }))
     out.emplace_back("the loss of one zone would stop some partitions; add "
                      "members in other zones");
   // The versions that have this field report the same as members' warnings.
   const bool has_links_reported =
-      !doc::member(from.federation, "suspended").is_null();
+      !value_at(from.federation, "suspended").is_null();
   for (const auto* source : {&from.federation, &from.exposure})
     if (source != &from.federation || !has_links_reported)
-      for (const auto& each : doc::list_of(doc::member(*source, "warnings")))
+      for (const auto& each : items_at(*source, "warnings"))
         out.push_back(each);
   return out;
 }
@@ -154,9 +152,9 @@ json::array warnings_in(const status_sources& from,
 /// its majority. Null if the node does not report the voters.
 json::value failure_tolerance(const json::value& status,
                               const json::array& members) {
-  const auto& figures = doc::list_of(doc::member(status, "figures"));
+  const auto& figures = items_at(status, "figures");
   if (std::ranges::none_of(figures, [](const json::value& each) {
-        return doc::member(each, "voters").is_array();
+        return value_at(each, "voters").is_array();
       }))
     return nullptr;
   // The members may be up, but unable to reach each other.
@@ -164,8 +162,8 @@ json::value failure_tolerance(const json::value& status,
     return 0;
   std::set<std::string> working;
   for (const auto& each : members) {
-    auto address = doc::text_at(each, "address");
-    const auto state = doc::text_at(each, "state");
+    auto address = stringify(each, "address");
+    const auto state = stringify(each, "state");
     if ((state == "UP" || state == "ISOLATION")
         && !metrics_of(status, address).is_null())
       working.insert(std::move(address));
@@ -174,14 +172,14 @@ json::value failure_tolerance(const json::value& status,
   const auto broken = broken_links(status);
   std::set<std::string> reported;
   for (const auto& member : figures)
-    for (const auto& group : doc::list_of(doc::member(member, "voters"))) {
-      const auto& voters = doc::list_of(doc::member(group, "voters"));
+    for (const auto& group : items_at(member, "voters")) {
+      const auto& voters = items_at(group, "voters");
       const auto up = std::ranges::count_if(voters, [&](const json::value& v) {
-        return working.contains(doc::text_of(v));
+        return working.contains(stringify(v));
       });
       const auto votes = [&](const std::string& address) {
         return std::ranges::any_of(voters, [&](const json::value& v) {
-          return doc::text_of(v) == address;
+          return stringify(v) == address;
         });
       };
       // A majority may need both ends of a broken link.
@@ -190,10 +188,10 @@ json::value failure_tolerance(const json::value& status,
       });
       const auto majority = static_cast<std::int64_t>(voters.size() / 2 + 1);
       fewest = std::min<std::int64_t>(fewest, up - cut - majority);
-      reported.insert(doc::text_at(group, "partition"));
+      reported.insert(stringify(group, "partition"));
     }
   const bool has_all =
-      std::to_string(reported.size()) == doc::text_at(status, "partitions");
+      std::to_string(reported.size()) == stringify(status, "partitions");
   return has_all ? std::max<std::int64_t>(fewest, 0) : 0;
 }
 
@@ -204,10 +202,10 @@ table_of(const json::value& rows,
   text_table table;
   for (const auto& column : columns)
     table.names.emplace_back(column.first);
-  for (const auto& each : doc::list_of(rows)) {
+  for (const auto& each : items_at(rows)) {
     auto& row = table.rows.emplace_back();
     for (const auto& column : columns) {
-      const auto text = doc::text_at(each, column.second);
+      const auto text = stringify(each, column.second);
       row.push_back(text.empty() ? "-" : text);
     }
   }
@@ -219,36 +217,35 @@ table_of(const json::value& rows,
 
 boost::json::object status_report(const status_sources& from) {
   const auto members = status_parts::members_in(from.status);
-  boost::json::object out{
-      {"node", from.node},
-      {"ready", conflux::text_at(from.health, "status") == "UP"},
-      {"notReadyReason", conflux::member(from.health, "message")},
-      {"securityMode", conflux::member(from.exposure, "mode")}};
+  boost::json::object out{{"node", from.node},
+                          {"ready", stringify(from.health, "status") == "UP"},
+                          {"notReadyReason", value_at(from.health, "message")},
+                          {"securityMode", value_at(from.exposure, "mode")}};
   for (const auto* name : {"partitions", "configs", "services", "instances"})
-    out[name] = conflux::member(from.status, name);
+    out[name] = value_at(from.status, name);
   out["failureTolerance"] =
       status_parts::failure_tolerance(from.status, members);
   out["members"] = members;
   if (!from.federation.is_null())
-    out["links"] = conflux::member(from.federation, "links");
-  out["apis"] = conflux::member(from.exposure, "apis");
+    out["links"] = value_at(from.federation, "links");
+  out["apis"] = value_at(from.exposure, "apis");
   out["warnings"] = status_parts::warnings_in(from, members);
   return out;
 }
 
 std::string status_text(const boost::json::value& report) {
   const auto field = [&](const char* name) {
-    const auto text = printable(conflux::text_at(report, name));
+    const auto text = printable(stringify(report, name));
     return text.empty() ? "unknown" : text;
   };
-  const auto& members = conflux::member(report, "members");
+  const auto& members = value_at(report, "members");
   std::vector<std::pair<const char*, const char*>> columns{
       {"member", "address"},
       {"state", "state"},
       {"version", "version"},
       {"partitions led", "leaderCount"}};
-  if (std::ranges::any_of(conflux::list_of(members), [](const auto& each) {
-        return !conflux::text_at(each, "zone").empty();
+  if (std::ranges::any_of(items_at(members), [](const auto& each) {
+        return !stringify(each, "zone").empty();
       }))
     columns.emplace_back("zone", "zone");
   auto tolerance = field("failureTolerance");
@@ -264,18 +261,18 @@ std::string status_text(const boost::json::value& report) {
       + field("configs") + ", services " + field("services") + ", instances "
       + field("instances") + '\n' + status_parts::table_of(members, columns)
       + status_parts::table_of(
-          conflux::member(report, "links"),
+          value_at(report, "links"),
           {{"link", "name"}, {"state", "state"}, {"lag in ms", "lagMs"}})
-      + status_parts::table_of(conflux::member(report, "apis"),
+      + status_parts::table_of(value_at(report, "apis"),
                                {{"API", "name"},
                                 {"address", "address"},
                                 {"TLS", "tls"},
                                 {"authentication", "authentication"}});
-  const auto& warnings = conflux::list_of(conflux::member(report, "warnings"));
+  const auto& warnings = items_at(report, "warnings");
   if (!warnings.empty())
     out += "\nWarnings:\n";
   for (const auto& each : warnings)
-    out += "  - " + printable(conflux::text_of(each)) + '\n';
+    out += "  - " + printable(stringify(each)) + '\n';
   return out;
 }
 

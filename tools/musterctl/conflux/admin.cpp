@@ -35,7 +35,7 @@ std::string ask_name() {
 /// belongs to the user and is not changed.
 void remember_server(const client& api_client) {
   const auto file = defaults_file();
-  const auto usual = text_at(read_defaults(), "server_endpoint");
+  const auto usual = stringify(read_defaults(), "server_endpoint");
   for (const auto& each :
        addresses_in(with_port(usual.empty() ? default_conflux_server : usual)))
     if (must(address_in(each)) == api_client.node().where())
@@ -60,7 +60,7 @@ std::string path_of_tenant(const command_options& wanted) {
 std::string verdict(const command_options& wanted, const json::value& answer) {
   if (wanted.output != "table")
     return shown_as(wanted.output, answer, {});
-  print_notice(text_at(answer, "message"));
+  print_notice(stringify(answer, "message"));
   return {};
 }
 
@@ -83,7 +83,7 @@ std::string log_in(const command_options& wanted) {
       why.message = "Authentication failed: wrong user name or password";
     throw;
   }
-  if (text_at(answer, "token") == "AUTH_DISABLED") {
+  if (stringify(answer, "token") == "AUTH_DISABLED") {
     print_notice(api_client.url()
                  + " has authentication disabled, so no login is needed");
   } else {
@@ -121,10 +121,10 @@ std::string login_status(const command_options& wanted) {
       throw;
   }
   const auto claims = claims_of(api_client.token());
-  const auto end = static_cast<std::uint64_t>(number_at(claims, "exp"));
+  const auto end = static_cast<std::uint64_t>(integer_at(claims, "exp"));
   return shown_as(
       wanted.output,
-      json::object{{"user", text_at(claims, "sub")},
+      json::object{{"user", stringify(claims, "sub")},
                    {"tenant", wanted.tenant},
                    {"server", api_client.url()},
                    {"expires_at", end == 0 ? "" : utc_text(end * 1000) + 'Z'}},
@@ -156,10 +156,10 @@ std::string create_user(const command_options& wanted) {
       || password.error().reason != error_reason::no_password)
     given["password"] = must(password);
   const auto answer = api_client.send("POST", path, given);
-  if (member(answer, "created") == false)
+  if (value_at(answer, "created") == false)
     print_notice("The user already exists; the password was not changed");
   std::vector<std::string> columns{"username", "roles"};
-  if (!member(answer, "password").is_null())
+  if (!value_at(answer, "password").is_null())
     columns.emplace_back("password");
   return shown_as(wanted.output, answer, columns);
 }
@@ -186,10 +186,10 @@ std::string cluster_status(const command_options& wanted) {
   const auto status = api_client.get("/api/v1/_cluster/status");
   if (wanted.output != "table")
     return shown_as(wanted.output, status, {});
-  for (const auto& each : list_of(member(status, "errors")))
-    print_notice(text_of(each));
+  for (const auto& each : items_at(status, "errors"))
+    print_notice(stringify(each));
   return shown_as(
-      "table", member(api_client.get("/api/v1/_cluster/nodes"), "nodes"),
+      "table", value_at(api_client.get("/api/v1/_cluster/nodes"), "nodes"),
       {"node_id", "address", "status", "is_reachable", "log_index"});
 }
 
@@ -197,7 +197,7 @@ std::string add_node(const command_options& wanted) {
   const auto answer = client::of_user(wanted).send(
       "POST", "/api/v1/_cluster/nodes", json::object{{"address", wanted.name}});
   print_notice(
-      member(answer, "changed") == false
+      value_at(answer, "changed") == false
           ? "The node is already a member"
           : "The node is joining; follow it with 'musterctl member list'");
   return shown_as(wanted.output, answer, {"node_id", "address"});

@@ -54,16 +54,16 @@ configs_by_path strays_of(const client& api_client, const wanted_folder& folder,
   std::set<std::string> unmanaged;
   for (const auto& config : api_client.all(
            "/api/v1/mgt/configs?" + encoded({{"tenant", tenant}}), "configs")) {
-    const auto& place = member(config, "namespace");
+    const auto& place = value_at(config, "namespace");
     std::string path;
     for (const auto* part : {"tenant", "app", "env"})
-      path += text_at(place, part) + '/';
-    const auto app = text_at(place, "app");
-    const auto name = text_at(config, "name");
+      path += stringify(place, part) + '/';
+    const auto app = stringify(place, "app");
+    const auto name = stringify(config, "name");
     if (std::ranges::count(folder.applications, std::pair{tenant, app}) == 0)
       unmanaged.insert(app);
     else if (!known.contains(path + name) && can_be_config(name)
-             && can_be_folder(text_at(place, "env")))
+             && can_be_folder(stringify(place, "env")))
       strays[path + name] = config;
   }
   // Git removes a directory together with its last file.
@@ -77,10 +77,10 @@ configs_by_path strays_of(const client& api_client, const wanted_folder& folder,
 }
 
 void validate_deletion(const client& api_client, const json::value& config) {
-  if (member(member(config, "approval_settings"), "required") == true)
+  if (value_at(config, {"approval_settings", "required"}) == true)
     refuse("cannot be pruned while it requires approval");
   // A node without entity tags cannot validate a deletion either.
-  if (!member(config, "etag").is_null())
+  if (!value_at(config, "etag").is_null())
     api_client.send("DELETE", path_by_id(config) + "?validate_only=true",
                     nullptr);
 }
@@ -140,7 +140,7 @@ void explain(const plan& change, const std::string& action) {
 std::string action_of(const plan& what) {
   if (what.there.is_null())
     return "create";
-  if (text_at(what.proposal, "status") == "REJECTED")
+  if (stringify(what.proposal, "status") == "REJECTED")
     return "rejected";
   if (!what.changes())
     return what.rules_differ ? "wait" : "none";
@@ -157,7 +157,7 @@ void carry_all(const client& api_client, std::vector<plan>& plans,
       explain(one, action);
       if (one.changes() && !to.is_dry())
         follow(api_client, one);
-      to.add(at, action, text_at(one.proposal, "id"), one.diff);
+      to.add(at, action, stringify(one.proposal, "id"), one.diff);
     }
     for (const auto& [path, config] : strays) {
       at = path;

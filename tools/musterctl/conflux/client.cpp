@@ -38,10 +38,10 @@ void add_defaults(command_options& to) {
       value = with;
   };
   to.server = server_or_default(to.server);
-  fill(to.tenant, text_at(defaults, "default_tenant"));
+  fill(to.tenant, stringify(defaults, "default_tenant"));
   if (!to.output.empty())
     return;
-  to.output = text_at(defaults, "default_output");
+  to.output = stringify(defaults, "default_output");
   fill(to.output, "table");
   if (to.output != "table" && to.output != "json" && to.output != "yaml")
     refuse(defaults_file().string()
@@ -92,7 +92,7 @@ json::value read_defaults() {
 
 std::string server_or_default(const std::string& server) {
   const auto out =
-      server.empty() ? text_at(read_defaults(), "server_endpoint") : server;
+      server.empty() ? stringify(read_defaults(), "server_endpoint") : server;
   return out.empty() ? default_conflux_server : out;
 }
 
@@ -142,8 +142,8 @@ std::string path_to_put(const command_options& of) {
 }
 
 std::string content_of(const json::value& version) {
-  const auto text = text_at(version, "content");
-  return text_at(version, "content_encoding") == "base64"
+  const auto text = stringify(version, "content");
+  return stringify(version, "content_encoding") == "base64"
              ? decode(base64::plain, text.substr(0, text.find('=')))
                    .value_or("")
              : text;
@@ -161,7 +161,7 @@ client client::of_user(const command_options& wanted) {
 }
 
 void client::renew() {
-  const auto left = number_at(claims_of(token()), "exp") - std::time(nullptr);
+  const auto left = integer_at(claims_of(token()), "exp") - std::time(nullptr);
   if (node_.login().from != login_credentials::source::file
       || left > renewed_within_s)
     return;
@@ -181,13 +181,13 @@ void client::renew() {
 }
 
 void client::keep_login(const std::string& user, const json::value& response) {
-  auto token = text_at(response, "token");
+  auto token = stringify(response, "token");
   if (token.empty())
     refuse(node_.name() + " returned no token", errc::data_loss);
   const auto saved =
       must(login_files::of_user())
-          .save(node_.where(),
-                {user, token, node_.ca(), text_at(response, "refresh_token")});
+          .save(node_.where(), {user, token, node_.ca(),
+                                stringify(response, "refresh_token")});
   if (!saved)
     throw stop{saved.error()};
   node_.set_token(std::move(token));
@@ -199,7 +199,7 @@ std::string client::url() const {
 
 void client::refused(unsigned status, const std::string& body) const {
   const auto fields = parsed(body);
-  const auto kind = text_at(fields, "error");
+  const auto kind = stringify(fields, "error");
   const auto reason = refusal_in(status, body).message;
   if (status == 401) {
     const auto ca = node_.ca().value_or("");
@@ -280,9 +280,9 @@ json::array client::all(const std::string& target,
     const auto page =
         get(target + (target.ends_with('?') ? "" : "&") + "limit=500"
             + (cursor.empty() ? "" : "&cursor=" + percent_encode(cursor)));
-    for (const auto& each : list_of(member(page, list)))
+    for (const auto& each : items_at(page, list))
       out.push_back(each);
-    cursor = text_at(member(page, "pagination"), "next_cursor");
+    cursor = stringify(page, {"pagination", "next_cursor"});
     if (cursor.empty())
       return out;
   }

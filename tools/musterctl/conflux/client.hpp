@@ -73,7 +73,7 @@ std::string path_by_name(const command_options& of);
 std::string path_to_put(const command_options& of);
 /// `config` is a config as the node returns it.
 inline std::string path_by_id(const json::value& config) {
-  return "/api/v1/mgt/configs/" + std::to_string(number_at(config, "id"));
+  return "/api/v1/mgt/configs/" + std::to_string(integer_at(config, "id"));
 }
 
 /// Returns the decoded content of a version as the node returns it.

@@ -23,17 +23,18 @@ std::uint64_t version_in(const std::string& text) {
 }
 
 std::string rules_table(const json::value& of) {
-  auto rules = list_of(member(of, "releases"));
+  auto rules = items_at(of, "releases");
   std::stable_sort(rules.begin(), rules.end(),
                    [](const json::value& a, const json::value& b) {
-                     return number_at(a, "priority") > number_at(b, "priority");
+                     return integer_at(a, "priority")
+                            > integer_at(b, "priority");
                    });
   json::array rows;
   for (const auto& rule : rules) {
-    const auto labels = pairs_text(member(rule, "labels"));
+    const auto labels = pairs_text(value_at(rule, "labels"));
     rows.push_back(
-        json::object{{"version", member(rule, "version_id")},
-                     {"priority", member(rule, "priority")},
+        json::object{{"version", value_at(rule, "version_id")},
+                     {"priority", value_at(rule, "priority")},
                      {"labels", labels.empty() ? "(default)" : labels}});
   }
   return shown_as("table", rows, {"version", "priority", "labels"});
@@ -41,7 +42,7 @@ std::string rules_table(const json::value& of) {
 
 /// Formats the result of a rule change, which may have become a proposal.
 std::string released(const command_options& wanted, const json::value& answer) {
-  const auto proposal = text_at(answer, "proposal_id");
+  const auto proposal = stringify(answer, "proposal_id");
   if (!proposal.empty())
     print_notice("Nothing is released yet: " + proposal
                  + " waits for approval");
@@ -84,9 +85,9 @@ std::string get_config(const command_options& wanted) {
     parameters query;
     for (const auto& each : labels)
       query.emplace_back("label." + std::string(each.key()),
-                         text_of(each.value()));
-    id = text_at(api_client.get(config + "/resolve?" + encoded(query)),
-                 "version_id");
+                         stringify(each.value()));
+    id = stringify(api_client.get(config + "/resolve?" + encoded(query)),
+                   "version_id");
   }
   auto version =
       api_client.get(config + "/versions/" + std::to_string(version_in(id)));
@@ -106,8 +107,8 @@ std::string list_configs(const command_options& wanted) {
   const auto path_of = [](const json::value& config) {
     std::string path;
     for (const auto* part : {"tenant", "app", "env"})
-      path += text_at(member(config, "namespace"), part) + '\0';
-    return path + text_at(config, "name");
+      path += stringify(value_at(config, "namespace"), part) + '\0';
+    return path + stringify(config, "name");
   };
   std::sort(all.begin(), all.end(),
             [&](const json::value& a, const json::value& b) {
@@ -117,12 +118,12 @@ std::string list_configs(const command_options& wanted) {
     return shown_as(wanted.output, all, {});
   json::array rows;
   for (const auto& each : all) {
-    json::object row{{"name", member(each, "name")},
-                     {"format", member(each, "format")},
-                     {"latest_version", member(each, "latest_version_id")},
-                     {"last_modified", member(each, "updated_at")}};
+    json::object row{{"name", value_at(each, "name")},
+                     {"format", value_at(each, "format")},
+                     {"latest_version", value_at(each, "latest_version_id")},
+                     {"last_modified", value_at(each, "updated_at")}};
     for (const auto* part : {"tenant", "app", "env"})
-      row[part] = member(member(each, "namespace"), part);
+      row[part] = value_at(value_at(each, "namespace"), part);
     rows.push_back(std::move(row));
   }
   return shown_as("table", rows,
@@ -146,9 +147,9 @@ std::string create_config(const command_options& wanted) {
       wanted.skips_release
           ? api_client.send("POST", path_by_name(wanted) + "/versions", given)
           : api_client.send("PUT", path, given);
-  if (!member(answer, "proposal_id").is_null())
+  if (!value_at(answer, "proposal_id").is_null())
     return released(wanted, answer);
-  if (member(answer, "changed") == json::value(false))
+  if (value_at(answer, "changed") == json::value(false))
     print_notice("The default release already has this content");
   return shown_as(wanted.output, answer, {"version_id"});
 }
@@ -184,7 +185,7 @@ std::string roll_back(const command_options& wanted) {
   const auto api_client = client::of_user(wanted);
   const auto answer = api_client.send(
       "POST", path_by_id(api_client.get(path)) + "/rollback", plan);
-  if (list_of(member(answer, "releases")).size() > 1)
+  if (items_at(answer, "releases").size() > 1)
     print_notice("Canary rules remain in place; --mode emergency removes them");
   return released(wanted, answer);
 }
@@ -194,9 +195,9 @@ std::string release_status(const command_options& wanted) {
   const auto config = client::of_user(wanted).get(path);
   if (wanted.output != "table")
     return shown_as(wanted.output, config, {});
-  if (const auto& next = member(config, "next_default"); !next.is_null())
-    print_notice("Version " + text_at(next, "version_id")
-                 + " becomes the default at " + text_at(next, "at"));
+  if (const auto& next = value_at(config, "next_default"); !next.is_null())
+    print_notice("Version " + stringify(next, "version_id")
+                 + " becomes the default at " + stringify(next, "at"));
   return rules_table(config);
 }
 

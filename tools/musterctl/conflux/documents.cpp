@@ -27,7 +27,8 @@ std::string yaml_key(const std::string& name) {
 }
 
 bool has_parts(const json::value& what) {
-  return what.is_object() ? !what.get_object().empty() : !list_of(what).empty();
+  return what.is_object() ? !what.get_object().empty()
+                          : !items_at(what).empty();
 }
 
 /// The first line continues the last line of `out`.
@@ -54,8 +55,8 @@ void write_yaml(std::string& out, const json::value& what, std::size_t depth) {
 
 } // namespace
 
-std::int64_t number_at(const json::value& of, std::string_view name) {
-  return parse_number<std::int64_t>(text_at(of, name)).value_or(0);
+std::int64_t integer_at(const json::value& of, std::string_view name) {
+  return parse_number<std::int64_t>(stringify(of, name)).value_or(0);
 }
 
 std::string pairs_text(const json::value& mapping) {
@@ -63,7 +64,7 @@ std::string pairs_text(const json::value& mapping) {
   if (mapping.is_object())
     for (const auto& each : mapping.get_object())
       out += (out.empty() ? "" : ",") + std::string(each.key()) + '='
-             + text_of(each.value());
+             + stringify(each.value());
   return out;
 }
 
@@ -102,8 +103,8 @@ std::string shown_as(const std::string& output, const json::value& what,
   const auto add = [&](const json::value& from) {
     auto& row = table.rows.emplace_back();
     for (const auto& name : columns) {
-      const auto& cell = member(from, name);
-      row.push_back(cell.is_object() ? pairs_text(cell) : text_of(cell));
+      const auto& cell = value_at(from, name);
+      row.push_back(cell.is_object() ? pairs_text(cell) : stringify(cell));
       if (row.back().empty())
         row.back() = "-";
     }

@@ -17,17 +17,13 @@ namespace json = boost::json;
 
 using config_folder::check_encoding;
 using config_folder::from_yaml;
-using config_folder::list_of;
-using config_folder::member;
 using config_folder::must;
 using config_folder::plain_text;
 using config_folder::refuse;
 using config_folder::stop;
-using config_folder::text_at;
-using config_folder::text_of;
 
-/// Returns 0 if the field is missing or not an integer.
-std::int64_t number_at(const json::value& of, std::string_view name);
+/// Reads an integer, also from a string. Returns 0 for anything else.
+std::int64_t integer_at(const json::value& of, std::string_view name);
 
 /// `name=value,name=value`
 std::string pairs_text(const json::value& mapping);

@@ -18,17 +18,17 @@ using namespace gitops;
 
 template <class Number>
 Number whole_at(const json::value& in, const std::string& name) {
-  const auto number = parse_number<Number>(text_at(in, name));
+  const auto number = parse_number<Number>(stringify(in, name));
   if (!number)
-    refuse(name + " must be a whole number, not '" + text_at(in, name) + "'");
+    refuse(name + " must be a whole number, not '" + stringify(in, name) + "'");
   return *number;
 }
 
 const json::array& rules_in(const json::value& in) {
-  const auto& rules = member(in, "rules");
+  const auto& rules = value_at(in, "rules");
   if (!rules.is_null() && !rules.is_array())
     refuse("rules must be a list");
-  return list_of(rules);
+  return items_at(rules);
 }
 
 /// Normalizes the policy to the form that the node returns.
@@ -36,13 +36,13 @@ json::value retention_of(const json::value& given) {
   if (given.is_null())
     return nullptr;
   allow_only(given, "retention_policy", {"strategy", "rules"});
-  const auto strategy = ascii::lower(text_at(given, "strategy"));
+  const auto strategy = ascii::lower(stringify(given, "strategy"));
   if (!strategy.empty() && strategy != "and" && strategy != "or")
     refuse("strategy must be AND or OR");
   json::array rules;
   for (const auto& each : rules_in(given)) {
     allow_only(each, "a rule of retention_policy", {"type", "keep"});
-    const auto type = ascii::lower(text_at(each, "type"));
+    const auto type = ascii::lower(stringify(each, "type"));
     if (type != "count" && type != "days")
       refuse("type must be count or days");
     rules.push_back(json::object{
@@ -55,20 +55,21 @@ json::value retention_of(const json::value& given) {
 }
 
 void read_guards(const json::value& side, wanted_config& to) {
-  if (const auto& given = member(side, "approval_settings"); !given.is_null()) {
+  if (const auto& given = value_at(side, "approval_settings");
+      !given.is_null()) {
     allow_only(given, "approval_settings", {"required", "webhook_id"});
     json::object approval{
         {"required", optional_bool_at(given, "required").value_or(true)},
         {"webhook_id", nullptr}};
-    if (!member(given, "webhook_id").is_null())
+    if (!value_at(given, "webhook_id").is_null())
       approval["webhook_id"] = whole_at<std::uint32_t>(given, "webhook_id");
     to.approval = approval;
   }
-  if (const auto& given = member(side, "encryption"); !given.is_null()) {
+  if (const auto& given = value_at(side, "encryption"); !given.is_null()) {
     allow_only(given, "encryption", {"enabled", "kek_id"});
     to.encrypts = optional_bool_at(given, "enabled").value_or(true);
     if (*to.encrypts)
-      to.kek = text_at(given, "kek_id");
+      to.kek = stringify(given, "kek_id");
   }
 }
 
@@ -77,7 +78,7 @@ void read_guards(const json::value& side, wanted_config& to) {
 std::string format_of(const json::value& side) {
   static const std::set<std::string> known{"",    "json", "yaml",       "toml",
                                            "xml", "ini",  "properties", "text"};
-  auto word = ascii::lower(text_at(side, "format"));
+  auto word = ascii::lower(stringify(side, "format"));
   if (word == "yml")
     word = "yaml";
   if (!known.contains(word))
@@ -97,7 +98,7 @@ void check_rules(const wanted_config& config) {
     for (const auto& each : wanted.labels) {
       auto& label = *rule.add_labels();
       label.set_name(std::string(each.key()));
-      label.set_value(text_of(each.value()));
+      label.set_value(stringify(each.value()));
       labels[label.name()] = label.value();
     }
     if (!seen.insert(labels).second)
@@ -111,7 +112,7 @@ void check_rules(const wanted_config& config) {
 }
 
 json::object labels_of(const json::value& rule) {
-  const auto& given = member(rule, "labels");
+  const auto& given = value_at(rule, "labels");
   if (!given.is_object() || given.get_object().empty())
     refuse("a rule needs labels, such as {region: eu}; the config's own file "
            "is the default release");
@@ -119,7 +120,7 @@ json::object labels_of(const json::value& rule) {
   for (const auto& each : given.get_object()) {
     if (each.value().is_structured() || each.value().is_null())
       refuse("the label '" + std::string(each.key()) + "' needs one value");
-    if (!out.emplace(ascii::lower(each.key()), text_of(each.value())).second)
+    if (!out.emplace(ascii::lower(each.key()), stringify(each.value())).second)
       refuse("the label '" + std::string(each.key()) + "' is given twice");
   }
   return out;
@@ -135,19 +136,19 @@ bool describe(file_tree& files, const json::value& side, const fs::path& at,
               "approval_settings", "encryption", "verbatim", "rules"});
   const auto is_verbatim = optional_bool_at(side, "verbatim").value_or(false);
   to.format = format_of(side);
-  to.description = text_at(side, "description");
-  if (const auto file = text_at(side, "schema_file"); !file.empty())
+  to.description = stringify(side, "description");
+  if (const auto file = stringify(side, "schema_file"); !file.empty())
     to.schema = files.text_in(at / file);
-  to.retention = retention_of(member(side, "retention_policy"));
+  to.retention = retention_of(value_at(side, "retention_policy"));
   read_guards(side, to);
   for (const auto& each : rules_in(side)) {
     allow_only(each, "a rule", {"labels", "priority", "file"});
-    if (text_at(each, "file").empty())
+    if (stringify(each, "file").empty())
       refuse("a rule needs a 'file' with the content for its clients");
-    const auto file = at / text_at(each, "file");
+    const auto file = at / stringify(each, "file");
     auto& rule = to.rules.emplace_back();
     rule.labels = labels_of(each);
-    rule.priority = member(each, "priority").is_null()
+    rule.priority = value_at(each, "priority").is_null()
                         ? 10
                         : whole_at<std::int32_t>(each, "priority");
     rule.file = file.lexically_normal();

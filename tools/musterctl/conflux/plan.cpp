@@ -33,7 +33,7 @@ std::string labels_text(const json::value& labels) {
   std::map<std::string, std::string> sorted;
   if (labels.is_object())
     for (const auto& each : labels.get_object())
-      sorted[ascii::lower(each.key())] = text_of(each.value());
+      sorted[ascii::lower(each.key())] = stringify(each.value());
   std::string out;
   for (const auto& [name, value] : sorted)
     out.append(out.empty() ? "" : ",").append(name).append("=").append(value);
@@ -44,15 +44,16 @@ std::string labels_text(const json::value& labels) {
 std::string rules_text(json::array rules) {
   std::stable_sort(rules.begin(), rules.end(),
                    [](const json::value& a, const json::value& b) {
-                     return number_at(a, "priority") > number_at(b, "priority");
+                     return integer_at(a, "priority")
+                            > integer_at(b, "priority");
                    });
   std::string out;
   for (const auto& rule : rules)
-    out += labels_text(member(rule, "labels")) + ", priority "
-           + text_at(rule, "priority") + ": "
-           + (number_at(rule, "version_id") == 0
+    out += labels_text(value_at(rule, "labels")) + ", priority "
+           + stringify(rule, "priority") + ": "
+           + (integer_at(rule, "version_id") == 0
                   ? "a new version"
-                  : "version " + text_at(rule, "version_id"))
+                  : "version " + stringify(rule, "version_id"))
            + '\n';
   return out;
 }
@@ -100,7 +101,7 @@ public:
     if (config.is_null())
       return;
     path_ = path_by_id(config) + "/versions";
-    newest_ = list_of(member(api_client.get(path_ + "?limit=200"), "versions"));
+    newest_ = items_at(api_client.get(path_ + "?limit=200"), "versions");
   }
 
   const json::value& whole(std::int64_t id) {
@@ -119,30 +120,31 @@ public:
     const auto hash = accounts::sha256_hex(content);
     int opened = 0;
     const auto fits = [&](const json::value& one, std::optional<bool> sealed) {
-      const bool is_sealed = member(one, "is_encrypted") == true;
+      const bool is_sealed = value_at(one, "is_encrypted") == true;
       if (is_sealed != sealed.value_or(is_sealed)
           || (!wanted.kek.empty()
-              && !is_same_kek(text_at(one, "kek_id"), wanted.kek))
-          || (!wanted.format.empty() && text_at(one, "format") != wanted.format)
-          || std::cmp_not_equal(number_at(one, "size"), content.size()))
+              && !is_same_kek(stringify(one, "kek_id"), wanted.kek))
+          || (!wanted.format.empty()
+              && stringify(one, "format") != wanted.format)
+          || std::cmp_not_equal(integer_at(one, "size"), content.size()))
         return false;
       return is_sealed
                  ? ++opened <= opened_max
-                       && content_of(whole(number_at(one, "id"))) == content
-                 : text_at(one, "content_hash") == hash;
+                       && content_of(whole(integer_at(one, "id"))) == content
+                 : stringify(one, "content_hash") == hash;
     };
     if (released != 0 && fits(about(released), wanted.encrypts))
       return released;
     for (const auto& one : newest_)
-      if (fits(one, wanted.encrypts.value_or(member(what.there, "is_encrypted")
-                                             == true)))
-        return number_at(one, "id");
+      if (fits(one, wanted.encrypts.value_or(
+                        value_at(what.there, "is_encrypted") == true)))
+        return integer_at(one, "id");
     return 0;
   }
 
   const json::value& about(std::int64_t id) {
     for (const auto& one : newest_)
-      if (number_at(one, "id") == id)
+      if (integer_at(one, "id") == id)
         return one;
     return whole(id);
   }
@@ -157,9 +159,9 @@ private:
 /// Returns the version of the node's rule with these labels, or 0.
 std::int64_t released_for(const json::value& config,
                           const json::value& labels) {
-  for (const auto& rule : list_of(member(config, "releases")))
-    if (labels_text(member(rule, "labels")) == labels_text(labels))
-      return number_at(rule, "version_id");
+  for (const auto& rule : items_at(config, "releases"))
+    if (labels_text(value_at(rule, "labels")) == labels_text(labels))
+      return integer_at(rule, "version_id");
   return 0;
 }
 
@@ -172,7 +174,7 @@ void add_diff(plan& to, const std::string& part, std::string before,
 
 void compare_settings(plan& to) {
   const auto& wanted = *to.wanted;
-  if (const auto schema = text_at(to.there, "schema");
+  if (const auto schema = stringify(to.there, "schema");
       schema != wanted.schema) {
     to.settings["schema"] =
         wanted.schema.empty() ? json::value() : json::string(wanted.schema);
@@ -182,10 +184,10 @@ void compare_settings(plan& to) {
     const auto text = [](const json::value& of) {
       return of.is_null() ? "" : to_yaml(of);
     };
-    if (member(to.there, name) == value)
+    if (value_at(to.there, name) == value)
       return;
     to.settings[name] = value;
-    add_diff(to, name, text(member(to.there, name)), text(value));
+    add_diff(to, name, text(value_at(to.there, name)), text(value));
   };
   compare("retention_policy", wanted.retention);
   if (!wanted.approval.is_null())
@@ -202,12 +204,12 @@ void compare_storage(plan& to, const wanted_rule& rule,
              new_value + '\n');
   };
   if (!wanted.format.empty())
-    add("format", text_at(before, "format"), wanted.format);
+    add("format", stringify(before, "format"), wanted.format);
   const auto encrypts =
-      wanted.encrypts.value_or(member(to.there, "is_encrypted") == true);
-  add("encrypted", text_at(before, "is_encrypted"),
+      wanted.encrypts.value_or(value_at(to.there, "is_encrypted") == true);
+  add("encrypted", stringify(before, "is_encrypted"),
       encrypts ? "true" : "false");
-  if (const auto kek = text_at(before, "kek_id");
+  if (const auto kek = stringify(before, "kek_id");
       !wanted.kek.empty() && !is_same_kek(kek, wanted.kek))
     add("kek_id", kek, wanted.kek);
 }
@@ -224,8 +226,8 @@ void compare_content(plan& to, history& known, const wanted_rule& rule,
   const auto text = content_of(before);
   if (text == rule.content)
     return;
-  if (to.wanted->encrypts == true || member(before, "is_encrypted") == true
-      || member(to.there, "is_encrypted") == true)
+  if (to.wanted->encrypts == true || value_at(before, "is_encrypted") == true
+      || value_at(to.there, "is_encrypted") == true)
     add_diff(to, labels_text(rule.labels), released == 0 ? "" : "(encrypted)\n",
              "(encrypted: the content of " + rule.file + ")\n");
   else
@@ -240,16 +242,16 @@ json::value proposal_for(const client& api_client, const plan& what) {
   json::value rejected;
   for (const auto& one : api_client.all(
            "/api/v1/proposals?tenant=" + percent_encode(what.wanted->tenant)
-               + "&config_id=" + text_at(what.there, "id"),
+               + "&config_id=" + stringify(what.there, "id"),
            "proposals")) {
-    const auto& asked = member(one, "proposed_changes");
-    if (number_at(one, "base_revision") != number_at(what.there, "revision")
-        || rules_text(list_of(member(asked, "releases"))) != rules)
+    const auto& asked = value_at(one, "proposed_changes");
+    if (integer_at(one, "base_revision") != integer_at(what.there, "revision")
+        || rules_text(items_at(asked, "releases")) != rules)
       continue;
-    const auto status = text_at(one, "status");
+    const auto status = stringify(one, "status");
     if (status == "PENDING" || status == "APPROVED")
       return one;
-    if (status == "REJECTED" && text_at(asked, "comment") == what.comment)
+    if (status == "REJECTED" && stringify(asked, "comment") == what.comment)
       rejected = one;
   }
   return rejected;
@@ -262,9 +264,9 @@ std::int64_t add_version(const client& api_client, plan& change,
       send_if_unchanged(api_client, change.there, "POST", "/versions",
                         content_given(change, rule));
   auto& config = change.there.as_object();
-  config["etag"] = member(added, "etag");
-  config["latest_version_id"] = member(added, "version_id");
-  return number_at(added, "version_id");
+  config["etag"] = value_at(added, "etag");
+  config["latest_version_id"] = value_at(added, "version_id");
+  return integer_at(added, "version_id");
 }
 
 } // namespace
@@ -272,8 +274,8 @@ std::int64_t add_version(const client& api_client, plan& change,
 bool plan::needs_approval() const {
   const auto* changed = settings.if_contains("approval_settings");
   const auto& approval =
-      changed != nullptr ? *changed : member(there, "approval_settings");
-  return member(approval, "required") == true;
+      changed != nullptr ? *changed : value_at(there, "approval_settings");
+  return value_at(approval, "required") == true;
 }
 
 plan make_plan(const client& api_client, const wanted_config& wanted,
@@ -289,7 +291,7 @@ plan make_plan(const client& api_client, const wanted_config& wanted,
     if (released == 0 || out.versions.back() != released)
       compare_content(out, known, rule, released);
   }
-  const auto before = rules_text(list_of(member(out.there, "releases")));
+  const auto before = rules_text(items_at(out.there, "releases"));
   const auto after = rules_text(rules_of(out));
   out.rules_differ = before != after;
   add_diff(out, "rules", before, after);
@@ -325,9 +327,9 @@ void follow(const client& api_client, plan& what) {
     what.there = api_client.send("POST", "/api/v1/mgt/configs", given);
     if (wanted.rules.size() == 1)
       return;
-    made[wanted.rules.back().content] = number_at(what.there, "version_id");
+    made[wanted.rules.back().content] = integer_at(what.there, "version_id");
   } else if (!what.settings.empty()) {
-    const auto revision = member(what.there, "revision");
+    const auto revision = value_at(what.there, "revision");
     what.there =
         send_if_unchanged(api_client, what.there, "PUT", "", what.settings);
     what.there.as_object()["revision"] = revision;
@@ -347,8 +349,8 @@ void follow(const client& api_client, plan& what) {
       api_client, what.there, "PUT", "/releases",
       json::object{{"releases", rules_of(what)},
                    {"comment", what.comment},
-                   {"if_revision", member(what.there, "revision")}});
-  if (const auto& id = member(answer, "proposal_id"); !id.is_null())
+                   {"if_revision", value_at(what.there, "revision")}});
+  if (const auto& id = value_at(answer, "proposal_id"); !id.is_null())
     what.proposal = json::object{{"id", id}, {"status", "PENDING"}};
 }
 

@@ -38,9 +38,9 @@ json::value send_if_unchanged(const client& api_client,
                               const std::string& below,
                               const json::object& body) {
   const auto path = path_by_id(config);
-  if (const auto& etag = member(config, "etag"); !etag.is_null()) {
+  if (const auto& etag = value_at(config, "etag"); !etag.is_null()) {
     // Some proxies drop the body of a DELETE.
-    const auto query = encoded({{"if_etag", text_of(etag)}});
+    const auto query = encoded({{"if_etag", stringify(etag)}});
     return api_client.send(method, path + below + '?' + query,
                            body.empty() ? json::value() : json::value(body));
   }
@@ -48,7 +48,7 @@ json::value send_if_unchanged(const client& api_client,
   const auto current = api_client.get(path);
   for (const auto* field : {"revision", "latest_version_id", "schema",
                             "retention_policy", "approval_settings"})
-    if (member(current, field) != member(config, field))
+    if (value_at(current, field) != value_at(config, field))
       refuse("the config has changed since it was read",
              errc::failed_precondition);
   return api_client.send(method, path + below,
@@ -66,17 +66,18 @@ std::vector<std::string> exceeded_quotas(const client& api_client,
     const auto status = tenant_status(api_client, tenant);
     const auto check_quota = [&](const plan& change, const char* quota,
                                  std::int64_t needed) {
-      const auto limit = number_at(member(status, "quotas"), quota);
+      const auto limit = integer_at(value_at(status, "quotas"), quota);
       if (limit != 0 && needed > limit)
         faults.push_back(change.wanted->path() + ": exceeds the tenant's quota "
                          + quota + '=' + std::to_string(limit));
     };
-    auto configs = number_at(member(status, "usage"), "current_config_count");
+    auto configs =
+        integer_at(value_at(status, "usage"), "current_config_count");
     for (const auto* change : changes) {
       if (change->there.is_null())
         check_quota(*change, "max_configs", ++configs);
       check_quota(*change, "max_versions_per_config",
-                  number_at(change->there, "version_count")
+                  integer_at(change->there, "version_count")
                       + new_versions(*change));
     }
   }

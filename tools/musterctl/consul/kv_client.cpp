@@ -8,9 +8,9 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
-#include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/environment.hpp"
@@ -38,11 +38,10 @@ result<std::uint16_t> find_port(const node_client& node) {
                 "cannot find the Consul port; pass --consul-port ("
                     + report.error().message + ')');
   }
-  if (const auto* apis = report->if_contains("apis"))
-    for (const auto& api : conflux::list_of(*apis))
-      if (const auto at = parse_host_port(conflux::text_at(api, "address"));
-          at && conflux::text_at(api, "name") == "Consul")
-        return at->port;
+  for (const auto& api : items_at(*report, "apis"))
+    if (const auto at = parse_host_port(stringify(api, "address"));
+        at && stringify(api, "name") == "Consul")
+      return at->port;
   return fail(errc::failed_precondition,
               "the Consul API is not enabled on " + node.name()
                   + "; start the node with --consul.enabled=true");
@@ -76,9 +75,8 @@ result<std::string> call(const node_client& consul, const kv_request& wanted,
 }
 
 result<text_table> entries_in(const std::string& body, bool with_values) {
-  boost::system::error_code broken;
-  const auto parsed = boost::json::parse(body, broken);
-  if (broken || !parsed.is_array())
+  const auto parsed = parse_or_null(body);
+  if (!parsed.is_array())
     return fail(errc::data_loss, "unexpected response: not a list of keys");
   text_table out{{"key", "size", "flags", "modifyIndex", "session"},
                  {},
@@ -86,13 +84,13 @@ result<text_table> entries_in(const std::string& body, bool with_values) {
   if (with_values)
     out.names.insert(out.names.end(), {"value", "valueBase64"});
   for (const auto& each : parsed.get_array()) {
-    const auto stored = conflux::text_at(each, "Value");
+    const auto stored = stringify(each, "Value");
     const auto value =
         decode(base64::plain, stored.substr(0, stored.find('='))).value_or("");
-    out.rows.push_back(
-        {conflux::text_at(each, "Key"), std::to_string(value.size()),
-         conflux::text_at(each, "Flags"), conflux::text_at(each, "ModifyIndex"),
-         conflux::text_at(each, "Session")});
+    out.rows.push_back({stringify(each, "Key"), std::to_string(value.size()),
+                        stringify(each, "Flags"),
+                        stringify(each, "ModifyIndex"),
+                        stringify(each, "Session")});
     if (with_values)
       out.rows.back().insert(
           out.rows.back().end(),

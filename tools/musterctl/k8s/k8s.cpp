@@ -6,7 +6,7 @@
 #include <boost/json/value.hpp>
 
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/apis/k8s/client/object.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"
@@ -17,8 +17,6 @@ namespace muster::ctl {
 
 namespace {
 namespace k8s_commands {
-
-using k8s::items_at;
 
 struct k8s_request {
   node_options at;
@@ -43,27 +41,24 @@ result<boost::json::value> call(const k8s_request& wanted,
   return object_in(response->body);
 }
 
-std::string field(const boost::json::value& of, std::string_view name) {
-  return conflux::text_at(of, name);
-}
-
 std::string notes_of(const boost::json::value& task,
                      const std::string& cluster) {
   std::string out;
   const auto note = [&](const std::string& text) {
-    out += printable(cluster + ", " + field(task, "name") + ": " + text) + '\n';
+    out += printable(cluster + ", " + stringify(task, "name") + ": " + text)
+           + '\n';
   };
-  if (const auto& last = k8s::value_at(task, {"lastError"}); !last.is_null())
+  if (const auto& last = value_at(task, {"lastError"}); !last.is_null())
     note("last error at "
-         + utc_text(static_cast<std::uint64_t>(k8s::number_at(last, {"time"})))
-         + 'Z' + ": " + field(last, "message"));
-  if (k8s::number_at(task, {"held"}) != 0)
-    note(field(task, "held")
+         + utc_text(static_cast<std::uint64_t>(number_at(last, {"time"}))) + 'Z'
+         + ": " + stringify(last, "message"));
+  if (number_at(task, {"held"}) != 0)
+    note(stringify(task, "held")
          + " are kept although Kubernetes does not list them; if they are "
            "really gone, run `musterctl k8s prune "
          + cluster + '`');
   for (const auto& one : items_at(task, {"problems"}))
-    note(field(one, "object") + ": " + field(one, "message"));
+    note(stringify(one, "object") + ": " + stringify(one, "message"));
   return out;
 }
 
@@ -76,23 +71,24 @@ std::string status_as_text(const boost::json::value& status,
   bool has_more = false;
   for (const auto& cluster : items_at(status, {"clusters"}))
     for (const auto& task : items_at(cluster, {"tasks"})) {
-      const auto name = field(cluster, "name");
-      tasks.rows.push_back({name, field(task, "name"), field(task, "state"),
-                            field(task, "synced"), field(task, "problemCount"),
-                            field(task, "lagMs") + " ms"});
+      const auto name = stringify(cluster, "name");
+      tasks.rows.push_back({name, stringify(task, "name"),
+                            stringify(task, "state"), stringify(task, "synced"),
+                            stringify(task, "problemCount"),
+                            stringify(task, "lagMs") + " ms"});
       notes += notes_of(task, name);
-      const auto rows = items_at(task, {"items"});
+      const auto& rows = items_at(task, {"items"});
       for (const auto& one : rows)
-        items.rows.push_back({name, field(task, "name"), field(one, "from"),
-                              field(one, "to"), field(one, "count")});
-      has_more |=
-          std::cmp_less(rows.size(), k8s::number_at(task, {"itemCount"}));
+        items.rows.push_back({name, stringify(task, "name"),
+                              stringify(one, "from"), stringify(one, "to"),
+                              stringify(one, "count")});
+      has_more |= std::cmp_less(rows.size(), number_at(task, {"itemCount"}));
     }
   for (const auto& one : items_at(status, {"formerClusters"}))
-    notes += printable(conflux::text_of(one))
+    notes += printable(stringify(one))
              + " is no longer in the settings; `musterctl k8s prune` removes "
                "what was imported from it.\n";
-  auto out = k8s::flag_at(status, {"running"})
+  auto out = flag_at(status, {"running"})
                  ? as_table(tasks)
                  : "No member runs the sync at the moment. After a restore, it "
                    "waits for `musterctl resume`.\n";
@@ -116,7 +112,7 @@ result<std::string> prune(const k8s_request& wanted) {
                                   .path = "/muster/v1/k8s/prune",
                                   .query = {{"cluster", wanted.cluster}}});
   MUSTER_TRY(done);
-  return printable(wanted.cluster + ": " + field(*done, "message")) + '\n';
+  return printable(wanted.cluster + ": " + stringify(*done, "message")) + '\n';
 }
 
 } // namespace k8s_commands

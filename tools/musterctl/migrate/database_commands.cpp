@@ -12,7 +12,7 @@
 
 #include "actors/core/base/hex.hpp"
 #include "actors/support/accounts/random.hpp"
-#include "protocols/apis/k8s/client/object.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"
@@ -23,9 +23,6 @@ namespace {
 namespace database_commands {
 
 using boost::json::value;
-using k8s::flag_at;
-using k8s::items_at;
-using k8s::number_at;
 using std::chrono::steady_clock;
 
 constexpr milliseconds poll_interval{200};
@@ -43,14 +40,10 @@ struct database_request {
 /// The results of the partitions that are done.
 using partition_results = std::map<std::int64_t, value>;
 
-std::string text_of(const value& in, std::string_view name) {
-  return std::string(k8s::text_at(in, {name}));
-}
-
 std::string suspended_member(const value& progress) {
   for (const auto& member : items_at(progress, {"members"}))
     if (flag_at(member, {"suspended"}))
-      return text_of(member, "address");
+      return string_at(member, "address");
   return {};
 }
 
@@ -107,12 +100,13 @@ std::string collect(const value& progress, partition_results& done) {
   for (const auto& member : items_at(progress, {"members"}))
     for (const auto& each : items_at(member, {"partitions"})) {
       const auto number = number_at(each, {"partition"});
-      const auto problem = text_of(member, "error");
+      const auto problem = string_at(member, "error");
       if (flag_at(each, {"done"}))
         done.try_emplace(number, each);
       else
-        errors[number] =
-            problem.empty() ? "" : text_of(member, "address") + ": " + problem;
+        errors[number] = problem.empty()
+                             ? ""
+                             : string_at(member, "address") + ": " + problem;
     }
   for (std::int64_t p = 0; p < number_at(progress, {"partitions"}); ++p) {
     if (done.contains(p))
@@ -160,8 +154,8 @@ summary summarize(const partition_results& all, const std::string& format) {
          {std::pair{"differences", "differs"}, {"repaired", "repaired"}}) {
       counts[state] += number_at(partition, {list, "count"});
       for (const auto& one : items_at(partition, {list, "examples"}))
-        rows.rows.push_back({text_of(one, "kind"), text_of(one, "name"), state,
-                             text_of(one, "problem")});
+        rows.rows.push_back({string_at(one, "kind"), string_at(one, "name"),
+                             state, string_at(one, "problem")});
     }
   }
   const auto differences = counts["differs"];
@@ -216,7 +210,7 @@ result<void> claim_database(const node_client& node) {
     if (state == nullptr)
       return fail(errc::aborted,
                   "the node has restarted or dropped the claim; try again");
-    if (const auto problem = text_of(*state, "error"); !problem.empty())
+    if (const auto problem = string_at(*state, "error"); !problem.empty())
       return fail(errc::unavailable,
                   "cannot claim the database: " + printable(problem));
     if (flag_at(*state, {"done"}))

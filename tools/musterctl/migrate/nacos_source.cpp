@@ -9,6 +9,7 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/keys.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/outbound/blocking.hpp"
 #include "storage/sql/rows.hpp"
 
@@ -134,10 +135,6 @@ sql_row row_of(const json::value& item) {
   return out;
 }
 
-const json::value* member(const json::value& of, std::string_view name) {
-  return of.is_object() ? of.get_object().if_contains(name) : nullptr;
-}
-
 parameters with(parameters all, const char* name, const std::string& value) {
   all.emplace_back(name, value);
   return all;
@@ -235,10 +232,7 @@ private:
       return {};
     if (std::string_view(api_.client_config) == v1.client_config)
       return std::move(answer.body);
-    boost::system::error_code broken;
-    const auto parsed = json::parse(answer.body, broken);
-    const auto* data = member(parsed, "data");
-    return data != nullptr ? row_of(*data)["content"] : std::string();
+    return row_of(value_at(parse_or_null(answer.body), "data"))["content"];
   }
 
   /// An empty row means that the item does not exist or has been deleted.
@@ -261,12 +255,12 @@ private:
     for (int number = 1;; ++number) {
       const auto page =
           get(path, with(paged, "pageNo", std::to_string(number)));
-      const auto* items = member(page, "pageItems");
-      if (items == nullptr || !items->is_array())
+      const auto* items = value_at(page, "pageItems").if_array();
+      if (items == nullptr)
         failed(path, "something other than a page of a list");
-      for (const auto& each : items->get_array())
+      for (const auto& each : *items)
         all.emplace_back(row_of(each)).erase("content");
-      if (items->get_array().empty()
+      if (items->empty()
           || all.size() >= parse_number<std::size_t>(row_of(page)["totalCount"])
                                .value_or(0))
         return all;
@@ -305,8 +299,7 @@ private:
                         + refusal_in(answer.status, answer.body).message);
     if (code.empty())
       return parsed;
-    const auto* data = member(parsed, "data");
-    return data != nullptr ? *data : json::value();
+    return value_at(parsed, "data");
   }
 
   [[noreturn]] static void failed(const std::string& asked,

@@ -10,8 +10,8 @@
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/apis/nacos/codec/config_type.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/cli/options.hpp"
-#include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
@@ -95,7 +95,7 @@ result<json::object> fetch_stored(const node_client& node,
 
 /// The history row of an update holds the content that was replaced.
 bool is_update_row(const json::object& row) {
-  return text_in(row, "opType").starts_with('U');
+  return string_at(row, "opType").starts_with('U');
 }
 
 /// What an update published is in the next row for the same main or gray
@@ -103,7 +103,7 @@ bool is_update_row(const json::object& row) {
 result<json::object> published_by(const node_client& node,
                                   config_request wanted,
                                   const json::object& update) {
-  const auto gray = text_in(update, "grayName");
+  const auto gray = string_at(update, "grayName");
   wanted.version.clear();
   auto gray_key = key_of(wanted);
   gray_key.emplace_back("grayName", gray);
@@ -118,12 +118,12 @@ result<json::object> published_by(const node_client& node,
   MUSTER_TRY(history);
   std::ranges::reverse(history->rows);
   for (const auto& row : history->rows) {
-    if (!natural_less(text_in(update, "id"), row[0])
+    if (!natural_less(string_at(update, "id"), row[0])
         || (row[1] == "gray") == gray.empty())
       continue;
     wanted.version = row[0];
     if (auto next = fetch_stored(node, wanted);
-        !next || text_in(*next, "grayName") == gray)
+        !next || string_at(*next, "grayName") == gray)
       return next;
   }
   return current;
@@ -163,7 +163,7 @@ result<named_text> content_of(const node_client& node,
                               const config_request& wanted) {
   const auto found = fetch(node, wanted);
   MUSTER_TRY(found);
-  return named_text{name_of(wanted), text_in(*found, "content")};
+  return named_text{name_of(wanted), string_at(*found, "content")};
 }
 
 result<std::int64_t> count_configs(const node_client& node, parameters query) {
@@ -171,7 +171,7 @@ result<std::int64_t> count_configs(const node_client& node, parameters query) {
   const auto page = ask_object(
       node, {.path = std::string{config_path} + "/list", .query = query});
   MUSTER_TRY(page);
-  return number_in(*page, "totalCount");
+  return number_at(*page, "totalCount", -1);
 }
 
 /// Returns 1 if exactly this config exists, otherwise 0.
@@ -197,10 +197,8 @@ result<json::object> kept_fields(const node_client& node,
 
 /// Returns the names in one list of an import response.
 std::vector<std::string> names_in(const json::object& answer, const char* key) {
-  const auto* items = answer.if_contains(key);
-  if (items == nullptr)
-    return {};
-  const auto all = rows_in(*items, {"", {"itemName", "group", "dataId"}});
+  const auto all =
+      rows_in(value_at(answer, key), {"", {"itemName", "group", "dataId"}});
   std::vector<std::string> out;
   if (all)
     for (const auto& row : all->rows)
@@ -210,8 +208,8 @@ std::vector<std::string> names_in(const json::object& answer, const char* key) {
 
 result<std::string> import_report(const json::object& answer,
                                   const std::string& format) {
-  const auto written = std::to_string(number_in(answer, "succCount"));
-  const auto skipped = std::to_string(number_in(answer, "skipCount"));
+  const auto written = std::to_string(number_at(answer, "succCount", -1));
+  const auto skipped = std::to_string(number_at(answer, "skipCount", -1));
   const auto unknown = names_in(answer, "unrecognizedData");
   for (const auto& name : unknown)
     std::fprintf(stderr, "not imported: %s\n", name.c_str());
@@ -244,13 +242,13 @@ result<std::string> get_config(const node_client& node,
   const auto found = fetch(node, wanted);
   MUSTER_TRY(found);
   if (wanted.format.empty())
-    return for_output(text_in(*found, "content"));
+    return for_output(string_at(*found, "content"));
   text_table one{{"namespaceId", "groupName", "dataId", "type", "appName",
                   "configTags", "desc", "md5", "content"},
                  {}};
   auto& row = one.rows.emplace_back();
   for (const auto& name : one.names)
-    row.push_back(text_in(*found, name.c_str()));
+    row.push_back(string_at(*found, name));
   return shown(one, wanted.format);
 }
 
@@ -267,7 +265,7 @@ result<std::string> put_config(const node_client& node,
                 "the content is not UTF-8; save it in that encoding");
   const auto kept = kept_fields(node, wanted);
   MUSTER_TRY(kept);
-  if (!text_in(*kept, "encryptedDataKey").empty())
+  if (!string_at(*kept, "encryptedDataKey").empty())
     return fail(errc::failed_precondition,
                 name_of(wanted)
                     + " is encrypted by its clients; publish it "
@@ -282,7 +280,7 @@ result<std::string> put_config(const node_client& node,
                          {"effect", ""},
                          {"schema", ""}};
   for (const auto& [name, value] : given)
-    if (auto text = value.empty() ? text_in(*kept, name.c_str()) : value;
+    if (auto text = value.empty() ? string_at(*kept, name) : value;
         !text.empty())
       sent.form.emplace_back(name, std::move(text));
   sent.form.emplace_back("content", *content);
@@ -328,7 +326,7 @@ result<std::string> list_history(const node_client& node,
   const auto current = fetch_stored(node, wanted);
   if (!current && current.error().code != errc::not_found)
     return std::unexpected(current.error());
-  show_published_md5s(*all, current ? text_in(*current, "md5") : "");
+  show_published_md5s(*all, current ? string_at(*current, "md5") : "");
   all->names = {"version", "time", "change", "kind", "user", "from", "md5"};
   for (auto& row : all->rows) {
     auto& moment = row[1];
@@ -350,7 +348,7 @@ result<std::string> roll_back(const node_client& node,
       && (wanted.is_as_of || version.error().code == errc::not_found
           || version.error().code == errc::invalid_argument))
     return std::unexpected(version.error());
-  const auto gray = version ? printable(text_in(*version, "grayName")) : "";
+  const auto gray = version ? printable(string_at(*version, "grayName")) : "";
   if (wanted.is_as_of) {
     if (!version->contains("opType")) {
       if (!gray.empty())
@@ -358,7 +356,7 @@ result<std::string> roll_back(const node_client& node,
              + "', not to the main version");
       return name_of(wanted) + ": already in effect\n";
     }
-    stored.version = text_in(*version, "id");
+    stored.version = string_at(*version, "id");
   }
   const auto done = change(
       node, "POST", std::string{history_path} + "/rollback", key_of(stored));

@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
 
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"
@@ -103,7 +104,7 @@ result<std::string> remove_space(const node_client& node,
     return std::unexpected(known.error());
   MUSTER_TRY(change(node, "DELETE", spaces_path, which));
   if (known && known->is_object())
-    if (const auto count = number_in(known->get_object(), "configCount");
+    if (const auto count = number_at(known->get_object(), "configCount", -1);
         count > 0)
       warn("the configs of this namespace (" + std::to_string(count)
            + ") were not deleted, and clients can still read them");

@@ -84,10 +84,9 @@ sdk::options options_of(const watch_request& wanted) {
   out.api = wanted.is_conflux ? sdk::protocol::conflux : sdk::protocol::nacos;
   add_servers(wanted, out);
   out.names = {wanted.name};
-  out.tenant =
-      wanted.tenant.empty() && wanted.is_conflux
-          ? conflux::text_at(conflux::read_defaults(), "default_tenant")
-          : wanted.tenant;
+  out.tenant = wanted.tenant.empty() && wanted.is_conflux
+                   ? stringify(conflux::read_defaults(), "default_tenant")
+                   : wanted.tenant;
   out.app = wanted.app;
   out.env = wanted.env;
   if (!wanted.space.empty())
@@ -96,7 +95,7 @@ sdk::options options_of(const watch_request& wanted) {
     out.group = wanted.group;
   const auto labels = conflux::pairs_in(wanted.labels, "--labels");
   for (const auto& each : labels)
-    out.labels[each.key()] = conflux::text_of(each.value());
+    out.labels[each.key()] = stringify(each.value());
   out.user = wanted.user;
   if (!wanted.password_file.empty())
     out.password = first_line_of(wanted.password_file);

@@ -5,8 +5,8 @@
 
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
-#include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
@@ -21,8 +21,8 @@ constexpr std::size_t checked_bytes_max = (std::size_t{256} << 10U) + 1;
 std::vector<std::string> texts_at(const boost::json::value& in,
                                   const char* name) {
   std::vector<std::string> out;
-  for (const auto& one : conflux::list_of(conflux::member(in, name)))
-    out.push_back(conflux::text_of(one));
+  for (const auto& one : items_at(in, name))
+    out.push_back(stringify(one));
   return out;
 }
 
@@ -102,15 +102,14 @@ result<boost::json::value> explain(const node_client& node,
 }
 
 std::string explanation_as_text(const boost::json::value& explanation) {
-  using conflux::text_at;
   std::string out;
   for (const auto& one : xds_rules::texts_at(explanation, "steps"))
     out += printable(one) + "\n";
   text_table table{{"cluster", "share", "instances", "healthy"}, {}};
-  for (const auto& one :
-       conflux::list_of(conflux::member(explanation, "destinations")))
-    table.rows.push_back({text_at(one, "cluster"), text_at(one, "share"),
-                          text_at(one, "instances"), text_at(one, "healthy")});
+  for (const auto& one : items_at(explanation, "destinations"))
+    table.rows.push_back({stringify(one, "cluster"), stringify(one, "share"),
+                          stringify(one, "instances"),
+                          stringify(one, "healthy")});
   return out + (table.rows.empty() ? "" : "\n" + as_table(table));
 }
 

@@ -23,10 +23,6 @@ namespace muster::ctl {
 namespace {
 namespace xds_commands {
 
-using conflux::list_of;
-using conflux::member;
-using conflux::text_at;
-
 constexpr std::uint16_t default_xds_port = 15010;
 
 struct xds_request {
@@ -78,24 +74,24 @@ result<std::string> print_bootstrap(const xds_request& wanted) {
 /// Adds the client's row, and a line to `notes` for each of its last NACKs.
 void add_client(const boost::json::value& client, const std::string& node,
                 text_table& to, std::string& notes) {
-  const auto id = text_at(client, "id");
-  auto& row = to.rows.emplace_back(std::vector{id, text_at(client, "address"),
-                                               text_at(client, "agent"),
-                                               text_at(client, "mode"), node});
+  const auto id = stringify(client, "id");
+  auto& row = to.rows.emplace_back(
+      std::vector{id, stringify(client, "address"), stringify(client, "agent"),
+                  stringify(client, "mode"), node});
   const auto first_type = row.size();
   row.resize(to.names.size(), "-");
-  for (const auto& one : list_of(member(client, "types"))) {
-    const auto type = text_at(one, "type");
-    auto version = text_at(one, "sentVersion").substr(0, 8);
+  for (const auto& one : items_at(client, "types")) {
+    const auto type = stringify(one, "type");
+    auto version = stringify(one, "sentVersion").substr(0, 8);
     // That is the version of a response without resources.
     if (version == "00000000")
       version.clear();
     for (auto at = first_type; at < row.size(); ++at)
       if (to.names[at] == type)
-        row[at] = text_at(one, "state") + " " + version;
-    if (const auto& nack = member(one, "lastNack"); !nack.is_null())
+        row[at] = stringify(one, "state") + " " + version;
+    if (const auto& nack = value_at(one, "lastNack"); !nack.is_null())
       notes += printable("Last NACK of " + id + " for " + type + ": "
-                         + text_at(nack, "message"))
+                         + stringify(nack, "message"))
                + "\n";
   }
 }
@@ -106,26 +102,26 @@ std::string status_as_text(const boost::json::value& status) {
                      {}};
   std::string notes;
   std::int64_t count = 0;
-  for (const auto& node : list_of(member(status, "nodes"))) {
-    count += conflux::number_at(node, "clientCount");
-    for (const auto& client : list_of(member(node, "clients")))
-      add_client(client, text_at(node, "address"), clients, notes);
+  for (const auto& node : items_at(status, "nodes")) {
+    count += conflux::integer_at(node, "clientCount");
+    for (const auto& client : items_at(node, "clients"))
+      add_client(client, stringify(node, "address"), clients, notes);
   }
   if (std::cmp_greater(count, clients.rows.size()))
     notes += "Only " + std::to_string(clients.rows.size())
              + " clients are shown; select others with --id.\n";
-  for (const auto& node : list_of(member(status, "silentNodes")))
-    notes += "The node " + printable(conflux::text_of(node))
+  for (const auto& node : items_at(status, "silentNodes"))
+    notes += "The node " + printable(stringify(node))
              + " did not report its clients.\n";
   for (const auto& [list, title] :
        {std::pair{"problems", "Problem in "}, {"notes", "Note on "}})
-    for (const auto& one : list_of(member(status, list)))
-      notes += printable(title + text_at(one, "source") + ": "
-                         + text_at(one, "message"))
+    for (const auto& one : items_at(status, list))
+      notes += printable(title + stringify(one, "source") + ": "
+                         + stringify(one, "message"))
                + "\n";
-  return "Services: " + text_at(status, "services")
+  return "Services: " + stringify(status, "services")
          + ". Clients: " + std::to_string(count)
-         + ". Problems: " + text_at(status, "problemCount") + ".\n"
+         + ". Problems: " + stringify(status, "problemCount") + ".\n"
          + (clients.rows.empty() ? "" : "\n" + as_table(clients))
          + (notes.empty() ? "" : "\n" + notes);
 }

@@ -7,12 +7,11 @@
 
 #include "protocols/apis/conflux/access/authorization.hpp"
 #include "protocols/apis/conflux/operations/operations.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 
 /// Helpers shared by the login, tenant and role routes.
 namespace muster::conflux {
 
-/// Returns an empty string if the member is missing or not a string.
-std::string text_in(const json::object& given, std::string_view name);
 /// Reads a non-negative integer, also from a string; otherwise returns nothing.
 std::optional<std::uint64_t> count_in(const json::value& given);
 

@@ -119,8 +119,8 @@ awaitable<http::response> log_in(common::context& request) {
   const auto given = body_of(request.request);
   if (!given)
     co_return respond(given.error());
-  auto user = text_in(*given, "username");
-  auto password = text_in(*given, "password");
+  auto user = string_at(*given, "username");
+  auto password = string_at(*given, "password");
   if (user.empty() || password.empty())
     co_return respond(
         error{errc::invalid_argument,
@@ -153,7 +153,7 @@ awaitable<http::response> refresh(common::context& request) {
   const auto given = body_of(request.request);
   if (!given)
     co_return respond(given.error());
-  auto shown = text_in(*given, "refresh_token");
+  auto shown = string_at(*given, "refresh_token");
   if (shown.empty())
     shown = common::read_bearer(request.request).token;
   if (shown.empty())

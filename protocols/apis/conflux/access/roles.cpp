@@ -145,10 +145,10 @@ json::array names_below(const accounts::user_roles& of,
 /// In the short form, the tenant may be taken from the resource.
 std::string tenant_named(const json::object& given) {
   for (const auto* name : {"tenant", "tenant_id"})
-    if (auto found = text_in(given, name); !found.empty())
+    if (auto found = string_at(given, name); !found.empty())
       return found;
   constexpr std::string_view front = "/tenants/";
-  const auto resource = text_in(given, "resource");
+  const auto resource = string_at(given, "resource");
   if (!resource.starts_with(front))
     return {};
   return resource.substr(front.size(),
@@ -172,10 +172,10 @@ struct grant {
 };
 
 result<act> act_in(const json::object& given) {
-  if (const auto found = act_named(text_in(given, "action")))
+  if (const auto found = act_named(string_at(given, "action")))
     return *found;
   return fail(errc::invalid_argument,
-              "invalid action '" + audit::clip(text_in(given, "action"))
+              "invalid action '" + audit::clip(string_at(given, "action"))
                   + "': expected read, write, delete, list, publish or admin");
 }
 
@@ -186,7 +186,7 @@ awaitable<result<grant>> grant_of(const call& by, json::object given) {
   const auto tenant =
       co_await authorize_tenant(by, act::admin, std::move(name));
   MUSTER_CO_TRY(tenant);
-  const auto word = text_in(given, "role");
+  const auto word = string_at(given, "role");
   if (is_global_role(word))
     co_return fail(errc::invalid_argument,
                    "the permissions of the built-in role " + word
@@ -195,7 +195,8 @@ awaitable<result<grant>> grant_of(const call& by, json::object given) {
   const auto does = act_in(given);
   if (!role || !does)
     co_return std::unexpected(role ? does.error() : role.error());
-  auto what = permission_of(tenant->name(), text_in(given, "resource"), *does);
+  auto what =
+      permission_of(tenant->name(), string_at(given, "resource"), *does);
   MUSTER_CO_TRY(what);
   co_return grant{tenant->name(), std::move(*role), std::move(*what)};
 }
@@ -240,12 +241,12 @@ awaitable<result<void>> may_ask_about(const call& by, std::string user,
 
 result<bool> is_allowed(const access::caller& who, const std::string& tenant,
                         const json::object& given) {
-  const auto resource = text_in(given, "resource");
+  const auto resource = string_at(given, "resource");
   if ((resource + "/").starts_with("/tenants/" + tenant + "/cluster/")) {
-    const auto wants = cluster_act_named(text_in(given, "action"));
+    const auto wants = cluster_act_named(string_at(given, "action"));
     if (!wants)
       return fail(errc::invalid_argument,
-                  "invalid action '" + audit::clip(text_in(given, "action"))
+                  "invalid action '" + audit::clip(string_at(given, "action"))
                       + "': expected add_node, remove_node, view_metrics, "
                         "change_config or admin");
     return may(who, *wants);
@@ -272,9 +273,9 @@ awaitable<result<role_grantee>> validate_grantee(const call& by,
                                                  json::object given) {
   const auto table_snapshot = snapshot_for(by);
   MUSTER_CO_TRY(table_snapshot);
-  role_grantee out{text_in(given, "username")};
+  role_grantee out{string_at(given, "username")};
   if (out.name.empty())
-    out.name = text_in(given, "name");
+    out.name = string_at(given, "name");
   const bool has_password = !given["password"].is_null();
   if ((*table_snapshot)->users().find(out.name)) {
     if (has_password)
@@ -291,7 +292,7 @@ awaitable<result<role_grantee>> validate_grantee(const call& by,
   if (!has_password)
     out.generated_password = common::authenticator::generate_password();
   auto password =
-      has_password ? text_in(given, "password") : out.generated_password;
+      has_password ? string_at(given, "password") : out.generated_password;
   auto hash = co_await by.shared.authn->hash(std::move(password));
   MUSTER_CO_TRY(hash);
   out.hash = std::move(*hash);
@@ -328,14 +329,14 @@ awaitable<result<json::object>> create_user_with_role(const call& by,
 
 awaitable<result<api_response>> add_user(const call& by, json::object given) {
   const auto tenant =
-      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
+      co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
   MUSTER_CO_TRY(tenant);
   if (given.contains("roles"))
     co_return fail(
         errc::invalid_argument,
         "`roles` is not supported for a new user; set a single `role`");
-  auto role =
-      given["role"].is_null() ? std::string("viewer") : text_in(given, "role");
+  auto role = given["role"].is_null() ? std::string("viewer")
+                                      : string_at(given, "role");
   auto who = co_await validate_grantee(by, std::move(given));
   MUSTER_CO_TRY(who);
   const unsigned status = who->hash.empty() ? 200 : 201;
@@ -347,7 +348,7 @@ awaitable<result<api_response>> add_user(const call& by, json::object given) {
 
 awaitable<result<api_response>> list_users(const call& by, json::object given) {
   const auto tenant =
-      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
+      co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
   const auto table_snapshot = snapshot_for(by);
   if (!tenant || !table_snapshot)
     co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
@@ -367,7 +368,7 @@ awaitable<result<api_response>> list_users(const call& by, json::object given) {
 
 awaitable<result<api_response>> list_roles(const call& by, json::object given) {
   const auto tenant =
-      co_await authorize_tenant(by, act::list, text_in(given, "tenant"));
+      co_await authorize_tenant(by, act::list, string_at(given, "tenant"));
   const auto table_snapshot = snapshot_for(by);
   if (!tenant || !table_snapshot)
     co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
@@ -381,8 +382,8 @@ awaitable<result<api_response>> list_roles(const call& by, json::object given) {
 }
 
 awaitable<result<api_response>> user_roles(const call& by, json::object given) {
-  const auto user = text_in(given, "user");
-  const auto tenant = text_in(given, "tenant");
+  const auto user = string_at(given, "user");
+  const auto tenant = string_at(given, "tenant");
   MUSTER_CO_TRY(co_await may_ask_about(by, user, tenant));
   auto all = roles_of(by.node, user, roles_prefix(tenant));
   if (user == by.caller.who->name || may(by.caller, act::admin, {}))
@@ -395,13 +396,13 @@ awaitable<result<api_response>> user_roles(const call& by, json::object given) {
 awaitable<result<api_response>> grant_user_role(const call& by,
                                                 json::object given) {
   const auto tenant =
-      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
+      co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
   MUSTER_CO_TRY(tenant);
-  auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
+  auto role = role_to_give(by, tenant->name(), string_at(given, "role"));
   MUSTER_CO_TRY(role);
   MUSTER_CO_TRY(check_assignments(by, tenant->name()));
-  const auto is_new = co_await bind(by, tenant->name(), text_in(given, "user"),
-                                    std::move(*role));
+  const auto is_new = co_await bind(by, tenant->name(),
+                                    string_at(given, "user"), std::move(*role));
   MUSTER_CO_TRY(is_new);
   co_return verdict(*is_new, "the role was assigned",
                     "that assignment already exists");
@@ -410,12 +411,12 @@ awaitable<result<api_response>> grant_user_role(const call& by,
 awaitable<result<api_response>> revoke_user_role(const call& by,
                                                  json::object given) {
   const auto tenant =
-      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
+      co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
   MUSTER_CO_TRY(tenant);
-  const auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
+  const auto role = role_to_give(by, tenant->name(), string_at(given, "role"));
   MUSTER_CO_TRY(role);
   // A path segment is never empty, which would select all users.
-  const auto user = text_in(given, "user");
+  const auto user = string_at(given, "user");
   Command command;
   command.mutable_role_unbind()->set_role(*role);
   command.mutable_role_unbind()->set_user(user);
@@ -430,11 +431,11 @@ awaitable<result<api_response>> revoke_user_role(const call& by,
 awaitable<result<api_response>> list_permissions(const call& by,
                                                  json::object given) {
   const auto tenant =
-      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
+      co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
   const auto table_snapshot = snapshot_for(by);
   if (!tenant || !table_snapshot)
     co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
-  const auto name = role_name(tenant->name(), text_in(given, "role"));
+  const auto name = role_name(tenant->name(), string_at(given, "role"));
   MUSTER_CO_TRY(name);
   json::array all;
   const auto role = (*table_snapshot)->roles().find(*name);
@@ -479,7 +480,7 @@ awaitable<result<api_response>> remove_permission(const call& by,
 
 awaitable<result<api_response>> check_permission(const call& by,
                                                  json::object given) {
-  const auto user = text_in(given, "user_id");
+  const auto user = string_at(given, "user_id");
   const auto tenant = tenant_named(given);
   if (user.empty() || tenant.empty())
     co_return fail(errc::invalid_argument,

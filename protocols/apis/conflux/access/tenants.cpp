@@ -152,7 +152,7 @@ pb::Change::PutTenant suspension(bool is_suspended) {
 
 result<pb::Change::PutTenant> new_tenant(json::object& given) {
   pb::Change::PutTenant out;
-  out.set_name(text_in(given, "name"));
+  out.set_name(string_at(given, "name"));
   out.set_is_new(true);
   MUSTER_TRY(check_name(out.name()));
   auto limits = quotas_of(given["quotas"]);
@@ -225,13 +225,6 @@ awaitable<result<json::object>> look_up(std::shared_ptr<audit::recorder> log,
 
 } // namespace
 
-std::string text_in(const json::object& given, std::string_view name) {
-  const auto* value = given.if_contains(name);
-  return value != nullptr && value->is_string()
-             ? std::string(value->get_string())
-             : std::string();
-}
-
 std::optional<std::uint64_t> count_in(const json::value& given) {
   return given::whole_number<std::uint64_t>(given);
 }
@@ -282,7 +275,7 @@ awaitable<result<api_response>> list_tenants(const call& by,
   MUSTER_CO_TRY(admit_to_api(by));
   const auto size = count_or(given, "limit", page_size_max, page_size_max);
   MUSTER_CO_TRY(size);
-  auto from = decode(base64::url, text_in(given, "cursor"));
+  auto from = decode(base64::url, string_at(given, "cursor"));
   if (!from)
     co_return fail(errc::invalid_argument,
                    "invalid cursor; use the next_cursor of the previous page");
@@ -307,13 +300,13 @@ awaitable<result<api_response>> list_tenants(const call& by,
 
 awaitable<result<api_response>> get_tenant(const call& by, json::object given) {
   MUSTER_CO_TRY(admit_to_api(by));
-  const auto found = co_await find_tenant(by, text_in(given, "tenant"));
+  const auto found = co_await find_tenant(by, string_at(given, "tenant"));
   MUSTER_CO_TRY(found);
   co_return api_response{200, tenant_view(by, *found)};
 }
 
 awaitable<result<api_response>> put_quotas(const call& by, json::object given) {
-  auto name = text_in(given, "tenant");
+  auto name = string_at(given, "tenant");
   given.erase("tenant");
   const auto* inner = given.if_contains("quotas");
   auto limits = quotas_of(inner != nullptr ? *inner : json::value(given));
@@ -327,18 +320,18 @@ awaitable<result<api_response>> put_quotas(const call& by, json::object given) {
 
 awaitable<result<api_response>> suspend_tenant(const call& by,
                                                json::object given) {
-  return alter_tenant(by, text_in(given, "tenant"), suspension(true));
+  return alter_tenant(by, string_at(given, "tenant"), suspension(true));
 }
 
 awaitable<result<api_response>> resume_tenant(const call& by,
                                               json::object given) {
-  return alter_tenant(by, text_in(given, "tenant"), suspension(false));
+  return alter_tenant(by, string_at(given, "tenant"), suspension(false));
 }
 
 /// This works while the tenant's other requests are rejected, and explains why.
 awaitable<result<api_response>> tenant_status(const call& by,
                                               json::object given) {
-  const auto what = whole(text_in(given, "tenant"));
+  const auto what = whole(string_at(given, "tenant"));
   MUSTER_CO_TRY(admit(by, act::list, what, nullptr));
   const auto found = co_await find_tenant(by, what.tenant());
   MUSTER_CO_TRY(found);
@@ -348,11 +341,11 @@ awaitable<result<api_response>> tenant_status(const call& by,
 awaitable<result<api_response>> add_application(const call& by,
                                                 json::object given) {
   const auto tenant =
-      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
+      co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
   MUSTER_CO_TRY(tenant);
   pb::Change::PutTenant put;
   put.set_name(tenant->name());
-  put.set_application(text_in(given, "name"));
+  put.set_application(string_at(given, "name"));
   MUSTER_CO_TRY(check_name(put.application()));
   const auto done = co_await put_tenant(by, std::move(put));
   MUSTER_CO_TRY(done);
@@ -364,7 +357,7 @@ awaitable<result<api_response>> add_application(const call& by,
 awaitable<result<api_response>> list_applications(const call& by,
                                                   json::object given) {
   const auto tenant =
-      co_await authorize_tenant(by, act::list, text_in(given, "tenant"));
+      co_await authorize_tenant(by, act::list, string_at(given, "tenant"));
   MUSTER_CO_TRY(tenant);
   co_return api_response{200, applications_view(*tenant)};
 }
@@ -372,7 +365,7 @@ awaitable<result<api_response>> list_applications(const call& by,
 awaitable<result<api_response>> read_audit(const call& by, json::object given) {
   constexpr std::uint64_t id_max = std::uint64_t{1} << 53;
   const auto tenant =
-      co_await authorize_tenant(by, act::admin, text_in(given, "tenant"));
+      co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
   MUSTER_CO_TRY(tenant);
   if (!by.shared.audit)
     co_return fail(

@@ -143,9 +143,9 @@ result<api::member> newcomer_of(const api::node& node,
   const auto members = node.members();
   const auto& own = members->own();
   if (given.contains("address"))
-    return cluster::member_like(text_in(given, "address"), own);
+    return cluster::member_like(string_at(given, "address"), own);
   const auto offset = own.cluster_port - own.http_port;
-  const auto at = parse_host_port(text_in(given, "raft_address"));
+  const auto at = parse_host_port(string_at(given, "raft_address"));
   if (!at || at->port <= offset)
     return fail(errc::invalid_argument,
                 "raft_address must be host:port with the member's cluster "

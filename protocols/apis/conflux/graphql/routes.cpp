@@ -16,6 +16,7 @@
 #include "protocols/apis/conflux/operations/views.hpp"
 #include "protocols/apis/conflux/watch/subscription.hpp"
 #include "protocols/base/async/offload.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/base/text/words.hpp"
 
 /// Source: https://graphql.github.io/graphql-over-http/draft/
@@ -26,11 +27,6 @@ namespace graphql_api {
 
 constexpr std::size_t body_bytes_max = std::size_t{4} << 20;
 constexpr milliseconds field_timeout{5'000};
-
-std::string text_of(const json::value& value) {
-  return value.is_string() ? std::string(value.get_string())
-                           : json::serialize(value);
-}
 
 awaitable<result<api_response>> fetch_content(const call& by,
                                               json::object all) {
@@ -76,15 +72,11 @@ operation* operation_of(std::string_view field) {
 
 /// Operations take the four parts of a key.
 result<void> split_key(json::object& given) {
-  const auto has = [&](std::string_view name) {
-    const auto* found = given.if_contains(name);
-    return found != nullptr && !found->is_null();
-  };
-  if (!has("key"))
+  if (value_at(given, "key").is_null())
     return {};
-  if (has("id"))
+  if (!value_at(given, "id").is_null())
     return fail(errc::invalid_argument, "specify either id or key, not both");
-  const auto name = name_of_key(text_of(given["key"]));
+  const auto name = name_of_key(stringify(given["key"]));
   MUSTER_TRY(name);
   given.erase("key");
   given["tenant"] = name->tenant();
@@ -108,7 +100,7 @@ void add_introspection(graphql::response_builder& to, graphql::field& root,
   if (root.declared->name == "__schema")
     to.add(root, graphql::described_schema());
   else if (root.declared->name == "__type")
-    to.add(root, graphql::described_type(text_of(root.given["name"])));
+    to.add(root, graphql::described_type(stringify(root.given["name"])));
   else
     to.add(root, is_mutation ? "Mutation" : "Query");
 }
@@ -202,8 +194,7 @@ plan_of(const http::request& request) {
       || !(name.is_null() || name.is_string()))
     return bad("a request must have the string 'query', and can have the "
                "object 'variables' and the string 'operationName'");
-  return graphql::make_plan(*query, name.is_null() ? "" : text_of(name),
-                            variables.get_object());
+  return graphql::make_plan(*query, stringify(name), variables.get_object());
 }
 
 awaitable<http::response> serve_graphql(common::context& c) {

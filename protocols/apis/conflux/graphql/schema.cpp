@@ -6,6 +6,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::conflux::graphql {
@@ -339,9 +340,7 @@ const json::value& described_schema() {
 }
 
 const json::value& described_type(std::string_view name) {
-  static const json::value none;
-  const auto* found = schema().by_name.if_contains(name);
-  return found != nullptr ? *found : none;
+  return value_at(schema().by_name, name);
 }
 
 std::string member_name(std::string_view field) {

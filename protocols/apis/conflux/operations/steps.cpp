@@ -8,6 +8,7 @@
 #include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/guards/sealer.hpp"
 #include "protocols/base/async/offload.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::conflux::steps {
@@ -54,8 +55,7 @@ result<void> admit_to(const call& by, const json::object& asked, act wants,
     return admitted;
   if (!is_there)
     return fail(errc::not_found, "there is no config " + path_text(name));
-  if (const auto* given_etag = asked.if_contains("if_etag");
-      given_etag != nullptr && !given_etag->is_null()) {
+  if (!value_at(asked, "if_etag").is_null()) {
     const auto etag = given::text(asked, "if_etag");
     if (!etag)
       return why(etag);

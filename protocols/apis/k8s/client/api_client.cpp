@@ -1,7 +1,5 @@
 #include "protocols/apis/k8s/client/api_client.hpp"
 
-#include <boost/json/parse.hpp>
-
 #include "actors/core/base/utf8.hpp"
 #include "protocols/apis/k8s/client/object.hpp"
 #include "protocols/outbound/client.hpp"
@@ -21,10 +19,8 @@ constexpr std::size_t refusal_bytes_max = 600;
 } // namespace
 
 std::string refusal_text(const outbound::response& response) {
-  json::error_code ignored;
-  const auto status = json::parse(
-      std::string_view(response.body).substr(0, std::size_t{64} << 10U),
-      ignored);
+  const auto status = parse_or_null(
+      std::string_view(response.body).substr(0, std::size_t{64} << 10U));
   const auto message = text_at(status, {"message"});
   return std::to_string(response.status) + ' '
          + to_utf8((message.empty() ? response.reason : message)

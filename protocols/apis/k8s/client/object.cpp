@@ -4,45 +4,10 @@
 
 namespace muster::k8s {
 
-const json::value& value_at(const json::value& in, field_path path) {
-  static const json::value absent;
-  const auto* at = &in;
-  for (const auto name : path) {
-    const auto* members = at->if_object();
-    at = members != nullptr ? members->if_contains(name) : nullptr;
-    if (at == nullptr)
-      return absent;
-  }
-  return *at;
-}
-
-std::string_view text_at(const json::value& in, field_path path) {
-  const auto* text = value_at(in, path).if_string();
-  return text != nullptr ? std::string_view(*text) : std::string_view();
-}
-
-std::span<const json::value> items_at(const json::value& in, field_path path) {
-  const auto* items = value_at(in, path).if_array();
-  if (items == nullptr)
-    return {};
-  return {items->data(), items->size()};
-}
-
-std::int64_t number_at(const json::value& in, field_path path) {
-  const auto* number = value_at(in, path).if_int64();
-  return number != nullptr ? *number : 0;
-}
-
-bool flag_at(const json::value& in, field_path path, bool fallback) {
-  const auto* flag = value_at(in, path).if_bool();
-  return flag != nullptr ? *flag : fallback;
-}
-
-label_map texts_at(const json::value& in, field_path path) {
+label_map texts_at(const json::value& in, const field_path& path) {
   label_map out;
-  if (const auto* members = value_at(in, path).if_object())
-    for (const auto& one : *members)
-      out.emplace(one.key(), text_at(one.value(), {}));
+  for (const auto& member : object_at(in, path))
+    out.emplace(member.key(), text_at(member.value()));
   return out;
 }
 
@@ -73,8 +38,7 @@ bool satisfies(const json::value& object, const json::value& patch) {
       return satisfies(value_at(object, {one.key()}), one.value());
     });
   if (patch.is_array())
-    return std::ranges::equal(items_at(object, {}), items_at(patch, {}),
-                              &satisfies);
+    return std::ranges::equal(items_at(object), items_at(patch), &satisfies);
   return object == patch;
 }
 

@@ -1,30 +1,21 @@
 #pragma once
 
-#include <cstdint>
-#include <initializer_list>
 #include <map>
-#include <span>
 #include <string>
 #include <string_view>
 
 #include <boost/json/value.hpp>
+
+#include "protocols/base/fields/lenient_fields.hpp"
 
 /// Reads Kubernetes objects. A field that is absent or has another type counts
 /// as empty. Pure, any thread.
 namespace muster::k8s {
 
 namespace json = boost::json;
-using field_path = std::initializer_list<std::string_view>;
 using label_map = std::map<std::string, std::string, std::less<>>;
 
-/// The results refer to `in`.
-const json::value& value_at(const json::value& in, field_path path);
-std::string_view text_at(const json::value& in, field_path path);
-std::span<const json::value> items_at(const json::value& in, field_path path);
-
-std::int64_t number_at(const json::value& in, field_path path);
-bool flag_at(const json::value& in, field_path path, bool fallback = false);
-label_map texts_at(const json::value& in, field_path path);
+label_map texts_at(const json::value& in, const field_path& path);
 /// Empty if the key is absent.
 std::string_view label_of(const label_map& labels, std::string_view key);
 

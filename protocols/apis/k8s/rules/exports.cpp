@@ -127,7 +127,7 @@ void set_families(const endpoint_groups& groups, const json::value* observed,
   const auto has = observed != nullptr
                        ? items_at(*observed, {"spec", "ipFamilies"})
                        : std::span<const json::value>();
-  const auto first = has.empty() ? *used.begin() : text_at(has.front(), {});
+  const auto first = has.empty() ? *used.begin() : text_at(has.front());
   if (!used.contains(first))
     out.problems.push_back(
         "the Service's first cluster IP is " + std::string(first)

@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/edit_distance.hpp"
@@ -58,7 +57,7 @@ endpoint read_endpoint(const json::value& from, std::string_view address) {
 std::vector<std::string> read_external_addresses(const json::value& service) {
   std::vector<std::string> out;
   for (const auto& one : items_at(service, {"spec", "externalIPs"}))
-    out.emplace_back(text_at(one, {}));
+    out.emplace_back(text_at(one));
   if (!out.empty() || text_at(service, {"spec", "type"}) != "LoadBalancer")
     return out;
   for (const auto& one :
@@ -158,14 +157,13 @@ result<label_map> annotated_metadata(const service_object& service) {
   const auto text = label_of(service.annotations, "muster.io/metadata");
   if (common::blank(text))
     return out;
-  json::error_code ignored;
-  const auto parsed = json::parse(text, ignored);
+  const auto parsed = parse_or_null(text);
   if (!parsed.is_object())
     return fail(errc::invalid_argument,
                 "the annotation muster.io/metadata must be a JSON object");
   for (const auto& one : parsed.get_object())
     out[std::string(one.key())] = one.value().is_string()
-                                      ? std::string(text_at(one.value(), {}))
+                                      ? std::string(text_at(one.value()))
                                       : json::serialize(one.value());
   return out;
 }
@@ -359,9 +357,10 @@ std::optional<slice_object> read_slice(const json::value& from) {
   to.ports = importing::read_ports(items_at(from, {"ports"}));
   // Kubernetes gives no meaning to an endpoint's further addresses.
   for (const auto& one : items_at(from, {"endpoints"}))
-    if (const auto addresses = items_at(one, {"addresses"}); !addresses.empty())
+    if (const auto& addresses = items_at(one, {"addresses"});
+        !addresses.empty())
       to.endpoints.push_back(
-          importing::read_endpoint(one, text_at(addresses.front(), {})));
+          importing::read_endpoint(one, text_at(addresses.front())));
   return out;
 }
 

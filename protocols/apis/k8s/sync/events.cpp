@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/ascii.hpp"
@@ -57,9 +56,8 @@ boost::asio::awaitable<result<void>> create_event(api_client& client,
   const auto found = co_await client.send(lookup, stop);
   if (!found)
     co_return fail(errc::unavailable, found.error().message);
-  json::error_code ignored;
-  const auto list = json::parse(found->body, ignored);
-  const auto items = items_at(list, {"items"});
+  const auto list = parse_or_null(found->body);
+  const auto& items = items_at(list, {"items"});
   const api_request creation{
       .method = "POST",
       .path = space + "/events",

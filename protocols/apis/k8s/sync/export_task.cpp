@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/json/parse.hpp>
-
 #include "actors/core/base/text.hpp"
 
 namespace muster::k8s {
@@ -72,13 +70,12 @@ export_task::send(frontend::job_round& round, const std::string& id,
     co_return status == 404 || status == 409 ? "" : refusal_text(*response);
   if (status != 409)
     co_return refusal_text(*response);
-  json::error_code ignored;
-  const auto sent = json::parse(request.body, ignored);
+  const auto sent = parse_or_null(request.body);
   const std::string name(text_at(sent, {"metadata", "name"}));
   const api_request look{.path = request.path + '/' + name};
   const auto there = co_await client.send(look, round.stop_token());
   MUSTER_CO_TRY(there);
-  const auto other = json::parse(there->body, ignored);
+  const auto other = parse_or_null(there->body);
   if (there->status != 200
       || text_at(other, {"metadata", "labels", owner_label}) == rules().owner)
     co_return "";

@@ -62,7 +62,7 @@ public:
 
   std::optional<std::uint32_t>
   count(std::string_view key, std::uint32_t low,
-        std::uint32_t high = rule_count_max) const {
+        std::uint32_t high = field_count_max) const {
     const auto out = parse_number<std::uint32_t>(text(key));
     if (out && *out >= low && *out <= high)
       return out;

@@ -55,12 +55,12 @@ service_key service_named(std::string_view name) {
 }
 
 /// Consul stores a duration of 0 for one that was not given.
-std::optional<milliseconds> span_of(const rule_field& in) {
+std::optional<milliseconds> span_of(const strict_field& in) {
   const auto out = in.duration();
   return out == milliseconds{0} ? std::nullopt : out;
 }
 
-target target_of(const rule_field& in, const service_key& self) {
+target target_of(const strict_field& in, const service_key& self) {
   for (const auto* name : {"Namespace", "Partition"})
     if (const auto value = in[name].text();
         !value.empty() && value != "default")
@@ -75,7 +75,7 @@ target target_of(const rule_field& in, const service_key& self) {
   return out;
 }
 
-text_match value_match(const rule_field& in) {
+text_match value_match(const strict_field& in) {
   const auto out = read_one_match(in, {{"Exact", kind::exact},
                                        {"Prefix", kind::prefix},
                                        {"Suffix", kind::suffix},
@@ -85,7 +85,7 @@ text_match value_match(const rule_field& in) {
   return out.value_or(text_match{});
 }
 
-route_match match_of(const rule_field& in) {
+route_match match_of(const strict_field& in) {
   route_match out{.ignores_case = in["CaseInsensitive"].flag()};
   if (auto path = read_one_match(in, {{"PathExact", kind::exact},
                                       {"PathPrefix", kind::prefix},
@@ -107,12 +107,13 @@ route_match match_of(const rule_field& in) {
   if (!methods.empty()) {
     const boost::json::value pattern(methods);
     out.headers.push_back(
-        {":method", read_match(kind::regex, rule_field(&pattern, "Methods"))});
+        {":method",
+         read_match(kind::regex, strict_field(&pattern, "Methods"))});
   }
   return out;
 }
 
-std::optional<retry_policy> retry_of(const rule_field& in) {
+std::optional<retry_policy> retry_of(const strict_field& in) {
   retry_policy out{in["NumRetries"].count(0, 100).value_or(1)};
   if (in["RetryOnConnectFailure"].flag())
     add_retry_condition(in, "connect-failure", out);
@@ -124,9 +125,9 @@ std::optional<retry_policy> retry_of(const rule_field& in) {
   return out;
 }
 
-void read_router(const rule_field& in, service_rule& to,
+void read_router(const strict_field& in, service_rule& to,
                  std::vector<std::string>& warnings) {
-  const auto edits_of = [&warnings](const rule_field& of) {
+  const auto edits_of = [&warnings](const strict_field& of) {
     return read_header_edits(of["Set"], of["Add"], of["Remove"], warnings);
   };
   for (const auto& one : in["Routes"].items()) {
@@ -144,7 +145,7 @@ void read_router(const rule_field& in, service_rule& to,
   to.routes.push_back({.targets = {{to.service}}});
 }
 
-void read_splitter(const rule_field& in, service_rule& to) {
+void read_splitter(const strict_field& in, service_rule& to) {
   double sum = 0;
   for (const auto& one : in["Splits"].required().items()) {
     for (const auto* name : {"RequestHeaders", "ResponseHeaders"})
@@ -159,7 +160,7 @@ void read_splitter(const rule_field& in, service_rule& to) {
   normalize_shares(in["Splits"], to.splits);
 }
 
-hash_input hash_input_of(const rule_field& in) {
+hash_input hash_input_of(const strict_field& in) {
   using from = hash_input::kind;
   hash_input out{.is_terminal = in["Terminal"].flag()};
   if (in["SourceIP"].flag())
@@ -181,7 +182,7 @@ hash_input hash_input_of(const rule_field& in) {
   return out;
 }
 
-void read_balancer(const rule_field& in, traffic_policy& to) {
+void read_balancer(const strict_field& in, traffic_policy& to) {
   if (const auto policy = in["Policy"]) {
     to.balancer = balancing_named(policy.text());
     if (!to.balancer)
@@ -194,7 +195,7 @@ void read_balancer(const rule_field& in, traffic_policy& to) {
     to.hash_inputs.push_back(hash_input_of(one));
 }
 
-void read_resolver(const rule_field& in, service_rule& to,
+void read_resolver(const strict_field& in, service_rule& to,
                    std::vector<std::string>& warnings) {
   for (const auto& [name, one] : in["Subsets"].members()) {
     const subset made{.filter = one["Filter"].text(),
@@ -238,7 +239,7 @@ result<rule_document> read_consul_entry(std::string_view kind,
   const auto parsed = boost::json::parse(json, fault);
   if (fault)
     return fail(errc::invalid_argument, "invalid JSON: " + fault.message());
-  const rule_field root(&parsed);
+  const strict_field root(&parsed);
   rule_document out;
   service_rule made{.service = entries::service_named(name)};
   try {
@@ -251,7 +252,7 @@ result<rule_document> read_consul_entry(std::string_view kind,
     } else if (is_http2_protocol(root["Protocol"].text())) {
       made.policy.uses_http2 = true;
     }
-  } catch (const invalid_rule& cause) {
+  } catch (const invalid_field& cause) {
     return fail(errc::invalid_argument, cause.what());
   }
   out.rules.push_back(std::move(made));

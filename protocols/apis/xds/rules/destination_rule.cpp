@@ -17,17 +17,17 @@ constexpr std::uint32_t keepalive_seconds_max = 32'767;
 constexpr std::uint32_t keepalive_probes_max = 127;
 
 /// In Istio, a limit of 0 means the default.
-std::optional<std::uint32_t> limit_of(const rule_field& in,
-                                      std::uint32_t high = rule_count_max) {
+std::optional<std::uint32_t> limit_of(const strict_field& in,
+                                      std::uint32_t high = field_count_max) {
   const auto out = in.count(0, high);
   return out == 0U ? std::nullopt : out;
 }
 
-std::optional<bool> flag_of(const rule_field& in) {
+std::optional<bool> flag_of(const strict_field& in) {
   return in ? std::optional(in.flag()) : std::nullopt;
 }
 
-void read_consistent_hash(const rule_field& in, traffic_policy& to) {
+void read_consistent_hash(const strict_field& in, traffic_policy& to) {
   in.with_only({"httpHeaderName", "httpCookie", "httpQueryParameterName",
                 "useSourceIp", "minimumRingSize", "ringHash", "maglev"});
   in["maglev"].with_only({});
@@ -48,7 +48,7 @@ void read_consistent_hash(const rule_field& in, traffic_policy& to) {
   }
 }
 
-locality_policy::distribution distribution_of(const rule_field& in) {
+locality_policy::distribution distribution_of(const strict_field& in) {
   in.with_only({"from", "to"});
   locality_policy::distribution out{in["from"].required().text(), {}};
   std::uint32_t sum = 0;
@@ -59,7 +59,7 @@ locality_policy::distribution distribution_of(const rule_field& in) {
   return out;
 }
 
-locality_policy locality_policy_of(const rule_field& in) {
+locality_policy locality_policy_of(const strict_field& in) {
   in.with_only({"enabled", "distribute", "failover", "failoverPriority"});
   locality_policy out{flag_of(in["enabled"]).value_or(true)};
   for (const auto& one : in["distribute"].items())
@@ -78,7 +78,7 @@ locality_policy locality_policy_of(const rule_field& in) {
   return out;
 }
 
-slow_start warmup_of(const rule_field& in) {
+slow_start warmup_of(const strict_field& in) {
   in.with_only({"duration", "aggression", "minimumPercent"});
   slow_start out{
       in["duration"].required().duration(positive).value_or(positive)};
@@ -89,7 +89,7 @@ slow_start warmup_of(const rule_field& in) {
   return out;
 }
 
-void read_balancer(const rule_field& in, config& at, traffic_policy& to) {
+void read_balancer(const strict_field& in, config& at, traffic_policy& to) {
   in.with_only({"simple", "consistentHash", "localityLbSetting", "warmup",
                 "warmupDurationSecs"});
   if (const auto hash = in["consistentHash"])
@@ -110,7 +110,7 @@ void read_balancer(const rule_field& in, config& at, traffic_policy& to) {
     at.warn(in, "warmup has an effect only with ROUND_ROBIN or LEAST_REQUEST");
 }
 
-std::optional<std::uint32_t> keepalive_seconds(const rule_field& in) {
+std::optional<std::uint32_t> keepalive_seconds(const strict_field& in) {
   const auto span = in.duration(positive);
   if (!span)
     return std::nullopt;
@@ -120,7 +120,7 @@ std::optional<std::uint32_t> keepalive_seconds(const rule_field& in) {
   return static_cast<std::uint32_t>(out);
 }
 
-void read_tcp_pool(const rule_field& in, traffic_policy& to) {
+void read_tcp_pool(const strict_field& in, traffic_policy& to) {
   in.with_only({"maxConnections", "connectTimeout", "tcpKeepalive",
                 "maxConnectionDuration", "idleTimeout"});
   to.max_connections = limit_of(in["maxConnections"]);
@@ -135,7 +135,7 @@ void read_tcp_pool(const rule_field& in, traffic_policy& to) {
   }
 }
 
-void read_http_pool(const rule_field& in, traffic_policy& to) {
+void read_http_pool(const strict_field& in, traffic_policy& to) {
   in.with_only({"http1MaxPendingRequests", "http2MaxRequests", "maxRetries",
                 "h2UpgradePolicy", "maxRequestsPerConnection", "idleTimeout",
                 "maxConcurrentStreams", "useClientProtocol", "http2KeepAlive"});
@@ -160,7 +160,7 @@ void read_http_pool(const rule_field& in, traffic_policy& to) {
     in["h2UpgradePolicy"].reject("expected DEFAULT, UPGRADE or DO_NOT_UPGRADE");
 }
 
-void read_outliers(const rule_field& in, traffic_policy& to) {
+void read_outliers(const strict_field& in, traffic_policy& to) {
   in.with_only({"consecutive5xxErrors", "consecutiveGatewayErrors",
                 "consecutiveErrors", "consecutiveLocalOriginFailures",
                 "splitExternalLocalOriginErrors", "interval",
@@ -182,7 +182,7 @@ void read_outliers(const rule_field& in, traffic_policy& to) {
   to.min_health_percent = in["minHealthPercent"].count(0, 100);
 }
 
-traffic_policy policy_of(const rule_field& in, config& at) {
+traffic_policy policy_of(const strict_field& in, config& at) {
   // Ignoring it would send plain text where the author expects encryption.
   if (const auto tls = in["tls"]; tls && tls["mode"].text() != "DISABLE")
     tls.reject("Muster distributes no certificates, so only the mode DISABLE "
@@ -204,7 +204,7 @@ traffic_policy policy_of(const rule_field& in, config& at) {
 } // namespace policies
 } // namespace
 
-void add_destination_rule(const rule_field& spec, config& to) {
+void add_destination_rule(const strict_field& spec, config& to) {
   spec.with_only({"host", "trafficPolicy", "subsets", "exportTo"});
   service_rule out{.service = service_of(spec["host"], to),
                    .policy = policies::policy_of(spec["trafficPolicy"], to)};

@@ -5,7 +5,7 @@
 
 #include "protocols/apis/xds/rules/rule_reader.hpp"
 
-/// The readers of Istio's two kinds of rules. They throw `invalid_rule`. Pure,
+/// The readers of Istio's two kinds of rules. They throw `invalid_field`. Pure,
 /// any thread.
 namespace muster::xds::istio {
 
@@ -16,16 +16,16 @@ struct config {
   rule_document document = {};
   std::size_t route_bytes = 0;
 
-  void warn(const rule_field& at, std::string_view message) {
+  void warn(const strict_field& at, std::string_view message) {
     document.warnings.push_back(at.path() + ": " + std::string(message));
   }
 };
 
 /// The literal reading of a host. `rule_set` tries the others.
-service_key service_of(const rule_field& host, const config& in);
-label_map labels_of(const rule_field& in);
+service_key service_of(const strict_field& host, const config& in);
+label_map labels_of(const strict_field& in);
 
-void add_virtual_service(const rule_field& spec, config& to);
-void add_destination_rule(const rule_field& spec, config& to);
+void add_virtual_service(const strict_field& spec, config& to);
+void add_destination_rule(const strict_field& spec, config& to);
 
 } // namespace muster::xds::istio

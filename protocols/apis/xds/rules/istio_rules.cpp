@@ -19,7 +19,7 @@ namespace muster::xds {
 
 namespace istio {
 
-service_key service_of(const rule_field& host, const config& in) {
+service_key service_of(const strict_field& host, const config& in) {
   std::string text(host.required().text());
   if (text.ends_with('.'))
     text.pop_back();
@@ -40,7 +40,7 @@ service_key service_of(const rule_field& host, const config& in) {
   return out;
 }
 
-label_map labels_of(const rule_field& in) {
+label_map labels_of(const strict_field& in) {
   label_map out;
   for (const auto& [name, value] : in.members())
     out[name] = value.text();
@@ -54,7 +54,7 @@ constexpr std::string_view other_networking_kinds[] = {
     "EnvoyFilter", "Gateway",       "ProxyConfig",  "ServiceEntry",
     "Sidecar",     "WorkloadEntry", "WorkloadGroup"};
 
-void add_rule(const rule_field& in, bool is_virtual_service, config& to) {
+void add_rule(const strict_field& in, bool is_virtual_service, config& to) {
   const auto& spec = in["spec"];
   for (const auto& one : spec.required()["exportTo"].items())
     if (one.text() != "*")
@@ -71,7 +71,7 @@ void add_rule(const rule_field& in, bool is_virtual_service, config& to) {
     add_destination_rule(spec, to);
 }
 
-void add_object(const rule_field& in, config& to) {
+void add_object(const strict_field& in, config& to) {
   const auto version = in["apiVersion"].text();
   const auto kind = in["kind"].text();
   const bool is_networking = version.starts_with("networking.istio.io/");
@@ -95,7 +95,7 @@ void add_object(const rule_field& in, config& to) {
 }
 
 /// `kubectl get -o yaml` prints a List.
-void add_document(const rule_field& in, config& to) {
+void add_document(const strict_field& in, config& to) {
   if (!in["kind"].text().ends_with("List") || !in["items"])
     return add_object(in, to);
   for (const auto& one : in["items"].items())
@@ -143,7 +143,7 @@ result<rule_document> read_istio_rules(std::string_view content,
     return fail(errc::invalid_argument, "invalid YAML: " + fault->text());
   const auto documents = frontend::yaml_as_values(text);
   MUSTER_TRY(documents);
-  if (documents->size() > rule_items_max)
+  if (documents->size() > field_items_max)
     return fail(errc::invalid_argument,
                 "the config has more than 256 documents; split it");
   istio::config out{space, domain_suffix};
@@ -151,10 +151,10 @@ result<rule_document> read_istio_rules(std::string_view content,
   try {
     for (const auto& each : *documents) {
       ++number;
-      if (const rule_field root(&each); root)
+      if (const strict_field root(&each); root)
         istio::add_document(root, out);
     }
-  } catch (const invalid_rule& cause) {
+  } catch (const invalid_field& cause) {
     const auto where = "document " + std::to_string(number) + ": ";
     return fail(errc::invalid_argument,
                 (documents->size() > 1 ? where : "") + cause.what());

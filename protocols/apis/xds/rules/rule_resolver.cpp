@@ -159,7 +159,7 @@ void rule_resolver::merge(const std::string& source, const service_rule& rule,
   take(&service_rule::splits, "splits");
   take(&service_rule::default_subset, "default subset");
   for (const auto& [name, part] : rule.subsets)
-    if (to.rule.subsets.size() >= rule_items_max
+    if (to.rule.subsets.size() >= field_items_max
         && !to.rule.subsets.contains(name)) {
       overridden("maximum of 256 subsets");
       break;
@@ -194,18 +194,18 @@ void rule_resolver::check_subset(const target& goal) const {
   const auto* rule = rule_of(goal.service);
   if (!goal.subset.empty()
       && (rule == nullptr || !rule->subsets.contains(goal.subset)))
-    throw invalid_rule("no rule defines the subset "
-                       + filter::quote(goal.subset) + " of "
-                       + canonical_name(goal.service));
+    throw invalid_field("no rule defines the subset "
+                        + filter::quote(goal.subset) + " of "
+                        + canonical_name(goal.service));
 }
 
 /// As in Consul, a splitter can name its own service without recursion.
 void rule_resolver::expand(target from, bool may_split, std::size_t depth,
                            std::size_t& steps, std::vector<target>& to) const {
-  if (depth > chain_length_max || ++steps > 4 * rule_items_max)
-    throw invalid_rule("the redirects and splits that lead to "
-                       + canonical_name(from.service)
-                       + " form a cycle, or are too many");
+  if (depth > chain_length_max || ++steps > 4 * field_items_max)
+    throw invalid_field("the redirects and splits that lead to "
+                        + canonical_name(from.service)
+                        + " form a cycle, or are too many");
   const auto* rule = rule_of(from.service);
   if (rule != nullptr && from.subset.empty() && may_split
       && !rule->splits.empty()) {
@@ -263,8 +263,8 @@ std::vector<route> rule_resolver::routes_of(const service_rule& rule) {
     bytes += size_of(one);
     if (bytes > 2 * document_size_max
         || route_bytes_ + bytes > 2 * namespace_size_max)
-      throw invalid_rule("the routes of " + canonical_name(rule.service)
-                         + " are too large with their splits and redirects");
+      throw invalid_field("the routes of " + canonical_name(rule.service)
+                          + " are too large with their splits and redirects");
   }
   if (out == plain)
     return {};
@@ -334,7 +334,7 @@ rule_resolver::resolve(std::initializer_list<const routing_map*> earlier) {
   for (const auto& [service, of] : merged_)
     try {
       out[service].routes = routes_of(of.rule);
-    } catch (const invalid_rule& cause) {
+    } catch (const invalid_field& cause) {
       note_broken(of);
       const auto* const before =
           std::ranges::find_if(earlier, [&key = service](const auto* one) {

@@ -41,7 +41,7 @@ constexpr std::string_view grpc_statuses[] = {"OK",
                                               "UNAUTHENTICATED"};
 
 /// An empty mapping only asks whether the value is present.
-text_match string_match(const rule_field& in) {
+text_match string_match(const strict_field& in) {
   in.with_only({"exact", "prefix", "regex"});
   return read_one_match(in, {{"exact", kind::exact},
                              {"prefix", kind::prefix},
@@ -50,10 +50,10 @@ text_match string_match(const rule_field& in) {
 }
 
 /// Whether a list of gateways includes the clients of Muster.
-bool includes_mesh(const rule_field& gateways, config& at) {
+bool includes_mesh(const strict_field& gateways, config& at) {
   const auto all = gateways.items();
   const auto others = std::ranges::count_if(
-      all, [](const rule_field& one) { return one.text() != "mesh"; });
+      all, [](const strict_field& one) { return one.text() != "mesh"; });
   const bool out = all.empty() || std::cmp_less(others, all.size());
   if (others != 0)
     at.warn(gateways,
@@ -63,7 +63,7 @@ bool includes_mesh(const rule_field& gateways, config& at) {
   return out;
 }
 
-route_match match_of(const rule_field& in) {
+route_match match_of(const strict_field& in) {
   if (const auto port = in["port"])
     port.reject(
         "a service has no ports in Muster, so a route cannot match one");
@@ -90,7 +90,7 @@ route_match match_of(const rule_field& in) {
 }
 
 /// A destination's port is ignored, because each instance has its own.
-target target_of(const rule_field& in, const config& at) {
+target target_of(const strict_field& in, const config& at) {
   in.required().with_only({"host", "subset", "port"});
   target out{service_of(in["host"], at)};
   if (const auto name = in["subset"])
@@ -98,7 +98,7 @@ target target_of(const rule_field& in, const config& at) {
   return out;
 }
 
-std::vector<target> targets_of(const rule_field& list, const config& at) {
+std::vector<target> targets_of(const strict_field& list, const config& at) {
   std::vector<target> out;
   const auto items = list.required().items();
   for (const auto& one : items) {
@@ -112,14 +112,14 @@ std::vector<target> targets_of(const rule_field& list, const config& at) {
 }
 
 /// Older rules have a number where newer ones have `{value: NUMBER}`.
-std::optional<double> share_of(const rule_field& percentage,
-                               const rule_field& number) {
+std::optional<double> share_of(const strict_field& percentage,
+                               const strict_field& number) {
   if (percentage)
     return percentage.with_only({"value"})["value"].real(0, 100) / 100;
   return number ? std::optional(number.real(0, 100) / 100) : std::nullopt;
 }
 
-std::vector<target> mirrors_of(const rule_field& in, const config& at) {
+std::vector<target> mirrors_of(const strict_field& in, const config& at) {
   std::vector<target> out;
   if (const auto only = in["mirror"])
     out.emplace_back(target_of(only, at)).share =
@@ -133,15 +133,15 @@ std::vector<target> mirrors_of(const rule_field& in, const config& at) {
   return out;
 }
 
-std::uint32_t grpc_status_of(const rule_field& in) {
+std::uint32_t grpc_status_of(const strict_field& in) {
   const auto* const found = std::ranges::find(grpc_statuses, in.text());
   if (found == std::end(grpc_statuses))
     in.reject("expected the name of a gRPC status, such as UNAVAILABLE");
   return static_cast<std::uint32_t>(found - std::begin(grpc_statuses));
 }
 
-fault_injection fault_of(const rule_field& in, config& at) {
-  const auto affected = [&at](const rule_field& part) {
+fault_injection fault_of(const strict_field& in, config& at) {
+  const auto affected = [&at](const strict_field& part) {
     const auto share = share_of(part["percentage"], part["percent"]);
     if (!share)
       at.warn(part, "no request is affected, because percentage is not set");
@@ -166,7 +166,7 @@ fault_injection fault_of(const rule_field& in, config& at) {
   return out;
 }
 
-retry_policy retry_of(const rule_field& in) {
+retry_policy retry_of(const strict_field& in) {
   in.with_only({"attempts", "perTryTimeout", "retryOn", "backoff",
                 "retryIgnorePreviousHosts", "retryRemoteLocalities"});
   retry_policy out{in["attempts"].count(0, 100).value_or(0),
@@ -184,14 +184,14 @@ retry_policy retry_of(const rule_field& in) {
   return out;
 }
 
-std::string authority_of(const rule_field& in) {
+std::string authority_of(const strict_field& in) {
   auto out = in.text();
   if (!ascii::is_made_of(out, "-._:[]"))
     in.reject("expected HOST or HOST:PORT");
   return out;
 }
 
-local_response redirect_of(const rule_field& in) {
+local_response redirect_of(const strict_field& in) {
   in.with_only({"uri", "authority", "scheme", "port", "redirectCode"});
   local_response out{.status = in["redirectCode"].count().value_or(301),
                      .is_redirect = true,
@@ -207,13 +207,13 @@ local_response redirect_of(const rule_field& in) {
   return out;
 }
 
-local_response direct_response_of(const rule_field& in) {
+local_response direct_response_of(const strict_field& in) {
   in.with_only({"status", "body"});
   return {in["status"].required().count(200, 599).value_or(0),
           in["body"].with_only({"string"})["string"].text()};
 }
 
-void read_forwarding(const rule_field& in, const config& at, route& to) {
+void read_forwarding(const strict_field& in, const config& at, route& to) {
   to.targets = targets_of(in["route"], at);
   to.mirrors = mirrors_of(in, at);
   to.timeout = in["timeout"].duration();
@@ -225,7 +225,7 @@ void read_forwarding(const rule_field& in, const config& at, route& to) {
 }
 
 /// The route without its match.
-route action_of(const rule_field& in, config& at) {
+route action_of(const strict_field& in, config& at) {
   route out{.origin = in.path()};
   if (const auto redirect = in["redirect"]) {
     in.with_only({"name", "match", "redirect", "headers"});
@@ -242,7 +242,7 @@ route action_of(const rule_field& in, config& at) {
   }
   if (const auto fault = in["fault"])
     out.fault = fault_of(fault, at);
-  const auto edits_of = [&at](const rule_field& of) {
+  const auto edits_of = [&at](const strict_field& of) {
     of.with_only({"set", "add", "remove"});
     return read_header_edits(of["set"], of["add"], of["remove"],
                              at.document.warnings);
@@ -254,7 +254,7 @@ route action_of(const rule_field& in, config& at) {
 }
 
 /// Each route is counted before it is copied, once for each host.
-void add_routes(const rule_field& in, std::size_t hosts, config& at,
+void add_routes(const strict_field& in, std::size_t hosts, config& at,
                 std::vector<route>& to) {
   auto made = action_of(in, at);
   const auto add = [&] {
@@ -280,7 +280,7 @@ void add_routes(const rule_field& in, std::size_t hosts, config& at,
 } // namespace routing
 } // namespace
 
-void add_virtual_service(const rule_field& spec, config& to) {
+void add_virtual_service(const strict_field& spec, config& to) {
   if (!routing::includes_mesh(spec["gateways"], to))
     return;
   for (const auto* name : {"tcp", "tls"})

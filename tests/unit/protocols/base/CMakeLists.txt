@@ -1,1 +1,1 @@
-muster_test(protocols_common_test PCH node DEPS muster_frontend)
+muster_test(protocols_common_test PCH node DEPS muster_fields muster_frontend)

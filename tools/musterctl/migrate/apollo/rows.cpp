@@ -8,6 +8,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/names.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 
 namespace muster::ctl::apollo {
 
@@ -29,33 +30,15 @@ json::value json_at(const row& from, const char* column, json::kind wanted) {
   return value;
 }
 
-const json::value& member(const json::value& of, std::string_view name) {
-  static const json::value none;
-  const auto* found =
-      of.is_object() ? of.get_object().if_contains(name) : nullptr;
-  return found != nullptr ? *found : none;
-}
-
-const json::array& list_in(const json::value& value) {
-  static const json::array none;
-  return value.is_array() ? value.get_array() : none;
-}
-
-std::string text_of(const json::value& value) {
-  if (value.is_string())
-    return std::string(value.get_string());
-  return value.is_null() ? "" : json::serialize(value);
-}
-
 template <class Number>
 Number number_of(const json::value& value) {
-  return parse_number<Number>(text_of(value)).value_or(0);
+  return parse_number<Number>(stringify(value)).value_or(0);
 }
 
 /// Parses "2024-01-31 10:00:00" as UTC. Returns 0 for any other text.
 std::int64_t clock_ms_of(const json::value& value) {
   std::tm parts{};
-  if (::strptime(text_of(value).c_str(), "%Y-%m-%d %H:%M:%S", &parts)
+  if (::strptime(stringify(value).c_str(), "%Y-%m-%d %H:%M:%S", &parts)
       == nullptr)
     return 0;
   return std::int64_t{::timegm(&parts)} * 1000;
@@ -65,7 +48,8 @@ std::int64_t clock_ms_of(const json::value& value) {
 /// them is the commit's own time, which reveals the zone's offset.
 std::int64_t zone_ms_of(const json::value& changed, const ap::Stamps& commit) {
   constexpr std::int64_t quarter_ms = 900'000;
-  const auto there = clock_ms_of(member(changed, "dataChangeLastModifiedTime"));
+  const auto there =
+      clock_ms_of(value_at(changed, "dataChangeLastModifiedTime"));
   const auto apart = there - static_cast<std::int64_t>(commit.created_ms());
   return there == 0
              ? 0
@@ -75,19 +59,19 @@ std::int64_t zone_ms_of(const json::value& changed, const ap::Stamps& commit) {
 
 ap::Item item_in(const json::value& from, std::int64_t zone_ms) {
   const auto time = [&](const char* name) {
-    const auto there = clock_ms_of(member(from, name));
+    const auto there = clock_ms_of(value_at(from, name));
     return there == 0 ? 0 : static_cast<std::uint64_t>(there - zone_ms);
   };
   ap::Item out;
-  out.set_key(text_of(member(from, "key")));
-  out.set_value(text_of(member(from, "value")));
-  out.set_comment(text_of(member(from, "comment")));
-  out.set_type(number_of<std::uint32_t>(member(from, "type")));
-  out.set_line(number_of<std::uint32_t>(member(from, "lineNum")));
+  out.set_key(stringify(from, "key"));
+  out.set_value(stringify(from, "value"));
+  out.set_comment(stringify(from, "comment"));
+  out.set_type(number_of<std::uint32_t>(value_at(from, "type")));
+  out.set_line(number_of<std::uint32_t>(value_at(from, "lineNum")));
   auto& stamps = *out.mutable_stamps();
-  stamps.set_created_by(text_of(member(from, "dataChangeCreatedBy")));
+  stamps.set_created_by(stringify(from, "dataChangeCreatedBy"));
   stamps.set_created_ms(time("dataChangeCreatedTime"));
-  stamps.set_modified_by(text_of(member(from, "dataChangeLastModifiedBy")));
+  stamps.set_modified_by(stringify(from, "dataChangeLastModifiedBy"));
   stamps.set_modified_ms(time("dataChangeLastModifiedTime"));
   return out;
 }
@@ -198,15 +182,15 @@ ap::Commit commit_of(const row& from) {
   out.set_comment(text_at(from, "Comment"));
   *out.mutable_stamps() = stamps_of(from);
   const auto sets = json_at(from, "ChangeSets", json::kind::object);
-  for (const auto& each : list_in(member(sets, "createItems")))
+  for (const auto& each : items_at(sets, "createItems"))
     *out.add_created() = item_in(each, zone_ms_of(each, out.stamps()));
-  for (const auto& each : list_in(member(sets, "deleteItems")))
+  for (const auto& each : items_at(sets, "deleteItems"))
     *out.add_deleted() = item_in(each, zone_ms_of(each, out.stamps()));
-  for (const auto& each : list_in(member(sets, "updateItems"))) {
-    const auto zone_ms = zone_ms_of(member(each, "newItem"), out.stamps());
+  for (const auto& each : items_at(sets, "updateItems")) {
+    const auto zone_ms = zone_ms_of(value_at(each, "newItem"), out.stamps());
     auto& pair = *out.add_updated();
-    *pair.mutable_was() = item_in(member(each, "oldItem"), zone_ms);
-    *pair.mutable_is() = item_in(member(each, "newItem"), zone_ms);
+    *pair.mutable_was() = item_in(value_at(each, "oldItem"), zone_ms);
+    *pair.mutable_is() = item_in(value_at(each, "newItem"), zone_ms);
   }
   return out;
 }
@@ -224,7 +208,7 @@ ap::Release release_of(const row& from) {
       if (!each.value().is_null()) {
         auto& value = *out.add_values();
         value.set_key(std::string(each.key()));
-        value.set_value(text_of(each.value()));
+        value.set_value(stringify(each.value()));
       }
   return out;
 }
@@ -232,13 +216,13 @@ ap::Release release_of(const row& from) {
 std::vector<ap::GrayRule> rules_of(const row& from) {
   std::vector<ap::GrayRule> out;
   const auto rules = json_at(from, "Rules", json::kind::array);
-  for (const auto& each : list_in(rules)) {
+  for (const auto& each : items_at(rules)) {
     auto& rule = out.emplace_back();
-    rule.set_client_app(text_of(member(each, "clientAppId")));
-    for (const auto& ip : list_in(member(each, "clientIpList")))
-      rule.add_ips(text_of(ip));
-    for (const auto& label : list_in(member(each, "clientLabelList")))
-      rule.add_labels(text_of(label));
+    rule.set_client_app(stringify(each, "clientAppId"));
+    for (const auto& ip : items_at(each, "clientIpList"))
+      rule.add_ips(stringify(ip));
+    for (const auto& label : items_at(each, "clientLabelList"))
+      rule.add_labels(stringify(label));
   }
   return out;
 }
@@ -262,9 +246,9 @@ ap::History history_of(const row& from, const release_ids& id_of) {
 
 bool take_branch_keys(const row& history, ap::Release& to) {
   const auto context = json_at(history, "OperationContext", json::kind::object);
-  const auto& keys = member(context, "branchReleaseKeys");
-  for (const auto& key : list_in(keys))
-    to.add_branch_keys(text_of(key));
+  const auto& keys = value_at(context, "branchReleaseKeys");
+  for (const auto& key : items_at(keys))
+    to.add_branch_keys(stringify(key));
   return keys.is_array();
 }
 

@@ -7,10 +7,6 @@
 
 namespace muster::k8s_operator {
 
-using k8s::number_at;
-using k8s::text_at;
-using k8s::value_at;
-
 std::optional<json::value> election::bid(const json::value& lease,
                                          steady_time now, wall_time wall) {
   const auto holder = text_at(lease, {"spec", "holderIdentity"});

@@ -10,12 +10,6 @@
 
 namespace muster::k8s_operator {
 
-using k8s::flag_at;
-using k8s::items_at;
-using k8s::number_at;
-using k8s::text_at;
-using k8s::value_at;
-
 namespace {
 namespace manifest {
 
@@ -478,7 +472,7 @@ json::value restore_job(const cluster_resource& cluster) {
       "/usr/bin/musterctl", "restore",
       "/backup/" + std::string(text_at(cluster.spec, {"restore", "archive"})),
       "--data", "/var/lib/muster/data"};
-  if (k8s::flag_at(cluster.spec, {"restore", "originalIsGone"}))
+  if (flag_at(cluster.spec, {"restore", "originalIsGone"}))
     pod.container["command"].as_array().emplace_back("--original-is-gone");
   pod.claim("backup", "/backup", cluster.restore_claim());
   pod.claim("data", "/var/lib/muster", cluster.data_claim(0));

@@ -8,12 +8,6 @@
 
 namespace muster::k8s_operator {
 
-using k8s::flag_at;
-using k8s::items_at;
-using k8s::number_at;
-using k8s::text_at;
-using k8s::value_at;
-
 namespace {
 
 int bounded_count(std::int64_t count) {

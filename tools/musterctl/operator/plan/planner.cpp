@@ -9,11 +9,6 @@
 
 namespace muster::k8s_operator {
 
-using k8s::items_at;
-using k8s::number_at;
-using k8s::text_at;
-using k8s::value_at;
-
 namespace {
 
 constexpr std::string_view volumes_finalizer = "muster.io/delete-volumes";
@@ -150,7 +145,7 @@ private:
     bool has_finalizer = false;
     for (const auto& one :
          items_at(cluster_.object, {"metadata", "finalizers"}))
-      if (text_at(one, {}) == volumes_finalizer)
+      if (text_at(one) == volumes_finalizer)
         has_finalizer = true;
       else
         finalizers.push_back(one);
@@ -301,7 +296,7 @@ private:
 
   /// The size of new claims, which cannot change while the StatefulSet exists.
   std::string_view template_size() const {
-    const auto claims = items_at(set_, {"spec", "volumeClaimTemplates"});
+    const auto& claims = items_at(set_, {"spec", "volumeClaimTemplates"});
     return claims.empty() ? wanted_size() : requested_size(claims.front());
   }
 

@@ -14,10 +14,6 @@
 
 namespace muster::k8s_operator {
 
-using k8s::items_at;
-using k8s::text_at;
-using k8s::value_at;
-
 namespace {
 
 /// The settings that the pods' volumes, probes and Services depend on.

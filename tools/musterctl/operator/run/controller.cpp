@@ -101,9 +101,9 @@ std::string own_identity() {
 /// Changes if a watched object needs a reconciliation. The operator's own
 /// status updates do not change it.
 std::optional<std::string> fingerprint(const json::value& object) {
-  const json::array parts{k8s::value_at(object, {"metadata", "uid"}),
-                          k8s::value_at(object, {"metadata", "generation"}),
-                          k8s::value_at(object, {"status", "phase"}),
+  const json::array parts{value_at(object, {"metadata", "uid"}),
+                          value_at(object, {"metadata", "generation"}),
+                          value_at(object, {"status", "phase"}),
                           is_being_deleted(object), is_pod_ready(object)};
   return json::serialize(parts);
 }

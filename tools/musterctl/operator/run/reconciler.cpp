@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/ascii.hpp"
@@ -18,8 +17,6 @@
 #include "tools/musterctl/operator/plan/manifests.hpp"
 
 namespace muster::k8s_operator {
-
-using k8s::text_at;
 
 namespace {
 
@@ -113,7 +110,7 @@ result<observation> reconciler::observe(const cluster_resource& cluster) {
         kube_.call({.path = cluster.path(plural, {}),
                     .query = "labelSelector=" + percent_encode(selector)});
     MUSTER_TRY(list);
-    for (const auto& item : k8s::items_at(*list, {"items"}))
+    for (const auto& item : items_at(*list, {"items"}))
       into->push_back(item);
   }
   observe_members(cluster, seen);
@@ -142,8 +139,7 @@ void reconciler::observe_members(const cluster_resource& cluster,
                            .at_most = node_timeout,
                            .response_bytes_max = member_list_bytes_max})
              : std::unexpected(node.error());
-    json::error_code ignored;
-    if (auto list = json::parse(body.value_or(""), ignored); list.is_object()) {
+    if (auto list = parse_or_null(body.value_or("")); list.is_object()) {
       seen.members = std::move(list);
       node_ = *node;
     } else {

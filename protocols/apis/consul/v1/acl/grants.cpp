@@ -18,14 +18,14 @@ void settle_links(const call& c, json::object& of, const linked& to) {
   json::array out;
   std::set<std::string> seen;
   for (const auto& link : objects_of(of, to.list)) {
-    auto id = text_of(link, "ID");
+    auto id = string_at(link, "ID");
     if (id.empty()) {
-      const auto name = text_of(link, "Name");
+      const auto name = string_at(link, "Name");
       const auto found = find_acl_named(c, to.sort, name);
       if (!found)
         refuse(500, "No such ACL " + acl_word(to.sort) + " with name "
                         + quote(name));
-      id = text_of(*found, "ID");
+      id = string_at(*found, "ID");
     }
     if (seen.insert(id).second)
       out.push_back(json::object{{"ID", id}});
@@ -36,7 +36,7 @@ void settle_links(const call& c, json::object& of, const linked& to) {
 void check_identities(const json::object& of, const std::string& what,
                       const std::string& holder) {
   for (const auto& one : objects_of(of, what + "Identities")) {
-    const auto name = text_of(one, what + "Name");
+    const auto name = string_at(one, what + "Name");
     if (name.empty())
       refuse(500, what + " identity is missing the " + groups::lower(what)
                       + " name field on this " + holder);
@@ -44,7 +44,7 @@ void check_identities(const json::object& of, const std::string& what,
       refuse(500, what + " identity " + quote(name)
                       + " has an invalid name. Only lowercase alphanumeric "
                         "characters, '-' and '_' are allowed");
-    if (what == "Node" && text_of(one, "Datacenter").empty())
+    if (what == "Node" && string_at(one, "Datacenter").empty())
       refuse(500,
              "Node identity is missing the datacenter field on this " + holder);
   }
@@ -59,8 +59,8 @@ void resolve_grants(const call& c, json::object& of,
   check_identities(of, "Service", holder);
   check_identities(of, "Node", holder);
   for (const auto& one : objects_of(of, "TemplatedPolicies"))
-    synthetic_policy(text_of(one, "TemplateName"),
-                     text_of(object_of(one, "TemplateVariables"), "Name"));
+    synthetic_policy(string_at(one, "TemplateName"),
+                     string_at(one, {"TemplateVariables", "Name"}));
   of = without_empty(std::move(of));
   of.emplace("Description", "");
 }
@@ -69,7 +69,7 @@ json::object with_links(const call& c, json::object one) {
   for (const auto& to : links) {
     json::array now;
     for (const auto& link : objects_of(one, to.list))
-      if (const auto found = find_acl(c, to.sort, text_of(link, "ID")))
+      if (const auto found = find_acl(c, to.sort, string_at(link, "ID")))
         now.push_back({{"ID", found->at("ID")}, {"Name", found->at("Name")}});
     if (now.empty())
       one.stable_erase(to.list);
@@ -83,7 +83,7 @@ bool has_grant(const json::object& one, std::string_view list,
                std::string_view name, std::string_view wanted) {
   return wanted.empty()
          || std::ranges::any_of(objects_of(one, list), [&](const auto& each) {
-              return text_of(each, name) == wanted;
+              return string_at(each, name) == wanted;
             });
 }
 
@@ -110,7 +110,8 @@ reply acl_resource::store(const call& c, const std::string& id,
 
 std::string acl_resource::identify(const call& c, json::object& one,
                                    const std::string& title) const {
-  if (const auto given = text_of(one, "ID"); !given.empty() && given != c.name)
+  if (const auto given = string_at(one, "ID");
+      !given.empty() && given != c.name)
     refuse(400, c.name.empty() ? "Cannot specify the ID when creating a new "
                                      + acl_word(sort)
                                : title + " ID in URL and payload do not match");

@@ -58,17 +58,17 @@ oidc::public_key read_key(const std::string& pem) {
 std::vector<oidc::public_key> keys_for(const json::object& config,
                                        const json::object& head,
                                        std::string_view fetched) {
-  const auto name = text_of(head, "alg");
+  const auto name = string_at(head, "alg");
   const auto how = oidc::algorithm_of(name);
-  const auto allowed = texts_of(config, "JWTSupportedAlgs");
+  const auto allowed = strings_at(config, "JWTSupportedAlgs");
   if (!how || (!allowed.empty() && std::ranges::count(allowed, name) == 0))
     deny("the token is signed with an unsupported algorithm");
   std::vector<oidc::public_key> out;
-  for (const auto& pem : texts_of(config, "JWTValidationPubKeys"))
+  for (const auto& pem : strings_at(config, "JWTValidationPubKeys"))
     if (auto one = read_key(pem); one.how == *how)
       out.push_back(std::move(one));
   if (const auto set = oidc::key_set::read(fetched))
-    if (const auto* one = set->find(*how, text_of(head, "kid")))
+    if (const auto* one = set->find(*how, string_at(head, "kid")))
       out.push_back(*one);
   return out;
 }
@@ -105,15 +105,15 @@ void check_times(const call& c, const json::object& config,
 }
 
 void check_parties(const json::object& config, const json::object& claims) {
-  auto issuer = text_of(config, "BoundIssuer");
+  auto issuer = string_at(config, "BoundIssuer");
   if (issuer.empty())
-    issuer = text_of(config, "OIDCDiscoveryURL");
-  if (!issuer.empty() && issuer != text_of(claims, "iss"))
+    issuer = string_at(config, "OIDCDiscoveryURL");
+  if (!issuer.empty() && issuer != string_at(claims, "iss"))
     deny("the token's issuer (iss) does not match BoundIssuer");
-  auto meant = texts_of(claims, "aud");
-  if (auto one = text_of(claims, "aud"); !one.empty())
+  auto meant = strings_at(claims, "aud");
+  if (auto one = string_at(claims, "aud"); !one.empty())
     meant.push_back(std::move(one));
-  const auto bound = texts_of(config, "BoundAudiences");
+  const auto bound = strings_at(config, "BoundAudiences");
   if ((!meant.empty() || !bound.empty())
       && std::ranges::find_first_of(meant, bound) == meant.end())
     deny("the token's audience (aud) does not match BoundAudiences");
@@ -142,11 +142,11 @@ json::object read_jwt_config(const json::value& given) {
     invalid(
         "JWKSCACert is not supported; add the CA to the system's trust store");
   for (const auto* name : {"JWKSURL", "OIDCDiscoveryURL"})
-    if (out.contains(name) && !parse_http_url(text_of(out, name)))
+    if (out.contains(name) && !parse_http_url(string_at(out, name)))
       invalid(std::string(name) + " is not an http or https URL");
-  for (const auto& pem : texts_of(out, "JWTValidationPubKeys"))
+  for (const auto& pem : strings_at(out, "JWTValidationPubKeys"))
     read_key(pem);
-  for (const auto& name : texts_of(out, "JWTSupportedAlgs"))
+  for (const auto& name : strings_at(out, "JWTSupportedAlgs"))
     if (!oidc::algorithm_of(name))
       invalid("supported algorithms are RS256, ES256 and EdDSA, not "
               + quote(name));
@@ -156,14 +156,14 @@ json::object read_jwt_config(const json::value& given) {
 reply with_keys(call& c, const json::object& config, const keys_handler& then) {
   if (config.contains("JWTValidationPubKeys"))
     return then(c, {});
-  auto issuer = text_of(config, "OIDCDiscoveryURL");
+  auto issuer = string_at(config, "OIDCDiscoveryURL");
   if (issuer.empty())
-    return after_download(text_of(config, "JWKSURL"), then);
+    return after_download(string_at(config, "JWKSURL"), then);
   issuer.erase(issuer.find_last_not_of('/') + 1);
   return after_download(issuer + "/.well-known/openid-configuration",
                         [then](call&, std::string_view metadata) {
                           return after_download(
-                              text_of(parse_object(metadata), "jwks_uri"),
+                              string_at(parse_object(metadata), "jwks_uri"),
                               then);
                         });
 }

@@ -73,7 +73,7 @@ identity identity_of(const json::object& method, const json::value& claims) {
                           : claims.get_object().if_contains(name);
     return one ? *one : json::value();
   };
-  const auto& config = object_of(method, "Config");
+  const auto& config = object_at(method, "Config");
   identity out;
   for (const auto& [from, to] : pairs_of(config, "ClaimMappings"))
     out.values[to] = claim_text(claim(from));
@@ -104,7 +104,7 @@ std::string bound_name(const std::string& text, const identity& who) {
 
 bool selects(const json::object& rule, const identity& who) {
   const auto selector =
-      filter::expression<identity>::parse(text_of(rule, "Selector"));
+      filter::expression<identity>::parse(string_at(rule, "Selector"));
   if (!selector)
     refuse(500, "invalid Binding Rule: Selector is invalid: "
                     + selector.error().message);
@@ -114,8 +114,8 @@ bool selects(const json::object& rule, const identity& who) {
 /// Adds the rule's grant to a token.
 void bind(const call& c, const json::object& rule, const identity& who,
           json::object& to) {
-  const auto type = text_of(rule, "BindType");
-  const auto name = bound_name(text_of(rule, "BindName"), who);
+  const auto type = string_at(rule, "BindType");
+  const auto name = bound_name(string_at(rule, "BindName"), who);
   const auto add = [&](std::string_view list, json::value one) {
     to.emplace(list, json::array())
         .first->value()
@@ -129,8 +129,7 @@ void bind(const call& c, const json::object& rule, const identity& who,
         {{"NodeName", name}, {"Datacenter", c.at.datacenter}});
   } else if (type == "templated-policy") {
     json::object variables;
-    variables["Name"] =
-        bound_name(text_of(object_of(rule, "BindVars"), "Name"), who);
+    variables["Name"] = bound_name(string_at(rule, {"BindVars", "Name"}), who);
     add("TemplatedPolicies",
         {{"TemplateName", name}, {"TemplateVariables", variables}});
   } else if (type != "role" && type != "policy") {
@@ -146,7 +145,7 @@ reply put_method(call& c) {
       read_body(c, method_fields, "AuthMethod decoding failed: "));
   one.erase("Hash");
   one.emplace("Name", c.name);
-  const auto name = text_of(one, "Name");
+  const auto name = string_at(one, "Name");
   const auto invalid = [](const std::string& why) {
     refuse(500, "Invalid Auth Method: " + why);
   };
@@ -157,9 +156,9 @@ reply put_method(call& c) {
   if (!is_made_of(name, "-_"))
     invalid(
         "invalid Name. Only alphanumeric characters, '-' and '_' are allowed");
-  if (text_of(one, "Type") != "jwt")
+  if (string_at(one, "Type") != "jwt")
     invalid("Type should be one of: [jwt]");
-  if (const auto where = text_of(one, "TokenLocality");
+  if (const auto where = string_at(one, "TokenLocality");
       !where.empty() && where != "local" && where != "global")
     invalid("TokenLocality should be one of 'local' or 'global'");
   if (const nanoseconds ttl{integer_of(one, "MaxTokenTTL")}; ttl != 0ns) {
@@ -180,7 +179,8 @@ reply put_binding(call& c) {
     one.emplace("AuthMethod", was->at("AuthMethod"));
   one.insert({{"Description", ""}, {"Selector", ""}});
   auto said = bindings.store(c, id, one); // rejects an unknown method
-  const auto method = find_document(c, acl_methods, text_of(one, "AuthMethod"));
+  const auto method =
+      find_document(c, acl_methods, string_at(one, "AuthMethod"));
   if (!one.contains("BindName"))
     refuse(500, "Invalid Binding Rule: no BindName is set");
   // Reject a rule now if it would fail at every login.
@@ -210,14 +210,14 @@ reply list(call& c) {
   json::array out;
   for (auto& each : all_documents(c, Of.sort)) {
     each.erase("Config");
-    if (wanted.empty() || text_of(each, "AuthMethod") == wanted)
+    if (wanted.empty() || string_at(each, "AuthMethod") == wanted)
       out.push_back(std::move(each));
   }
   return answer(out).of_documents(c, Of.sort);
 }
 
 json::object method_of(const call& c, const json::object& login) {
-  const auto name = text_of(login, "AuthMethod");
+  const auto name = string_at(login, "AuthMethod");
   auto one = find_document(c, acl_methods, name);
   if (!one)
     refuse(403, "ACL not found: auth method " + quote(name) + " not found");
@@ -226,10 +226,10 @@ json::object method_of(const call& c, const json::object& login) {
 
 reply admit(const call& c, const json::object& given, std::string_view keys) {
   const auto method = method_of(c, given);
-  const auto name = text_of(method, "Name");
+  const auto name = string_at(method, "Name");
   const auto who =
-      identity_of(method, verified_claims(c, object_of(method, "Config"), keys,
-                                          text_of(given, "BearerToken")));
+      identity_of(method, verified_claims(c, object_at(method, "Config"), keys,
+                                          string_at(given, "BearerToken")));
   json::object one;
   for (const auto& rule : documents_with(
            c, acl_bindings, catalog::document_field::auth_method, name))
@@ -237,13 +237,13 @@ reply admit(const call& c, const json::object& given, std::string_view keys) {
       bind(c, rule, who, one);
   if (one.empty())
     refuse(403, "Permission denied");
-  const auto& meta = object_of(given, "Meta");
+  const auto& meta = object_at(given, "Meta");
   one.insert({{"Description",
                "token created via login"
                    + (meta.empty() ? "" : ": " + json::serialize(meta))},
               {"AuthMethod", name},
-              {"Local", text_of(method, "TokenLocality") != "global"}});
-  if (const auto ttl = read_duration(text_of(method, "MaxTokenTTL")))
+              {"Local", string_at(method, "TokenLocality") != "global"}});
+  if (const auto ttl = read_duration(string_at(method, "MaxTokenTTL")))
     one["ExpirationTime"] =
         time_text(to_unix_ms(c.now + std::chrono::floor<milliseconds>(*ttl)));
   auto write = token_write(c, std::move(one), token_put::CREATE);
@@ -254,7 +254,7 @@ reply admit(const call& c, const json::object& given, std::string_view keys) {
 reply log_in(call& c) {
   const auto given =
       read_body(c, login_fields, "Failed to decode request body: ");
-  return with_keys(c, object_of(method_of(c, given), "Config"),
+  return with_keys(c, object_at(method_of(c, given), "Config"),
                    [given](call& next, std::string_view keys) {
                      return admit(next, given, keys);
                    });
@@ -268,7 +268,7 @@ reply log_out(call& c) {
     refuse(401, "Supplied token does not exist");
   if (!one->contains("AuthMethod"))
     refuse(403, "Permission denied: token wasn't created via login");
-  return after(checked(c, erase_of(acl_tokens, text_of(*one, "AccessorID"))),
+  return after(checked(c, erase_of(acl_tokens, string_at(*one, "AccessorID"))),
                flag_reply(true));
 }
 

@@ -35,7 +35,7 @@ reply put_policy(call& c) {
   const auto id = policies.identify(c, one, "Policy");
   one.insert({{"Description", ""}, {"Rules", ""}});
   auto said = policies.store(c, id, with_hash(one));
-  if (const auto rules = acl::read_rules(text_of(one, "Rules")); !rules)
+  if (const auto rules = acl::read_rules(string_at(one, "Rules")); !rules)
     refuse(500, rules.error().message);
   return said;
 }
@@ -104,7 +104,7 @@ reply get_template(call& c) {
 reply preview(call& c) {
   return answer(synthetic_policy(
       c.name,
-      c.body.empty() ? "" : text_of(read_body(c, variable_fields), "Name")));
+      c.body.empty() ? "" : string_at(read_body(c, variable_fields), "Name")));
 }
 
 reply authorize(call& c) {
@@ -116,11 +116,12 @@ reply authorize(call& c) {
   json::array out;
   for (const auto& each : given.get_array()) {
     auto one = read_object(each, fields);
-    const auto asked =
-        acl::read_question(text_of(one, "Resource"), text_of(one, "Access"));
+    const auto asked = acl::read_question(string_at(one, "Resource"),
+                                          string_at(one, "Access"));
     if (!asked)
       refuse(400, asked.error().message);
-    const auto name = acl::has_names(asked->of) ? text_of(one, "Segment") : "";
+    const auto name =
+        acl::has_names(asked->of) ? string_at(one, "Segment") : "";
     one["Allow"] = asked->is_for_all_below
                        ? c.who->rights.may_all(asked->what, asked->of, name)
                        : c.may(asked->what, asked->of, name);

@@ -47,27 +47,27 @@ std::vector<json::object> built_in(std::string_view sort) {
 }
 
 std::string id_of(const json::object& one) {
-  return text_of(one, one.contains("AccessorID") ? "AccessorID" : "ID");
+  return string_at(one, one.contains("AccessorID") ? "AccessorID" : "ID");
 }
 
 std::uint64_t expiry_of(const json::object& one) {
-  return read_time(text_of(one, "ExpirationTime")).value_or(0);
+  return read_time(string_at(one, "ExpirationTime")).value_or(0);
 }
 
 bool counts_here(const call& c, const json::object& one) {
-  auto all = texts_of(one, "Datacenters");
+  auto all = strings_at(one, "Datacenters");
   if (one.contains("Datacenter"))
-    all.push_back(text_of(one, "Datacenter"));
+    all.push_back(string_at(one, "Datacenter"));
   return all.empty() || std::ranges::count(all, c.at.datacenter) != 0;
 }
 
 std::vector<acl::rule> rules_of(const json::object& policy) {
   for (const auto& each : acl::builtin_policies())
-    if (each.id == text_of(policy, "ID"))
+    if (each.id == string_at(policy, "ID"))
       return acl::rules_of(each);
-  auto read = acl::read_rules(text_of(policy, "Rules"));
+  auto read = acl::read_rules(string_at(policy, "Rules"));
   if (!read) // it may have forbidden something
-    refuse(500, "policy " + quote(text_of(policy, "Name")) + ": "
+    refuse(500, "policy " + quote(string_at(policy, "Name")) + ": "
                     + read.error().message);
   return std::move(*read);
 }
@@ -126,14 +126,14 @@ bool has_large_rules(const call& c, const catalog::document& stored_token) {
         is_large() ? json::object() : parse_object(holder.record.body());
     for (const auto& link : objects_of(parsed, "Policies"))
       if (const auto* policy =
-              c.stored->find_document(acl_policies, text_of(link, "ID")))
+              c.stored->find_document(acl_policies, string_at(link, "ID")))
         bytes += policy->record.body().size();
     return parsed;
   };
   const auto parsed_token = add_holder(stored_token);
   for (const auto& link : objects_of(parsed_token, "Roles"))
     if (const auto* role =
-            c.stored->find_document(acl_roles, text_of(link, "ID")))
+            c.stored->find_document(acl_roles, string_at(link, "ID")))
       add_holder(*role);
   return is_large();
 }
@@ -176,20 +176,21 @@ std::shared_ptr<const token> remembered(const call& c,
 void add_own_policies(const call& c, const json::object& holder,
                       std::vector<json::object>& to) {
   for (const auto& link : objects_of(holder, "Policies"))
-    if (auto one = find_acl(c, acl_policies, text_of(link, "ID")))
+    if (auto one = find_acl(c, acl_policies, string_at(link, "ID")))
       to.push_back(std::move(*one));
   for (const auto& one : objects_of(holder, "ServiceIdentities"))
     if (counts_here(c, one))
       to.push_back(
-          synthetic_policy("builtin/service", text_of(one, "ServiceName")));
+          synthetic_policy("builtin/service", string_at(one, "ServiceName")));
   for (const auto& one : objects_of(holder, "NodeIdentities"))
     if (counts_here(c, one))
-      to.push_back(synthetic_policy("builtin/node", text_of(one, "NodeName")));
+      to.push_back(
+          synthetic_policy("builtin/node", string_at(one, "NodeName")));
   for (const auto& one : objects_of(holder, "TemplatedPolicies"))
     if (counts_here(c, one))
-      to.push_back(synthetic_policy(
-          text_of(one, "TemplateName"),
-          text_of(object_of(one, "TemplateVariables"), "Name")));
+      to.push_back(
+          synthetic_policy(string_at(one, "TemplateName"),
+                           string_at(one, {"TemplateVariables", "Name"})));
 }
 
 } // namespace
@@ -235,7 +236,7 @@ std::vector<json::object> all_acl(const call& c, std::string_view sort) {
     if (!c.stored->find_document(sort, id_of(each)))
       out.push_back(std::move(each));
   std::ranges::stable_sort(
-      out, {}, [](const auto& one) { return text_of(one, "Name"); });
+      out, {}, [](const auto& one) { return string_at(one, "Name"); });
   return out;
 }
 
@@ -246,7 +247,7 @@ std::optional<json::object> find_acl_named(const call& c, std::string_view sort,
       !found.empty())
     return shown(*found.front());
   for (auto& each : built_in(sort))
-    if (common::same_letters(text_of(each, "Name"), name)
+    if (common::same_letters(string_at(each, "Name"), name)
         && !c.stored->find_document(sort, id_of(each)))
       return std::move(each);
   return std::nullopt;
@@ -278,7 +279,7 @@ std::vector<json::object> policies_of(const call& c,
   std::vector<json::object> out;
   add_own_policies(c, holder, out);
   for (const auto& link : objects_of(holder, "Roles"))
-    if (const auto role = find_document(c, acl_roles, text_of(link, "ID")))
+    if (const auto role = find_document(c, acl_roles, string_at(link, "ID")))
       add_own_policies(c, *role, out);
   return out;
 }

@@ -60,7 +60,7 @@ json::object for_reader(const call& c, json::object one) {
 }
 
 void check_new_id(const json::object& one, const std::string& which) {
-  const auto id = text_of(one, which);
+  const auto id = string_at(one, which);
   const auto invalid = "Invalid Token: " + which;
   if (id.empty())
     return;
@@ -77,7 +77,7 @@ void settle_expiry(const call& c, json::object& one) {
   auto lasts = std::chrono::floor<milliseconds>(
       nanoseconds{integer_of(one, "ExpirationTTL")});
   if (one.contains("ExpirationTime")) {
-    const auto at = read_time(text_of(one, "ExpirationTime"));
+    const auto at = read_time(string_at(one, "ExpirationTime"));
     if (!at)
       refuse(400, std::string(failed)
                       + "ExpirationTime must be an RFC 3339 timestamp");
@@ -108,20 +108,20 @@ reply create(call& c) {
 reply update(call& c) {
   auto one = without_empty(read_body(c, token_fields, failed));
   const auto accessor = c.named("Missing token AccessorID");
-  if (one.contains("AccessorID") && text_of(one, "AccessorID") != accessor)
+  if (one.contains("AccessorID") && string_at(one, "AccessorID") != accessor)
     refuse(400, "Token Accessor ID in URL and payload do not match");
   const auto was = find_acl(c, acl_tokens, accessor);
   if (!was)
     refuse(500, "Cannot find token " + quote(accessor));
   if (one.contains("ExpirationTTL")
       || (one.contains("ExpirationTime")
-          && read_time(text_of(one, "ExpirationTime"))
-                 != read_time(text_of(*was, "ExpirationTime"))))
+          && read_time(string_at(one, "ExpirationTime"))
+                 != read_time(string_at(*was, "ExpirationTime"))))
     refuse(500, "Cannot change expiration time of " + accessor);
   one["AccessorID"] = accessor;
-  one.emplace("SecretID", text_of(*was, "SecretID"));
+  one.emplace("SecretID", string_at(*was, "SecretID"));
   for (const auto* kept : {"AuthMethod", "ExpirationTime", "CreateTime"})
-    one[kept] = text_of(*was, kept);
+    one[kept] = string_at(*was, kept);
   return store_token(c, token_write(c, std::move(one), token_put::UPDATE));
 }
 
@@ -131,7 +131,7 @@ reply clone(call& c) {
     refuse(500, "Cannot clone a token created from an auth method");
   if (!c.body.empty())
     if (const auto text =
-            text_of(read_body(c, token_fields, failed), "Description");
+            string_at(read_body(c, token_fields, failed), "Description");
         !text.empty())
       one["Description"] = text;
   for (const auto* own : {"AccessorID", "SecretID", "CreateTime"})
@@ -154,7 +154,7 @@ void expand(const call& c, json::object& one) {
   json::array roles;
   for (const auto& link : objects_of(one, "Roles"))
     roles.push_back(
-        with_links(c, *find_acl(c, acl_roles, text_of(link, "ID"))));
+        with_links(c, *find_acl(c, acl_roles, string_at(link, "ID"))));
   one.insert(
       {{"ExpandedPolicies", json::array(policies.begin(), policies.end())},
        {"ExpandedRoles", roles.empty() ? json::value() : roles},
@@ -197,7 +197,7 @@ reply list(call& c) {
         && has_grant(each, "ServiceIdentities", "ServiceName",
                      c.get("servicename"))
         && (c.get("authmethod").empty()
-            || text_of(each, "AuthMethod") == c.get("authmethod")))
+            || string_at(each, "AuthMethod") == c.get("authmethod")))
       out.push_back(for_reader(c, with_links(c, std::move(each))));
   return answer(out).of_documents(c, acl_tokens);
 }
@@ -219,7 +219,7 @@ std::string bootstrap_secret(const call& c) {
            "Permission denied: ACL bootstrap is disabled on this cluster; use "
            "the token in the setting consul.acl.tokens.initial-management");
   auto secret =
-      c.body.empty() ? "" : text_of(read_body(c, fields), "BootstrapSecret");
+      c.body.empty() ? "" : string_at(read_body(c, fields), "BootstrapSecret");
   if (!secret.empty() && !uuid_fault(secret).empty())
     refuse(500, std::string(uuid_fault(secret)));
   return secret;
@@ -233,7 +233,7 @@ reply bootstrap(call& c) {
       token_put::BOOTSTRAP);
   return after(checked(c, write), [accessor = accessor_in(write)](call& next) {
     auto one = existing(next, accessor);
-    one["ID"] = text_of(one, "SecretID");
+    one["ID"] = string_at(one, "SecretID");
     return answer(one);
   });
 }
@@ -266,12 +266,12 @@ pb::ConsulWrite token_write(const call& c, json::object one,
               {"SecretID", generate_uuid()},
               {"Local", false},
               {"CreateTime", time_text(to_unix_ms(c.now))}});
-  const auto accessor = text_of(one, "AccessorID");
+  const auto accessor = string_at(one, "AccessorID");
   pb::ConsulWrite out;
   auto& put = *out.mutable_token();
   put.set_mode(mode);
   put.set_accessor_digest(token_api::digest_of(accessor));
-  put.set_secret_digest(token_api::digest_of(text_of(one, "SecretID")));
+  put.set_secret_digest(token_api::digest_of(string_at(one, "SecretID")));
   put.set_body(stored_body(c, acl_tokens, accessor, with_hash(std::move(one))));
   return out;
 }
@@ -302,7 +302,7 @@ std::optional<record_write> reap_tokens(const call& c) {
                            if (!has_expired(c, one))
                              return false;
                            expired.add_accessors(std::string(each.own_name()));
-                           expired.set_until(text_of(one, "ExpirationTime"));
+                           expired.set_until(string_at(one, "ExpirationTime"));
                            return expired.accessors_size()
                                   < token_api::reaped_at_once;
                          });

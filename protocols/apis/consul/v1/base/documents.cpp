@@ -29,7 +29,7 @@ std::vector<json::object> documents_with(const call& c, std::string_view sort,
                                          std::string_view value) {
   std::vector<json::object> out;
   for (const auto* each : c.stored->documents_with(sort, field, value))
-    if (auto one = shown(*each); text_of(one, field) == value)
+    if (auto one = shown(*each); string_at(one, field) == value)
       out.push_back(std::move(one));
   return out;
 }

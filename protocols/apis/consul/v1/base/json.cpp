@@ -147,12 +147,6 @@ bool is_finite(const json::value& one) {
   return !one.is_double() || std::isfinite(one.get_double());
 }
 
-const json::value& member(const json::object& in, std::string_view name) {
-  static const json::value none;
-  const auto* found = in.if_contains(name);
-  return found ? *found : none;
-}
-
 } // namespace
 
 std::span<const field> shape::fields() const noexcept {
@@ -193,58 +187,31 @@ json::object read_body(const call& c, shape of, std::string_view prefix) {
   return read_object(parse_body(c.body, prefix), of, prefix);
 }
 
-std::string text_of(const json::object& in, std::string_view name) {
-  const auto* text = member(in, name).if_string();
-  return text ? std::string(*text) : std::string{};
-}
-
-bool flag_of(const json::object& in, std::string_view name) {
-  return member(in, name) == json::value(true);
-}
-
 std::int64_t integer_of(const json::object& in, std::string_view name) {
-  const auto* found = in.if_contains(name);
   // A value that was built in code rather than parsed may be unsigned.
   json::error_code wrong;
-  const auto number = found ? found->to_number<std::int64_t>(wrong) : 0;
+  const auto number = value_at(in, name).to_number<std::int64_t>(wrong);
   return wrong ? 0 : number;
 }
 
 std::uint64_t index_of(const json::object& in, std::string_view name) {
-  const auto* number = member(in, name).if_uint64();
+  const auto* number = value_at(in, name).if_uint64();
   return number ? *number : static_cast<std::uint64_t>(integer_of(in, name));
-}
-
-std::vector<std::string> texts_of(const json::object& in,
-                                  std::string_view name) {
-  std::vector<std::string> out;
-  if (const auto* all = member(in, name).if_array())
-    for (const auto& each : *all)
-      if (each.is_string())
-        out.emplace_back(each.get_string());
-  return out;
-}
-
-const json::object& object_of(const json::object& in, std::string_view name) {
-  static const json::object none;
-  const auto* found = member(in, name).if_object();
-  return found ? *found : none;
 }
 
 std::vector<json::object> objects_of(const json::object& in,
                                      std::string_view name) {
   std::vector<json::object> out;
-  if (const auto* all = member(in, name).if_array())
-    for (const auto& each : *all)
-      if (each.is_object())
-        out.push_back(each.get_object());
+  for (const auto& each : items_at(in, name))
+    if (each.is_object())
+      out.push_back(each.get_object());
   return out;
 }
 
 std::vector<std::pair<std::string, std::string>>
 pairs_of(const json::object& in, std::string_view name) {
   std::vector<std::pair<std::string, std::string>> out;
-  for (const auto& each : object_of(in, name))
+  for (const auto& each : object_at(in, name))
     if (each.value().is_string())
       out.emplace_back(each.key(), each.value().get_string());
   return out;
@@ -262,7 +229,7 @@ json::object completed(json::object given, shape of) {
   for (const auto& each : of.fields()) {
     const auto name = first_name(each);
     if (each.is == as::object)
-      given[name] = completed(object_of(given, name), each.of);
+      given[name] = completed(object_at(given, name), each.of);
     else if (each.is == as::text)
       given.emplace(name, "");
     else if (each.is == as::flag)

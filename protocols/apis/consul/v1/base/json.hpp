@@ -10,6 +10,7 @@
 
 #include "protocols/apis/consul/v1/base/call.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 
 /// Parses request bodies as Go decodes structs: names are case-insensitive,
 /// null means absent, and unknown fields are errors.
@@ -66,14 +67,9 @@ json::object read_object(const json::value& given, shape of,
 json::object read_body(const call& c, shape of,
                        std::string_view prefix = decode_failed);
 
-/// These return an empty value, 0 or false if there is no member of the type.
-std::string text_of(const json::object& in, std::string_view name);
-bool flag_of(const json::object& in, std::string_view name);
+/// These return an empty value or 0 if there is no member of the type.
 std::int64_t integer_of(const json::object& in, std::string_view name);
 std::uint64_t index_of(const json::object& in, std::string_view name);
-std::vector<std::string> texts_of(const json::object& in,
-                                  std::string_view name);
-const json::object& object_of(const json::object& in, std::string_view name);
 std::vector<json::object> objects_of(const json::object& in,
                                      std::string_view name);
 /// Reads a map of strings.

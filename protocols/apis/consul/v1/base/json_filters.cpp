@@ -75,58 +75,56 @@ using namespace consul;
 template <>
 struct fields<member_row> : json_fields<member_row> {
   static constexpr member all[] = {
-      named<"Name", v1::text_of>, named<"Addr", v1::text_of>,
+      named<"Name", string_at>, named<"Addr", string_at>,
       named<"Port", v1::integer_of>, named<"Tags", map_of>,
       named<"Status", v1::integer_of>};
 };
 
 template <>
 struct fields<intention_row> : json_fields<intention_row> {
-  static constexpr member all[] = {named<"ID", v1::text_of>,
-                                   named<"Description", v1::text_of>,
-                                   named<"SourceNS", v1::text_of>,
-                                   named<"SourceName", v1::text_of>,
-                                   named<"DestinationNS", v1::text_of>,
-                                   named<"DestinationName", v1::text_of>,
-                                   named<"SourceType", v1::text_of>,
-                                   named<"Action", v1::text_of>,
+  static constexpr member all[] = {named<"ID", string_at>,
+                                   named<"Description", string_at>,
+                                   named<"SourceNS", string_at>,
+                                   named<"SourceName", string_at>,
+                                   named<"DestinationNS", string_at>,
+                                   named<"DestinationName", string_at>,
+                                   named<"SourceType", string_at>,
+                                   named<"Action", string_at>,
                                    named<"Meta", map_of>,
                                    named<"Precedence", v1::integer_of>};
 };
 
 template <>
 struct fields<entry_row> : json_fields<entry_row> {
-  static constexpr member all[] = {named<"Kind", v1::text_of>,
-                                   named<"Name", v1::text_of>,
-                                   named<"Meta", map_of>,
-                                   named<"Protocol", v1::text_of>,
-                                   named<"Mode", v1::text_of>,
-                                   named<"MutualTLSMode", v1::text_of>,
-                                   named<"ExternalSNI", v1::text_of>};
+  static constexpr member all[] = {
+      named<"Kind", string_at>,       named<"Name", string_at>,
+      named<"Meta", map_of>,          named<"Protocol", string_at>,
+      named<"Mode", string_at>,       named<"MutualTLSMode", string_at>,
+      named<"ExternalSNI", string_at>};
 };
 
 template <>
 struct fields<instance_row> : json_fields<instance_row> {
   static constexpr member all[] = {
-      named<"ID", v1::text_of>,     named<"Service", v1::text_of>,
-      named<"Kind", v1::text_of>,   named<"Tags", v1::texts_of>,
-      named<"Meta", map_of>,        named<"Address", v1::text_of>,
+      named<"ID", string_at>,       named<"Service", string_at>,
+      named<"Kind", string_at>,     named<"Tags", strings_at>,
+      named<"Meta", map_of>,        named<"Address", string_at>,
       named<"Port", v1::integer_of>};
 };
 
 template <>
 struct fields<check_shape> : json_fields<check_shape> {
   static constexpr member all[] = {
-      named<"CheckID", v1::text_of>,     named<"Name", v1::text_of>,
-      named<"Status", v1::text_of>,      named<"ServiceID", v1::text_of>,
-      named<"ServiceName", v1::text_of>, named<"Type", v1::text_of>};
+      named<"CheckID", string_at>,     named<"Name", string_at>,
+      named<"Status", string_at>,      named<"ServiceID", string_at>,
+      named<"ServiceName", string_at>, named<"Type", string_at>};
 };
 
 template <>
 struct fields<node_summary_row> : json_fields<node_summary_row> {
-  static constexpr member all[] = {named<"ID", v1::text_of>,
-                                   named<"Node", v1::text_of>,
-                                   named<"Address", v1::text_of>,
+  static constexpr member all[] = {named<"ID", string_at>,
+                                   named<"Node", string_at>,
+                                   named<"Address", string_at>,
                                    named<"TaggedAddresses", map_of>,
                                    named<"Meta", map_of>,
                                    named<"Services", rows_of<instance_row>>,
@@ -135,18 +133,18 @@ struct fields<node_summary_row> : json_fields<node_summary_row> {
 
 template <>
 struct fields<service_summary_row> : json_fields<service_summary_row> {
-  static constexpr member all[] = {named<"Name", v1::text_of>,
-                                   named<"Kind", v1::text_of>,
-                                   named<"Datacenter", v1::text_of>,
-                                   named<"Tags", v1::texts_of>,
-                                   named<"Nodes", v1::texts_of>,
-                                   named<"ExternalSources", v1::texts_of>,
+  static constexpr member all[] = {named<"Name", string_at>,
+                                   named<"Kind", string_at>,
+                                   named<"Datacenter", string_at>,
+                                   named<"Tags", strings_at>,
+                                   named<"Nodes", strings_at>,
+                                   named<"ExternalSources", strings_at>,
                                    named<"InstanceCount", v1::integer_of>,
                                    named<"ChecksPassing", v1::integer_of>,
                                    named<"ChecksWarning", v1::integer_of>,
                                    named<"ChecksCritical", v1::integer_of>,
-                                   named<"ConnectNative", v1::flag_of>,
-                                   named<"ConnectedWithProxy", v1::flag_of>};
+                                   named<"ConnectNative", flag_at>,
+                                   named<"ConnectedWithProxy", flag_at>};
 };
 
 } // namespace muster::filter

@@ -169,7 +169,7 @@ reply set_token(call& c) {
       "agent", "acl_agent_token", "replication", "acl_replication_token",
       "config_file_service_registration"};
   const auto secret = std::make_shared<const std::string>(
-      text_of(read_body(c, fields), "Token"));
+      string_at(read_body(c, fields), "Token"));
   if (c.name == "default" || c.name == "acl_token")
     c.at.default_token = secret;
   else if (c.name == "dns")

@@ -94,13 +94,13 @@ void erase_unused(const call& c, edit& change) {
 
 reply update(call& c) {
   const auto given = read_body(c, update_fields);
-  auto at = completed(object_of(given, "Coord"), coordinate_fields);
+  auto at = completed(object_at(given, "Coord"), coordinate_fields);
   const auto* vector = at["Vec"].if_array();
   if (!vector || vector->size() != dimensions
       || !std::ranges::all_of(*vector, &json::value::is_number))
     refuse(500, "incompatible coordinate");
-  c.require(action::write, kind::node, text_of(given, "Node"));
-  const auto host = c.stored->find_host(text_of(given, "Node"));
+  c.require(action::write, kind::node, string_at(given, "Node"));
+  const auto host = c.stored->find_host(string_at(given, "Node"));
   if (!host)
     return text_reply(); // as in Consul
   edit change(c);

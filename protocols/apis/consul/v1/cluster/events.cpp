@@ -71,7 +71,7 @@ bool reaches(const call& c, const json::object& event,
              const std::string& host) {
   std::map<std::string_view, RE2> compiled;
   const auto fits = [&](std::string_view by, const std::string& text) {
-    const auto wanted = text_of(event, by);
+    const auto wanted = string_at(event, by);
     return wanted.empty()
            || RE2::PartialMatch(
                text,
@@ -80,10 +80,10 @@ bool reaches(const call& c, const json::object& event,
   if (!fits("NodeFilter", host))
     return false;
   const auto on = c.stored->find_host(host);
-  return text_of(event, "ServiceFilter").empty()
+  return string_at(event, "ServiceFilter").empty()
          || (on && std::ranges::any_of(on->services, [&](const auto& one) {
                return fits("ServiceFilter", one.first)
-                      && (text_of(event, "TagFilter").empty()
+                      && (string_at(event, "TagFilter").empty()
                           || std::ranges::any_of(
                               one.second->tags(), [&](const auto& tag) {
                                 return fits("TagFilter", tag);
@@ -109,11 +109,11 @@ reply list(call& c) {
   std::uint64_t index = 1;
   for (const auto* each : oldest_first(c)) {
     auto one = parse_object(each->record.body());
-    const auto name = text_of(one, "Name");
+    const auto name = string_at(one, "Name");
     if ((!c.get("name").empty() && name != c.get("name"))
         || !reaches(c, one, host) || !c.shows(kind::event, name))
       continue;
-    index = index_of_event(text_of(one, "ID"));
+    index = index_of_event(string_at(one, "ID"));
     one["LTime"] = each->record.create_index();
     out.push_back(std::move(one));
   }

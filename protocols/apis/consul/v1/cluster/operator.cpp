@@ -172,7 +172,7 @@ reply health(call& c) {
                 {"Voter", votes(now, each)}});
     all.push_back(std::move(one));
   }
-  return answer(out, flag_of(out, "Healthy") ? 200 : 429);
+  return answer(out, flag_at(out, "Healthy") ? 200 : 429);
 }
 
 reply state(call& c) {

@@ -65,9 +65,9 @@ std::uint64_t read_ttl_ms(const call& c, const std::string& text) {
 }
 
 pb::SessionRecord read_session(const call& c, const json::object& given) {
-  require_default_namespace(c, text_of(given, "Namespace"));
+  require_default_namespace(c, string_at(given, "Namespace"));
   pb::SessionRecord out;
-  out.set_name(text_of(given, "Name"));
+  out.set_name(string_at(given, "Name"));
   limit_length("Session name", out.name());
   nanoseconds delay = 15s;
   if (given.contains("LockDelay"))
@@ -75,19 +75,19 @@ pb::SessionRecord read_session(const call& c, const json::object& given) {
   if (delay < 1us) // such a small value is not meant as nanoseconds
     delay = std::chrono::seconds{delay.count()};
   out.set_lock_delay_ns(static_cast<std::uint64_t>(delay.count()));
-  if (const auto behavior = text_of(given, "Behavior"); behavior == "delete")
+  if (const auto behavior = string_at(given, "Behavior"); behavior == "delete")
     out.set_behavior(pb::SessionRecord::DELETE);
   else if (!behavior.empty() && behavior != "release")
     refuse(500, "Invalid Behavior setting '" + behavior + "'");
-  out.set_ttl(text_of(given, "TTL"));
+  out.set_ttl(string_at(given, "TTL"));
   out.set_ttl_ms(read_ttl_ms(c, out.ttl()));
   if (!given.contains("Checks") && !given.contains("NodeChecks"))
     out.add_host_checks(std::string(groups::host_is_alive));
   for (const auto* list : {"NodeChecks", "Checks"})
-    for (auto& id : texts_of(given, list))
+    for (auto& id : strings_at(given, list))
       out.add_host_checks(std::move(id));
   for (const auto& each : objects_of(given, "ServiceChecks"))
-    out.add_service_checks(text_of(each, "ID"));
+    out.add_service_checks(string_at(each, "ID"));
   limit_record("The session", out);
   return out;
 }
@@ -96,7 +96,7 @@ reply create(call& c) {
   const auto given =
       c.body.empty() ? json::object{} : read_body(c, session_fields);
   const auto agent = agent_host(c);
-  auto host = text_of(given, "Node");
+  auto host = string_at(given, "Node");
   if (host.empty())
     host = agent.name();
   c.require(action::write, kind::session, host);

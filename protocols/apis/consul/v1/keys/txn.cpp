@@ -46,7 +46,7 @@ constexpr auto row_verbs = std::to_array<std::string_view>(
 template <class Verb>
 Verb verb_of(const json::object& op, std::span<const std::string_view> verbs,
              const std::string& of) {
-  const auto word = text_of(op, "Verb");
+  const auto word = string_at(op, "Verb");
   const auto found = std::ranges::find(verbs, word);
   if (found == verbs.end())
     refuse(409, "unknown " + of + " operation: " + word);
@@ -61,12 +61,12 @@ struct txn_reader {
   void kv(const json::object& given, pb::KvOp& op) {
     op.set_verb(verb_of<pb::KvOp::Verb>(given, kv_verbs, "KV"));
     writes |= op.verb() < pb::KvOp::GET;
-    require_default_namespace(c, text_of(given, "Namespace"));
-    op.set_key(text_of(given, "Key"));
-    op.set_value(text_of(given, "Value"));
+    require_default_namespace(c, string_at(given, "Namespace"));
+    op.set_key(string_at(given, "Key"));
+    op.set_value(string_at(given, "Value"));
     op.set_flags(index_of(given, "Flags"));
     op.set_index(index_of(given, "Index"));
-    op.set_session(text_of(given, "Session"));
+    op.set_session(string_at(given, "Session"));
     if (op.key().empty() && op.verb() != pb::KvOp::DELETE_TREE
         && op.verb() != pb::KvOp::GET_TREE)
       refuse(409, "Must provide key");
@@ -91,17 +91,17 @@ struct txn_reader {
   /// Returns true if the operation writes.
   template <class Op>
   bool row(const json::object& given, Op& op, const std::string& of) {
-    writes |= text_of(given, "Verb") != "get";
-    require_default_namespace(c, text_of(object_of(given, of), "Namespace"));
+    writes |= string_at(given, "Verb") != "get";
+    require_default_namespace(c, string_at(object_at(given, of), "Namespace"));
     op.set_verb(verb_of<pb::RowVerb>(given, row_verbs, groups::lower(of)));
     op.mutable_record()->set_modify_index(
-        index_of(object_of(given, of), "ModifyIndex"));
+        index_of(object_at(given, of), "ModifyIndex"));
     return op.verb() != pb::ROW_GET;
   }
 
   void host(const json::object& given, pb::HostOp& op) {
     auto& record = *op.mutable_record();
-    record = read_host(object_of(given, "Node"));
+    record = read_host(object_at(given, "Node"));
     if (row(given, op, "Node"))
       authorize_host_write(c, record);
     else if (const auto* known = host_with_id(*c.stored, record.id()))
@@ -110,27 +110,27 @@ struct txn_reader {
 
   void service(const json::object& given, pb::ServiceOp& op) {
     auto& record = *op.mutable_record();
-    record = read_service(object_of(given, "Service"), 409);
-    record.set_host(text_of(given, "Node"));
+    record = read_service(object_at(given, "Service"), 409);
+    record.set_host(string_at(given, "Node"));
     if (row(given, op, "Service"))
       authorize_service_write(c, record);
   }
 
   void check(const json::object& given, pb::CheckOp& op) {
-    *op.mutable_record() = read_check(object_of(given, "Check"));
+    *op.mutable_record() = read_check(object_at(given, "Check"));
     if (row(given, op, "Check"))
       authorize_check_write(c, op.record());
   }
 
   void any(const json::object& given, pb::TxnOp& op) {
     if (given.contains("KV"))
-      kv(object_of(given, "KV"), *op.mutable_kv());
+      kv(object_at(given, "KV"), *op.mutable_kv());
     else if (given.contains("Node"))
-      host(object_of(given, "Node"), *op.mutable_host());
+      host(object_at(given, "Node"), *op.mutable_host());
     else if (given.contains("Service"))
-      service(object_of(given, "Service"), *op.mutable_service());
+      service(object_at(given, "Service"), *op.mutable_service());
     else if (given.contains("Check"))
-      check(object_of(given, "Check"), *op.mutable_check());
+      check(object_at(given, "Check"), *op.mutable_check());
   }
 };
 
@@ -169,7 +169,7 @@ reply show(call& c, const pb::TxnResult& said) {
 reply show_read(call& c, const pb::TxnResult& said, bool was_run) {
   auto out = show(c, said);
   auto meta = with_query_meta(c, {}, was_run ? 1 : 0);
-  const bool knows_leader = was_run && flag_of(meta, "KnownLeader");
+  const bool knows_leader = was_run && flag_at(meta, "KnownLeader");
   meta["KnownLeader"] = knows_leader;
   meta["ConsistencyLevel"] = "";
   out.body.back() = ',';

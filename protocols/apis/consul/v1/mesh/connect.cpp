@@ -77,7 +77,7 @@ json::object active_root(const call& c) {
 }
 
 std::string trust_domain(const json::object& root) {
-  return text_of(root, "ExternalTrustDomain") + ".consul";
+  return string_at(root, "ExternalTrustDomain") + ".consul";
 }
 
 /// Consul's test harness waits for a root before it begins.
@@ -85,7 +85,7 @@ reply list_roots(call& c) {
   const auto root = active_root(c);
   if (c.get("pem") == "true")
     return reply{.type = "application/pem-certificate-chain",
-                 .body = text_of(root, "RootCert")}
+                 .body = string_at(root, "RootCert")}
         .of_documents(c, roots);
   return answer({{"ActiveRootID", root.at("ID")},
                  {"TrustDomain", trust_domain(root)},
@@ -101,10 +101,9 @@ std::string protocol_of(const call& c) {
   const auto entry = [&](std::string_view of, std::string_view name) {
     return find_document(c, entries_of(of), name).value_or(json::object());
   };
-  auto out = text_of(entry("service-defaults", c.name), "Protocol");
+  auto out = string_at(entry("service-defaults", c.name), "Protocol");
   if (out.empty())
-    out = text_of(object_of(entry("proxy-defaults", "global"), "Config"),
-                  "protocol");
+    out = string_at(entry("proxy-defaults", "global"), {"Config", "protocol"});
   return out.empty() ? "tcp" : out;
 }
 

@@ -60,11 +60,11 @@ reply put(call& c) {
     refuse(400,
            std::string(entry_failed)
                + "Payload does not contain a kind/Kind key at the top level");
-  const auto& of = kind_named(text_of(head, "Kind"), 400, entry_failed);
+  const auto& of = kind_named(string_at(head, "Kind"), 400, entry_failed);
   json::object entry = read_entry(given, of.name).get_object();
-  require_default_namespace(c, text_of(entry, "Namespace"));
+  require_default_namespace(c, string_at(entry, "Namespace"));
   entry["Kind"] = of.name; // overrides any other spelling of the key
-  entry["Protocol"] = groups::lower(text_of(entry, "Protocol"));
+  entry["Protocol"] = groups::lower(string_at(entry, "Protocol"));
   entry.stable_erase("Hash");
   const bool has_defaults = entry.contains("Defaults");
   entry = without_empty(std::move(entry));
@@ -72,7 +72,7 @@ reply put(call& c) {
     entry.emplace("Defaults", json::object());
   if (of.name == "proxy-defaults")
     entry.emplace("Name", "global");
-  const auto name = of.name == "mesh" ? "mesh" : text_of(entry, "Name");
+  const auto name = of.name == "mesh" ? "mesh" : string_at(entry, "Name");
   if (of.name == "proxy-defaults" && name != "global")
     refuse(500,
            "invalid name (" + quote(name) + R"(), only "global" is supported)");

@@ -86,7 +86,7 @@ void add_missing(json::value& to, const json::object& values) {
 } // namespace
 
 void add_entry_defaults(json::object& entry) {
-  const auto kind_name = text_of(entry, "Kind");
+  const auto kind_name = string_at(entry, "Kind");
   json::value whole = std::move(entry);
   for (const auto& each : entry_defaults::defaults)
     if (each.kind == kind_name)

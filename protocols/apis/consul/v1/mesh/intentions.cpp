@@ -31,17 +31,17 @@ constexpr field intention_fields[] = {{"SourceName"},
 json::object intention_of(const json::object& entry,
                           const json::object& source) {
   return without_empty(
-      {{"ID", text_of(source, "LegacyID")},
-       {"Description", text_of(source, "Description")},
+      {{"ID", string_at(source, "LegacyID")},
+       {"Description", string_at(source, "Description")},
        {"SourceNS", "default"},
-       {"SourceName", text_of(source, "Name")},
+       {"SourceName", string_at(source, "Name")},
        {"DestinationNS", "default"},
-       {"DestinationName", text_of(entry, "Name")},
+       {"DestinationName", string_at(entry, "Name")},
        {"SourceType", "consul"},
-       {"Action", text_of(source, "Action")},
+       {"Action", string_at(source, "Action")},
        {"Permissions",
         source.contains("Permissions") ? source.at("Permissions") : nullptr},
-       {"Meta", object_of(source, "LegacyMeta")},
+       {"Meta", object_at(source, "LegacyMeta")},
        {"Precedence", integer_of(source, "Precedence")},
        {"CreateIndex", index_of(entry, "CreateIndex")},
        {"ModifyIndex", index_of(entry, "ModifyIndex")}});
@@ -78,7 +78,7 @@ std::vector<json::object> intentions_in(const entry_map& all) {
   }
   std::ranges::stable_sort(out, {}, [](const json::object& one) {
     return std::pair(-integer_of(one, "Precedence"),
-                     text_of(one, "SourceName"));
+                     string_at(one, "SourceName"));
   });
   return out;
 }
@@ -92,14 +92,14 @@ std::string required(const call& c, const std::string& parameter) {
 
 bool covers(const json::object& one, std::string_view side,
             std::string_view service) {
-  const auto name = text_of(one, side);
+  const auto name = string_at(one, side);
   return name == any || name == service;
 }
 
 bool may_read(const call& c, const json::object& one) {
-  return c.may(action::read, kind::intention, text_of(one, "SourceName"))
+  return c.may(action::read, kind::intention, string_at(one, "SourceName"))
          || c.may(action::read, kind::intention,
-                  text_of(one, "DestinationName"));
+                  string_at(one, "DestinationName"));
 }
 
 reply list(call& c) {
@@ -149,7 +149,8 @@ verdicts_of(const call& c,
     return std::static_pointer_cast<const source_verdicts>(known);
   auto out = std::make_shared<source_verdicts>();
   for (const auto& source : objects_of(shown(*entry), "Sources"))
-    out->emplace(text_of(source, "Name"), text_of(source, "Action") == "allow");
+    out->emplace(string_at(source, "Name"),
+                 string_at(source, "Action") == "allow");
   if (entry->record.body().size() >= cached_bytes_min)
     c.stored->keep_derived(entry, out);
   return out;
@@ -190,9 +191,10 @@ json::object named_intention(const call& c, unsigned malformed_status = 500) {
            c.name.empty()
                ? entries_to(c, {destination})
                : entries_with(c, catalog::document_field::source_id, {c.name})))
-    if (c.name.empty() ? text_of(each, "SourceName") == source
-                             && text_of(each, "DestinationName") == destination
-                       : text_of(each, "ID") == c.name) {
+    if (c.name.empty()
+            ? string_at(each, "SourceName") == source
+                  && string_at(each, "DestinationName") == destination
+            : string_at(each, "ID") == c.name) {
       if (!may_read(c, each)) // the usual text would name its services
         refuse(403, "Permission denied");
       return std::move(each);
@@ -211,13 +213,13 @@ json::object source_of(const json::object& given, std::string_view name,
                        std::string_view id) {
   return without_empty(
       {{"Name", name},
-       {"Action", text_of(given, "Action")},
-       {"Description", text_of(given, "Description")},
+       {"Action", string_at(given, "Action")},
+       {"Description", string_at(given, "Description")},
        {"Permissions", given.contains("Permissions")
                            ? read_entry(given.at("Permissions"), "[]permission")
                            : nullptr},
        {"LegacyID", id},
-       {"LegacyMeta", object_of(given, "Meta")}});
+       {"LegacyMeta", object_at(given, "Meta")}});
 }
 
 /// Sets the source's type and precedence. If it is invalid, returns the part of
@@ -226,15 +228,16 @@ std::string settle_source(json::object& one, std::string_view destination) {
   static constexpr const char* no_action =
       ".Action must be set to 'allow' or 'deny'";
   const auto has_action = [](const json::object& of) {
-    return text_of(of, "Action") == "allow" || text_of(of, "Action") == "deny";
+    return string_at(of, "Action") == "allow"
+           || string_at(of, "Action") == "deny";
   };
-  const auto name = text_of(one, "Name");
+  const auto name = string_at(one, "Name");
   if (name.empty())
     return ".Name is required";
   const auto permissions = objects_of(one, "Permissions");
   if (permissions.empty() && !has_action(one))
     return no_action;
-  if (!permissions.empty() && !text_of(one, "Action").empty())
+  if (!permissions.empty() && !string_at(one, "Action").empty())
     return ".Action must be omitted if Permissions are specified";
   for (std::size_t at = 0; at < permissions.size(); ++at)
     if (!has_action(permissions[at]))
@@ -262,8 +265,9 @@ reply replace(const call& c, const std::string& destination,
   if (added) {
     if (const auto fault = settle_source(*added, destination); !fault.empty()) {
       const auto place = std::ranges::count_if(
-          intentions_in(entries_to(c, {destination})),
-          [&](const auto& one) { return text_of(one, "SourceName") != gone; });
+          intentions_in(entries_to(c, {destination})), [&](const auto& one) {
+            return string_at(one, "SourceName") != gone;
+          });
       refuse(500, "Sources[" + std::to_string(place) + ']' + fault);
     }
     what.set_added(json::serialize(*added));
@@ -290,26 +294,27 @@ reply erase_exact(call& c) {
 reply create(call& c) {
   const auto given = read_body(c, intention_fields);
   const auto id = generate_uuid();
-  return replace(c, text_of(given, "DestinationName"), {},
-                 source_of(given, text_of(given, "SourceName"), id),
+  return replace(c, string_at(given, "DestinationName"), {},
+                 source_of(given, string_at(given, "SourceName"), id),
                  answer({{"ID", id}}));
 }
 
 reply update(call& c) {
   const auto given = read_body(c, intention_fields);
   const auto was = named_intention(c);
-  if (text_of(given, "DestinationName") != text_of(was, "DestinationName"))
+  if (string_at(given, "DestinationName") != string_at(was, "DestinationName"))
     refuse(500, "Cannot modify Destination partition/namespace/name for an "
                 "intention once it exists.");
-  return replace(c, text_of(was, "DestinationName"), text_of(was, "SourceName"),
-                 source_of(given, text_of(given, "SourceName"), c.name),
+  return replace(c, string_at(was, "DestinationName"),
+                 string_at(was, "SourceName"),
+                 source_of(given, string_at(given, "SourceName"), c.name),
                  answer({{"ID", c.name}}));
 }
 
 reply erase(call& c) {
   const auto was = named_intention(c);
-  return replace(c, text_of(was, "DestinationName"), text_of(was, "SourceName"),
-                 {}, flag_reply(true));
+  return replace(c, string_at(was, "DestinationName"),
+                 string_at(was, "SourceName"), {}, flag_reply(true));
 }
 
 constexpr auto read = reads(kind::intention);
@@ -341,11 +346,11 @@ void normalize_intentions(json::object& entry) {
   std::set<std::string> names;
   for (auto& one : sources) {
     const auto place = "Sources[" + std::to_string(names.size()) + ']';
-    const auto name = text_of(one, "Name");
+    const auto name = string_at(one, "Name");
     if (!names.insert(name).second)
       refuse(500, place + " defines " + quote(name) + " more than once");
     if (const auto fault =
-            intention_api::settle_source(one, text_of(entry, "Name"));
+            intention_api::settle_source(one, string_at(entry, "Name"));
         !fault.empty())
       refuse(500, place + fault);
   }

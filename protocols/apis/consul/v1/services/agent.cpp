@@ -187,10 +187,10 @@ reply mark(call& c) {
 reply update(call& c) {
   static constexpr field fields[] = {{"Status"}, {"Output"}};
   const auto given = read_body(c, fields);
-  const auto now = read_status(text_of(given, "Status"));
+  const auto now = read_status(string_at(given, "Status"));
   if (!now)
-    refuse(400, "Invalid check status: '" + text_of(given, "Status") + "'");
-  return renew(c, *now, text_of(given, "Output"));
+    refuse(400, "Invalid check status: '" + string_at(given, "Status") + "'");
+  return renew(c, *now, string_at(given, "Output"));
 }
 
 bool wants_maintenance(const call& c) {

@@ -48,11 +48,11 @@ bool is_stored_so(const call& c, const pb::Registration& what) {
 
 reply put(call& c) {
   const auto given = read_body(c, register_fields);
-  if (is_for_other(c, text_of(given, "Datacenter")))
+  if (is_for_other(c, string_at(given, "Datacenter")))
     return forwarded(c, "/v1/catalog/register");
   pb::Registration what;
   const auto& host = *what.mutable_host() = read_host(given);
-  what.set_keeps_host(flag_of(given, "SkipNodeUpdate"));
+  what.set_keeps_host(flag_at(given, "SkipNodeUpdate"));
   if (is_stored_so(c, what))
     what.set_keeps_host(true);
   else
@@ -60,8 +60,8 @@ reply put(call& c) {
   if (host.address().empty() && !what.keeps_host())
     refuse(500, "Must provide address if SkipNodeUpdate is not set");
   if (given.contains("Service")) {
-    const auto& described = object_of(given, "Service");
-    require_default_namespace(c, text_of(described, "Namespace"));
+    const auto& described = object_at(given, "Service");
+    require_default_namespace(c, string_at(described, "Namespace"));
     auto& service = *what.add_services() = read_service(described, 500);
     service.set_host(host.name());
     authorize_service_write(c, service);
@@ -72,11 +72,11 @@ reply put(call& c) {
   }
   auto checks = objects_of(given, "Checks");
   if (given.contains("Check"))
-    checks.push_back(object_of(given, "Check"));
+    checks.push_back(object_at(given, "Check"));
   limit_count("The registration", checks.size(), registered_checks_max,
               "checks");
   for (const auto& each : checks) {
-    require_default_namespace(c, text_of(each, "Namespace"));
+    require_default_namespace(c, string_at(each, "Namespace"));
     auto& check = *what.add_checks() = read_check(each);
     if (!check.host().empty()
         && !common::same_letters(check.host(), host.name()))
@@ -104,13 +104,13 @@ std::string service_meant(const call& c, const pb::Deregistration& what) {
 
 reply erase(call& c) {
   const auto given = read_body(c, deregister_fields);
-  if (is_for_other(c, text_of(given, "Datacenter")))
+  if (is_for_other(c, string_at(given, "Datacenter")))
     return forwarded(c, "/v1/catalog/deregister");
   pb::CatalogChange change;
   auto& what = *change.mutable_deregistration();
-  what.set_host(text_of(given, "Node"));
-  what.set_service_id(text_of(given, "ServiceID"));
-  what.set_check_id(text_of(given, "CheckID"));
+  what.set_host(string_at(given, "Node"));
+  what.set_service_id(string_at(given, "ServiceID"));
+  what.set_check_id(string_at(given, "CheckID"));
   if (what.host().empty())
     refuse(500, "Must provide node");
   if (const auto service = service_meant(c, what); service.empty())

@@ -122,7 +122,7 @@ std::string kind_of(const json::object& given) {
 }
 
 void read_headers(const json::object& given, pb::Probe& into) {
-  const auto& all = object_of(given, "Header");
+  const auto& all = object_at(given, "Header");
   for (const auto& each : all) {
     if (!each.value().is_array())
       refuse(400, "Invalid check: Header " + quote(each.key())
@@ -132,7 +132,7 @@ void read_headers(const json::object& given, pb::Probe& into) {
                 static_cast<std::size_t>(into.headers_size())
                     + each.value().get_array().size(),
                 check_headers_max, "headers");
-    for (auto& value : texts_of(all, each.key())) {
+    for (auto& value : strings_at(all, each.key())) {
       auto& one = *into.add_headers();
       one.set_name(std::string(each.key()));
       one.set_value(std::move(value));
@@ -143,16 +143,16 @@ void read_headers(const json::object& given, pb::Probe& into) {
 pb::Probe read_probe(const call& c, const json::object& given,
                      const std::string& sort) {
   pb::Probe out;
-  out.set_target(text_of(given, sort));
-  out.set_method(text_of(given, "Method"));
-  out.set_body(text_of(given, "Body"));
+  out.set_target(string_at(given, sort));
+  out.set_method(string_at(given, "Method"));
+  out.set_body(string_at(given, "Body"));
   read_headers(given, out);
   out.set_uses_tls(sort == "H2PING" ? !given.contains("H2PingUseTLS")
-                                          || flag_of(given, "H2PingUseTLS")
-                                    : flag_of(given, sort + "UseTLS"));
-  out.set_disable_redirects(flag_of(given, "DisableRedirects"));
-  out.set_tls_skip_verify(flag_of(given, "TLSSkipVerify"));
-  out.set_tls_server_name(text_of(given, "TLSServerName"));
+                                          || flag_at(given, "H2PingUseTLS")
+                                    : flag_at(given, sort + "UseTLS"));
+  out.set_disable_redirects(flag_at(given, "DisableRedirects"));
+  out.set_tls_skip_verify(flag_at(given, "TLSSkipVerify"));
+  out.set_tls_server_name(string_at(given, "TLSServerName"));
   const auto timeout = span_of(given, "Timeout");
   out.set_timeout_ms(to_ms(timeout > 0ns ? timeout : 10s));
   out.set_interval_ms(
@@ -172,8 +172,8 @@ pb::Probe read_probe(const call& c, const json::object& given,
       kept > 0ns)
     out.set_deregister_after_ms(
         to_ms(std::max<nanoseconds>(kept, c.at.deregister_after_min)));
-  out.set_alias_host(text_of(given, "AliasNode"));
-  out.set_alias_service(text_of(given, "AliasService"));
+  out.set_alias_host(string_at(given, "AliasNode"));
+  out.set_alias_service(string_at(given, "AliasService"));
   return out;
 }
 
@@ -191,7 +191,7 @@ void require_mirrored(const call& c, const pb::Probe& probe) {
 pb::CheckRecord read_agent_check(const call& c, const json::object& given,
                                  bool is_in_service) {
   pb::CheckRecord out;
-  const auto word = text_of(given, "Status");
+  const auto word = string_at(given, "Status");
   if (const auto status = read_status(word))
     out.set_status(*status);
   else if (!word.empty())
@@ -200,10 +200,10 @@ pb::CheckRecord read_agent_check(const call& c, const json::object& given,
                     : "Bad check status");
   const auto sort = kind_of(given);
   out.set_by_agent(true);
-  out.set_id(text_of(given, "CheckID"));
-  out.set_name(text_of(given, "Name"));
-  out.set_notes(text_of(given, "Notes"));
-  out.set_service_id(text_of(given, "ServiceID"));
+  out.set_id(string_at(given, "CheckID"));
+  out.set_name(string_at(given, "Name"));
+  out.set_notes(string_at(given, "Notes"));
+  out.set_service_id(string_at(given, "ServiceID"));
   out.set_type(groups::lower(sort));
   *out.mutable_probe() = read_probe(c, given, sort);
   limit_length("Check Notes", out.notes(), notes_length_max);
@@ -242,7 +242,7 @@ void check_meta(const json::object& given) {
 /// Clients send an empty check to mean that there is none.
 std::vector<json::object> checks_in(const json::object& service) {
   auto all = objects_of(service, "Checks");
-  all.insert(all.begin(), object_of(service, "Check"));
+  all.insert(all.begin(), object_at(service, "Check"));
   std::erase_if(all,
                 [](const auto& one) { return without_empty(one).empty(); });
   return all;
@@ -250,7 +250,7 @@ std::vector<json::object> checks_in(const json::object& service) {
 
 pb::HostedServiceRecord& add_service(const call& c, const json::object& given,
                                      pb::Registration& into) {
-  if (text_of(given, "Name").empty())
+  if (string_at(given, "Name").empty())
     refuse(400, "Missing service name");
   auto& out = *into.add_services() = read_service(given, 400);
   check_meta(given);
@@ -288,7 +288,7 @@ std::uint32_t port_for_sidecar(const catalog::host* on, const std::string& id) {
 json::object complete_sidecar(json::object out, const json::object& service,
                               const std::string& service_id,
                               const catalog::host* on) {
-  const auto name = text_of(service, "Name");
+  const auto name = string_at(service, "Name");
   const auto id = service_id + "-sidecar-proxy";
   out["ID"] = id;
   out.emplace("Kind", proxy_kind);
@@ -297,7 +297,7 @@ json::object complete_sidecar(json::object out, const json::object& service,
   for (const auto* inherited : {"Address", "Tags", "Meta"})
     if (service.contains(inherited))
       out.emplace(inherited, service.at(inherited));
-  auto proxy = without_empty(object_of(out, "Proxy"));
+  auto proxy = without_empty(object_at(out, "Proxy"));
   proxy.emplace("DestinationServiceName", name);
   proxy.emplace("DestinationServiceID", service_id);
   proxy.emplace("LocalServiceAddress", "127.0.0.1");
@@ -320,7 +320,7 @@ std::optional<sidecar_port> read_service_definition(const call& c,
   const auto given = read_body(c, agent_service_fields);
   const auto id = add_service(c, given, into).id();
   keep_on_known_host(c, into);
-  const auto* sent = object_of(given, "Connect").if_contains("SidecarService");
+  const auto* sent = object_at(given, "Connect").if_contains("SidecarService");
   if (!sent)
     return std::nullopt;
   const auto sidecar = without_empty(read_object(*sent, agent_service_fields));
@@ -333,7 +333,7 @@ std::optional<sidecar_port> read_service_definition(const call& c,
     return std::nullopt;
   sidecar_port out;
   for (const auto& each : added.tagged_addresses())
-    if (!object_of(sidecar, "TaggedAddresses").contains(each.first))
+    if (!object_at(sidecar, "TaggedAddresses").contains(each.first))
       out.add_tagged_addresses(each.first);
   if (checks_in(sidecar).empty())
     out.set_check_id(into.checks(first_check).id());
@@ -342,7 +342,7 @@ std::optional<sidecar_port> read_service_definition(const call& c,
 
 pb::CheckRecord read_check_definition(const call& c) {
   const auto given = read_body(c, probe_fields);
-  if (text_of(given, "Name").empty())
+  if (string_at(given, "Name").empty())
     refuse(400, "Missing check name");
   auto out = read_agent_check(c, given, false);
   if (out.id().empty())

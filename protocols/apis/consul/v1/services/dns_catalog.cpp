@@ -114,8 +114,8 @@ class query_list final : public packed_list {
 public:
   query_list(call& c, const json::object& query)
       : packed_list(c, pack(run_query(c, query, {}).found, true)),
-        service_(text_of(object_of(query, "Service"), "Service")),
-        ttl_(read_duration(text_of(object_of(query, "DNS"), "TTL"))) {}
+        service_(string_at(query, {"Service", "Service"})),
+        ttl_(read_duration(string_at(query, {"DNS", "TTL"}))) {}
 
   std::optional<std::uint32_t> ttl() const override {
     if (!ttl_)
@@ -180,8 +180,7 @@ public:
     const auto address = client_ip ? client_ip->text() : std::string{};
     return asking([&](call& c) {
       const auto found = find_query(c, name);
-      if (found && client_ip
-          && text_of(object_of(*found, "Service"), "Near") == "_ip")
+      if (found && client_ip && string_at(*found, {"Service", "Near"}) == "_ip")
         c.from = address;
       return found ? std::make_shared<query_list>(c, *found) : nullptr;
     });
@@ -191,7 +190,7 @@ public:
     return asking([&](call& c) {
       const auto one = find_document(c, virtual_ips, groups::lower(name));
       return one && c.shows(kind::service, groups::lower(name))
-                 ? ip_address::parse(text_of(*one, "Address"))
+                 ? ip_address::parse(string_at(*one, "Address"))
                  : std::nullopt;
     });
   }

@@ -82,19 +82,18 @@ connect connect_of(const service& one) {
 }
 
 proxy proxy_of(const service& one) {
-  using v1::text_of;
   const auto given = v1::parse_object(one.proxy());
-  proxy out{text_of(given, "DestinationServiceName"),
-            text_of(given, "DestinationServiceID"),
-            text_of(given, "LocalServiceAddress"),
-            text_of(given, "Mode"),
+  proxy out{string_at(given, "DestinationServiceName"),
+            string_at(given, "DestinationServiceID"),
+            string_at(given, "LocalServiceAddress"),
+            string_at(given, "Mode"),
             v1::integer_of(given, "LocalServicePort"),
-            {text_of(v1::object_of(given, "MeshGateway"), "Mode")},
+            {string_at(given, {"MeshGateway", "Mode"})},
             {}};
   for (const auto& each : v1::objects_of(given, "Upstreams"))
     out.upstreams.push_back(
-        {text_of(each, "DestinationType"), text_of(each, "DestinationName"),
-         text_of(each, "Datacenter"), text_of(each, "LocalBindAddress"),
+        {string_at(each, "DestinationType"), string_at(each, "DestinationName"),
+         string_at(each, "Datacenter"), string_at(each, "LocalBindAddress"),
          v1::integer_of(each, "LocalBindPort")});
   return out;
 }

@@ -52,21 +52,20 @@ constexpr field query_fields[] = {{"ID"},
                                   {"ModifyIndex", as::index}};
 
 bool is_template(const json::object& query) {
-  return !text_of(object_of(query, "Template"), "Type").empty();
+  return !string_at(query, {"Template", "Type"}).empty();
 }
 
 /// A query without a name is accessible to anyone who has its ID.
 bool has_name(const json::object& query) {
-  return !text_of(query, "Name").empty() || is_template(query);
+  return !string_at(query, "Name").empty() || is_template(query);
 }
 
 /// Interpolates a template's strings for the requested name.
 class renderer {
 public:
   renderer(const json::object& query, std::string_view name)
-      : name_(name), prefix_(text_of(query, "Name")) {
-    const RE2 pattern(text_of(object_of(query, "Template"), "Regexp"),
-                      RE2::Quiet);
+      : name_(name), prefix_(string_at(query, "Name")) {
+    const RE2 pattern(string_at(query, {"Template", "Regexp"}), RE2::Quiet);
     if (!pattern.ok())
       fault("Bad Regexp: " + pattern.error());
     matches_.resize(static_cast<std::size_t>(pattern.NumberOfCapturingGroups())
@@ -120,8 +119,8 @@ private:
 
 json::object rendered(json::object query, std::string_view name) {
   renderer(query, name).render(query["Service"]);
-  if (flag_of(object_of(query, "Template"), "RemoveEmptyTags")) {
-    auto tags = texts_of(object_of(query, "Service"), "Tags");
+  if (flag_at(query, {"Template", "RemoveEmptyTags"})) {
+    auto tags = strings_at(query, {"Service", "Tags"});
     std::erase(tags, "");
     query["Service"].as_object()["Tags"] =
         json::array(tags.begin(), tags.end());
@@ -131,7 +130,7 @@ json::object rendered(json::object query, std::string_view name) {
 
 /// The expression is compiled and run for each lookup, also from DNS.
 void limit_regexp(const json::object& query) {
-  const auto text = text_of(object_of(query, "Template"), "Regexp");
+  const auto text = string_at(query, {"Template", "Regexp"});
   limit_length("Template.Regexp", text, regexp_length_max);
   if (RE2(text, RE2::Quiet).ProgramSize() > filter::pattern_size_max)
     renderer::fault("Bad Regexp: expression too large");
@@ -141,26 +140,26 @@ void validate(const json::object& query) {
   const auto invalid = [](const std::string& why) {
     refuse(500, "Invalid prepared query: " + why);
   };
-  const auto& wanted = object_of(query, "Service");
-  if (!has_name(query) && text_of(query, "Session").empty())
+  const auto& wanted = object_at(query, "Service");
+  if (!has_name(query) && string_at(query, "Session").empty())
     invalid("Must be bound to a session");
-  if (text_of(query, "Token") == hidden)
+  if (string_at(query, "Token") == hidden)
     invalid("Bad Token '<hidden>', it looks like a query definition with a "
             "redacted token was submitted");
-  if (text_of(wanted, "Service").empty())
+  if (string_at(wanted, "Service").empty())
     invalid("Must provide a Service name to query");
-  if (const auto n = integer_of(object_of(wanted, "Failover"), "NearestN");
+  if (const auto n = integer_of(object_at(wanted, "Failover"), "NearestN");
       n < 0)
     invalid("Bad NearestN '" + std::to_string(n) + "', must be >= 0");
-  if (const auto text = text_of(object_of(query, "DNS"), "TTL"); !text.empty())
+  if (const auto text = string_at(query, {"DNS", "TTL"}); !text.empty())
     if (const auto ttl = read_duration(text); !ttl || ttl->count() < 0)
       invalid("Bad DNS TTL '" + text
               + "': " + (ttl ? "must be >= 0" : ttl.error().message));
-  const auto name = text_of(query, "Name");
+  const auto name = string_at(query, "Name");
   limit_length("Query name", name);
   if (is_template(query))
     limit_regexp(query);
-  if (const auto type = text_of(object_of(query, "Template"), "Type");
+  if (const auto type = string_at(query, {"Template", "Type"});
       type == "name_prefix_match")
     rendered(query, name);
   else if (!type.empty())
@@ -174,8 +173,8 @@ std::optional<std::string> require_write(const call& c,
     c.count_as_checked(); // its ID is the credential
     return std::nullopt;
   }
-  c.require(action::write, kind::query, text_of(query, "Name"));
-  return text_of(query, "Name");
+  c.require(action::write, kind::query, string_at(query, "Name"));
+  return string_at(query, "Name");
 }
 
 std::optional<std::string> require_changeable(const call& c) {
@@ -218,10 +217,10 @@ reply erase(call& c) {
 
 json::object for_reader(const call& c, json::object query) {
   if (has_name(query))
-    c.require(action::read, kind::query, text_of(query, "Name"));
+    c.require(action::read, kind::query, string_at(query, "Name"));
   else
     c.count_as_checked(); // its ID is the credential
-  if (!text_of(query, "Token").empty() && !c.may(action::write, kind::acl))
+  if (!string_at(query, "Token").empty() && !c.may(action::write, kind::acl))
     query["Token"] = hidden;
   return query;
 }
@@ -229,7 +228,7 @@ json::object for_reader(const call& c, json::object query) {
 reply list(call& c) {
   json::array out;
   for (const auto& each : all_documents(c, queries))
-    if (has_name(each) ? c.shows(kind::query, text_of(each, "Name"))
+    if (has_name(each) ? c.shows(kind::query, string_at(each, "Name"))
                        : c.may(action::write, kind::acl))
       out.push_back(for_reader(c, each));
   return answer(out).of_documents(c, queries);
@@ -281,23 +280,22 @@ reply execute(call& c) {
   for (const auto* each : found)
     nodes.push_back(parse_object(written(
         [&](json_out& out) { write_health(out, *each, c.datacenter()); })));
-  return at_once(c,
-                 {{"Service", text_of(object_of(*query, "Service"), "Service")},
-                  {"Nodes", nodes},
-                  {"DNS", object_of(*query, "DNS")},
-                  {"Datacenter", c.datacenter()},
-                  {"PeerName", ""},
-                  {"Failovers", failovers}});
+  return at_once(c, {{"Service", string_at(*query, {"Service", "Service"})},
+                     {"Nodes", nodes},
+                     {"DNS", object_at(*query, "DNS")},
+                     {"Datacenter", c.datacenter()},
+                     {"PeerName", ""},
+                     {"Failovers", failovers}});
 }
 
 bool fits(const json::object& wanted, const catalog::instance& one) {
-  const auto ignored = texts_of(wanted, "IgnoreCheckIDs");
-  const auto least = flag_of(wanted, "OnlyPassing") ? pb::CheckRecord::PASSING
+  const auto ignored = strings_at(wanted, "IgnoreCheckIDs");
+  const auto least = flag_at(wanted, "OnlyPassing") ? pb::CheckRecord::PASSING
                                                     : pb::CheckRecord::WARNING;
   for (const auto* each : checks_of(one))
     if (each->status() < least && std::ranges::count(ignored, each->id()) == 0)
       return false;
-  for (const auto& tag : texts_of(wanted, "Tags"))
+  for (const auto& tag : strings_at(wanted, "Tags"))
     if (const bool is_unwanted = tag.starts_with('!');
         has_tag(*one.what, tag.substr(is_unwanted ? 1 : 0)) == is_unwanted)
       return false;
@@ -308,7 +306,7 @@ bool fits(const json::object& wanted, const catalog::instance& one) {
   };
   return has_all(one.on->record->meta(), "NodeMeta")
          && has_all(one.what->meta(), "ServiceMeta")
-         && text_of(wanted, "Peer").empty();
+         && string_at(wanted, "Peer").empty();
 }
 
 /// The nearest ones and then the named ones, without unknown or repeated ones.
@@ -320,12 +318,9 @@ std::vector<remote_ptr> failover_targets(const call& c,
   const auto nearest =
       std::max<std::int64_t>(integer_of(failover, "NearestN"), 0);
   out.resize(std::min(out.size(), static_cast<std::size_t>(nearest)));
-  auto names = texts_of(failover, "Datacenters");
-  if (const auto* targets = failover.if_contains("Targets");
-      targets != nullptr && targets->is_array())
-    for (const auto& one : targets->get_array())
-      if (one.is_object())
-        names.push_back(text_of(one.get_object(), "Datacenter"));
+  auto names = strings_at(failover, "Datacenters");
+  for (const auto& target : objects_of(failover, "Targets"))
+    names.push_back(string_at(target, "Datacenter"));
   for (const auto& name : names)
     if (auto known = find_datacenter(c, name);
         known && std::ranges::count(out, name, [](const remote_ptr& one) {
@@ -374,16 +369,16 @@ std::optional<json::object> find_query(const call& c, std::string_view name) {
 query_result run_query(call& c, const json::object& query,
                        std::string_view near) {
   auto by = c;
-  if (const auto secret = text_of(query, "Token");
+  if (const auto secret = string_at(query, "Token");
       c.at.acl_enabled && !secret.empty())
     by.who = resolve_token(c, secret);
   if (c.at.acl_enabled && !by.who)
     refuse(403, "ACL not found");
-  const auto& wanted = object_of(query, "Service");
+  const auto& wanted = object_at(query, "Service");
   const auto look = [&] {
     auto all =
-        instances_of(by, text_of(wanted, "Service"),
-                     flag_of(wanted, "Connect") || c.get("connect") == "true");
+        instances_of(by, string_at(wanted, "Service"),
+                     flag_at(wanted, "Connect") || c.get("connect") == "true");
     std::erase_if(
         all, [&](const auto* one) { return !query_api::fits(wanted, *one); });
     return all;
@@ -391,7 +386,7 @@ query_result run_query(call& c, const json::object& query,
   query_result out{look()};
   if (out.found.empty())
     for (const auto& other :
-         query_api::failover_targets(c, object_of(wanted, "Failover"))) {
+         query_api::failover_targets(c, object_at(wanted, "Failover"))) {
       enter_copy(c, other);
       enter_copy(by, other);
       out = {look(), out.failovers + 1};
@@ -402,7 +397,7 @@ query_result run_query(call& c, const json::object& query,
   c.is_filtered = by.is_filtered;
   c.count_as_checked(); // with the query's token
   std::ranges::shuffle(out.found, std::minstd_rand(generate_random_number()));
-  sort_near(c, near.empty() ? text_of(wanted, "Near") : std::string(near),
+  sort_near(c, near.empty() ? string_at(wanted, "Near") : std::string(near),
             out.found);
   return out;
 }

@@ -126,16 +126,16 @@ std::optional<pb::CheckRecord::Status> read_status(std::string_view word) {
 
 pb::HostRecord read_host(const json::object& given) {
   pb::HostRecord out;
-  out.set_name(text_of(given, "Node"));
-  out.set_id(groups::lower(text_of(given, "ID")));
-  out.set_address(text_of(given, "Address"));
+  out.set_name(string_at(given, "Node"));
+  out.set_id(groups::lower(string_at(given, "ID")));
+  out.set_address(string_at(given, "Address"));
   fill(*out.mutable_tagged_addresses(), given, "TaggedAddresses");
   fill(*out.mutable_meta(), given, "Meta");
   fill(*out.mutable_meta(), given, "NodeMeta");
   out.set_is_meta_empty(
       out.meta().empty()
       && (given.contains("Meta") || given.contains("NodeMeta")));
-  out.set_locality(text_if_any(object_of(given, "Locality")));
+  out.set_locality(text_if_any(object_at(given, "Locality")));
   limit_record("The node", out);
   return out;
 }
@@ -143,39 +143,39 @@ pb::HostRecord read_host(const json::object& given) {
 pb::HostedServiceRecord read_service(const json::object& given,
                                      unsigned status) {
   pb::HostedServiceRecord out;
-  out.set_name(text_of(given, given.contains("Name") ? "Name" : "Service"));
-  out.set_id(text_of(given, "ID"));
+  out.set_name(string_at(given, given.contains("Name") ? "Name" : "Service"));
+  out.set_id(string_at(given, "ID"));
   if (out.id().empty())
     out.set_id(out.name());
   limit_length("Service name", out.name());
   limit_length("Service ID", out.id());
   std::size_t tags_length = 0;
-  for (auto& tag : texts_of(given, "Tags")) {
+  for (auto& tag : strings_at(given, "Tags")) {
     tags_length += tag.size() + 1;
     out.add_tags(std::move(tag));
   }
   limit_count("The list of tags", tags_length, tags_length_max, "bytes");
-  out.set_address(text_of(given, "Address"));
+  out.set_address(string_at(given, "Address"));
   limit_length("Service address", out.address());
   if (out.address() == "0.0.0.0" || out.address() == "::"
       || out.address() == "[::]")
     refuse(status, "Invalid service address");
   out.set_port(port_of(given, status));
-  out.set_socket_path(text_of(given, "SocketPath"));
-  for (const auto& each : object_of(given, "TaggedAddresses")) {
+  out.set_socket_path(string_at(given, "SocketPath"));
+  for (const auto& each : object_at(given, "TaggedAddresses")) {
     auto& one = (*out.mutable_tagged_addresses())[std::string(each.key())];
-    one.set_address(text_of(each.value().get_object(), "Address"));
+    one.set_address(string_at(each.value().get_object(), "Address"));
     one.set_port(port_of(each.value().get_object(), status));
   }
   fill(*out.mutable_meta(), given, "Meta");
   out.set_is_meta_empty(out.meta().empty() && given.contains("Meta"));
-  read_weights(object_of(given, "Weights"), status, out);
-  out.set_enable_tag_override(flag_of(given, "EnableTagOverride"));
-  out.set_kind(text_of(given, "Kind"));
-  out.set_proxy(text_if_any(object_of(given, "Proxy")));
-  if (flag_of(object_of(given, "Connect"), "Native"))
+  read_weights(object_at(given, "Weights"), status, out);
+  out.set_enable_tag_override(flag_at(given, "EnableTagOverride"));
+  out.set_kind(string_at(given, "Kind"));
+  out.set_proxy(text_if_any(object_at(given, "Proxy")));
+  if (flag_at(given, {"Connect", "Native"}))
     out.set_connect(R"({"Native":true})");
-  out.set_locality(text_if_any(object_of(given, "Locality")));
+  out.set_locality(text_if_any(object_at(given, "Locality")));
   limit_record("The service", out);
   if (out.kind() == proxy_kind)
     check_proxy(out, status);
@@ -184,25 +184,25 @@ pb::HostedServiceRecord read_service(const json::object& given,
 
 pb::CheckRecord read_check(const json::object& given) {
   pb::CheckRecord out;
-  out.set_host(text_of(given, "Node"));
-  out.set_name(text_of(given, "Name"));
-  out.set_id(text_of(given, "CheckID"));
+  out.set_host(string_at(given, "Node"));
+  out.set_name(string_at(given, "Name"));
+  out.set_id(string_at(given, "CheckID"));
   if (out.id().empty())
     out.set_id(out.name());
-  const auto word = text_of(given, "Status");
+  const auto word = string_at(given, "Status");
   if (const auto status = read_status(word))
     out.set_status(*status);
   else if (!word.empty())
     refuse(400, "Invalid check status: '" + word + "'");
-  out.set_notes(text_of(given, "Notes"));
-  out.set_output(text_of(given, "Output"));
+  out.set_notes(string_at(given, "Notes"));
+  out.set_output(string_at(given, "Output"));
   limit_length("Check Notes", out.notes(), notes_length_max);
   limit_length("Check Output", out.output(), notes_length_max);
-  out.set_service_id(text_of(given, "ServiceID"));
-  out.set_type(text_of(given, "Type"));
-  out.set_interval(text_of(given, "Interval"));
-  out.set_timeout(text_of(given, "Timeout"));
-  auto definition = without_empty(object_of(given, "Definition"));
+  out.set_service_id(string_at(given, "ServiceID"));
+  out.set_type(string_at(given, "Type"));
+  out.set_interval(string_at(given, "Interval"));
+  out.set_timeout(string_at(given, "Timeout"));
+  auto definition = without_empty(object_at(given, "Definition"));
   for (const auto& each : definition_fields)
     if (each.is == as::duration && definition.contains(each.names))
       definition[each.names] =
@@ -275,7 +275,7 @@ const catalog::host* host_with_id(const catalog::table_snapshot& in,
 
 std::string mesh_name(const pb::HostedServiceRecord& one) {
   if (one.kind() == proxy_kind)
-    return text_of(parse_object(one.proxy()), "DestinationServiceName");
+    return string_at(parse_object(one.proxy()), "DestinationServiceName");
   return one.connect().empty() ? std::string{} : one.name();
 }
 

@@ -14,7 +14,6 @@
 
 using namespace muster;
 using namespace muster::k8s_operator;
-using k8s::text_at;
 using std::chrono::seconds;
 
 namespace {
@@ -59,7 +58,7 @@ struct fixture {
 
   std::string reason(std::string_view type) const {
     const auto body = json::parse(run().status.value().body);
-    for (const auto& one : k8s::items_at(body, {"status", "conditions"}))
+    for (const auto& one : items_at(body, {"status", "conditions"}))
       if (text_at(one, {"type"}) == type)
         return std::string(text_at(one, {"reason"}));
     return {};
@@ -103,8 +102,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(reason("Degraded") == "ReferenceMissing");
   CHECK(run().writes.empty());
   add_credentials();
-  CHECK(k8s::number_at(written("statefulsets", "db"), {"spec", "replicas"})
-        == 5);
+  CHECK(number_at(written("statefulsets", "db"), {"spec", "replicas"}) == 5);
   const auto join = written("configmaps", "db-join");
   CHECK(std::string(text_at(join, {"data", "bootstrap-expect"})) == "0");
 }
@@ -139,7 +137,7 @@ TEST_CASE_FIXTURE(fixture, "the spec at the time of the deletion counts") {
   add_claim(0);
   CHECK(written("persistentvolumeclaims", "muster-data-db-0").is_null());
   const auto patch = written("musterclusters", "db");
-  CHECK(k8s::items_at(patch, {"metadata", "finalizers"}).size() == 1);
+  CHECK(items_at(patch, {"metadata", "finalizers"}).size() == 1);
   spec()["storage"].as_object()["whenDeleted"] = "Delete";
   CHECK(!written("persistentvolumeclaims", "muster-data-db-0").is_null());
   CHECK(written("musterclusters", "db").is_null());
@@ -259,7 +257,7 @@ TEST_CASE("a Lease is taken only when it has not changed for its duration") {
   CHECK(!second.bid(nullptr, at(128), {}).has_value());
   CHECK(!second.release(lease).has_value());
   lease = second.bid(lease, at(129), {}).value();
-  CHECK(k8s::number_at(lease, {"spec", "leaseTransitions"}) == 1);
+  CHECK(number_at(lease, {"spec", "leaseTransitions"}) == 1);
   store("3");
   CHECK(!first.bid(lease, at(30), {}).has_value());
   lease = second.release(lease).value();

@@ -29,9 +29,10 @@ struct agent_fixture : muster::test::consul_api {
   }
   /// A field of the check, as the caller's agent shows it.
   std::string at_agent(std::string_view name) {
-    return text_of(object_of(parse_object(ask("GET", "/v1/agent/checks").body),
-                             "service:web"),
-                   name);
+    return string_at(
+        object_at(parse_object(ask("GET", "/v1/agent/checks").body),
+                  "service:web"),
+        name);
   }
   muster::pb::CheckRecord stored(const std::string& id = "service:web") {
     const auto on =

@@ -21,7 +21,7 @@ struct guarded_api : consul_api {
   }
   void become(const reply& made) {
     REQUIRE(made.status == 200);
-    secret = text_of(parse_object(made.body), "SecretID");
+    secret = string_at(parse_object(made.body), "SecretID");
   }
 };
 
@@ -32,7 +32,7 @@ TEST_CASE_FIXTURE(consul_api,
   from = "10.0.0.7";
   ask("PUT", register_service, "", R"({"Name":"web"})");
   const auto session =
-      text_of(parse_object(ask("PUT", "/v1/session/create").body), "ID");
+      string_at(parse_object(ask("PUT", "/v1/session/create").body), "ID");
   ask("PUT", "/v1/agent/service/deregister/", "web");
   CHECK(table_snapshot->find_host("10-0-0-7"));
   ask("PUT", "/v1/session/destroy/", session);
@@ -65,7 +65,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(consul_api,
                   "a restore moves no index back, and locks stay locks") {
   const auto session =
-      text_of(parse_object(ask("PUT", "/v1/session/create").body), "ID");
+      string_at(parse_object(ask("PUT", "/v1/session/create").body), "ID");
   ask("PUT", "/v1/kv/", "a?acquire=" + session, "old");
   const auto file = ask("GET", "/v1/snapshot").body;
   ask("PUT", "/v1/session/destroy/", session);
@@ -110,8 +110,8 @@ TEST_CASE_FIXTURE(consul_api, "not-found responses match Consul's") {
       {"KV":{"Verb":"get","Key":"a\"b"}},
       {"Check":{"Verb":"set","Check":{"Node":"n","CheckID":"c","ServiceID":"s"}}}])");
   const auto errors = objects_of(parse_object(failed.body), "Errors");
-  CHECK(text_of(errors.at(0), "What") == R"(key "a\"b" doesn't exist)");
-  CHECK(text_of(errors.at(1), "What") == "Missing service registration");
+  CHECK(string_at(errors.at(0), "What") == R"(key "a\"b" doesn't exist)");
+  CHECK(string_at(errors.at(1), "What") == "Missing service registration");
 }
 
 TEST_CASE_FIXTURE(guarded_api, "a write based on a stale snapshot is not "
@@ -205,10 +205,10 @@ TEST_CASE_FIXTURE(consul_api, "intentions are found from both of their ends") {
   const auto made =
       ask("POST", "/v1/connect/intentions", "",
           R"({"SourceName":"a","DestinationName":"b","Action":"allow"})");
-  CHECK(ask("GET", routes, text_of(parse_object(made.body), "ID")).status
+  CHECK(ask("GET", routes, string_at(parse_object(made.body), "ID")).status
         == 200);
   const auto is_allowed = [&](std::string_view query) {
-    return flag_of(parse_object(ask("GET", routes + "check", query).body),
+    return flag_at(parse_object(ask("GET", routes + "check", query).body),
                    "Allowed");
   };
   CHECK(is_allowed("?source=a&destination=b"));
@@ -243,7 +243,7 @@ TEST_CASE_FIXTURE(consul_api,
             == 200);
   };
   const auto is_allowed = [&] {
-    return flag_of(parse_object(ask("GET", "/v1/connect/intentions/check",
+    return flag_at(parse_object(ask("GET", "/v1/connect/intentions/check",
                                     "?source=a&destination=b")
                                     .body),
                    "Allowed");

@@ -48,7 +48,7 @@ struct racing_requests : muster::test::consul_api {
   std::string create(const write& one, std::string_view member = "ID") {
     const auto made = send(one);
     REQUIRE_MESSAGE(made.status == 200, made.body);
-    return text_of(parse_object(made.body), member);
+    return string_at(parse_object(made.body), member);
   }
   /// Whether `slow` has to be decided again when `fast` overtakes it.
   bool conflicts(const write& slow, const write& fast) {
@@ -305,7 +305,7 @@ TEST_CASE_FIXTURE(racing_requests, "edits of one destination all take effect") {
              parse_object(
                  ask("GET", "/v1/config/", "service-intentions/db").body),
              "Sources"))
-      out += text_of(each, "Name");
+      out += string_at(each, "Name");
     return out;
   };
   create({"PUT", "/v1/config", "",
