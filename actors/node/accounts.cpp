@@ -69,11 +69,8 @@ result<void> check_identity(const settings& s) {
 
 std::vector<accounts::permission> anonymous_reads(const settings& s) {
   std::vector<accounts::permission> out;
-  for (const auto part : std::views::split(s.auth.anonymous_read, ',')) {
-    const std::string_view each(part.begin(), part.end());
-    if (const auto resource = values::trim(each); !resource.empty())
-      out.push_back({std::string(resource), "r"});
-  }
+  for (auto& resource : values::items(s.auth.anonymous_read))
+    out.push_back({std::move(resource), "r"});
   return out;
 }
 

@@ -8,6 +8,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/core/base/join.hpp"
 #include "actors/node/limits.hpp"
 #include "actors/node/settings/logging.hpp"
 
@@ -28,13 +29,6 @@ constexpr std::array<std::string_view, 12> changeable{
     "muster.log.console",         "muster.log.journal",
     "muster.logs.file.enabled",   "muster.server.shutdown.drain-timeout"};
 
-std::string joined(const std::vector<std::string>& names) {
-  std::string out;
-  for (const auto& each : names)
-    out += (out.empty() ? "" : ", ") + each;
-  return out;
-}
-
 void refuse(const loaded_settings& running, std::string why) {
   // An operator who rotated the log file still expects a new one.
   (void)logging::reopen(running.values.log);
@@ -51,7 +45,7 @@ std::string report(const settings_difference& what, const settings& now,
   if (now.tls.is_on() || now.tls_of_sdk().is_on())
     out += ", reloaded certificates of the client ports";
   if (!what.taken.empty())
-    out += "; changed: " + joined(what.taken);
+    out += "; changed: " + join(what.taken, ", ");
   if (level_changed)
     out += "; log level: " + now.log.level;
   return out;
@@ -146,7 +140,7 @@ void reload(application& app, loaded_settings& running,
       spdlog::warn("{}", each);
   if (!changes.waiting.empty())
     spdlog::warn("these changed settings take effect only after a restart: {}",
-                 joined(changes.waiting));
+                 join(changes.waiting, ", "));
   (void)logging::set_level(log.level);
   if (!shown)
     spdlog::info("{}", told);

@@ -12,6 +12,7 @@
 #include <pqxx/result>
 #include <pqxx/version>
 
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "storage/sql/watchdog.hpp"
@@ -216,9 +217,7 @@ public:
   }
 
   sql::schema describe(const std::vector<std::string>& tables) override {
-    std::string names;
-    for (const auto& name : tables)
-      names.append(names.empty() ? "" : ",").append(name);
+    const auto names = join(tables, ",");
     sql::schema out;
     for (const auto& each :
          run("SELECT name, attname, CASE WHEN atttypid IN ('varchar'::regtype, "

@@ -49,6 +49,11 @@ constexpr std::string_view trim(std::string_view text,
   return text.substr(0, text.find_last_not_of(blanks) + 1);
 }
 
+/// Also removes line ends, vertical tabs and form feeds.
+constexpr std::string_view trim_space(std::string_view text) noexcept {
+  return trim(text, " \t\n\v\f\r");
+}
+
 inline std::string lower(std::string_view text) {
   std::string out(text);
   for (auto& c : out)

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <cstring>
 
+#include "actors/core/base/hex.hpp"
+
 namespace muster {
 
 namespace {
@@ -64,14 +66,7 @@ std::string plain_md5_hex(std::string_view bytes) {
   std::memcpy(end.data() + end.size() - sizeof bits, &bits, sizeof bits);
   for (std::size_t at = 0; at < end.size(); at += block_size)
     add_block(s, end.data() + at);
-  static constexpr char digits[] = "0123456789abcdef";
-  std::string out;
-  for (const auto word : s)
-    for (unsigned shift = 0; shift < 32; shift += 8) {
-      out += digits[word >> (shift + 4) & 15];
-      out += digits[word >> shift & 15];
-    }
-  return out;
+  return to_hex({reinterpret_cast<const char*>(s.data()), sizeof s});
 }
 
 } // namespace muster

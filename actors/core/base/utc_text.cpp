@@ -16,4 +16,13 @@ std::string utc_text(std::uint64_t unix_ms) {
   return std::string{text.data(), n} + millis;
 }
 
+std::string rfc3339_millis(std::uint64_t unix_ms) {
+  return utc_text(unix_ms) + 'Z';
+}
+
+std::string rfc3339_seconds(std::uint64_t unix_ms) {
+  auto text = utc_text(unix_ms);
+  return text.erase(text.rfind('.')) + 'Z';
+}
+
 } // namespace muster

@@ -6,6 +6,7 @@
 #include <google/protobuf/util/json_util.h>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 
 namespace muster::catalog {
 
@@ -52,12 +53,10 @@ std::vector<std::string> read_tags(std::string_view list) {
           out.push_back(each.string_value());
     return out;
   }
-  while (!list.empty()) {
-    const auto one = list.substr(0, list.find(','));
-    if (!ascii::trim(one, list_blanks).empty())
-      out.emplace_back(ascii::trim(one, list_blanks));
-    list.remove_prefix(std::min(one.size() + 1, list.size()));
-  }
+  while (!list.empty())
+    if (const auto tag = ascii::trim(take_until(list, ','), list_blanks);
+        !tag.empty())
+      out.emplace_back(tag);
   return out;
 }
 

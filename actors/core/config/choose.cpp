@@ -1,5 +1,6 @@
 #include "actors/core/config/choose.hpp"
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/config/lists.hpp"
 
@@ -17,7 +18,7 @@ bool lists(std::string_view list, std::string_view word) noexcept {
 struct condition {
   explicit condition(std::string_view text) noexcept {
     if (const auto sign = text.find('='); sign != std::string_view::npos) {
-      name = without_spaces(text.substr(0, sign));
+      name = ascii::trim(text.substr(0, sign), " ");
       values = text.substr(sign + 1);
     }
   }
@@ -25,7 +26,7 @@ struct condition {
 };
 
 bool is_word(std::string_view text) noexcept {
-  text = without_spaces(text);
+  text = ascii::trim(text, " ");
   return !text.empty()
          && text.find_first_of("=&|,!<>()* \t\r\n") == std::string_view::npos;
 }
@@ -34,7 +35,7 @@ bool meets(const labels& reader, const condition& wanted) noexcept {
   const auto value = reader.value_of(wanted.name);
   return !value.empty()
          && any_element(wanted.values, ",", [value](std::string_view one) {
-              return without_spaces(one) == value;
+              return ascii::trim(one, " ") == value;
             });
 }
 

@@ -4,6 +4,7 @@
 #include <deque>
 #include <list>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/config/lists.hpp"
 #include "actors/core/config/search_pattern.hpp"
@@ -120,7 +121,7 @@ private:
     return !list.empty()
            && any_element(list, ",", [this](std::string_view tag) {
                 return std::ranges::any_of(tags_, [tag](const auto& wanted) {
-                  return wanted.matches(without_spaces(tag));
+                  return wanted.matches(ascii::trim(tag, " "));
                 });
               });
   }

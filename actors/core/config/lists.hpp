@@ -4,13 +4,6 @@
 
 namespace muster::config {
 
-inline std::string_view without_spaces(std::string_view text) noexcept {
-  const auto first = text.find_first_not_of(' ');
-  if (first == std::string_view::npos)
-    return {};
-  return text.substr(first, text.find_last_not_of(' ') - first + 1);
-}
-
 /// Whether `holds` is true for any element of the list, including empty ones.
 template <class Predicate>
 bool any_element(std::string_view list, std::string_view separator,

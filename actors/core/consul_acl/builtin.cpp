@@ -134,12 +134,4 @@ std::vector<rule> fill_in(const policy_template& one, std::string_view name) {
   return out;
 }
 
-std::vector<rule> service_identity(std::string_view service) {
-  return fill_in(*find_template("builtin/service"), service);
-}
-
-std::vector<rule> node_identity(std::string_view node) {
-  return fill_in(*find_template("builtin/node"), node);
-}
-
 } // namespace muster::consul::acl

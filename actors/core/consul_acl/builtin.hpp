@@ -52,10 +52,4 @@ const policy_template* find_template(std::string_view name) noexcept;
 /// to_text() turns them into the template text that clients see.
 std::vector<rule> fill_in(const policy_template& one, std::string_view name);
 
-/// Returns the rules of a service identity, which can register the service and
-/// its sidecar and discover other services.
-std::vector<rule> service_identity(std::string_view service);
-/// Returns the rules of a node identity.
-std::vector<rule> node_identity(std::string_view node);
-
 } // namespace muster::consul::acl

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/utf8.hpp"
 
 namespace muster::consul::acl {
@@ -15,11 +17,8 @@ constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 constexpr bool is_blank(char c) noexcept {
   return c == ' ' || c == '\t' || c == '\r' || c == '\n';
 }
-constexpr bool is_digit(char c) noexcept {
-  return c >= '0' && c <= '9';
-}
 constexpr bool is_letter(char c) noexcept {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
+  return ascii::is_alpha(c) || c == '_';
 }
 /// These occur in numbers and, after the first letter, in names.
 constexpr bool is_sign(char c) noexcept {
@@ -28,13 +27,7 @@ constexpr bool is_sign(char c) noexcept {
 
 /// Returns 16 for a character that is not a hex digit.
 constexpr unsigned digit(char c) noexcept {
-  if (is_digit(c))
-    return static_cast<unsigned>(c - '0');
-  if (c >= 'a' && c <= 'f')
-    return static_cast<unsigned>(c - 'a') + 10;
-  if (c >= 'A' && c <= 'F')
-    return static_cast<unsigned>(c - 'A') + 10;
-  return 16;
+  return hex_digit_value(c).value_or(16);
 }
 
 /// Returns a position such as `10:3`. It counts characters, starting at 1.
@@ -182,7 +175,7 @@ void hcl_reader::scan() {
     now_ = scan_text();
   else if (c == '<' && !json_)
     now_ = scan_heredoc();
-  else if (is_letter(c) || is_digit(c) || is_sign(c))
+  else if (is_letter(c) || ascii::is_digit(c) || is_sign(c))
     now_ = scan_word();
   else
     now_ = scan_mark();
@@ -240,7 +233,7 @@ hcl_reader::token hcl_reader::scan_mark() {
 
 hcl_reader::token hcl_reader::scan_word() {
   const auto is_number = !is_letter(peek());
-  while (is_letter(peek()) || is_digit(peek()) || is_sign(peek()))
+  while (is_letter(peek()) || ascii::is_digit(peek()) || is_sign(peek()))
     ++at_;
   value_ = text_.substr(begin_, at_ - begin_);
   if (is_number)
@@ -339,7 +332,7 @@ hcl_reader::token hcl_reader::scan_heredoc() {
   }
   at_ += peek(2) == '-' ? 3 : 2;
   const auto begin = at_;
-  while (is_letter(peek()) || is_digit(peek()))
+  while (is_letter(peek()) || ascii::is_digit(peek()))
     ++at_;
   const auto anchor = text_.substr(begin, at_ - begin);
   if (peek() == '\r')

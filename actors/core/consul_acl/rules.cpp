@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/consul_acl/hcl_reader.hpp"
 #include "actors/core/model/catalog/groups.hpp"
@@ -57,18 +58,16 @@ std::size_t plain_length(std::string_view text) {
 void append_quoted(std::string& out, std::string_view text) {
   constexpr std::string_view meanings = "\a\b\f\n\r\t\v\\\"";
   constexpr std::string_view letters = "abfnrtv\\\"";
-  constexpr std::string_view digits = "0123456789abcdef";
   out += '"';
   while (!text.empty()) {
     const auto plain = plain_length(text);
     if (plain == 0) {
-      const auto byte = static_cast<unsigned char>(text.front());
       const auto found = meanings.find(text.front());
       out += '\\';
       if (found != meanings.npos)
         out += letters[found];
       else
-        out += {'x', digits[byte >> 4], digits[byte & 15]};
+        out += 'x' + to_hex(text.substr(0, 1));
     }
     out += text.substr(0, plain);
     text.remove_prefix(std::max<std::size_t>(plain, 1));

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/core/base/join.hpp"
+
 namespace muster::federation {
 
 namespace {
@@ -71,10 +73,7 @@ void clear_foreign_base(wire::ConfigCopy& copy, std::uint64_t own_identity) {
 
 std::string
 address_list(const google::protobuf::RepeatedPtrField<std::string>& addresses) {
-  std::string out;
-  for (const auto& one : addresses)
-    out += (out.empty() ? "" : ", ") + one;
-  return out;
+  return join(addresses, ", ");
 }
 
 } // namespace muster::federation

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/support/settings/values.hpp"
@@ -15,8 +17,8 @@ namespace muster {
 inline http::cors_policy cors_of(const settings& s) {
   const auto list = [](std::string_view text) {
     std::vector<std::string> out;
-    for (const auto each : values::split(text, ',')) {
-      auto one = values::trim(each);
+    for (const auto each : split(text, ',')) {
+      auto one = ascii::trim_space(each);
       if (one.ends_with('/')) // as copied from a browser's address bar
         one.remove_suffix(1);
       if (!one.empty())

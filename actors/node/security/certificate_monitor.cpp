@@ -27,8 +27,7 @@ constexpr const char* client_ca_remedy =
     "it";
 
 std::string expiry_date(wall_time until) {
-  auto text = utc_text(to_unix_ms(std::max(until, wall_time{})));
-  return text.erase(text.find('.')) + 'Z';
+  return rfc3339_seconds(to_unix_ms(std::max(until, wall_time{})));
 }
 
 } // namespace

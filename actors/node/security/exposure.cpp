@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/core/base/join.hpp"
 #include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "protocols/base/text/json_out.hpp"
@@ -18,10 +19,7 @@ namespace exposure {
 using finder = anonymous_access_finder;
 
 std::string joined(const std::vector<std::string>& all) {
-  std::string out;
-  for (const auto& each : all)
-    out += (out.empty() ? "" : ", ") + each;
-  return out.empty() ? "nothing" : out;
+  return all.empty() ? "nothing" : join(all, ", ");
 }
 
 bool is_unix_socket(const exposed_api& api) {

@@ -12,7 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/modules.hpp"
@@ -37,7 +40,7 @@ const foreign_key* find_foreign(std::span<const foreign_key> table,
 
 /// `muster.server.port` and `nacos.server.port` are the main port in any file.
 bool has_product_prefix(const entry& each) {
-  const auto name = values::lower(each.key);
+  const auto name = ascii::lower(each.key);
   return name.starts_with("muster.") || name.starts_with("nacos.")
          || name.starts_with("batata.");
 }
@@ -57,8 +60,8 @@ std::string_view last_value(std::span<const entry> all,
   const auto* row = keys::find(setting);
   std::string_view out;
   for (const auto& each : all)
-    if (keys::find(each.key) == row && !values::trim(each.value).empty())
-      out = values::trim(each.value);
+    if (keys::find(each.key) == row && !ascii::trim_space(each.value).empty())
+      out = ascii::trim_space(each.value);
   return out;
 }
 
@@ -71,7 +74,7 @@ bool is_muster_file(std::span<const entry> file, const module_spec& owner) {
 /// Recognizes a file by its name and its keys.
 bool is_file_of(const module_spec& owner, const std::string& path,
                 std::span<const entry> file) {
-  const auto stem = values::lower(std::filesystem::path(path).stem().string());
+  const auto stem = ascii::lower(std::filesystem::path(path).stem().string());
   if (file.empty() || stem == "application" || owner.foreign.keys.empty()
       || !owner.foreign.spring_applications.empty()
       || is_muster_file(file, owner))
@@ -100,7 +103,7 @@ std::optional<spring_file> as_spring_file(std::span<const entry> file) {
       file, std::string_view("spring.application.name"), &entry::key);
   if (name == file.end())
     return std::nullopt;
-  const auto process = values::lower(values::trim(name->value));
+  const auto process = ascii::lower(ascii::trim_space(name->value));
   for (const auto* spec : module_specs())
     for (const auto& application : spec->foreign.spring_applications)
       if (application.name == process && !is_muster_file(file, *spec))
@@ -179,7 +182,7 @@ public:
 private:
   void take(const module_spec& owner, const entry& each,
             const foreign_key& key) {
-    const std::string value(values::trim(each.value));
+    const std::string value(ascii::trim_space(each.value));
     if (value.empty() && each.problem.empty())
       return;
     switch (key.kind) {
@@ -198,7 +201,8 @@ private:
                  "key; clients must log in again");
       return add({each.key, {}, each.place}, key.text, "true");
     case foreign_kind::jwt_hours:
-      if (const auto hours = values::number(value); hours && *hours <= 87'600)
+      if (const auto hours = parse_number<std::uint64_t>(value);
+          hours && *hours <= 87'600)
         return add(each, key.text, std::to_string(*hours * 3'600));
       return reject(each, "'" + value
                               + "' is invalid: expected a number of hours from "
@@ -214,7 +218,8 @@ private:
 
   /// Handles other keys in the foreign sections that Muster does not know.
   bool take_unlisted(const module_spec& owner, const entry& each) {
-    if (keys::find(each.key) != nullptr || values::trim(each.value).empty())
+    if (keys::find(each.key) != nullptr
+        || ascii::trim_space(each.value).empty())
       return false;
     const auto flat = keys::flatten(each.key);
     if (flat.starts_with("security")) {
@@ -257,8 +262,8 @@ private:
       port = main_port_;
     std::set<std::string> hosts;
     std::string list;
-    for (const auto written : values::split(each.value, ',')) {
-      const auto peer = parse_host_port(values::trim(written), 1);
+    for (const auto written : split(each.value, ',')) {
+      const auto peer = parse_host_port(ascii::trim_space(written), 1);
       if (!peer)
         return reject(each, "'" + std::string(written)
                                 + "' is not host or host:port");
@@ -314,7 +319,7 @@ void add_rust_log(entries& all, const process_environment& variables) {
   for (const auto& [name, value] : variables) {
     if (name != "RUST_LOG" || !last_value(all, "log.level").empty())
       continue;
-    const auto level = values::lower(value.substr(0, value.find(',')));
+    const auto level = ascii::lower(value.substr(0, value.find(',')));
     for (const auto* known : {"trace", "debug", "info", "warn", "error"})
       if (level == known)
         all.push_back({"log.level", level, "environment RUST_LOG"});

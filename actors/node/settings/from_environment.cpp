@@ -1,12 +1,12 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/node/settings/source.hpp"
-#include "actors/support/settings/values.hpp"
 
 /// Names of Nacos' Docker image and of Batata, and Spring's spelling of keys.
 namespace muster::source {
@@ -107,7 +107,7 @@ rank rank_of(std::string_view variable) {
         "MUSTER_CLIENT_KEY", "MUSTER_OUTPUT", "MUSTER_TOKEN"})
     if (variable == own)
       return rank::none;
-  const auto name = values::lower(variable);
+  const auto name = ascii::lower(variable);
   if (name.starts_with("muster_") || has_misspelt_prefix(name))
     return rank::muster;
   if (name.starts_with("batata_"))
@@ -133,11 +133,11 @@ candidate translate(const std::string& variable, const std::string& value) {
   if (variable == "MODE")
     return {rank::docker,
             {"standalone",
-             values::lower(value) == "standalone" ? "true" : "false", place}};
+             ascii::lower(value) == "standalone" ? "true" : "false", place}};
   if (variable == "PREFER_HOST_MODE")
     return {rank::docker,
             {"inetutils.prefer-hostname-over-ip",
-             values::lower(value) == "hostname" ? "true" : "false", place}};
+             ascii::lower(value) == "hostname" ? "true" : "false", place}};
   if (variable == "NACOS_SERVERS") {
     auto list = value;
     std::ranges::replace(list, ' ', ',');
@@ -176,7 +176,7 @@ void use_spring_datasource(const process_environment& variables,
       renamed{"SPRING_DATASOURCE_PASSWORD", "db.password"}};
   if (std::ranges::none_of(variables, [](const auto& each) {
         return each.first == "SPRING_DATASOURCE_PLATFORM"
-               && values::lower(each.second) == "postgresql";
+               && ascii::lower(each.second) == "postgresql";
       }))
     return;
   for (auto& each : all)

@@ -11,7 +11,9 @@
 #include <sched.h>
 #include <unistd.h>
 
-#include "actors/support/settings/values.hpp"
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/base/text.hpp"
 
 namespace muster {
 namespace {
@@ -20,15 +22,15 @@ namespace {
 constexpr std::uint64_t unlimited_memory = std::uint64_t{1} << 60U;
 
 bool lists_controller(std::string_view list, std::string_view controller) {
-  return std::ranges::count(values::split(list, ','), controller) > 0;
+  return std::ranges::count(split(list, ','), controller) > 0;
 }
 
 /// The process's path in the v1 hierarchy of `controller`, or in the v2
 /// hierarchy if that is empty. Lines are ID:CONTROLLERS:PATH.
 std::optional<std::string_view> own_cgroup(std::string_view cgroups,
                                            std::string_view controller) {
-  for (const auto line : values::split(cgroups, '\n'))
-    if (const auto fields = values::split(line, ':');
+  for (const auto line : split(cgroups, '\n'))
+    if (const auto fields = split(line, ':');
         fields.size() >= 3 && lists_controller(fields[1], controller))
       return line.substr(fields[0].size() + fields[1].size() + 2);
   return std::nullopt;
@@ -56,9 +58,9 @@ std::vector<std::string> cgroup_directories(std::string_view cgroups,
   const auto own = own_cgroup(cgroups, controller);
   if (!own)
     return out;
-  for (const auto line : values::split(mounts, '\n')) {
+  for (const auto line : split(mounts, '\n')) {
     // ID PARENT DEVICE ROOT MOUNT-POINT ... - TYPE SOURCE OPTIONS
-    const auto fields = values::split(line, ' ');
+    const auto fields = split(line, ' ');
     if (fields.size() < 10)
       continue;
     const auto type = fields[fields.size() - 3];
@@ -72,7 +74,7 @@ std::vector<std::string> cgroup_directories(std::string_view cgroups,
     if (!(std::string(*own) + '/').starts_with(root + '/'))
       continue;
     out.push_back(unescape_mount_path(fields[4]));
-    for (const auto step : values::split(own->substr(root.size()), '/'))
+    for (const auto step : split(own->substr(root.size()), '/'))
       if (!step.empty())
         out.push_back(out.back() + '/' + std::string(step));
   }
@@ -81,8 +83,10 @@ std::vector<std::string> cgroup_directories(std::string_view cgroups,
 
 void lower_cpus(cgroup_limits& limits, std::string_view quota_text,
                 std::string_view period_text) {
-  const auto quota = values::number(values::trim(quota_text)).value_or(0);
-  const auto period = values::number(values::trim(period_text)).value_or(0);
+  const auto quota =
+      parse_number<std::uint64_t>(ascii::trim_space(quota_text)).value_or(0);
+  const auto period =
+      parse_number<std::uint64_t>(ascii::trim_space(period_text)).value_or(0);
   if (quota == 0 || period == 0)
     return;
   const auto cpus = static_cast<unsigned>(
@@ -91,7 +95,8 @@ void lower_cpus(cgroup_limits& limits, std::string_view quota_text,
 }
 
 void lower_memory(cgroup_limits& limits, std::string_view text) {
-  const auto bytes = values::number(values::trim(text)).value_or(0);
+  const auto bytes =
+      parse_number<std::uint64_t>(ascii::trim_space(text)).value_or(0);
   if (bytes != 0 && bytes < unlimited_memory)
     limits.memory_bytes = std::min(limits.memory_bytes.value_or(bytes), bytes);
 }
@@ -118,7 +123,7 @@ cgroup_limits find_cgroup_limits(const system_file_reader& read) {
   cgroup_limits out;
   for (const auto& each : cgroup_directories(cgroups, mounts, "")) {
     const auto cpu = read(each + "/cpu.max");
-    if (const auto words = values::split(cpu, ' '); words.size() == 2)
+    if (const auto words = split(cpu, ' '); words.size() == 2)
       lower_cpus(out, words[0], words[1]);
     lower_memory(out, read(each + "/memory.max"));
   }
@@ -130,7 +135,7 @@ cgroup_limits find_cgroup_limits(const system_file_reader& read) {
     // This includes the ancestors that are not mounted.
     constexpr std::string_view inherited = "hierarchical_memory_limit ";
     const auto statistics = read(each + "/memory.stat");
-    for (const auto line : values::split(statistics, '\n'))
+    for (const auto line : split(statistics, '\n'))
       if (line.starts_with(inherited))
         lower_memory(out, line.substr(inherited.size()));
   }

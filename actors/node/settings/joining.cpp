@@ -6,6 +6,7 @@
 #include <string>
 #include <system_error>
 
+#include "actors/core/base/join.hpp"
 #include "actors/node/settings/member_list.hpp"
 #include "actors/support/settings/values.hpp"
 
@@ -72,9 +73,7 @@ result<host_port> advertised_address(const settings& s) {
     std::erase_if(own, is_ipv6);
   if (own.size() == 1)
     return host_port{own.front(), port};
-  std::string list;
-  for (const auto& each : own)
-    list += (list.empty() ? "" : ", ") + each;
+  const auto list = join(own, ", ");
   return fail(errc::failed_precondition,
               (own.empty() ? "this host has no address that others can reach"
                            : "this host has several addresses (" + list + ")")

@@ -4,6 +4,8 @@
 #include <string>
 #include <unordered_map>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/support/settings/values.hpp"
 
 namespace muster::keys {
@@ -12,8 +14,8 @@ namespace {
 /// One spelling for all texts that the row reads as the same value.
 std::string normal_value(const row& key, std::string_view value) {
   if (!key.choices.empty()) {
-    auto word = values::lower(value);
-    for (const auto choice : values::split(key.choices, '|'))
+    auto word = ascii::lower(value);
+    for (const auto choice : split(key.choices, '|'))
       if (choice.starts_with(word + "="))
         return std::string(choice.substr(word.size() + 1));
     return word;
@@ -29,7 +31,7 @@ std::string normal_value(const row& key, std::string_view value) {
 /// Lower-case parts of a name, without the product's prefix.
 std::vector<std::string> segments(std::string_view name) {
   std::vector<std::string> parts(1);
-  for (const char c : values::lower(name)) {
+  for (const char c : ascii::lower(name)) {
     if (c != '.' && c != '_' && c != '-' && c != '[' && c != ']')
       parts.back() += c;
     else if (!parts.back().empty())
@@ -58,7 +60,7 @@ struct name_index {
 name_index make_index() {
   name_index index;
   for (const auto& key : table())
-    for (auto name : values::split(key.names, '|')) {
+    for (auto name : split(key.names, '|')) {
       if (name.ends_with(".*"))
         index.families.push_back({segments(name.substr(0, name.size() - 2)),
                                   &key});
@@ -120,7 +122,7 @@ std::string listing() {
     out += name;
   };
   for (const auto& key : table())
-    for (const auto name : values::split(key.names, '|')) {
+    for (const auto name : split(key.names, '|')) {
       add("known ", name);
       out += '\n';
       if (key.does != effect::effective)
@@ -129,7 +131,7 @@ std::string listing() {
       out += '\n';
       if (key.choices.empty())
         continue;
-      for (const auto choice : values::split(key.choices, '|')) {
+      for (const auto choice : split(key.choices, '|')) {
         add("setting ", name);
         add("=", choice.substr(0, choice.find('=')));
         out += '\n';
@@ -146,7 +148,7 @@ std::optional<std::string> assign(const row& key, std::string_view value,
     return std::nullopt;
   if (!key.choices.empty()) {
     std::string wanted = "one of";
-    for (auto choice : values::split(key.choices, '|'))
+    for (auto choice : split(key.choices, '|'))
       wanted += " " + std::string(choice.substr(0, choice.find('=')));
     return wanted;
   }

@@ -6,8 +6,10 @@
 #include <set>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/database_url.hpp"
 #include "actors/core/base/redaction.hpp"
+#include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/command_line.hpp"
 #include "actors/node/settings/foreign_settings.hpp"
@@ -21,7 +23,6 @@
 #include "actors/node/settings/security_mode.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"
-#include "actors/support/settings/values.hpp"
 
 namespace muster {
 namespace {
@@ -38,7 +39,7 @@ std::string default_file() {
     // As some systems write it: application.YML.
     for (const auto& each :
          std::filesystem::directory_iterator(folder, failed))
-      if (values::lower(each.path().filename().string()) == name)
+      if (ascii::lower(each.path().filename().string()) == name)
         return each.path();
   }
   return {};
@@ -57,9 +58,10 @@ void warn_unread_files(loaded_settings& out) {
 
 /// For a name such as `server.ssl.bundle`, which only its family makes known.
 std::string similar_setting(const entry& each) {
-  const auto match = keys::is_in_family(each.key)
-                         ? keys::nearest(each.key, values::trim(each.value))
-                         : std::nullopt;
+  const auto match =
+      keys::is_in_family(each.key)
+          ? keys::nearest(each.key, ascii::trim_space(each.value))
+          : std::nullopt;
   return match ? "; a similar setting is "
                      + std::string(keys::first_name(*match->key))
                : "";
@@ -95,7 +97,7 @@ public:
         take_problem(each, *key);
       return;
     }
-    const auto value = values::trim(each.value);
+    const auto value = ascii::trim_space(each.value);
     // Beside what is said of the key itself.
     if (!is_utf8(value))
       warn_once(each, "is not valid UTF-8; its bytes are used unchanged",
@@ -117,7 +119,7 @@ public:
       warn_once(each, "'" + std::string(value)
                           + "' is a number of bytes; did you mean "
                           + std::string(value) + "MB?");
-    if (values::lower(value) == key->inert)
+    if (ascii::lower(value) == key->inert)
       return;
     if (!key->missing.empty())
       warn_once(each, key->missing, key->missing);
@@ -157,7 +159,7 @@ public:
 private:
   /// Less than a KiB is valid for some sizes, but is rarely what was meant.
   static bool lacks_unit(const keys::row& key, std::string_view value) {
-    const auto bytes = values::number(value).value_or(0);
+    const auto bytes = parse_number<std::uint64_t>(value).value_or(0);
     return key.is_size && bytes > 0 && bytes < 1024;
   }
 

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/support/settings/values.hpp"
@@ -14,7 +16,7 @@ namespace muster {
 namespace {
 
 bool has_no_value(const source::entry& each) {
-  return each.problem.empty() && values::trim(each.value).empty();
+  return each.problem.empty() && ascii::trim_space(each.value).empty();
 }
 
 /// Splits `enabled:true` or `enabled=true`, which YAML reads as one word.
@@ -25,7 +27,7 @@ split_joined(std::string_view text) {
     if (const auto at = text.find(sign); at != std::string_view::npos)
       return std::pair{
           std::string(text.substr(0, at)),
-          std::string(values::trim(text.substr(at + sign.size())))};
+          std::string(ascii::trim_space(text.substr(at + sign.size())))};
   return std::nullopt;
 }
 
@@ -34,7 +36,7 @@ split_joined(std::string_view text) {
 std::string moved_below(const std::string& section, std::string_view key) {
   if (section.empty())
     return std::string(key);
-  for (const auto level : values::split(section, '.')) {
+  for (const auto level : split(section, '.')) {
     if (!key.starts_with(std::string(level) + "."))
       break;
     key.remove_prefix(level.size() + 1);
@@ -77,7 +79,7 @@ bool is_covered(const keys::row& key, const settings& loaded) {
 /// for.
 bool loses_protection(const source::entry& written, const keys::row& meant,
                       const loaded_settings& loaded) {
-  const auto value = values::trim(written.value);
+  const auto value = ascii::trim_space(written.value);
   if (!keys::is_protection(meant) || is_covered(meant, loaded.values)
       || has_no_value(written) || keys::is_stock_value(meant, value))
     return false;
@@ -103,7 +105,7 @@ std::string name_to_suggest(const source::entry& written,
 
 std::string shown_value(const source::entry& written, const keys::row& key) {
   return key.hidden ? "(hidden)"
-                    : "'" + std::string(values::trim(written.value)) + "'";
+                    : "'" + std::string(ascii::trim_space(written.value)) + "'";
 }
 
 } // namespace
@@ -112,7 +114,7 @@ lost_settings::unknown_key
 lost_settings::interpret(const source::entry& each) const {
   unknown_key out{each, std::nullopt};
   auto& written = out.written;
-  written.value = values::trim(each.value);
+  written.value = ascii::trim_space(each.value);
   if (auto in_key = split_joined(each.key); in_key && has_no_value(each)) {
     // This also keeps a secret out of the message.
     written.key = std::move(in_key->first);
@@ -202,8 +204,8 @@ void lost_settings::add_conflicts(std::vector<finding>& out) const {
   for (const auto& [key, all] : assigned_) {
     const auto& last = *all.back().written;
     for (const auto& each : all) {
-      const auto value = values::trim(each.written->value);
-      if (keys::same_value(*key, value, values::trim(last.value)))
+      const auto value = ascii::trim_space(each.written->value);
+      if (keys::same_value(*key, value, ascii::trim_space(last.value)))
         continue;
       // A stock value may be replaced: earlier releases shipped a file that
       // spells out all defaults, and people append their settings to it.

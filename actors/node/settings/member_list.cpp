@@ -16,9 +16,10 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/node/settings/text_file.hpp"
 #include "actors/support/resolver/look_up.hpp"
-#include "actors/support/settings/values.hpp"
 
 namespace muster {
 namespace {
@@ -98,7 +99,7 @@ bool is_own_name(const std::string& host, const settings& s) {
   if (!s.server.ip.empty())
     return host == s.server.ip;
   char name[256] = {};
-  return gethostname(name, sizeof name - 1) == 0 && values::lower(name) == host;
+  return gethostname(name, sizeof name - 1) == 0 && ascii::lower(name) == host;
 }
 
 bool has_own(const ip_addresses& named, const settings& s) {
@@ -116,12 +117,12 @@ bool has_own(const ip_addresses& named, const settings& s) {
 
 result<std::vector<member_address>> parse_member_list(std::string_view text) {
   std::vector<member_address> out;
-  for (auto line : values::split(text, '\n')) {
+  for (auto line : split(text, '\n')) {
     line = line.substr(0, line.find('#'));
     std::string entries(line);
     for (const char blank : {' ', '\t', '\r', ';'})
       std::ranges::replace(entries, blank, ',');
-    for (const auto each : values::split(entries, ',')) {
+    for (const auto each : split(entries, ',')) {
       if (each.empty())
         continue;
       auto parsed = parse_host_port(each.substr(0, each.find('?')), usual_port);
@@ -140,17 +141,16 @@ result<std::vector<member_address>> parse_member_list(std::string_view text) {
 result<std::vector<member_move>> parse_moves(std::string_view text) {
   std::vector<member_move> out;
   std::vector<member_address> seen;
-  for (const auto entry : values::split(text, ',')) {
-    const auto each = values::trim(entry);
+  for (const auto entry : split(text, ',')) {
+    const auto each = ascii::trim_space(entry);
     if (each.empty())
       continue;
     const auto equal = std::min(each.find('='), each.size());
     const auto from =
-        parse_host_port(values::trim(each.substr(0, equal)), usual_port);
-    const auto to =
-        equal < each.size()
-            ? parse_host_port(values::trim(each.substr(equal + 1)), usual_port)
-            : std::nullopt;
+        parse_host_port(ascii::trim_space(each.substr(0, equal)), usual_port);
+    const auto to = equal < each.size() ? parse_host_port(
+                        ascii::trim_space(each.substr(equal + 1)), usual_port)
+                                        : std::nullopt;
     if (!from || !to)
       return fail(errc::invalid_argument,
                   "'" + std::string(each)
@@ -234,7 +234,7 @@ std::vector<std::string> own_hosts(const settings& s) {
   auto own = own_addresses();
   char name[256] = {};
   if (gethostname(name, sizeof name - 1) == 0)
-    own.insert(values::lower(name));
+    own.insert(ascii::lower(name));
   own.insert("localhost");
   own.insert(s.server.ip.empty() ? s.server.address : s.server.ip);
   return {own.begin(), own.end()};

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/support/settings/values.hpp"
 
@@ -34,8 +36,8 @@ constexpr std::pair<std::string_view, std::string_view> guessed_names[] = {
 name_levels levels_of(std::string_view name) {
   const char separator = name.contains('.') ? '.' : '_';
   name_levels out;
-  for (const auto part : values::split(name, separator)) {
-    auto level = values::lower(part);
+  for (const auto part : split(name, separator)) {
+    auto level = ascii::lower(part);
     std::erase_if(level, [](unsigned char c) { return std::isalnum(c) == 0; });
     const bool is_prefix =
         level == "muster" || level == "batata" || level == "nacos";
@@ -98,7 +100,7 @@ const form_index& all_forms() {
     form_index out;
     for (const auto& key : table())
       if (key.does == effect::effective)
-        for (const auto name : values::split(key.names, '|'))
+        for (const auto name : split(key.names, '|'))
           out.add(key, name);
     return out;
   }();
@@ -158,7 +160,7 @@ private:
 /// The setting that a guessed name, or the value `strict`, points to.
 const row* guessed_row(const name_levels& levels, std::string_view value) {
   const auto flat = without_levels(levels, 0, 0);
-  const bool is_strict = values::lower(value) == "strict";
+  const bool is_strict = ascii::lower(value) == "strict";
   for (const auto& [guess, name] : guessed_names)
     if (flat == guess && (is_strict || values::flag(value)))
       return find(name);

@@ -4,7 +4,9 @@
 #include <string>
 #include <string_view>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/support/settings/row_kinds.hpp"
 #include "actors/support/settings/values.hpp"
@@ -57,8 +59,9 @@ inline bool is_origin(std::string_view text) {
 }
 
 inline std::optional<std::string_view> parse_origins(std::string_view text) {
-  for (const auto each : values::split(text, ','))
-    if (const auto one = values::trim(each); !one.empty() && !is_origin(one))
+  for (const auto each : split(text, ','))
+    if (const auto one = ascii::trim_space(each);
+        !one.empty() && !is_origin(one))
       return std::nullopt;
   return text;
 }

@@ -7,10 +7,10 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/source.hpp"
 #include "actors/node/settings/text_file.hpp"
-#include "actors/support/settings/values.hpp"
 
 namespace muster::source {
 namespace {
@@ -47,7 +47,7 @@ result<std::string> read_secret(const std::string& path) {
                 "that contains the secret");
   const auto text = read_text(path);
   MUSTER_TRY(text);
-  const auto content = values::trim(*text);
+  const auto content = ascii::trim_space(*text);
   if (content.empty())
     return fail(errc::invalid_argument, path + ": the file is empty");
   if (content.contains('\n'))

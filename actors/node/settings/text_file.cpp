@@ -9,9 +9,9 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/lines.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "actors/support/settings/values.hpp"
 
 namespace muster::source {
 namespace {
@@ -99,7 +99,7 @@ result<std::string> read_text(const std::string& path) {
 }
 
 bool has_extension(std::string_view path, std::string_view extension) {
-  return values::lower(path).ends_with(extension);
+  return ascii::lower(path).ends_with(extension);
 }
 
 } // namespace muster::source

@@ -4,10 +4,11 @@
 
 #include <yaml-cpp/yaml.h>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/node/settings/source.hpp"
-#include "actors/support/settings/values.hpp"
 
 namespace muster::source {
 namespace {
@@ -25,7 +26,7 @@ bool has_foreign_tag(const YAML::Node& node) {
   if (tag.empty() || tag == "?" || tag == "!")
     return false;
   return std::ranges::none_of(
-      values::split("str int float bool null map seq", ' '),
+      split("str int float bool null map seq", ' '),
       [&](std::string_view type) {
         return tag == "tag:yaml.org,2002:" + std::string(type);
       });
@@ -43,7 +44,7 @@ std::string read_as_syntax(char first, std::string_view meaning) {
 class flattener {
 public:
   flattener(const std::string& name, std::string_view text)
-      : name_(name), lines_(values::split(text, '\n')) {}
+      : name_(name), lines_(split(text, '\n')) {}
 
   void walk(const YAML::Node& node, const std::string& key, int line,
             int depth) {
@@ -99,7 +100,7 @@ private:
     if (row == nullptr || !row->hidden || line < 1 || line > std::ssize(lines_))
       return {};
     const auto text = lines_[static_cast<std::size_t>(line - 1)];
-    const auto rest = values::trim(text.substr(text.find(':') + 1));
+    const auto rest = ascii::trim_space(text.substr(text.find(':') + 1));
     if (rest.starts_with('&'))
       return read_as_syntax('&', "an anchor");
     if (keys::is_security(*row) && rest.size() > 1 && rest[0] == '#'
@@ -155,7 +156,7 @@ std::string cause(std::string_view text, const YAML::Exception& problem) {
     text.remove_prefix(std::min(text.find('\n'), text.size() - 1) + 1);
   const auto own = text.substr(0, text.find('\n'));
   if (problem.msg == YAML::ErrorMsg::END_OF_MAP && !own.contains(": ")
-      && !values::trim(own).ends_with(':') && !own.contains('\t'))
+      && !ascii::trim_space(own).ends_with(':') && !own.contains('\t'))
     return problem.msg + "; a name must be followed by a colon and a space";
   const auto indent = text.substr(0, text.find_first_not_of(" \t"));
   return indent.find('\t') == indent.npos

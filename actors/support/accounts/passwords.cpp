@@ -9,6 +9,7 @@
 #include <crypt.h>
 #include <openssl/crypto.h>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/invariant.hpp"
 #include "actors/support/accounts/random.hpp"
 
@@ -30,13 +31,10 @@ std::string beginning(int cost) {
   return (cost < 10 ? "$2a$0" : "$2a$") + std::to_string(cost) + '$';
 }
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-
 bool is_bcrypt(std::string_view hash) {
   if (hash.size() != hash_size || !hash.starts_with("$2") || hash[3] != '$'
-      || !is_digit(hash[4]) || !is_digit(hash[5]) || hash[6] != '$')
+      || !ascii::is_digit(hash[4]) || !ascii::is_digit(hash[5])
+      || hash[6] != '$')
     return false;
   const int cost = (hash[4] - '0') * 10 + (hash[5] - '0');
   return (hash[2] == 'a' || hash[2] == 'b' || hash[2] == 'y') && cost >= 4
@@ -72,7 +70,7 @@ std::bitset<4> classes(std::string_view password) {
   for (const char c : password)
     found.set(c >= 'a' && c <= 'z'   ? 0
               : c >= 'A' && c <= 'Z' ? 1
-              : is_digit(c)          ? 2
+              : ascii::is_digit(c)   ? 2
                                      : 3);
   return found;
 }

@@ -8,7 +8,10 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/base/text.hpp"
 #include "actors/support/settings/row.hpp"
 #include "actors/support/settings/values.hpp"
 
@@ -55,7 +58,8 @@ constexpr row ranged(std::string_view names, std::uint64_t low,
 template <auto... Path>
 constexpr row number(std::string_view names, std::uint64_t low,
                      std::uint64_t high) {
-  return ranged<&values::number, 1, Path...>(names, low, high, "a number");
+  return ranged<&parse_number<std::uint64_t>, 1, Path...>(names, low, high,
+                                                          "a number");
 }
 
 template <auto... Path>
@@ -71,8 +75,8 @@ constexpr row size(std::string_view names, std::uint64_t low,
 template <auto... Path>
 constexpr row mebibytes(std::string_view names, std::uint64_t low,
                         std::uint64_t high) {
-  return ranged<&values::number, mib, Path...>(names, low, high,
-                                               "a number of MiB");
+  return ranged<&parse_number<std::uint64_t>, mib, Path...>(names, low, high,
+                                                            "a number of MiB");
 }
 
 template <auto... Path>
@@ -91,8 +95,8 @@ template <auto... Path>
 constexpr row choice(std::string_view names, std::string_view choices) {
   constexpr auto set = [](setting_groups& into, std::string_view text,
                           const row& key) {
-    const auto word = values::lower(text);
-    for (auto each : values::split(key.choices, '|')) {
+    const auto word = ascii::lower(text);
+    for (auto each : split(key.choices, '|')) {
       const auto equal = each.find('=');
       if (each.substr(0, equal) != word)
         continue;
@@ -163,7 +167,7 @@ template <auto... Path>
 constexpr row some_or_all(std::string_view names) {
   constexpr auto set = [](setting_groups& into, std::string_view text,
                           const row&) {
-    const auto word = values::lower(text);
+    const auto word = ascii::lower(text);
     member_at<Path...>(into) = word == "true"    ? "*"
                                : word == "false" ? ""
                                                  : text;
@@ -259,8 +263,8 @@ constexpr row list(std::string_view names, std::string_view shape) {
   constexpr auto set = [](setting_groups& into, std::string_view value,
                           const row&) {
     member_at<Path...>(into) = std::string(value);
-    for (const auto each : values::split(value, ','))
-      if (const auto one = values::trim(each); !one.empty() && !Good(one))
+    for (const auto each : split(value, ','))
+      if (const auto one = ascii::trim_space(each); !one.empty() && !Good(one))
         return false;
     return true;
   };
@@ -270,18 +274,19 @@ constexpr row list(std::string_view names, std::string_view shape) {
 
 inline bool is_domain(std::string_view text) {
   constexpr std::size_t label_max = 63;
-  for (const auto label : values::split(text, '.'))
+  for (const auto label : split(text, '.'))
     if (label.empty() || label.size() > label_max)
       return false;
   return parse_host(text) && !values::ip_address(text);
 }
 
 inline bool is_network(std::string_view text) {
-  const auto parts = values::split(text, '/');
+  const auto parts = split(text, '/');
   const std::uint64_t bits = text.contains(':') ? 128 : 32;
   return !parts.empty() && parts.size() <= 2 && values::ip_address(parts[0])
          && (parts.size() == 1
-             || values::number(parts[1]).value_or(bits + 1) <= bits);
+             || parse_number<std::uint64_t>(parts[1]).value_or(bits + 1)
+                    <= bits);
 }
 
 /// The row's value is checked and kept, but nothing acts on it yet.

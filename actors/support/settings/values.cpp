@@ -9,12 +9,11 @@
 
 #include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 
 namespace muster::values {
 namespace {
-
-bool is_blank(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 
 using ascii::is_digit;
 
@@ -24,33 +23,10 @@ bool is_path_char(char c) {
 
 } // namespace
 
-std::string lower(std::string_view text) {
-  return ascii::lower(text);
-}
-
-std::string_view trim(std::string_view text) {
-  while (!text.empty() && is_blank(text.front()))
-    text.remove_prefix(1);
-  while (!text.empty() && is_blank(text.back()))
-    text.remove_suffix(1);
-  return text;
-}
-
-std::vector<std::string_view> split(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  for (;;) {
-    const auto end = text.find(separator);
-    parts.push_back(text.substr(0, end));
-    if (end == std::string_view::npos)
-      return parts;
-    text.remove_prefix(end + 1);
-  }
-}
-
 std::vector<std::string> items(std::string_view list) {
   std::vector<std::string> out;
   for (const auto each : split(list, ','))
-    if (const auto one = trim(each); !one.empty())
+    if (const auto one = ascii::trim_space(each); !one.empty())
       out.emplace_back(one);
   return out;
 }
@@ -60,7 +36,7 @@ std::optional<bool> flag(std::string_view text) {
                                                        "1"};
   static constexpr std::array<std::string_view, 4> no{"false", "no", "off",
                                                       "0"};
-  const auto word = lower(text);
+  const auto word = ascii::lower(text);
   if (std::ranges::find(yes, word) != yes.end())
     return true;
   if (std::ranges::find(no, word) != no.end())
@@ -68,17 +44,13 @@ std::optional<bool> flag(std::string_view text) {
   return std::nullopt;
 }
 
-std::optional<std::uint64_t> number(std::string_view text) {
-  return parse_number<std::uint64_t>(text);
-}
-
 std::optional<std::uint64_t> size(std::string_view text) {
   const auto digits = static_cast<std::size_t>(
     std::ranges::find_if_not(text, is_digit) - text.begin());
-  const auto count = number(text.substr(0, digits));
+  const auto count = parse_number<std::uint64_t>(text.substr(0, digits));
   if (!count)
     return std::nullopt;
-  auto unit = lower(trim(text.substr(digits)));
+  auto unit = ascii::lower(ascii::trim_space(text.substr(digits)));
   if (unit.ends_with('b'))
     unit.pop_back();
   static constexpr std::string_view units = "kmg";
@@ -96,7 +68,7 @@ std::optional<std::uint64_t> size(std::string_view text) {
 
 std::optional<std::string> ip_address(std::string_view text) {
   std::string address(text);
-  if (lower(text) == "localhost")
+  if (ascii::lower(text) == "localhost")
     return "127.0.0.1";
   if (muster::ip_address::parse(text))
     return address;
@@ -115,7 +87,7 @@ std::optional<std::string> path_prefix(std::string_view text) {
 }
 
 std::optional<std::string> uuid(std::string_view text) {
-  auto out = lower(text);
+  auto out = ascii::lower(text);
   auto shape = out;
   std::ranges::replace_if(
       shape,

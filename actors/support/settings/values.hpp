@@ -9,17 +9,11 @@
 /// Text to value, for settings. Pure; nullopt = malformed.
 namespace muster::values {
 
-std::string lower(std::string_view text);
-std::string_view trim(std::string_view text);
-std::vector<std::string_view> split(std::string_view text, char separator);
 /// The trimmed items of a comma-separated list, without empty ones.
 std::vector<std::string> items(std::string_view list);
 
 /// true/false, yes/no, on/off, 1/0, in any case.
 std::optional<bool> flag(std::string_view text);
-
-/// Decimal, no sign, whole text.
-std::optional<std::uint64_t> number(std::string_view text);
 
 /// Bytes: `123`, `512KB`, `10MB`, `1GB` (1024-based, B may be left out).
 std::optional<std::uint64_t> size(std::string_view text);

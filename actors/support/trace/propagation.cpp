@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <span>
 
+#include "actors/core/base/hex.hpp"
+
 namespace muster::trace {
 
 namespace {
@@ -32,10 +34,8 @@ bool all_zero(std::span<const std::uint8_t> bytes) noexcept {
 }
 
 std::string hex(std::span<const std::uint8_t> bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string out;
-  for (const unsigned byte : bytes)
-    out += {digits[byte / 16], digits[byte % 16]};
+  append_hex(out, bytes.data(), bytes.size());
   return out;
 }
 

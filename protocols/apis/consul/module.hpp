@@ -10,7 +10,10 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/secret.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/support/settings/row_kinds.hpp"
 #include "actors/support/settings/values.hpp"
@@ -72,7 +75,7 @@ inline bool is_node_meta_key(std::string_view key) {
   constexpr std::size_t key_bytes_max = 128;
   return !key.empty() && key.size() <= key_bytes_max
          && !key.starts_with("consul-")
-         && values::lower(key).find_first_not_of(
+         && ascii::lower(key).find_first_not_of(
                 "abcdefghijklmnopqrstuvwxyz0123456789_-")
                 == std::string::npos;
 }
@@ -84,14 +87,14 @@ parse_node_meta(std::string_view text) {
   constexpr std::size_t pairs_max = 64;
   constexpr std::size_t value_bytes_max = 512;
   std::map<std::string, std::string> out;
-  for (const auto pair : values::split(text, ',')) {
-    if (values::trim(pair).empty())
+  for (const auto pair : split(text, ',')) {
+    if (ascii::trim_space(pair).empty())
       continue;
     const auto at = pair.find_first_of("=:");
     if (at == std::string_view::npos)
       return std::nullopt;
-    const auto key = values::trim(pair.substr(0, at));
-    const auto value = values::trim(pair.substr(at + 1));
+    const auto key = ascii::trim_space(pair.substr(0, at));
+    const auto value = ascii::trim_space(pair.substr(at + 1));
     if (!is_node_meta_key(key) || value.size() > value_bytes_max
         || !is_utf8(value) || !out.emplace(key, value).second
         || out.size() > pairs_max)
@@ -101,9 +104,10 @@ parse_node_meta(std::string_view text) {
 }
 
 inline bool is_service_ttl_rule(std::string_view text) {
-  const auto parts = values::split(text, '=');
-  return parts.size() == 2 && !values::trim(parts[0]).empty()
-         && values::number(values::trim(parts[1])).value_or(second_max + 1)
+  const auto parts = split(text, '=');
+  return parts.size() == 2 && !ascii::trim_space(parts[0]).empty()
+         && parse_number<std::uint64_t>(ascii::trim_space(parts[1]))
+                    .value_or(second_max + 1)
                 <= second_max;
 }
 

@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
@@ -29,7 +30,7 @@ using frontend::port_settings;
 using own = api_settings;
 
 inline bool is_address(std::string_view text) {
-  return parse_host_port(values::trim(text), 1).has_value();
+  return parse_host_port(ascii::trim_space(text), 1).has_value();
 }
 
 inline constexpr keys::row settings[] = {

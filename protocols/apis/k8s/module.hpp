@@ -49,7 +49,7 @@ using namespace keys::kinds;
 using own = api_settings;
 
 inline bool is_word(std::string_view text, std::string_view punctuation) {
-  text = values::trim(text);
+  text = ascii::trim_space(text);
   return !text.empty() && text.size() < 64
          && ascii::is_made_of(text, punctuation);
 }
@@ -75,7 +75,7 @@ inline std::optional<std::string_view> label_value(std::string_view text) {
 }
 
 inline bool is_context(std::string_view text) {
-  return label_value(values::trim(take_until(text, '='))).has_value();
+  return label_value(ascii::trim_space(take_until(text, '='))).has_value();
 }
 
 template <bool (*IsSource)(std::string_view)>
@@ -84,11 +84,11 @@ bool is_mapping(std::string_view text) {
     return is_namespace(text);
   return IsSource(take_until(text, '='))
          && is_word(take_until(text, '/'), "-_*")
-         && ascii::is_made_of(values::trim(text), "-_.:*");
+         && ascii::is_made_of(ascii::trim_space(text), "-_.:*");
 }
 
 inline bool is_export(std::string_view text) {
-  return !values::trim(take_until(text, '=')).empty()
+  return !ascii::trim_space(take_until(text, '=')).empty()
          && (text.empty() || is_namespace(text));
 }
 
@@ -147,8 +147,8 @@ check(const frontend::settings_context& node) {
     return {{"k8s.sync.namespaced",
              "k8s.sync.namespaces must name each namespace, without *"}};
   std::vector<std::string_view> names{chosen.cluster};
-  for (auto one : values::split(chosen.contexts, ',')) {
-    const auto name = values::trim(take_until(one, '='));
+  for (auto one : split(chosen.contexts, ',')) {
+    const auto name = ascii::trim_space(take_until(one, '='));
     if (!name.empty() && std::ranges::count(names, name) != 0)
       return {{"k8s.sync.contexts",
                "two Kubernetes clusters have the name " + std::string(name)}};

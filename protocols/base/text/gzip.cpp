@@ -1,6 +1,8 @@
 #include "protocols/base/text/gzip.hpp"
 
+#include <algorithm>
 #include <array>
+#include <cstdint>
 
 #include <zlib.h>
 
@@ -29,14 +31,21 @@ struct compressor {
   ~compressor() { deflateEnd(&stream); }
 };
 
-std::string compress_with(z_stream& stream, std::string_view bytes) {
+/// Returns nullopt if the result is longer than `bytes_max`.
+std::optional<std::string> compress_with(z_stream& stream,
+                                         std::string_view bytes,
+                                         std::size_t bytes_max = SIZE_MAX) {
   deflateReset(&stream);
-  std::string out(deflateBound(&stream, bytes.size()), '\0');
+  std::string out(
+      std::min<std::size_t>(deflateBound(&stream, bytes.size()), bytes_max),
+      '\0');
   feed(stream, bytes);
   stream.next_out = reinterpret_cast<Bytef*>(out.data());
   stream.avail_out = static_cast<uInt>(out.size());
-  const auto state = deflate(&stream, Z_FINISH);
-  MUSTER_INVARIANT(state == Z_STREAM_END, "it fits into zlib's bound");
+  if (deflate(&stream, Z_FINISH) != Z_STREAM_END) {
+    MUSTER_INVARIANT(out.size() == bytes_max, "it fits into zlib's bound");
+    return std::nullopt;
+  }
   out.resize(stream.total_out);
   return out;
 }
@@ -46,12 +55,21 @@ std::string compress_with(z_stream& stream, std::string_view bytes) {
 std::string gzip(std::string_view bytes) {
   // Reused, because setup takes longer than compressing a small response.
   thread_local compressor fastest(Z_BEST_SPEED, /*memory_level=*/6);
-  return compress_with(fastest.stream, bytes);
+  return *compress_with(fastest.stream, bytes);
 }
 
 std::string gzip_smallest(std::string_view bytes) {
   compressor smallest(Z_BEST_COMPRESSION, MAX_MEM_LEVEL);
-  return compress_with(smallest.stream, bytes);
+  return *compress_with(smallest.stream, bytes);
+}
+
+std::optional<std::string> gzip_within(std::string_view bytes,
+                                       std::size_t bytes_max) {
+  compressor standard(Z_DEFAULT_COMPRESSION, /*memory_level=*/8);
+  auto out = compress_with(standard.stream, bytes, bytes_max);
+  if (out)
+    out->shrink_to_fit();
+  return out;
 }
 
 result<std::string> gunzip(std::string_view bytes, std::size_t bytes_max) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -12,6 +13,9 @@ namespace muster::common {
 std::string gzip(std::string_view bytes);
 /// Compresses for size, which suits data that is sent many times.
 std::string gzip_smallest(std::string_view bytes);
+/// Uses zlib's default level, and gives up once the result exceeds `bytes_max`.
+std::optional<std::string> gzip_within(std::string_view bytes,
+                                       std::size_t bytes_max);
 
 /// Fails with `data_loss` if the data is not complete gzip or expands beyond
 /// `bytes_max`.

@@ -8,6 +8,7 @@
 #include <boost/url/pct_string_view.hpp>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -49,10 +50,7 @@ public:
     auto value = lower(text(name));
     if (value.empty() || std::ranges::count(known, value) != 0)
       return value;
-    std::string all;
-    for (const auto each : known)
-      all.append(all.empty() ? "" : ", ").append(each);
-    warn(name, "ignored; expected one of " + all);
+    warn(name, "ignored; expected one of " + join(known, ", "));
     return {};
   }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "actors/core/base/join.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::dns {
@@ -83,21 +84,11 @@ name name::spelled(const name& domain) const {
 std::string name::text() const {
   if (is_root())
     return ".";
-  return join(labels()) + ".";
+  return join(labels(), ".") + ".";
 }
 
 bool name::operator==(const name& other) const noexcept {
   return common::same_letters(wire_, other.wire_);
-}
-
-std::string join(std::span<const std::string_view> labels) {
-  std::string out;
-  for (const auto label : labels) {
-    if (!out.empty())
-      out += '.';
-    out += label;
-  }
-  return out;
 }
 
 } // namespace muster::dns

@@ -46,7 +46,4 @@ private:
   std::string wire_;
 };
 
-/// Joins the labels with dots.
-std::string join(std::span<const std::string_view> labels);
-
 } // namespace muster::dns

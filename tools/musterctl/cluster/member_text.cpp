@@ -11,10 +11,7 @@ namespace muster::ctl {
 namespace {
 
 std::string text_of(std::optional<wall_time> since) {
-  if (!since)
-    return {};
-  const auto text = utc_text(static_cast<std::uint64_t>(to_unix_ms(*since)));
-  return " since " + text.substr(0, text.find('.')) + 'Z';
+  return since ? " since " + rfc3339_seconds(to_unix_ms(*since)) : "";
 }
 
 /// `ISOLATION` is Nacos' word for a member that drains.

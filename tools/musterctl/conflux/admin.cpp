@@ -127,7 +127,7 @@ std::string login_status(const command_options& wanted) {
       json::object{{"user", stringify(claims, "sub")},
                    {"tenant", wanted.tenant},
                    {"server", api_client.url()},
-                   {"expires_at", end == 0 ? "" : utc_text(end * 1000) + 'Z'}},
+                   {"expires_at", end == 0 ? "" : rfc3339_millis(end * 1000)}},
       {"user", "tenant", "server", "expires_at"});
 }
 

@@ -331,7 +331,7 @@ result<std::string> list_history(const node_client& node,
   for (auto& row : all->rows) {
     auto& moment = row[1];
     auto& letter = row[2];
-    moment = utc_text(parse_number<std::uint64_t>(moment).value_or(0)) + 'Z';
+    moment = rfc3339_millis(parse_number<std::uint64_t>(moment).value_or(0));
     letter = letter.starts_with('I')   ? "created"
              : letter.starts_with('D') ? "deleted"
                                        : "replaced";

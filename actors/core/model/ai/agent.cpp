@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/utc_text.hpp"
 
 namespace muster::model::ai::agent {
 
@@ -64,8 +65,8 @@ change put(const object& index, release given, std::uint64_t now_ms) {
   change out;
   out.index = index;
   auto& row = version_row(array_at(out.index, "versionDetails"), version);
-  fill(row, "createdAt", date_text(now_ms));
-  row["updatedAt"] = date_text(now_ms);
+  fill(row, "createdAt", rfc3339_seconds(now_ms));
+  row["updatedAt"] = rfc3339_seconds(now_ms);
   const auto latest = given.as_latest || index.empty()
                           ? version
                           : text_in(index, "latestPublishedVersion");

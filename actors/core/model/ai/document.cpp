@@ -6,7 +6,6 @@
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/text.hpp"
-#include "actors/core/base/utc_text.hpp"
 
 namespace muster::model::ai {
 
@@ -160,11 +159,6 @@ std::vector<std::string> erase_versions(array& rows, std::string_view version) {
   }
   rows = std::move(kept);
   return gone;
-}
-
-std::string date_text(std::uint64_t unix_ms) {
-  const auto text = utc_text(unix_ms);
-  return text.substr(0, text.rfind('.')) + 'Z';
 }
 
 naming::instance instance_at(const object& endpoint) {

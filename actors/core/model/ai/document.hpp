@@ -125,9 +125,6 @@ object& version_row(array& rows, std::string_view version);
 /// Returns the erased versions. A blank version erases all of them.
 std::vector<std::string> erase_versions(array& rows, std::string_view version);
 
-/// Formats a time like `2026-01-31T10:00:00Z`.
-std::string date_text(std::uint64_t unix_ms);
-
 /// Builds an instance from the object's validated `address` and `port`.
 naming::instance instance_at(const object& endpoint);
 

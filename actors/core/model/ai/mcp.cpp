@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "actors/core/base/utc_text.hpp"
+
 namespace muster::model::ai::mcp {
 
 namespace {
@@ -77,7 +79,7 @@ change put(const object& index, std::string_view id, release given,
   out.index = index;
   auto& row = version_row(array_at(out.index, "versionDetails"), version);
   if (is_latest)
-    row["release_date"] = date_text(now_ms);
+    row["release_date"] = rfc3339_seconds(now_ms);
   copy_members(object_at(spec, "versionDetail"), row,
                {"version", "release_date"});
   spec["id"] = id;

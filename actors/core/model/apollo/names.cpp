@@ -24,8 +24,7 @@ std::string_view format_of(std::string_view name) {
 }
 
 std::string env_named(std::string_view text) {
-  const auto first = std::min(text.find_first_not_of(' '), text.size());
-  auto name = upper(text.substr(first, text.find_last_not_of(' ') + 1 - first));
+  auto name = upper(ascii::trim(text, " "));
   if (name == "PROD")
     return "PRO";
   if (name == "FWS")

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/support/accounts/ldap/text.hpp"
 
 namespace muster::ldap {
@@ -20,22 +21,6 @@ std::unexpected<error> wrong(std::string_view setting,
                              std::string_view problem) {
   return fail(errc::invalid_argument, "core.auth.ldap." + std::string(setting)
                                           + ": " + std::string(problem));
-}
-
-/// Splits the text at the separators and trims whitespace.
-std::vector<std::string_view> parts_of(std::string_view text,
-                                       std::string_view separators) {
-  std::vector<std::string_view> out;
-  while (!text.empty()) {
-    const auto end = std::min(text.find_first_of(separators), text.size());
-    auto part = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    part.remove_prefix(std::min(part.find_first_not_of(blanks), part.size()));
-    part = part.substr(0, part.find_last_not_of(blanks) + 1);
-    if (!part.empty())
-      out.push_back(part);
-  }
-  return out;
 }
 
 std::optional<server_address> parse_url(std::string_view text) {
@@ -55,7 +40,7 @@ std::optional<server_address> parse_url(std::string_view text) {
 }
 
 result<void> read_servers(configuration& into) {
-  for (const auto url : parts_of(into.values.urls, blanks)) {
+  for (const auto url : split_trimmed(into.values.urls, blanks, blanks)) {
     auto server = parse_url(url);
     if (!server)
       return wrong("url", "expected URLs such as ldap://HOST:389 or "
@@ -79,11 +64,11 @@ result<void> read_servers(configuration& into) {
 }
 
 result<void> read_roles(configuration& into) {
-  for (const auto rule : parts_of(into.values.role_mapping, ";")) {
+  for (const auto rule : split_trimmed(into.values.role_mapping, ";", blanks)) {
     // A group name may contain colons.
     const auto colon = std::min(rule.rfind(':'), rule.size());
     const auto group = normal_dn(std::string(rule.substr(0, colon)));
-    const auto role = parts_of(rule.substr(colon), ":");
+    const auto role = split_trimmed(rule.substr(colon), ":", blanks);
     if (!group || role.size() != 1)
       return wrong("role-mapping",
                    "expected GROUP:ROLE pairs separated by ';', such as "

@@ -5,22 +5,19 @@
 
 #include <ldap.h>
 
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/utf8.hpp"
 
 namespace muster::ldap {
 
 std::string escape_filter(std::string_view value) {
-  constexpr std::string_view digits = "0123456789abcdef";
   constexpr std::string_view special("*()\\\0", 5);
   std::string out;
-  for (const char each : value) {
-    if (special.find(each) == special.npos) {
+  for (const char each : value)
+    if (special.contains(each))
+      out += '\\' + to_hex({&each, 1});
+    else
       out += each;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(each);
-    out += {'\\', digits[byte >> 4U], digits[byte & 15U]};
-  }
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 
 namespace muster::oidc {
 
@@ -18,18 +19,6 @@ std::unexpected<error> invalid_setting(std::string_view setting,
   return fail(errc::invalid_argument, "core.auth.plugin.oidc."
                                           + std::string(setting) + ": "
                                           + std::string(problem));
-}
-
-/// Splits the text at the separator, trims the parts and drops empty ones.
-std::vector<std::string_view> parts_of(std::string_view text, char separator) {
-  std::vector<std::string_view> out;
-  while (!text.empty()) {
-    const auto end = std::min(text.find(separator), text.size());
-    if (const auto part = ascii::trim(text.substr(0, end)); !part.empty())
-      out.push_back(part);
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return out;
 }
 
 /// The name appears unescaped in paths, cookies and user names.
@@ -72,7 +61,7 @@ result<void> read_redirect(configuration& into) {
 
 result<void> read_roles(configuration& into) {
   const auto& v = into.values;
-  for (const auto rule : parts_of(v.role_mapping, ';')) {
+  for (const auto rule : split_trimmed(v.role_mapping, ";")) {
     // Values may contain colons.
     const auto colon = std::min(rule.rfind(':'), rule.size());
     const auto value = ascii::trim(rule.substr(0, colon));
@@ -139,7 +128,7 @@ result<configuration> check(oidc_settings values) {
         "client-secret",
         "is missing; set it to the client secret that the provider issued");
   MUSTER_TRY(read_redirect(out));
-  if (const auto scopes = parts_of(v.scope, ' ');
+  if (const auto scopes = split_trimmed(v.scope, " ");
       std::ranges::find(scopes, "openid") == scopes.end())
     return invalid_setting(
         "scope", "expected scopes separated by spaces, including openid");

@@ -21,10 +21,6 @@ using http::method;
 
 // -- views --------------------------------------------------------------------
 
-std::string iso_text(std::uint64_t unix_ms) {
-  return utc_text(unix_ms) + "Z";
-}
-
 const char* status_of(const acc::UserToken& one, std::uint64_t now_ms) {
   if (one.revoked_ms() != 0)
     return "revoked";
@@ -55,8 +51,8 @@ json::object scope_view_of(const acc::UserToken& one) {
           {"envs", list_of(one.scope().envs())},
           {"namespaces", std::move(namespaces)},
           {"rateLimit", one.rate_limit()},
-          {"expires", iso_text(one.expires_ms())},
-          {"dataChangeCreatedTime", iso_text(one.stamps().created_ms())}};
+          {"expires", rfc3339_millis(one.expires_ms())},
+          {"dataChangeCreatedTime", rfc3339_millis(one.stamps().created_ms())}};
 }
 
 json::object summary_of(const acc::UserToken& one, std::uint64_t now_ms) {
@@ -65,7 +61,7 @@ json::object summary_of(const acc::UserToken& one, std::uint64_t now_ms) {
   out["name"] = one.name();
   out["status"] = status_of(one, now_ms);
   if (one.revoked_ms() != 0)
-    out["revokedAt"] = iso_text(one.revoked_ms());
+    out["revokedAt"] = rfc3339_millis(one.revoked_ms());
   if (!one.revoked_by().empty())
     out["revokedBy"] = one.revoked_by();
   return out;

@@ -3,6 +3,7 @@
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
 #include "protocols/apis/conflux/http/responses.hpp"
@@ -55,7 +56,7 @@ http::response token_answer(const common::context& c, std::string_view token,
       {"token_type", "Bearer"},
       {"refresh_token", nullptr},
       {"expires_in", ttl.count()},
-      {"expires_at", time_text(to_unix_ms(c.node.time().wall() + ttl))},
+      {"expires_at", rfc3339_millis(to_unix_ms(c.node.time().wall() + ttl))},
       {"username", user},
       {"roles", roles_of(c.node, user, roles_prefix({}))}};
   if (!refresh_token.empty())

@@ -4,6 +4,7 @@
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "actors/core/permissions/conflux.hpp"
 #include "protocols/apis/conflux/access/administration.hpp"
 #include "protocols/apis/conflux/operations/request_fields.hpp"
@@ -77,7 +78,7 @@ json::object tenant_view(const call& by, const pb::Tenant& tenant) {
           {"status", tenant.is_suspended() ? "SUSPENDED" : "ACTIVE"},
           {"quotas", limits},
           {"usage", usage},
-          {"created_at", time_text(tenant.created_ms())}};
+          {"created_at", rfc3339_millis(tenant.created_ms())}};
 }
 
 json::object applications_view(const pb::Tenant& tenant) {
@@ -177,7 +178,7 @@ json::object record_view(const record& one) {
   constexpr std::string_view audit_prefix = "conflux";
   const auto action = one.request().substr(audit_prefix.size() + 1);
   return {{"id", one.id()},
-          {"timestamp", time_text(one.time_ms())},
+          {"timestamp", rfc3339_millis(one.time_ms())},
           {"user_id", one.user()},
           {"action", action.substr(0, action.find(' '))},
           {"resource", one.resource().substr(audit_prefix.size())},

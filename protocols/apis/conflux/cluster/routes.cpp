@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "actors/core/cluster/member_address.hpp"
 #include "actors/core/model/conflux/numbers.hpp"
 #include "actors/core/permissions/conflux.hpp"
@@ -253,7 +254,7 @@ awaitable<result<api_response>> restore(const call& by,
 
 json::object stamped(const api::node& node, std::string_view state) {
   return {{"status", state},
-          {"timestamp", time_text(to_unix_ms(node.time().wall()))}};
+          {"timestamp", rfc3339_millis(to_unix_ms(node.time().wall()))}};
 }
 
 http::response health_response(const api::node& node,

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/apis/conflux/http/query.hpp"
 #include "protocols/apis/conflux/http/responses.hpp"
@@ -93,7 +94,7 @@ http::response as_json(const fetched& got) {
   out["format"] = got.version.format();
   out["version_id"] = got.version.id();
   out["hash"] = got.version.hash();
-  out["created_at"] = time_text(got.version.created_ms());
+  out["created_at"] = rfc3339_millis(got.version.created_ms());
   return respond(200, out);
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "actors/core/model/conflux/mirror.hpp"
 #include "protocols/apis/conflux/access/authorization.hpp"
 #include "protocols/apis/conflux/http/responses.hpp"
@@ -21,7 +22,7 @@ using http::method;
 constexpr std::uint32_t verdicts_default = 1'000;
 
 json::value time_or_null(std::uint64_t unix_ms) {
-  return unix_ms == 0 ? json::value{} : json::value(time_text(unix_ms));
+  return unix_ms == 0 ? json::value{} : json::value(rfc3339_millis(unix_ms));
 }
 
 json::value last_run_view(const pb::Found& found) {
@@ -29,7 +30,7 @@ json::value last_run_view(const pb::Found& found) {
     return {};
   const auto& run = found.collected();
   json::object out{
-      {"timestamp", time_text(run.time_ms())},
+      {"timestamp", rfc3339_millis(run.time_ms())},
       {"duration_seconds", static_cast<double>(run.duration_ms()) / 1000},
       {"result", run.failure().empty() ? "SUCCESS" : "FAILURE"},
       {"versions_deleted", run.versions()},

@@ -46,10 +46,6 @@ json::object plan_view(const pb::Plan& plan) {
 
 } // namespace
 
-std::string time_text(std::uint64_t unix_ms) {
-  return utc_text(unix_ms) + "Z";
-}
-
 std::string path_text(const pb::Name& name) {
   return name.tenant() + "/" + name.app() + "/" + name.env() + "/"
          + name.name();
@@ -111,10 +107,10 @@ json::object view_of(const pb::Config& config) {
   if (config.promoted_version() != 0)
     out["next_default"] =
         json::object{{"version_id", config.promoted_version()},
-                     {"at", time_text(config.promote_at_ms())}};
+                     {"at", rfc3339_millis(config.promote_at_ms())}};
   out["mirror_note"] = text_or_null(config.mirror_note());
-  out["created_at"] = time_text(config.created_ms());
-  out["updated_at"] = time_text(config.updated_ms());
+  out["created_at"] = rfc3339_millis(config.created_ms());
+  out["updated_at"] = rfc3339_millis(config.updated_ms());
   return out;
 }
 
@@ -129,7 +125,7 @@ json::object view_of(const pb::Version& version, std::uint64_t config) {
   out["description"] = version.description();
   out["is_encrypted"] = version.has_envelope();
   out["kek_id"] = text_or_null(version.envelope().kek());
-  out["created_at"] = time_text(version.created_ms());
+  out["created_at"] = rfc3339_millis(version.created_ms());
   return out;
 }
 
@@ -150,7 +146,7 @@ json::object view_of(const pb::Proposal& proposal) {
   out["namespace"] = namespace_view(proposal.name());
   out["name"] = proposal.name().name();
   out["proposer"] = proposal.proposer();
-  out["created_at"] = time_text(proposal.created_ms());
+  out["created_at"] = rfc3339_millis(proposal.created_ms());
   out["base_revision"] = proposal.base_revision();
   out["proposed_changes"] = plan_view(proposal.plan());
   auto& history = out["history"].emplace_array();
@@ -161,7 +157,7 @@ json::object view_of(const pb::Proposal& proposal) {
                                    : pb::Proposal::Status_Name(step.status())},
                      {"actor", step.actor()},
                      {"comment", step.comment()},
-                     {"timestamp", time_text(step.time_ms())}});
+                     {"timestamp", rfc3339_millis(step.time_ms())}});
   return out;
 }
 

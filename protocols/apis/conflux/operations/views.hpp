@@ -16,8 +16,6 @@ namespace muster::conflux {
 namespace json = boost::json;
 namespace pb = muster::pb::conflux;
 
-/// `2025-09-01T10:00:00.000Z`
-std::string time_text(std::uint64_t unix_ms);
 /// `tenant/app/env/name`
 std::string path_text(const pb::Name& name);
 /// `prop-7`

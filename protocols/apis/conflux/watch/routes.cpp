@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/utc_text.hpp"
 #include "protocols/apis/conflux/http/responses.hpp"
 #include "protocols/apis/conflux/operations/views.hpp"
 #include "protocols/apis/conflux/watch/subscription.hpp"
@@ -40,7 +41,7 @@ std::string render(const notice& told) {
   if (told.what != notice::kind::lagged)
     out.member("new_version", told.version)
         .member("description", told.description)
-        .member("timestamp", time_text(told.time_ms));
+        .member("timestamp", rfc3339_millis(told.time_ms));
   out.end();
   return text;
 }

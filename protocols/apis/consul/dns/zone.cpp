@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/apis/consul/dns/names.hpp"
@@ -145,7 +146,7 @@ reply consul_zone::in_domain(const question& what, int depth) const {
     return of_node(what, domain, asked->labels, depth);
   case name_kind::virtual_ip:
     for (const auto& each : catalogs_)
-      if (const auto ip = each->virtual_ip(dns::join(asked->labels));
+      if (const auto ip = each->virtual_ip(join(asked->labels, "."));
           ip && wants_address(what, *ip)) {
         reply out;
         out.answers.push_back(
@@ -220,7 +221,7 @@ reply consul_zone::of_address(const question& what, const name& domain,
 
 reply consul_zone::of_node(const question& what, const name& domain,
                            label_span labels, int depth) const {
-  const auto text = dns::join(labels);
+  const auto text = join(labels, ".");
   std::optional<listed_node> node;
   for (const auto& each : catalogs_)
     if (!node)
@@ -302,7 +303,7 @@ consul_zone::found_service consul_zone::find(const question& what,
                                              const meaning& asked) const {
   if (asked.kind != name_kind::service)
     return find(asked.is_rfc2782 ? std::string(asked.labels[0].substr(1))
-                                 : dns::join(asked.labels),
+                                 : join(asked.labels, "."),
                 {}, asked.kind, what.from);
   if (asked.is_rfc2782) {
     const auto tag = asked.labels[1].substr(1);
@@ -310,8 +311,8 @@ consul_zone::found_service consul_zone::find(const question& what,
                 same_letters(tag, "tcp") ? std::string_view{} : tag);
   }
   for (auto at = asked.labels.size(); at-- > 0;) {
-    auto found = find(dns::join(asked.labels.subspan(at)),
-                      dns::join(asked.labels.first(at)));
+    auto found = find(join(asked.labels.subspan(at), "."),
+                      join(asked.labels.first(at), "."));
     if (!found.lists.empty())
       return found;
   }

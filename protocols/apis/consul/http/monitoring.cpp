@@ -10,6 +10,7 @@
 
 #include "actors/api/node.hpp"
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/base/async/batch_queue.hpp"
 #include "protocols/base/async/delay.hpp"
@@ -59,7 +60,7 @@ json::object metrics_of(const common::context& from) {
                           {"Value", each.gauge.value},
                           {"Labels", labels}});
     }
-  return {{"Timestamp", v1::time_text(to_unix_ms(from.node.time().wall()))},
+  return {{"Timestamp", rfc3339_millis(to_unix_ms(from.node.time().wall()))},
           {"Gauges", gauges},
           {"Points", json::array()},
           {"Counters", counters},
@@ -88,7 +89,7 @@ private:
 
 std::string log_line(wall_time at, std::string_view level,
                      std::string_view text, bool as_json) {
-  const auto when = v1::time_text(to_unix_ms(at));
+  const auto when = rfc3339_millis(to_unix_ms(at));
   const std::string name(level == "warning" ? "warn" : level);
   if (as_json)
     return json::serialize(json::object{

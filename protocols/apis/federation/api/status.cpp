@@ -63,7 +63,7 @@ common::warning outage_warning(const site& here, const wire::Link& link) {
   const auto& progress = link.progress();
   const auto age = std::string(", and its data is ")
                    + (progress.is_stale() ? "stale, " : "") + "from "
-                   + utc_text(progress.synced_ms()) + 'Z';
+                   + rfc3339_millis(progress.synced_ms());
   if (here.is_connected(progress))
     return {"federation_link_down",
             "the link to " + link.name() + " is catching up" + age};

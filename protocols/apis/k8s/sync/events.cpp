@@ -21,7 +21,7 @@ std::string event_body(const warning_event& event, std::string_view uid) {
   std::string message;
   for (const auto& one : event.messages)
     message.append(message.empty() ? "" : "; ").append(one);
-  const auto time = utc_text(to_unix_ms(event.time)) + 'Z';
+  const auto time = rfc3339_millis(to_unix_ms(event.time));
   return json::serialize(json::object{
       {"metadata", json::object{{"generateName", "muster-sync-"}}},
       {"involvedObject", json::object{{"apiVersion", "v1"},

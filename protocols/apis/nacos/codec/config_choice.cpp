@@ -35,8 +35,8 @@ std::string_view label_of(const http::request& request, std::string_view name,
       request.header("Client-Labels"), ",", [&](std::string_view one) {
         const auto sign = one.find('=');
         if (sign != one.npos
-            && same(config::without_spaces(one.substr(0, sign)), name))
-          value = config::without_spaces(one.substr(sign + 1));
+            && same(ascii::trim(one.substr(0, sign), " "), name))
+          value = ascii::trim(one.substr(sign + 1), " ");
         return !value.empty();
       });
   return value;

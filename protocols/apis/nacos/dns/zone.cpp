@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/base/text/words.hpp"
@@ -116,7 +117,7 @@ naming::service_view_ptr service_zone::find(label_span labels) const {
   for (std::size_t behind = 0; behind <= behind_max && behind < labels.size();
        ++behind) {
     const auto rest = labels.last(behind);
-    const auto text = dns::join(labels.first(labels.size() - behind));
+    const auto text = join(labels.first(labels.size() - behind), ".");
     auto [group, service] = split_grouped(text);
     if (!group.empty() && behind != 0)
       continue;
@@ -149,7 +150,7 @@ bool service_zone::is_above_services(label_span labels) const {
   for (std::size_t behind = 0; behind <= 2 && behind < labels.size();
        ++behind) {
     const auto rest = labels.last(behind);
-    const auto ending = dns::join(labels.first(labels.size() - behind));
+    const auto ending = join(labels.first(labels.size() - behind), ".");
     if (known_->has_name_ending({behind < 2 ? public_namespace : rest[1],
                                  behind == 0 ? default_group : rest[0],
                                  ending}))

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/audit/search.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/audit_members.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
@@ -15,7 +16,6 @@
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/text/json_out.hpp"
-#include "protocols/base/text/times.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::nacos {
@@ -75,12 +75,7 @@ std::string_view name_of(record::Outcome outcome) {
 
 /// Formats a time like `2026-01-31 10:00:00`, in UTC.
 std::string shown_time(std::uint64_t unix_ms) {
-  auto text = common::iso_time(
-      wall_time{milliseconds{static_cast<std::int64_t>(unix_ms)}});
-  constexpr std::size_t length = 19;
-  text.resize(length);
-  std::ranges::replace(text, 'T', ' ');
-  return text;
+  return utc_text(unix_ms).substr(0, 19).replace(10, 1, " ");
 }
 
 void write(json_out& out, const record& one, std::string_view member = {}) {

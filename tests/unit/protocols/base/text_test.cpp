@@ -1,5 +1,8 @@
 #include <doctest/doctest.h>
 
+#include "actors/core/base/join.hpp"
+#include "actors/core/base/split.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "actors/support/accounts/sha256.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/percent.hpp"
@@ -7,11 +10,30 @@
 #include "protocols/base/http/params.hpp"
 #include "protocols/base/http/response_writer.hpp"
 #include "protocols/base/text/digest.hpp"
+#include "protocols/base/text/gzip.hpp"
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/json_out.hpp"
 
 using namespace muster;
 using namespace muster::common;
+
+TEST_CASE("split and join keep empty parts, and split_trimmed drops them") {
+  CHECK(muster::split("", ',').size() == 1);
+  CHECK(muster::join(muster::split(",a,,b,", ','), "|") == "|a||b|");
+  CHECK(muster::join(muster::split_trimmed(" a ;, b,", ",;"), "|") == "a|b");
+}
+
+TEST_CASE("RFC 3339 times are truncated, not rounded") {
+  CHECK(muster::rfc3339_millis(1'999) == "1970-01-01T00:00:01.999Z");
+  CHECK(muster::rfc3339_seconds(1'999) == "1970-01-01T00:00:01Z");
+}
+
+TEST_CASE("gzip_within gives up at its limit") {
+  const std::string plain(1'000, 'a');
+  const auto packed = muster::common::gzip_within(plain, 100).value();
+  CHECK(muster::common::gunzip(packed, plain.size()).value() == plain);
+  CHECK_FALSE(muster::common::gzip_within(plain, packed.size() - 1));
+}
 
 TEST_CASE("url decoding is lenient, encoding is Java's") {
   struct row {

@@ -1,6 +1,7 @@
 // Auth methods, their binding rules, and the tokens that they issue.
 #include <map>
 
+#include "actors/core/base/utc_text.hpp"
 #include "protocols/apis/consul/v1/acl/grants.hpp"
 #include "protocols/apis/consul/v1/acl/jwt.hpp"
 #include "protocols/apis/consul/v1/acl/tokens.hpp"
@@ -244,8 +245,8 @@ reply admit(const call& c, const json::object& given, std::string_view keys) {
               {"AuthMethod", name},
               {"Local", string_at(method, "TokenLocality") != "global"}});
   if (const auto ttl = read_duration(string_at(method, "MaxTokenTTL")))
-    one["ExpirationTime"] =
-        time_text(to_unix_ms(c.now + std::chrono::floor<milliseconds>(*ttl)));
+    one["ExpirationTime"] = rfc3339_millis(
+        to_unix_ms(c.now + std::chrono::floor<milliseconds>(*ttl)));
   auto write = token_write(c, std::move(one), token_put::CREATE);
   write.mutable_token()->set_method_index(index_of(method, "ModifyIndex"));
   return store_token(c, std::move(write));

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "actors/core/consul_acl/builtin.hpp"
 #include "actors/core/consul_acl/refusal.hpp"
 #include "actors/core/model/consul/builtin.hpp"
@@ -32,7 +34,7 @@ std::vector<json::object> built_in(std::string_view sort) {
                    {"SecretID", anonymous_secret},
                    {"Description", "Anonymous Token"},
                    {"Local", false},
-                   {"CreateTime", time_text(0)}});
+                   {"CreateTime", rfc3339_millis(0)}});
   if (sort == acl_policies)
     for (const auto& each : acl::builtin_policies())
       out.push_back({{"ID", each.id},
@@ -208,7 +210,7 @@ std::shared_ptr<const token> resolve_token(const call& c,
     return remembered(c, acl::anonymous);
   // Digests are compared so that the timing reveals nothing about a secret.
   const auto sum = sha256(secret);
-  if (const auto* link = c.stored->find_document(acl_secrets, hex(sum)))
+  if (const auto* link = c.stored->find_document(acl_secrets, to_hex(sum)))
     return remembered(
         c, groups::json_string_at(link->record.body(), "AccessorID"));
   return sum == sha256(c.at.recovery_token) ? recovery_token(c) : nullptr;
@@ -263,7 +265,7 @@ json::object synthetic_policy(std::string_view template_name,
                     + ": " + quote(name)
                     + " is not a valid name; use letters, digits and - _ .");
   const auto rules = acl::to_text(acl::fill_in(*of, name));
-  const auto id = hex(sha256(rules));
+  const auto id = to_hex(sha256(rules));
   auto out = with_hash(
       {{"ID", id},
        {"Name", "synthetic-policy-" + id},

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/core/base/hex.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "actors/core/consul_acl/builtin.hpp"
 #include "actors/core/consul_acl/refusal.hpp"
 #include "protocols/apis/consul/v1/acl/grants.hpp"
@@ -39,7 +41,7 @@ constexpr field token_fields[] = {
     echoed_fields};
 
 std::string digest_of(std::string_view secret) {
-  return hex(sha256(secret));
+  return to_hex(sha256(secret));
 }
 
 std::string accessor_in(const pb::ConsulWrite& write) {
@@ -92,7 +94,7 @@ void settle_expiry(const call& c, json::object& one) {
   if (lasts > 24h)
     refuse(500, "ExpirationTime cannot be more than 24h0m0s in the future");
   one.erase("ExpirationTTL");
-  one["ExpirationTime"] = time_text(to_unix_ms(c.now + lasts));
+  one["ExpirationTime"] = rfc3339_millis(to_unix_ms(c.now + lasts));
 }
 
 reply create(call& c) {
@@ -265,7 +267,7 @@ pb::ConsulWrite token_write(const call& c, json::object one,
   one.insert({{"AccessorID", generate_uuid()},
               {"SecretID", generate_uuid()},
               {"Local", false},
-              {"CreateTime", time_text(to_unix_ms(c.now))}});
+              {"CreateTime", rfc3339_millis(to_unix_ms(c.now))}});
   const auto accessor = string_at(one, "AccessorID");
   pb::ConsulWrite out;
   auto& put = *out.mutable_token();

@@ -8,7 +8,6 @@
 
 #include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
-#include "actors/core/base/utc_text.hpp"
 #include "actors/support/accounts/random.hpp"
 #include "protocols/base/text/words.hpp"
 
@@ -28,7 +27,7 @@ std::string with_fraction(std::uint64_t ns, std::uint64_t unit) {
 }
 
 std::string as_uuid(std::string_view bytes) {
-  auto out = hex(bytes.substr(0, 16));
+  auto out = to_hex(bytes.substr(0, 16));
   for (const auto at : uuid_dashes)
     out.insert(at, 1, '-');
   return out;
@@ -61,10 +60,6 @@ std::optional<std::uint64_t> read_time(std::string_view text) {
   return std::max<std::int64_t>(TimeUtil::TimestampToMilliseconds(read), 0);
 }
 
-std::string time_text(std::uint64_t unix_ms) {
-  return utc_text(unix_ms) + 'Z';
-}
-
 std::string generate_uuid() {
   std::array<unsigned char, 16> bytes{};
   accounts::fill_random(bytes);
@@ -92,10 +87,6 @@ std::string_view uuid_fault(std::string_view text) {
       return "uuid is improperly formatted";
   }
   return {};
-}
-
-std::string hex(std::string_view bytes) {
-  return to_hex(bytes);
 }
 
 result<std::string>

@@ -25,7 +25,6 @@ std::string duration_text(nanoseconds span);
 
 /// Parses RFC 3339 to milliseconds since 1970. Earlier times yield 0.
 std::optional<std::uint64_t> read_time(std::string_view text);
-std::string time_text(std::uint64_t unix_ms);
 
 /// Generates an unguessable UUID.
 std::string generate_uuid();
@@ -34,8 +33,6 @@ std::uint64_t generate_random_number();
 std::string uuid_of(std::string_view text);
 /// Returns why the text is not a UUID, or "" if it is one.
 std::string_view uuid_fault(std::string_view text);
-
-std::string hex(std::string_view bytes);
 
 /// Replaces each `${name}`. Fails with `invalid_argument` if one is not closed
 /// or `value_of` does not know the name.

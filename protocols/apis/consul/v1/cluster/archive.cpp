@@ -4,6 +4,7 @@
 #include <map>
 #include <numeric>
 
+#include "actors/core/base/hex.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 #include "protocols/base/text/gzip.hpp"
 
@@ -69,7 +70,7 @@ std::map<std::string_view, std::string_view> files_of(std::string_view tar) {
 }
 
 std::string sum_line(std::string_view name, std::string_view content) {
-  return hex(sha256(content)) + "  " + std::string(name) + '\n';
+  return to_hex(sha256(content)) + "  " + std::string(name) + '\n';
 }
 
 } // namespace

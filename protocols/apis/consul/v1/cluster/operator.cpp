@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/core/base/text.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "protocols/apis/consul/v1/base/documents.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
@@ -145,7 +146,7 @@ json::object health_of(const call& c, const cluster_view& now,
               {"LastContact", duration_text(silent)},
               {"LastTerm", now.term},
               {"Healthy", is_alive(one)},
-              {"StableSince", time_text(to_unix_ms(one.changed))}});
+              {"StableSince", rfc3339_millis(to_unix_ms(one.changed))}});
   return out;
 }
 

@@ -4,6 +4,8 @@
 #include <openssl/pem.h>
 #include <openssl/x509.h>
 
+#include "actors/core/base/hex.hpp"
+#include "actors/core/base/utc_text.hpp"
 #include "protocols/apis/consul/v1/base/documents.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/mesh/entries.hpp"
@@ -44,20 +46,20 @@ std::string self_signed(const std::string& name) {
 
 json::object make_root(const call& c) {
   // Shaped like a UUID, and the same on every node and after a restart.
-  auto domain = hex(sha256(c.at.datacenter).substr(0, 16));
+  auto domain = to_hex(sha256(c.at.datacenter).substr(0, 16));
   for (const auto dash : {8U, 13U, 18U, 23U})
     domain.insert(dash, 1, '-');
   const auto pem = self_signed(domain + ".consul");
   std::string id;
   for (const char byte : sha256(pem).substr(0, 20))
-    id += (id.empty() ? "" : ":") + hex({&byte, 1});
+    id += (id.empty() ? "" : ":") + to_hex({&byte, 1});
   return {{"ID", id},
           {"Name", "Consul CA Primary Cert"},
           {"SerialNumber", 1},
           {"SigningKeyID", id},
           {"ExternalTrustDomain", domain},
-          {"NotBefore", time_text(to_unix_ms(c.now))},
-          {"NotAfter", time_text(to_unix_ms(c.now + root_lasts))},
+          {"NotBefore", rfc3339_millis(to_unix_ms(c.now))},
+          {"NotAfter", rfc3339_millis(to_unix_ms(c.now + root_lasts))},
           {"RootCert", pem},
           {"IntermediateCerts", nullptr},
           {"Active", true},

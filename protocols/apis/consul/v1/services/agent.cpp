@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <type_traits>
 
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/catalog/check_notes.hpp"
 #include "actors/core/catalog/names.hpp"
@@ -282,7 +283,7 @@ reply service(call& c) {
       json_reply({}).of(*c.stored, groups::index_of_service(one->name()));
   json_out out(said.body);
   begin_agent_service(out, *one, c.at.datacenter);
-  const auto hash = hex(sha256(said.body).substr(0, 8));
+  const auto hash = to_hex(sha256(said.body).substr(0, 8));
   out.member("ContentHash", hash).end();
   said.headers.emplace_back("X-Consul-ContentHash", hash);
   said.ends_wait = c.get("hash") == hash ? news::not_yet : news::at_once;

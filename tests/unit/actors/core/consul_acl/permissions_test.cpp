@@ -148,14 +148,14 @@ TEST_CASE("permissions: only rules that name configs open them") {
 }
 
 TEST_CASE("permissions: identities and templates") {
-  const token web(service_identity("web"));
+  const token web(fill_in(*find_template("builtin/service"), "web"));
   CHECK(web.writes(kind::service, "web"));
   CHECK(web.writes(kind::service, "web-sidecar-proxy"));
   CHECK_FALSE(web.writes(kind::service, "web2"));
   CHECK(web.reads(kind::service, "db"));
   CHECK(web.reads(kind::node, "n1"));
   CHECK_FALSE(web.reads(kind::key, "web"));
-  const token node(node_identity("n1"));
+  const token node(fill_in(*find_template("builtin/node"), "n1"));
   CHECK(node.writes(kind::node, "n1"));
   CHECK_FALSE(node.reads(kind::node, "n2"));
   CHECK(node.reads(kind::service, "web"));

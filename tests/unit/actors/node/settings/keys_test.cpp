@@ -3,15 +3,15 @@
 #include <map>
 #include <set>
 
+#include "actors/core/base/split.hpp"
 #include "actors/node/settings/keys.hpp"
-#include "actors/support/settings/values.hpp"
 
 using namespace muster;
 
 TEST_CASE("flattened names are unique") {
   std::map<std::string, std::string> seen;
   for (const auto& row : keys::table())
-    for (auto name : values::split(row.names, '|')) {
+    for (auto name : split(row.names, '|')) {
       CAPTURE(name);
       const bool family = name.ends_with(".*");
       const auto flat = keys::flatten(name) + (family ? "" : "$");
@@ -22,7 +22,7 @@ TEST_CASE("flattened names are unique") {
 
 TEST_CASE("every name of the table leads to its own row") {
   for (const auto& row : keys::table())
-    for (auto name : values::split(row.names, '|')) {
+    for (auto name : split(row.names, '|')) {
       CAPTURE(name);
       std::string written(name);
       if (written.ends_with(".*"))
@@ -74,7 +74,7 @@ TEST_CASE("spellings of one name") {
     CAPTURE(row.written);
     const auto* found = keys::find(row.written);
     REQUIRE(found != nullptr);
-    CHECK(values::split(found->names, '|').front()
+    CHECK(split(found->names, '|').front()
           == std::string_view(row.name).substr(0, found->names.find('|')));
   }
 }

@@ -8,11 +8,11 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/core/base/split.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/node/settings/source.hpp"
 #include "actors/node/settings/text_file.hpp"
-#include "actors/support/settings/values.hpp"
 #include "tests/harness/support/source_folder.hpp"
 #include "tests/unit/actors/node/settings/load_helper.hpp"
 #include "tests/unit/actors/node/settings/temp_file.hpp"
@@ -62,7 +62,7 @@ std::string shipped_defaults(bool with_examples = false) {
   const auto text = source::read_text(shipped_file()).value();
   std::string out;
   std::string prose;
-  for (const auto line : values::split(text, '\n')) {
+  for (const auto line : split(text, '\n')) {
     if (line.empty())
       prose.clear();
     else if (line == "#" || line.starts_with("# ") || line.starts_with("## "))

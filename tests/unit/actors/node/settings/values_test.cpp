@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "actors/core/base/text.hpp"
 #include "actors/support/settings/values.hpp"
 
 using namespace muster;
@@ -33,10 +34,10 @@ TEST_CASE("sizes") {
 }
 
 TEST_CASE("numbers and flags") {
-  CHECK(values::number("8848") == 8848);
+  CHECK(parse_number<std::uint64_t>("8848") == 8848);
   for (const char* text : {"", " 1", "1 ", "+1", "-1", "0x10", "1e3", "1.0"}) {
     CAPTURE(text);
-    CHECK(!values::number(text));
+    CHECK(!parse_number<std::uint64_t>(text));
   }
   CHECK(values::flag("True") == true);
   CHECK(values::flag("off") == false);
