@@ -7,9 +7,7 @@ namespace muster {
 error_reason reason_of_released_error(errc code, std::string_view text) {
   if (code == errc::failed_precondition && text.ends_with(": update it first"))
     return error_reason::member_too_old;
-  if (code == errc::unavailable
-      && (text.ends_with("its version yet; try again")
-          || text.ends_with(" was not heard of yet")))
+  if (code == errc::unavailable && text.ends_with("its version yet; try again"))
     return error_reason::member_version_unknown;
   if (code == errc::failed_precondition
       && (text.starts_with("this config is managed by ")

@@ -8,8 +8,7 @@
 /// Runs the rules of Consul's records on a snapshot. Pure, any thread.
 namespace muster::catalog {
 
-/// Returns the violated rule, or else the write as a change that every release
-/// applies. Its guards abort it if anything that the rules read has changed.
+/// Returns the violated rule, or else the change that the write would make.
 std::expected<pb::CatalogChange, model::consul::violation>
 check_rules(const table_snapshot& in, const pb::ConsulWrite& write);
 

@@ -116,9 +116,4 @@ bool is_upgrade_complete(const api::node& node, std::uint32_t command_set) {
   });
 }
 
-bool is_refused_for_version(const error& failure) {
-  return failure.reason == error_reason::member_too_old
-         || failure.reason == error_reason::member_version_unknown;
-}
-
 } // namespace muster::frontend

@@ -22,8 +22,8 @@ struct consul_api : logged_catalog {
   /// Runs once between a handler's decision and its change, like a request
   /// through another node. A change that it aborts is not retried.
   std::function<void()> meanwhile;
-  /// Whether a member runs a release that does not have `consul_domain`.
-  bool is_mixed = false;
+  /// Stores records as version 0.2.0 did, without building their indexes.
+  bool writes_old_data = false;
 
   /// `pattern` is the front of a route's; `target` what fills it, and a query.
   reply ask(std::string_view method, std::string_view pattern,
@@ -80,7 +80,7 @@ private:
       pb::Command command;
       model::pack(model::consul_domain::number, what->command, command);
       const auto done =
-          is_mixed ? change(what->guarded) : commit(std::move(command));
+          writes_old_data ? change(what->preview) : commit(std::move(command));
       return {done.code, done.message, done.existed, done.data};
     }
     const auto* work = std::get_if<consul::v1::slow_work>(&said.effect);

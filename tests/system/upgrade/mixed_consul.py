@@ -1,4 +1,4 @@
-"""The Consul writes of mixed_writes.py. Their rules move into `apply` with the last upgrade."""
+"""The Consul writes of mixed_writes.py."""
 
 from typing import Any
 

@@ -1,6 +1,5 @@
-"""Writes that use newer commands once all members are upgraded: configs under a quota, MCP
-servers, prompts and Consul's records. They must work through old and new nodes at every step of a
-rolling upgrade."""
+"""Configs under a quota, MCP servers, prompts and Consul's records can be written through old and
+new nodes at every step of a rolling upgrade."""
 
 import contextlib
 import uuid
@@ -49,7 +48,7 @@ def create_server(node: Server, name: str) -> int:
 
 
 def add_prompt_version(node: Server, name: str) -> int:
-    """All nodes change the same prompt, by compare-and-swap or by the new command."""
+    """All nodes change the same prompt."""
     return post(node, PROMPT, namespaceId="tools", promptKey="shared", version=version_of(name),
                 template=name).status
 

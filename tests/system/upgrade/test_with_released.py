@@ -19,7 +19,7 @@ pytestmark = pytest.mark.usefixtures("own_network")
 for_each = functools.partial(pytest.mark.parametrize, "fixture", ids=str)
 
 
-@for_each(matching(lambda each: each.size > 1))
+@for_each(matching(lambda each: each.size > 1 and each.release == RELEASES[-1]))
 def test_mixed_versions_serve_all(fixture: Fixture) -> None:
     """After each step of a rolling upgrade, old and new nodes give the recorded responses."""
     with (fixtures.unpacked(fixture) as directory,
@@ -47,7 +47,7 @@ def test_mixed_versions_stay_linked(fixture: Fixture) -> None:
             integrations.expect_link(range(fixture.size), fixtures.TAGS[step % 2], f"step {step}")
 
 
-@for_each([Fixture(release, 3) for release in RELEASES[1:]])
+@for_each([Fixture(RELEASES[-1], 3)])
 def test_mixed_versions_accept_writes(fixture: Fixture) -> None:
     mixed_writes.upgrade_while_writing(released(fixture.release))
 

@@ -41,9 +41,9 @@ std::string with_sources(std::string_view entry, std::string_view old_list,
   return out;
 }
 
-/// Guards cover only documents. This write makes a guarded choice of a port
-/// conflict with any other choice on the host. Hosts share the documents, so
-/// that none has to be removed with its host.
+/// Version 0.3.0 guards its choice of a port with this document, and replicas
+/// of all versions must store the same rows. Hosts share the documents, so that
+/// none has to be removed with its host.
 void note_port_choice(const evaluation& in, std::string_view host) {
   const auto name =
       std::to_string(stable_hash(catalog::lower(host)) % port_choice_documents);

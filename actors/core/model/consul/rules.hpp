@@ -13,8 +13,8 @@
 /// IPs and sidecar ports. They turn a write into a plain change of the catalog.
 ///
 /// `consul_domain` runs them on the tables. A front end runs them on its
-/// snapshot first (core/catalog/rule_check.hpp), which also yields the command
-/// for a cluster with older members. Pure, any thread.
+/// snapshot first (core/catalog/rule_check.hpp), to report violations. Pure,
+/// any thread.
 namespace muster::model::consul {
 
 /// The tagged address under which instances show their virtual IP.

@@ -69,20 +69,6 @@ bool warn_of_node_id_conflict(const v1::call& c, bool had_conflict) {
   return !other.empty();
 }
 
-bool applies_rules(const api::node& node) {
-  return frontend::is_upgrade_complete(node, model::consul_domain::command_set);
-}
-
-awaitable<result<model::outcome>> propose_rules(const effects& by,
-                                                const pb::ConsulWrite& what) {
-  auto command = std::make_shared<pb::Command>();
-  command->set_time_ms(to_unix_ms(by.node.time().wall()));
-  model::pack(model::consul_domain::number, what, *command);
-  return common::ask(by.node.catalog_manager(),
-                     api::change_catalog{make_request_meta(by.node, by.trace),
-                                         std::move(command)});
-}
-
 void log_if_failed(const result<model::outcome>& done) {
   if (!done || done->code != errc::ok)
     spdlog::debug(
@@ -110,11 +96,10 @@ public:
     refresh(c, node_);
     are_configs_hidden_ = warn_of_hidden_configs(c, are_configs_hidden_);
     has_id_conflict_ = warn_of_node_id_conflict(c, has_id_conflict_);
-    if (!is_indexed_ && c.stored && catalog::is_worth_indexing(*c.stored)
-        && applies_rules(node_)) {
+    if (!is_indexed_ && c.stored && catalog::is_worth_indexing(*c.stored)) {
       pb::ConsulWrite build;
       build.mutable_build_indexes();
-      const auto done = co_await propose_rules(by, build);
+      const auto done = co_await by.write(build);
       is_indexed_ = done && done->code == errc::ok;
       if (done && done->code == errc::aborted)
         round.wake_after(index_batch_pause);
@@ -122,7 +107,7 @@ public:
     if (node_.time().steady() < expire_at_)
       co_return true;
     if (const auto expired = v1::reap_tokens(c)) {
-      const auto done = co_await by.write(*expired);
+      const auto done = co_await by.write(expired->command);
       if (!done)
         co_return false;
     }
@@ -241,14 +226,13 @@ awaitable<bool> effects::confirm(const pb::CheckUpdate& heartbeat) const {
 }
 
 awaitable<result<model::outcome>>
-effects::write(const v1::record_write& what) const {
-  if (applies_rules(node)) {
-    auto done = co_await propose_rules(*this, what.command);
-    if (done || !frontend::is_refused_for_version(done.error()))
-      co_return done;
-  }
-  auto done = co_await change(what.guarded);
-  co_return done;
+effects::write(const pb::ConsulWrite& record) const {
+  auto command = std::make_shared<pb::Command>();
+  command->set_time_ms(to_unix_ms(node.time().wall()));
+  model::pack(model::consul_domain::number, record, *command);
+  return common::ask(
+      node.catalog_manager(),
+      api::change_catalog{make_request_meta(node, trace), std::move(command)});
 }
 
 awaitable<v1::outcome>
@@ -337,7 +321,7 @@ awaitable<void> effects::announce() const {
   if (c.cluster().leader.value == 0)
     co_return;
   if (const auto missing = v1::seed_tokens(c)) {
-    const auto done = co_await write(*missing);
+    const auto done = co_await write(missing->command);
     log_if_failed(done);
   }
   parts.is_announced = true;

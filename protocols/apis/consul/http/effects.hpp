@@ -40,8 +40,7 @@ struct effects {
   awaitable<result<model::outcome>> change(const pb::CatalogChange& what) const;
   /// Returns true if the check's TTL has restarted without a write.
   awaitable<bool> confirm(const pb::CheckUpdate& heartbeat) const;
-  /// Proposes the form of the write that all members apply.
-  awaitable<result<model::outcome>> write(const v1::record_write& what) const;
+  awaitable<result<model::outcome>> write(const pb::ConsulWrite& record) const;
   awaitable<v1::outcome> order(const v1::membership_command& what) const;
   awaitable<v1::outcome> work(v1::slow_work what) const;
   awaitable<v1::outcome> download(const v1::download& what) const;

@@ -414,8 +414,8 @@ awaitable<void> exchange::settle(reply& said) {
       said = after_change(said, std::move(done), deadline);
     } else if (const auto* write =
                    std::get_if<v1::record_write>(&said.effect)) {
-      auto done = co_await by_.write(*write);
-      describe(write->guarded, done);
+      auto done = co_await by_.write(write->command);
+      describe(write->preview, done);
       said = after_change(said, std::move(done), deadline);
     } else if (const auto* order =
                    std::get_if<v1::membership_command>(&said.effect)) {

@@ -19,9 +19,6 @@ constexpr int removals_per_command = 200;
 awaitable<result<pb::SyncFound>> read_synced(api::node& node,
                                              std::uint64_t partition,
                                              const pb::SyncRead& what) {
-  if (!frontend::is_upgrade_complete(node, model::sync_domain::command_set))
-    co_return fail(errc::unavailable,
-                   "a member runs a version without the Kubernetes sync");
   const frontend::store from(node, {}, partition_id{partition});
   co_return co_await from.read<model::sync_domain>(
       what, frontend::consistency::linearizable);

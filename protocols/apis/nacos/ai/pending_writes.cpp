@@ -17,7 +17,7 @@ namespace {
 /// Changes to entries wake the job. Plain config writes do not, so it also runs
 /// this often, and then reads the configs of partitions without the index.
 constexpr milliseconds pending_scan_interval{60'000};
-/// The pause after a failure, and while members are not upgraded.
+/// The pause after a failure.
 constexpr milliseconds pending_retry_interval{5'000};
 /// Younger changes are left to their writers. Writes to services carry no
 /// revision, so a second writer could repeat one after the client's next
@@ -29,10 +29,6 @@ class pending_writes {
 public:
   awaitable<bool> run(frontend::job_round& round) {
     auto& node = round.node();
-    if (!frontend::is_upgrade_complete(node, model::ai_domain::command_set)) {
-      round.wake_after(pending_retry_interval);
-      co_return true;
-    }
     const bool scans = node.time().steady() >= next_scan_;
     has_skipped_ = has_failed_ = false;
     bool has_read_all = true;

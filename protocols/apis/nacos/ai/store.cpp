@@ -49,10 +49,6 @@ frontend::store store_of(const session& s, std::string_view group) {
       model::config_partition(s.space, group, s.by.node.facts().partitions)};
 }
 
-bool has_domain(const session& s) {
-  return frontend::is_upgrade_complete(s.by.node, ai_domain::command_set);
-}
-
 part_place place_of(const entry& of, const std::string& part) {
   if (of.kind->place_of)
     return of.kind->place_of(part);
@@ -145,12 +141,9 @@ awaitable<bool> create_index(const session& s, const entry& of,
   co_return done_unless(errc::aborted, done);
 }
 
-/// Builds the name index on first use. Returns nullopt if it is unavailable,
-/// as it is while a member runs an older release.
+/// Builds the name index on first use. Returns nullopt if it is unavailable.
 awaitable<std::optional<pb::AiAnswer>> indexed_ids(const session& s,
                                                    std::string_view name) {
-  if (!has_domain(s))
-    co_return std::nullopt;
   const auto index = store_of(s, model::ai::mcp::stored_as.index_group);
   pb::AiQuery wanted;
   wanted.mutable_mcp_name()->set_space(s.space);
@@ -332,16 +325,6 @@ awaitable<void> finish_own_change(const session& s, const entry& of) {
   }
 }
 
-/// Returns false if the index has changed since it was read.
-awaitable<bool> swap_index(const session& s, const entry& read,
-                           const std::string& name, std::string journal) {
-  if (read.revision == 0)
-    co_return co_await create_index(s, read, name, journal);
-  const stored next{std::move(journal), read.revision};
-  co_return co_await swap_config(s, read.kind->index_group, read.data_id(),
-                                 next);
-}
-
 } // namespace
 
 std::string resource_of(std::string_view space, std::string_view name) {
@@ -427,30 +410,27 @@ awaitable<std::optional<std::string>> commit(const session& s, entry read,
                                              decision planned) {
   if (!planned.next)
     co_return std::move(planned.version);
-  bool uses_domain =
-      has_domain(s) && (read.revision != 0 || request.may_create());
   // Opening the entry has finished these writes, which changed its revision.
-  if (!read.pending.empty() && (!uses_domain || read.index.empty()))
+  if (!read.pending.empty() && read.index.empty())
     co_return std::nullopt;
   read.pending.clear();
   // This also rejects a change that is too large before it enters the log.
-  auto journal = model::ai::journal_of(read, std::move(*planned.next), request);
+  const auto journal =
+      model::ai::journal_of(read, std::move(*planned.next), request);
   bool is_committed = false;
-  if (uses_domain) {
+  if (read.revision != 0 || request.may_create()) {
     pb::AiCommand command;
     *command.mutable_change() = request;
     const auto partition = store_of(s, read.kind->index_group);
     auto done = co_await partition.write<ai_domain>(command);
     if (!done && done.error().code == errc::already_exists)
       reject(fault::conflict, std::move(done.error().message));
-    uses_domain = done || !frontend::is_refused_for_version(done.error());
-    is_committed = uses_domain && done_unless(errc::aborted, done);
+    is_committed = done_unless(errc::aborted, done);
     if (is_committed)
       planned.version = std::move(done->data);
+  } else {
+    is_committed = co_await create_index(s, read, request.name(), *journal);
   }
-  if (!uses_domain)
-    is_committed =
-        co_await swap_index(s, read, request.name(), std::move(*journal));
   if (!is_committed)
     co_return std::nullopt;
   co_await finish_own_change(s, read);

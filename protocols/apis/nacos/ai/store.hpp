@@ -62,8 +62,8 @@ awaitable<bool> is_current(const session& s, const entry& read);
 pb::AiChange request_for(const session& s, const entry& of,
                          std::string_view name);
 /// `planned` is what `decide` returned for `read`. The entry's partition
-/// decides again on its current state. While a member runs an older release,
-/// the plan is written by compare-and-swap instead.
+/// decides again on its current state. While capacities are enforced, a new
+/// entry is published as a config instead, so that the quotas apply.
 ///
 /// Returns the decision's version, or nullopt if nothing was changed and the
 /// caller has to read the entry again.

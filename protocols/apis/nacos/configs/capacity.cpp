@@ -11,7 +11,6 @@
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/quota/domain.hpp"
 #include "protocols/base/async/ask_each.hpp"
-#include "protocols/frontend/store/census.hpp"
 #include "protocols/frontend/store/store.hpp"
 
 namespace muster::nacos::configs {
@@ -87,11 +86,6 @@ bounds_of(common::call_scope by, key_view key, const capacity_rules& rules) {
   co_return out;
 }
 
-/// Older members know neither reservations nor the query for the usage.
-bool has_quota_domain(const api::node& node) {
-  return frontend::is_upgrade_complete(node, model::quota_domain::command_set);
-}
-
 /// Adds up the usage in the partitions from `first` on.
 awaitable<result<pb::QuotaUsage>>
 query_usage(common::call_scope by, key_view key, std::uint64_t first) {
@@ -121,33 +115,6 @@ query_usage(common::call_scope by, key_view key, std::uint64_t first) {
       co_return sum;
     MUSTER_CO_TRY(check_time(by));
   }
-}
-
-/// During an upgrade, the result has only the counts.
-awaitable<result<pb::QuotaUsage>> usage_of(common::call_scope by,
-                                           key_view key) {
-  if (has_quota_domain(by.node))
-    co_return co_await query_usage(by, key, 1);
-  const auto counts = co_await common::count_configs(by);
-  MUSTER_CO_TRY(counts);
-  pb::QuotaUsage out;
-  for (const auto& [space, count] : *counts) {
-    out.set_in_cluster(out.in_cluster() + count);
-    if (space == key.space)
-      out.set_in_namespace(count);
-  }
-  if (key.space != public_namespace)
-    co_return out;
-  search_request all;
-  all.space = key.space;
-  all.group = key.group;
-  all.limit = 0;
-  const auto found = co_await search(by, all);
-  // The first release cannot count a group.
-  if (!found && found.error().code != errc::unimplemented)
-    co_return std::unexpected(found.error());
-  out.set_in_group(found ? found->total : 0);
-  co_return out;
 }
 
 /// Includes every write that was acknowledged before the call.
@@ -234,10 +201,15 @@ awaitable<result<void>> acquire_slot(common::call_scope by, key_view key,
 }
 
 awaitable<result<model::outcome>>
-write_reserved(common::call_scope by, key_view key,
-               const model::quota::limits& quotas, pb::QuotaChange write,
-               bool exists) {
-  for (;; exists = false) {
+write_within_quotas(common::call_scope by, key_view key,
+                    const std::vector<bound>& bounds, pb::QuotaChange write) {
+  model::quota::limits quotas;
+  for (const auto& each : bounds)
+    quotas.push_back(each.limits.quota());
+  const auto config = co_await common::load_config(by, key);
+  MUSTER_CO_TRY(config);
+  set_key(*write.mutable_key(), key);
+  for (bool exists = *config != nullptr && (*config)->formal;; exists = false) {
     write.set_ticket(0);
     if (!exists) {
       const auto fits = co_await acquire_slot(by, key, quotas, write);
@@ -256,45 +228,6 @@ write_reserved(common::call_scope by, key_view key,
   }
 }
 
-awaitable<result<bool>> has_formal(common::call_scope by, key_view key) {
-  const auto known = co_await common::load_config(by, key);
-  MUSTER_CO_TRY(known);
-  co_return *known != nullptr && (*known)->formal;
-}
-
-/// `write` and `plain` are the same write, with and without a reservation.
-awaitable<result<model::outcome>>
-write_within_quotas(common::call_scope by, key_view key,
-                    const std::vector<bound>& bounds, pb::QuotaChange write,
-                    std::shared_ptr<const pb::Command> plain) {
-  MUSTER_CO_TRY(model::check_command(*plain));
-  model::quota::limits quotas;
-  for (const auto& each : bounds)
-    quotas.push_back(each.limits.quota());
-  auto exists = co_await has_formal(by, key);
-  MUSTER_CO_TRY(exists);
-  set_key(*write.mutable_key(), key);
-  const auto name = write.key();
-  if (has_quota_domain(by.node)) {
-    auto done =
-        co_await write_reserved(by, key, quotas, std::move(write), *exists);
-    if (done || !frontend::is_refused_for_version(done.error()))
-      co_return done;
-  }
-  // Without a reservation, simultaneous writers do not see each other.
-  if (!*exists) {
-    const auto usage = co_await usage_of(by, key);
-    MUSTER_CO_TRY(usage);
-    const auto next = model::quota::decide(quotas, *usage, name,
-                                           to_unix_ms(by.node.time().wall()));
-    // Another writer of this config may have taken the last slot.
-    exists = co_await has_formal(by, key);
-    if (next.full && !exists.value_or(false))
-      co_return over(*next.full, quotas);
-  }
-  co_return co_await common::change_config(by, key, std::move(plain));
-}
-
 } // namespace
 
 awaitable<result<pb::CapacityRecord>> capacity_of(common::call_scope by,
@@ -307,7 +240,7 @@ awaitable<result<pb::CapacityRecord>> capacity_of(common::call_scope by,
     example.group = of.name();
   const auto bounds = co_await bounds_of(by, example, rules);
   MUSTER_CO_TRY(bounds);
-  const auto usage = co_await usage_of(by, example);
+  const auto usage = co_await query_usage(by, example, 1);
   MUSTER_CO_TRY(usage);
   auto out = std::ranges::find_if(*bounds, [&of](const bound& each) {
                return each.of.is_namespace() == of.is_namespace()
@@ -335,10 +268,10 @@ publish_within_capacity(common::call_scope by, key_view key,
     co_return over(over_size, most);
   if (is_gray)
     co_return co_await common::change_config(by, key, std::move(command));
+  MUSTER_CO_TRY(model::check_command(*command));
   pb::QuotaChange write;
   *write.mutable_publish() = command->config_publish();
-  co_return co_await write_within_quotas(by, key, *bounds, std::move(write),
-                                         std::move(command));
+  co_return co_await write_within_quotas(by, key, *bounds, std::move(write));
 }
 
 awaitable<result<model::outcome>>
@@ -355,19 +288,17 @@ change_part_within_capacity(common::call_scope by, key_view key,
   if (part.content().size() > nearest.max_aggr_size())
     co_return over(over_size, nearest.max_aggr_size());
   part.set_parts_max(nearest.max_aggr_count());
-  auto plain = std::make_shared<pb::Command>();
-  plain->set_time_ms(to_unix_ms(by.node.time().wall()));
-  model::pack(model::config_admin_domain::number, what, *plain);
+  pb::Command plain;
+  plain.set_time_ms(to_unix_ms(by.node.time().wall()));
+  model::pack(model::config_admin_domain::number, what, plain);
+  MUSTER_CO_TRY(model::check_command(plain));
   pb::QuotaChange write;
   *write.mutable_part() = std::move(what);
-  co_return co_await write_within_quotas(by, key, *bounds, std::move(write),
-                                         std::move(plain));
+  co_return co_await write_within_quotas(by, key, *bounds, std::move(write));
 }
 
 awaitable<result<namespace_summary>> summary_of(common::call_scope by,
                                                 std::string_view space) {
-  if (!has_quota_domain(by.node))
-    co_return fail(errc::unimplemented, "a member runs an older version");
   const key_view whole{space, {}, {}};
   const auto usage = co_await query_usage(by, whole, 0);
   MUSTER_CO_TRY(usage);

@@ -56,7 +56,6 @@ struct namespace_summary {
   std::uint64_t config_count = 0;
 };
 
-/// Fails with `unimplemented` until all members are upgraded.
 awaitable<result<namespace_summary>> summary_of(common::call_scope by,
                                                 std::string_view space);
 

@@ -123,8 +123,6 @@ load_spaces(context& c, bool with_uncreated = false) {
 awaitable<result<std::vector<space_row>>> load_space(context& c,
                                                      std::string_view id) {
   const auto found = co_await configs::summary_of(asker_of(c), id);
-  if (!found && found.error().code == errc::unimplemented)
-    co_return co_await load_spaces(c);
   if (!found)
     co_return std::unexpected(found.error());
   std::vector<space_row> rows;

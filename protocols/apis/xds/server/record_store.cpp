@@ -21,7 +21,6 @@ static_assert(kind.starts_with(catalog::internal_kinds));
 
 /// Between commands, in case nodes with different settings undo each other's.
 constexpr milliseconds pause{1'000};
-constexpr milliseconds upgrade_check_interval{10'000};
 
 void read(const catalog::table_snapshot& in, const std::string& prefix,
           std::map<record_key, stored_record>& to) {
@@ -127,12 +126,9 @@ boost::asio::awaitable<bool> record_store::write(frontend::job_round& round) {
   auto command =
       record_documents::proposal_of(std::move(plan.writes), time.wall());
   const auto done = co_await round.propose(std::move(command));
-  if (done || done.error().code == errc::aborted)
-    round.wake_after(record_documents::pause);
-  else if (frontend::is_refused_for_version(done.error()))
-    round.wake_after(record_documents::upgrade_check_interval);
-  else
+  if (!done && done.error().code != errc::aborted)
     co_return false;
+  round.wake_after(record_documents::pause);
   co_return true;
 }
 

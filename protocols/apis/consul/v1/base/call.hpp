@@ -125,10 +125,10 @@ struct outcome {
   std::string data = {};
 };
 
-/// One write in two forms, of which one is proposed (record_writes.hpp).
+/// A write that has passed the rules on a snapshot (record_writes.hpp).
 struct record_write {
   pb::ConsulWrite command;
-  pb::CatalogChange guarded; ///< for a cluster with members of older releases
+  pb::CatalogChange preview; ///< its effect there, for the audit log
 };
 
 /// Transfers leadership to a member, or removes it from the cluster.

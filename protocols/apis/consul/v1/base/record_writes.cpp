@@ -95,10 +95,10 @@ pb::ConsulWrite erase_of(std::string_view sort, std::string_view name) {
 }
 
 record_write checked(const call& c, pb::ConsulWrite what) {
-  auto guarded = catalog::check_rules(*c.stored, what);
-  if (!guarded)
-    refuse_violation(guarded.error());
-  return {std::move(what), std::move(*guarded)};
+  auto preview = catalog::check_rules(*c.stored, what);
+  if (!preview)
+    refuse_violation(preview.error());
+  return {std::move(what), std::move(*preview)};
 }
 
 reply after(record_write write, std::function<reply(call&)> then) {

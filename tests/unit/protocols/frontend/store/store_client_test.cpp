@@ -3,7 +3,6 @@
 
 #include <doctest/doctest.h>
 
-#include "actors/core/base/released_errors.hpp"
 #include "actors/core/model/lock/domain.hpp"
 #include "protocols/base/async/io_pool.hpp"
 #include "protocols/frontend/jobs/job.hpp"
@@ -105,25 +104,4 @@ TEST_CASE(
   CHECK(seen.as_job.load());
   CHECK(seen.rejected_writes.load() == 2);
   CHECK(frontend::is_upgrade_complete(*n.node, lock_domain::command_set));
-}
-
-TEST_CASE("refusals because of a member's version are recognized") {
-  cluster::member_list members;
-  auto& other = members.all.emplace_back();
-  other.id = node_id{2};
-  other.state = cluster::member_state::starting;
-  for (const unsigned boot : {0U, 1U}) {
-    other.boot = boot;
-    const auto checked = cluster::check_all_apply(members, 2);
-    REQUIRE_FALSE(checked.has_value());
-    CHECK(frontend::is_refused_for_version(checked.error()));
-  }
-  // The text of the previous release.
-  const std::string text =
-      "a:1 runs version 1, which cannot keep this: update it first";
-  CHECK(frontend::is_refused_for_version(
-      {errc::failed_precondition, text,
-       reason_of_released_error(errc::failed_precondition, text)}));
-  CHECK_FALSE(frontend::is_refused_for_version(
-      {errc::failed_precondition, "member a is the last voter"}));
 }

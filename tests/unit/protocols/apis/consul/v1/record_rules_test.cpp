@@ -1,5 +1,4 @@
-// The rules of Consul's records when requests overtake each other, in an
-// upgraded cluster and in one with older members.
+// The rules of Consul's records when requests overtake each other.
 #include <cstddef>
 #include <map>
 #include <string>
@@ -36,12 +35,6 @@ struct racing_requests : muster::test::consul_api {
     change(what);
   }
 
-  void in_both_clusters() {
-    SUBCASE("upgraded") {}
-    SUBCASE("mixed") {
-      is_mixed = true;
-    }
-  }
   reply send(const write& one) {
     return ask(one.method, one.pattern, one.target, one.body);
   }
@@ -57,13 +50,6 @@ struct racing_requests : muster::test::consul_api {
     const bool is_aborted = said.body.contains("modified concurrently");
     REQUIRE_MESSAGE((is_aborted || said.status == 200), said.body);
     return is_aborted;
-  }
-  /// Checks that `slow` succeeds, and at once unless there are older members.
-  void both_succeed(const write& slow, const write& fast) {
-    if (conflicts(slow, fast)) {
-      CHECK(is_mixed);
-      create(slow);
-    }
   }
   /// Returns the error of `slow` when `fast` has made it invalid.
   std::string error_after(const write& slow, const write& fast) {
@@ -145,7 +131,6 @@ struct racing_requests : muster::test::consul_api {
 } // namespace
 
 TEST_CASE_FIXTURE(racing_requests, "an accessor never races into a secret") {
-  in_both_clusters();
   const auto with = [](const std::string& member, char digit) {
     return token("{\"" + member + R"(":"11111111-2222-3333-4444-55555555555)"
                  + digit + "\"}");
@@ -159,7 +144,6 @@ TEST_CASE_FIXTURE(racing_requests, "an accessor never races into a secret") {
 }
 
 TEST_CASE_FIXTURE(racing_requests, "a deleted token stays deleted") {
-  in_both_clusters();
   const auto id = create(token(), "AccessorID");
   CHECK(error_after({"PUT", "/v1/acl/token/", id, "{}"},
                     {"DELETE", "/v1/acl/token/", id})
@@ -170,7 +154,6 @@ TEST_CASE_FIXTURE(racing_requests, "a deleted token stays deleted") {
 }
 
 TEST_CASE_FIXTURE(racing_requests, "only expired tokens are removed") {
-  in_both_clusters();
   const std::string reused =
       R"("AccessorID":"11111111-2222-3333-4444-555555555555")";
   const auto id =
@@ -195,14 +178,12 @@ TEST_CASE_FIXTURE(racing_requests, "only expired tokens are removed") {
 }
 
 TEST_CASE_FIXTURE(racing_requests, "only one bootstrap succeeds") {
-  in_both_clusters();
   const write bootstrap{"PUT", "/v1/acl/bootstrap"};
   CHECK(error_after(bootstrap, bootstrap).contains("no longer allowed"));
   CHECK(count(acl_tokens) == 1);
 }
 
 TEST_CASE_FIXTURE(racing_requests, "a name conflicts only with itself") {
-  in_both_clusters();
   for (const std::string path :
        {"/v1/acl/policy", "/v1/acl/role", "/v1/query"}) {
     CAPTURE(path);
@@ -220,9 +201,9 @@ TEST_CASE_FIXTURE(racing_requests, "a name conflicts only with itself") {
     CHECK(error_after(named("b"), named("B")).contains(taken));
     CHECK(error_after(named("c", id), named("c")).contains(taken));
     CHECK_FALSE(conflicts(named("a", id), named("d")));
-    both_succeed(named("e"), named("f"));
+    CHECK_FALSE(conflicts(named("e"), named("f")));
     // The permission for a query depends on its former name.
-    CHECK(conflicts(named("a", id), named("g", id)) == (is_mixed || is_query));
+    CHECK(conflicts(named("a", id), named("g", id)) == is_query);
     CHECK(conflicts(named("h", id), {"DELETE", path + '/', id}));
     create(named("a"));
     create(named("g"));
@@ -230,7 +211,6 @@ TEST_CASE_FIXTURE(racing_requests, "a name conflicts only with itself") {
 }
 
 TEST_CASE_FIXTURE(racing_requests, "links lead to records that exist") {
-  in_both_clusters();
   const auto id = create({"PUT", "/v1/acl/policy", "", R"({"Name":"p"})"});
   const auto body = R"({"Policies":[{"ID":")" + id + "\"}]";
   const auto error = "No such ACL policy with ID " + quote(id);
@@ -241,14 +221,13 @@ TEST_CASE_FIXTURE(racing_requests, "links lead to records that exist") {
 }
 
 TEST_CASE_FIXTURE(racing_requests, "nothing outlives its auth method") {
-  in_both_clusters();
   const write rule{"PUT", "/v1/acl/binding-rule", "",
                    R"({"AuthMethod":"m","BindType":"service","BindName":"s"})"};
   CHECK_FALSE(conflicts(auth_method("m"), auth_method("M")));
   CHECK_FALSE(conflicts(rule, rule));
   add_logins("m", 0, 2);
   add_logins("M", 0, 1);
-  both_succeed(erase_method("m"), rule);
+  CHECK_FALSE(conflicts(erase_method("m"), rule));
   CHECK(count(acl_bindings) == 0);
   CHECK(count(acl_tokens) == 1);
   CHECK(count(acl_secrets) == 1);
@@ -274,7 +253,6 @@ TEST_CASE_FIXTURE(racing_requests, "nothing outlives its auth method") {
 
 TEST_CASE_FIXTURE(racing_requests,
                   "a query without a name needs only its session") {
-  in_both_clusters();
   from = "10.0.0.7";
   const auto session = create({"PUT", "/v1/session/create"});
   const write query{"POST", "/v1/query", "",
@@ -290,7 +268,6 @@ TEST_CASE_FIXTURE(racing_requests,
 }
 
 TEST_CASE_FIXTURE(racing_requests, "edits of one destination all take effect") {
-  in_both_clusters();
   const auto exact = [](const std::string& method, const std::string& source) {
     return write{method, "/v1/connect/intentions/exact",
                  "?destination=db&source=" + source,
@@ -311,8 +288,8 @@ TEST_CASE_FIXTURE(racing_requests, "edits of one destination all take effect") {
   create({"PUT", "/v1/config", "",
           R"({"Kind":"service-intentions","Name":"db","Meta":{"Sources":"[x"},)"
           R"("Sources":[{"Name":"z","Action":"deny"}]})"});
-  both_succeed(exact("PUT", "a"), exact("PUT", "b"));
-  both_succeed(exact("DELETE", "b"), exact("PUT", "c"));
+  CHECK_FALSE(conflicts(exact("PUT", "a"), exact("PUT", "b")));
+  CHECK_FALSE(conflicts(exact("DELETE", "b"), exact("PUT", "c")));
   CHECK(sources() == "zac");
   CHECK(error_after(legacy, exact("PUT", "d"))
         == R"(Sources[4] defines "d" more than once)");
@@ -344,14 +321,13 @@ TEST_CASE_FIXTURE(racing_requests, "config entries conflict only with cas") {
 }
 
 TEST_CASE_FIXTURE(racing_requests, "racing sidecars get their own addresses") {
-  in_both_clusters();
   from = "10.0.0.7";
   json::object lan;
   lan["lan_ipv4"] = json::object{{"Address", "127.0.0.5"}, {"Port", 21'000}};
   json::object own;
   own["TaggedAddresses"] = lan;
-  both_succeed(with_sidecar("b", "127.0.0.9", own),
-               with_sidecar("a", "127.0.0.9"));
+  CHECK_FALSE(conflicts(with_sidecar("b", "127.0.0.9", own),
+                        with_sidecar("a", "127.0.0.9")));
   const auto b = stored_service("b-sidecar-proxy");
   CHECK(stored_service("a-sidecar-proxy").port() == 21'000);
   CHECK(b.port() == 21'001);
@@ -398,16 +374,16 @@ TEST_CASE_FIXTURE(racing_requests, "a sidecar gets the lowest free port") {
 
 TEST_CASE_FIXTURE(racing_requests, "indexes are built from older data") {
   constexpr int logins = muster::model::index_batch_rows_max * 3 / 4;
-  is_mixed = true;
+  writes_old_data = true;
   create(auth_method("m"));
   create(with_sidecar("a", ""));
   CHECK_FALSE(catalog::is_worth_indexing(*table_snapshot));
   add_logins("m", 0, logins);
   CHECK(catalog::is_worth_indexing(*table_snapshot));
   const auto archive = ask("GET", "/v1/snapshot").body;
-  CHECK(stored_indexes().empty()); // as on a member of an older release
+  CHECK(stored_indexes().empty()); // as in the data of an older release
 
-  is_mixed = false;
+  writes_old_data = false;
   CHECK(send(erase_method("m")).body.contains("being built"));
   // These rows are on both sides of the build's cursor.
   add_logins("m", logins, logins + 20);
@@ -431,7 +407,7 @@ TEST_CASE_FIXTURE(racing_requests, "a service's checks are found by index") {
     const json::object check{{"CheckID", id}, {"TTL", "1h"}};
     return service({{"Name", name}, {"Check", check}}, query);
   };
-  is_mixed = true;
+  writes_old_data = true;
   for (std::size_t n = 0; n < services; ++n)
     create(checked_by(std::to_string(n), std::to_string(n)));
   REQUIRE(groups::build_lookups(state));
