@@ -12,6 +12,7 @@
 #include "protocols/base/async/ask_each.hpp"
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/text/json_out.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 
 namespace muster::admin {
 
@@ -187,30 +188,27 @@ answer rows(context& c, const backup_parts& parts) {
 using step = answer (*)(context&, const backup_parts&);
 
 /// Every route goes through here, so that none can forget `admit`.
-awaitable<response> serve(context& c, step what, std::string_view type) {
-  const auto* parts = static_cast<const backup_parts*>(c.parts);
-  if (parts == nullptr)
-    co_return error_answer(501, "unimplemented",
-                           "this node does not support backups");
-  if (const auto authorized = parts->admit(c.request); !authorized)
-    co_return answer_of(authorized.error());
-  auto body = co_await what(c, *parts);
-  if (!body)
-    co_return answer_of(body.error());
-  auto out = http::reply(200, type, std::move(*body));
+template <step Run, bool IsJson>
+awaitable<result<response>> admit_and_run(context& c) {
+  if (c.parts == nullptr)
+    co_return fail(errc::unimplemented, "this node does not support backups");
+  const auto& parts = c.dependencies<backup_parts>();
+  MUSTER_CO_TRY(parts.admit(c.request));
+  auto body = co_await Run(c, parts);
+  MUSTER_CO_TRY(body);
+  auto out =
+      IsJson ? frontend::json_response(std::move(*body))
+             : http::reply(200, "application/octet-stream", std::move(*body));
   out.headers.emplace_back("Cache-Control", "no-store");
   co_return out;
 }
 
-template <step What>
-awaitable<response> as_json(context& c) {
-  return serve(c, What, "application/json;charset=UTF-8");
-}
-
-template <step What>
-awaitable<response> as_bytes(context& c) {
-  return serve(c, What, "application/octet-stream");
-}
+template <step Run>
+constexpr common::handler as_json =
+    &frontend::json_handler<admit_and_run<Run, true>, answer_of>;
+template <step Run>
+constexpr common::handler as_bytes =
+    &frontend::json_handler<admit_and_run<Run, false>, answer_of>;
 
 /// Resources below `console/` are for administrators only. An archive contains
 /// the key with which its reader could sign an administrator's token.
@@ -227,12 +225,12 @@ constexpr common::route row(method verb, std::string_view path,
 }
 
 constexpr common::route table[] = {
-    row(method::get, "/v1/backup/positions", &as_json<positions>),
-    row(method::put, "/v1/backup/hold", &as_json<hold>),
-    row(method::post, "/v1/backup/pins", &as_json<pin>),
-    row(method::put, "/v1/backup/pins", &as_json<renew>),
-    row(method::del, "/v1/backup/pins", &as_json<release>),
-    row(method::get, "/v1/backup/rows", &as_bytes<rows>),
+    row(method::get, "/v1/backup/positions", as_json<positions>),
+    row(method::put, "/v1/backup/hold", as_json<hold>),
+    row(method::post, "/v1/backup/pins", as_json<pin>),
+    row(method::put, "/v1/backup/pins", as_json<renew>),
+    row(method::del, "/v1/backup/pins", as_json<release>),
+    row(method::get, "/v1/backup/rows", as_bytes<rows>),
 };
 
 } // namespace backup_api

@@ -27,19 +27,19 @@ struct database_parts final : common::product_dependencies {
 };
 
 /// Each member compares the partitions that it leads, but only one claims.
-awaitable<response> perform(context& c, std::string_view what) {
+awaitable<result<std::string>> perform(context& c, std::string_view what) {
   const auto& parts = c.dependencies<database_parts>();
   const std::string id(c.request.params().get("id"));
   if (id.empty() || id.size() > id_bytes_max)
-    co_return answer_of({errc::invalid_argument,
-                         "the parameter id must have 1 to 64 characters"});
+    co_return fail(errc::invalid_argument,
+                   "the parameter id must have 1 to 64 characters");
   if (!parts.own)
-    co_return answer_of({errc::failed_precondition,
-                         "this node has no SQL mirror; set db.url, and for "
-                         "MySQL db.mysql.enabled"});
+    co_return fail(errc::failed_precondition,
+                   "this node has no SQL mirror; set db.url, and for "
+                   "MySQL db.mysql.enabled");
   if (c.node.state() != api::node_state::serving)
-    co_return answer_of(
-        {errc::unavailable, "this node is not serving; use another one"});
+    co_return fail(errc::unavailable,
+                   "this node is not serving; use another one");
   std::string json;
   common::json_out out(json);
   out.object().member("partitions", c.node.facts().partitions + 1);
@@ -54,23 +54,23 @@ awaitable<response> perform(context& c, std::string_view what) {
         out.raw(each);
   }
   out.end().end();
-  co_return frontend::json_response(std::move(json));
+  co_return json;
 }
 
-awaitable<response> start_verification(context& c) {
+awaitable<result<std::string>> start_verification(context& c) {
   const auto repair = c.request.params().get("repair", operation::repair_none);
   if (repair != operation::repair_none && repair != operation::repair_safe
       && repair != operation::repair_all)
-    co_return answer_of({errc::invalid_argument,
-                         "the parameter repair must be none, safe or all"});
+    co_return fail(errc::invalid_argument,
+                   "the parameter repair must be none, safe or all");
   co_return co_await perform(c, repair);
 }
 
-awaitable<response> start_claim(context& c) {
+awaitable<result<std::string>> start_claim(context& c) {
   return perform(c, operation::claim);
 }
 
-awaitable<response> show_progress(context& c) {
+awaitable<result<std::string>> show_progress(context& c) {
   return perform(c, operation::progress);
 }
 
@@ -83,13 +83,13 @@ constexpr common::permission of_administrators(common::action what) {
 constexpr common::route rows[] = {
     {http::method::post, "/v1/database/verify",
      of_administrators(common::action::write), common::compat_switch::none,
-     &start_verification},
+     &frontend::json_handler<start_verification, answer_of>},
     {http::method::post, "/v1/database/claim",
      of_administrators(common::action::write), common::compat_switch::none,
-     &start_claim},
+     &frontend::json_handler<start_claim, answer_of>},
     {http::method::get, "/v1/database/progress",
      of_administrators(common::action::read), common::compat_switch::none,
-     &show_progress}};
+     &frontend::json_handler<show_progress, answer_of>}};
 
 constexpr std::string_view audited_params[] = {"repair"};
 

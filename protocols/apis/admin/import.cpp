@@ -7,7 +7,7 @@
 #include "protocols/apis/admin/members.hpp"
 #include "protocols/apis/admin/routes.hpp"
 #include "protocols/base/async/ask_each.hpp"
-#include "protocols/base/http/error_status.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 #include "protocols/frontend/store/node_calls.hpp"
 
 namespace muster::admin {
@@ -79,11 +79,6 @@ bool has_member_before_nacos_access(const api::node& node) {
   });
 }
 
-response failure(const error& why) {
-  return error_answer(common::http_status_of(why.code), to_string(why.code),
-                      why.message);
-}
-
 /// Names the records that the import has changed.
 void describe_import(const pb::ImportBatch& batch,
                      const pb::ImportAnswer& answer, common::audit_list& to) {
@@ -100,27 +95,25 @@ void describe_import(const pb::ImportBatch& batch,
   }
 }
 
-awaitable<response> import_posted(context& c) {
+awaitable<result<response>> import_posted(context& c) {
   pb::ImportBatch batch;
   const auto body = c.request.body;
   if (body.empty()
       || !batch.ParseFromArray(body.data(), static_cast<int>(body.size()))
       || batch.records_size() > imports::batch_records_max)
-    co_return failure({errc::invalid_argument,
-                       "the request body must be a batch of at most "
-                           + std::to_string(imports::batch_records_max)
-                           + " records: use musterctl migrate"});
+    co_return fail(errc::invalid_argument,
+                   "the request body must be a batch of at most "
+                       + std::to_string(imports::batch_records_max)
+                       + " records: use musterctl migrate");
   auto answer = co_await import_batch(c.node, c.request.meta, batch);
-  if (!answer)
-    co_return failure(answer.error());
+  MUSTER_CO_TRY(answer);
   describe_import(batch, *answer, c.request.change_details);
   if (!batch.list_namespace().empty()) {
     const common::call_scope by{c.node, c.request.meta};
     pb::Query question;
     question.set_config_names_in(batch.list_namespace());
     const auto parts = co_await common::ask_partitions(by, question);
-    if (!parts)
-      co_return failure(parts.error());
+    MUSTER_CO_TRY(parts);
     for (const auto& part : *parts)
       for (const auto& name : part.what->config_names().names()) {
         auto& key = *answer->add_listed();
@@ -138,7 +131,7 @@ constexpr common::route routes[] = {
      .pattern = "/v1/import",
      .needs = {common::scope::accounts, common::action::write,
                common::resource::fixed, "console/import"},
-     .call = &import_posted,
+     .call = &frontend::json_handler<import_posted, answer_of>,
      .body_bytes_max = 32U << 20U}};
 
 } // namespace

@@ -211,8 +211,7 @@ struct exposure_parts final : common::product_dependencies {
 };
 
 awaitable<http::response> show_exposure(context& c) {
-  co_return http::reply(200, "application/json;charset=UTF-8",
-                        c.dependencies<exposure_parts>().report());
+  co_return frontend::json_response(c.dependencies<exposure_parts>().report());
 }
 
 /// For administrators only, because the report names weak accounts.

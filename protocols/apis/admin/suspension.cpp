@@ -151,10 +151,9 @@ void write_names(common::json_out& out, integration_set features) {
   out.end();
 }
 
-awaitable<response> resume(context& c) {
+awaitable<result<std::string>> resume(context& c) {
   const auto wanted = parse_names(c.request.params().get("integrations"));
-  if (!wanted)
-    co_return answer_of(wanted.error());
+  MUSTER_CO_TRY(wanted);
   const frontend::store client(c.node, c.request.meta, stored_in);
   const pb::SuspensionRead what;
   auto before = co_await client.read<suspension_domain>(
@@ -166,15 +165,14 @@ awaitable<response> resume(context& c) {
     const auto done = co_await client.write<suspension_domain>(command);
     before = frontend::decode_outcome<pb::SuspensionRecord>(done);
   }
-  if (!before)
-    co_return answer_of(before.error());
+  MUSTER_CO_TRY(before);
   const integration_set suspended{before->integrations()};
   std::string json;
   common::json_out out(json);
   write_names(out.object().key("resumed"), suspended & *wanted);
   write_names(out.key("suspended"), suspended & ~*wanted);
   out.end();
-  co_return frontend::json_response(std::move(json));
+  co_return json;
 }
 
 /// For administrators only, because other systems are affected.
@@ -184,7 +182,7 @@ constexpr common::route rows[] = {
      {common::scope::accounts, common::action::write, common::resource::fixed,
       "console/resume"},
      common::compat_switch::none,
-     &resume}};
+     &frontend::json_handler<resume, answer_of>}};
 
 } // namespace suspension
 } // namespace

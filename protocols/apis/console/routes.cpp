@@ -11,6 +11,7 @@
 #include "protocols/base/async/offload.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/http/request_audit.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 
 namespace muster::console {
 
@@ -150,9 +151,7 @@ response json_reply(std::string json) {
 }
 
 response refuse(unsigned status, std::string_view why) {
-  std::string json;
-  common::json_out(json).object().member("message", why).end();
-  return http::reply(status, "application/json", std::move(json));
+  return http::reply(status, "application/json", frontend::message_json(why));
 }
 
 common::product page_product(std::shared_ptr<const parts> with) {

@@ -26,18 +26,23 @@ inline http::response to_response(std::string body) {
   return json_response(std::move(body));
 }
 
-inline http::response to_response(const error& failure) {
+inline http::response to_response(http::response complete) {
+  return complete;
+}
+
+inline http::response message_response(const error& failure) {
   return json_response(message_json(failure.message),
                        common::http_status_of(failure.code));
 }
 
 /// Adapts `awaitable<result<T>> Handler(common::context&)` to a route. `T` is
-/// JSON text, or a type with a `to_response` function in its namespace.
-template <auto Handler>
+/// JSON text, a response, or a type with a `to_response` function in its
+/// namespace. An API with its own error format passes `RenderError`.
+template <auto Handler, auto RenderError = &message_response>
 boost::asio::awaitable<http::response> json_handler(common::context& request) {
   auto outcome = co_await Handler(request);
   if (!outcome)
-    co_return to_response(outcome.error());
+    co_return RenderError(outcome.error());
   co_return to_response(std::move(*outcome));
 }
 
