@@ -6,6 +6,7 @@
 #include <yaml-cpp/yaml.h>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/lines.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -90,9 +91,7 @@ json::value from_yaml(const std::string& text) {
 
 void allow_only(const json::value& in, const std::string& what,
                 std::initializer_list<std::string_view> names) {
-  std::string all;
-  for (const auto name : names)
-    all += (all.empty() ? "" : ", ") + std::string(name);
+  const auto all = join(names, ", ");
   if (!in.is_object())
     refuse(what + " must be a mapping of " + all);
   for (const auto& each : in.get_object())

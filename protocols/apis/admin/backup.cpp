@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/api/node.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/check.hpp"
 #include "protocols/apis/admin/members.hpp"
@@ -39,16 +40,13 @@ result<std::vector<partition_id>> partitions_in(const context& c) {
   const auto last = c.node.facts().partitions;
   std::vector<partition_id> out;
   const auto list = c.request.params().get("partitions");
-  for (std::size_t from = 0; from <= list.size();) {
-    const auto end = std::min(list.find(',', from), list.size());
-    const auto number =
-        parse_number<std::uint64_t>(list.substr(from, end - from));
+  for (const auto item : split(list, ',')) {
+    const auto number = parse_number<std::uint64_t>(item);
     if (!number || *number > last || out.size() > last)
       return fail(errc::invalid_argument,
                   "partitions must be numbers from 0 to " + std::to_string(last)
                       + ", separated by commas");
     out.emplace_back(*number);
-    from = end + 1;
   }
   return out;
 }

@@ -11,6 +11,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/core/base/join.hpp"
 #include "actors/core/model/suspension/domain.hpp"
 #include "actors/core/raft/ports.hpp"
 #include "protocols/apis/admin/members.hpp"
@@ -40,10 +41,7 @@ std::vector<std::string_view> names_in(integration_set features) {
 }
 
 std::string list_of(integration_set features) {
-  std::string out;
-  for (const auto name : names_in(features))
-    out.append(out.empty() ? "" : ", ").append(name);
-  return out;
+  return join(names_in(features), ", ");
 }
 
 /// The record as this node last read it.

@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -18,9 +19,7 @@ constexpr std::size_t event_message_bytes_max = 1'000;
 
 std::string event_body(const warning_event& event, std::string_view uid) {
   const auto& [kind, id] = event.subject;
-  std::string message;
-  for (const auto& one : event.messages)
-    message.append(message.empty() ? "" : "; ").append(one);
+  const auto message = join(event.messages, "; ");
   const auto time = rfc3339_millis(to_unix_ms(event.time));
   return json::serialize(json::object{
       {"metadata", json::object{{"generateName", "muster-sync-"}}},

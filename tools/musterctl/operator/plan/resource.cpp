@@ -129,8 +129,7 @@ std::string api_path(std::string_view space, std::string_view plural,
 }
 
 std::string timestamp(wall_time time) {
-  const auto text = utc_text(to_unix_ms(time));
-  return text.substr(0, text.find('.')) + 'Z';
+  return rfc3339_seconds(to_unix_ms(time));
 }
 
 bool is_being_deleted(const json::value& object) {

@@ -6,6 +6,7 @@
 
 #include <doctest/doctest.h>
 
+#include "actors/core/base/hex.hpp"
 #include "actors/core/catalog/rule_check.hpp"
 #include "actors/core/model/catalog/lookups.hpp"
 #include "actors/core/model/index_build.hpp"
@@ -77,7 +78,7 @@ struct racing_requests : muster::test::consul_api {
     };
     body["AccessorID"] = id;
     add(acl_tokens, id, body);
-    add(acl_secrets, hex(sha256(id)), {{"AccessorID", id}});
+    add(acl_secrets, to_hex(sha256(id)), {{"AccessorID", id}});
   }
   /// Stores tokens as an older release does after logins.
   void add_logins(const std::string& method, int first, int end) {
