@@ -80,6 +80,7 @@ frontend::module_context module_context_of(const front_end_dependencies& from) {
           .auth = switches_of(s),
           .authenticator = from.authn,
           .audit = from.audit,
+          .traffic = from.traffic,
           .is_strict = s.security.is_strict(),
           .server_address = s.server.address,
           .address = shared.address,
@@ -89,7 +90,6 @@ frontend::module_context module_context_of(const front_end_dependencies& from) {
           .datacenter = s.cluster.datacenter,
           .zone = s.cluster.zone,
           .datacenters = std::make_shared<common::datacenters>(),
-          .has_tls = s.tls.is_on(),
           .config_bytes_max = s.config.content_bytes_max,
           .configured_log_level = s.log.level,
           .enabled_modules = {},
@@ -234,7 +234,12 @@ private:
     wanted.reads_forms = false;
     http_.push_back(std::make_unique<http::server>(
         std::move(wanted), parts_.node, parts_.pool, products, parts_.metrics));
-    return http_.back()->start();
+    MUSTER_TRY(http_.back()->start());
+    for (const auto& [spec, api] : modules_)
+      if (spec->port == port.spec)
+        api->on_http_port(parts_.modules->context,
+                          http_.back()->make_local_client());
+    return {};
   }
 
   result<void> open_grpc(const module_port& port) {

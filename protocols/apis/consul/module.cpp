@@ -313,6 +313,12 @@ public:
             .list_routes = &list_routes};
   }
 
+  void on_http_port(const module_context& context,
+                    const http::local_client& port) override {
+    if (parts_->datacenters)
+      context.datacenters->serve = forwarded_requests_to(port);
+  }
+
   result<void> on_listening(const module_context& context) override {
     catalog_jobs_ = start_catalog_jobs(context.jobs, parts_);
     auto started = start_checks(context, parts_->heartbeats);
@@ -409,10 +415,6 @@ private:
                   "equal to datacenter");
     parts_->datacenters = context.datacenters;
     parts_->watchers = std::make_shared<frontend::watch_group>(context.watches);
-    const auto& own = context.settings.of<api_settings>().http;
-    context.datacenters->serve = forwarded_requests_to(
-        own.address.empty() ? context.server_address : own.address, own.port,
-        context.has_tls);
     return {};
   }
 

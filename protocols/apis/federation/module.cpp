@@ -47,8 +47,8 @@ public:
     return {.main = {routes_product(shared_)}};
   }
 
-  result<void> on_listening(const frontend::module_context&) override {
-    auto opened = open_port(shared_->here, directory_);
+  result<void> on_listening(const frontend::module_context& context) override {
+    auto opened = open_port(context, shared_->here, directory_);
     MUSTER_TRY(opened);
     port_ = std::move(*opened);
     directory_->start();

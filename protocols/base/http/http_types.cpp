@@ -26,6 +26,13 @@ std::string_view to_string(method m) noexcept {
   return names[static_cast<std::size_t>(m)];
 }
 
+std::optional<method> parse_method(std::string_view name) noexcept {
+  for (std::size_t i = 0; i < method_count; ++i)
+    if (to_string(static_cast<method>(i)) == name)
+      return static_cast<method>(i);
+  return std::nullopt;
+}
+
 bool equal_ignoring_case(std::string_view a, std::string_view b) noexcept {
   return a.size() == b.size() && common::same_letters(a, b);
 }
@@ -108,7 +115,7 @@ std::string_view request::source_ip() const noexcept {
 
 void request::reset() noexcept {
   verb = method::get;
-  target = path = query = body = peer_ip = context_path = {};
+  target = path = query = body = peer_ip = forwarded_by = context_path = {};
   headers.clear();
   path_values.clear();
   path_parts.clear();

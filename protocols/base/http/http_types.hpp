@@ -5,6 +5,7 @@
 #include <functional>
 #include <list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -29,6 +30,7 @@ inline constexpr std::size_t method_count = 7;
 
 /// Returns the method's name, such as "GET".
 std::string_view to_string(method m) noexcept;
+std::optional<method> parse_method(std::string_view name) noexcept;
 
 /// Compares header names and similar tokens, ignoring ASCII case.
 bool equal_ignoring_case(std::string_view a, std::string_view b) noexcept;
@@ -60,6 +62,9 @@ public:
   std::string_view peer_ip;         ///< TCP peer, text form
   std::string_view version = "1.1"; ///< of HTTP: 1.0, 1.1 or 2
   bool is_tls = false;
+  /// The linked datacenter that has forwarded the request, or empty. `peer_ip`
+  /// is then its client. No header can set this.
+  std::string_view forwarded_by;
   api::request_meta meta;
   /// The caller, which is set before the handler runs.
   access::caller caller;

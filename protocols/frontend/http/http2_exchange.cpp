@@ -28,13 +28,6 @@ constexpr std::uint32_t streams_max = 256;
 /// How much of a response is generated before the client has consumed it.
 constexpr std::size_t ahead_max = 64 << 10;
 
-std::optional<method> method_of(std::string_view name) {
-  for (std::size_t i = 0; i < method_count; ++i)
-    if (to_string(static_cast<method>(i)) == name)
-      return static_cast<method>(i);
-  return std::nullopt;
-}
-
 } // namespace
 
 http2::session_settings http2_settings(const server_settings& server) {
@@ -94,7 +87,7 @@ bool http2_exchange::read_field(const http2::field& one) {
   auto& r = request_;
   is_ascii_ = is_ascii_ && is_ascii(one.value);
   if (one.name == ":method") {
-    const auto known = method_of(one.value);
+    const auto known = parse_method(one.value);
     knows_method_ = known.has_value();
     r.verb = known.value_or(method::get);
   } else if (one.name == ":path") {

@@ -76,9 +76,15 @@ std::optional<record> audit_record_of(const common::bound_route& to,
   auto out = common::audit_record(what, resources, std::move(how));
   if (!asked.changed_resources.empty())
     out.set_resource(to_utf8(asked.changed_resources.text()));
+  const auto add_detail = [&out](const std::string& text) {
+    out.set_detail(out.detail() + (out.detail().empty() ? "" : " ") + text);
+  };
   if (!asked.change_details.empty())
-    out.set_detail(out.detail() + (out.detail().empty() ? "" : " ")
-                   + to_utf8(asked.change_details.text()));
+    add_detail(to_utf8(asked.change_details.text()));
+  if (!asked.forwarded_by.empty()) {
+    out.set_door("federation");
+    add_detail("datacenter=" + std::string(asked.forwarded_by));
+  }
   return out;
 }
 

@@ -37,6 +37,7 @@ struct server::impl {
   std::vector<std::shared_ptr<worker>> workers;
   std::vector<std::unique_ptr<net::listener>> listeners;
   std::uint16_t port = 0;
+  std::stop_source draining; ///< for local clients
 
   /// Calls `f` on every worker's thread.
   template <class F>
@@ -99,12 +100,17 @@ void server::stop(milliseconds grace) {
     return;
   for (const auto& each : impl_->listeners)
     each->close();
+  impl_->draining.request_stop();
   impl_->on_all([](worker& w) { w.drain(); });
   if (!impl_->core->guests->wait_empty(grace)) {
     impl_->on_all([](worker& w) { w.abort(); });
     impl_->core->guests->wait_empty(abort_wait);
   }
   impl_->workers.clear();
+}
+
+local_client server::make_local_client() const {
+  return {impl_->core->pool, impl_->workers, impl_->draining.get_token()};
 }
 
 std::uint16_t server::port() const noexcept {

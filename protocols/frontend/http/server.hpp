@@ -17,6 +17,7 @@
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/routing/route.hpp"
 #include "protocols/frontend/http/cors.hpp"
+#include "protocols/frontend/http/local_client.hpp"
 #include "protocols/transport/net/greeting.hpp"
 
 namespace muster::common {
@@ -81,6 +82,9 @@ public:
   /// finish (held ones are woken as if their client had gone), then closes the
   /// rest after `grace`. Idempotent.
   void stop(milliseconds grace = milliseconds{5000});
+
+  /// Call it after `start`.
+  local_client make_local_client() const;
 
   /// The port bound; 0 before `start`.
   std::uint16_t port() const noexcept;

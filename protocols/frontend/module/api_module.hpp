@@ -31,6 +31,10 @@ class oidc_log_in;
 struct datacenters;
 } // namespace muster::common
 
+namespace muster::http {
+class local_client;
+} // namespace muster::http
+
 /// The interface through which the node runs a product. See README.md.
 namespace muster::frontend {
 
@@ -86,6 +90,7 @@ struct module_context {
   common::auth_switches auth;
   std::shared_ptr<common::authenticator> authenticator;
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
+  std::shared_ptr<common::traffic_control> traffic; ///< null: no limits
   bool is_strict;
 
   /// `server.address`, where a port without an address of its own listens.
@@ -99,7 +104,6 @@ struct module_context {
   std::string datacenter; ///< may be empty
   std::string zone;       ///< may be empty
   std::shared_ptr<common::datacenters> datacenters;
-  bool has_tls; ///< on the HTTP ports
   std::size_t config_bytes_max;
   std::string configured_log_level;
   std::vector<std::string_view> enabled_modules; ///< their names
@@ -182,6 +186,9 @@ public:
   virtual result<void> start(const module_context& context) = 0;
   /// Before `start`, the tables have every row, but cannot be served.
   virtual api_tables tables() const = 0;
+  /// Provides in-process access to the module's HTTP port, once that is open.
+  virtual void on_http_port(const module_context& /*context*/,
+                            const http::local_client& /*port*/) {}
   /// The node has opened the module's ports. A custom port is opened here.
   virtual result<void> on_listening(const module_context& /*context*/) {
     return {};

@@ -12,6 +12,7 @@
 #include "actors/core/base/atomic_ptr.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/core/base/trace_context.hpp"
 #include "actors/core/catalog/remote.hpp"
 
 namespace muster::common {
@@ -24,6 +25,9 @@ struct forwarded_message {
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string body = {};
   milliseconds timeout = {};
+  /// The peer of the client's connection, never an address that it has stated.
+  std::string client_ip = {};
+  trace_context trace = {};
 };
 
 /// Connects the module that links datacenters with one whose clients can name a

@@ -92,7 +92,8 @@ def by_grpc(tls: Tls | None = None) -> Iterator[Script]:
 
 
 @contextlib.contextmanager
-def by_http(tls: Tls | None = None, gzipped: bool = False) -> Iterator[Script]:
+def by_http(tls: Tls | None = None, gzipped: bool = False,
+            host: str = "127.0.0.1") -> Iterator[Script]:
     script = Script()
 
     class Receiver(http.server.BaseHTTPRequestHandler):
@@ -108,7 +109,7 @@ def by_http(tls: Tls | None = None, gzipped: bool = False) -> Iterator[Script]:
             self.end_headers()
             self.wfile.write(step.response().SerializeToString())
 
-    with http.server.HTTPServer(("127.0.0.1", 0), Receiver) as server:
+    with http.server.HTTPServer((host, 0), Receiver) as server:
         if tls:
             context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=tls.ca)
             context.verify_mode = ssl.CERT_REQUIRED

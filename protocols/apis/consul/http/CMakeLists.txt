@@ -3,4 +3,4 @@ muster_library(muster_protocols_consul_http
     muster_frontend PCH net)
 target_link_libraries(muster_protocols_consul_http PUBLIC muster_frontend)
 target_link_libraries(muster_protocols_consul_http PRIVATE muster_outbound)
-target_link_libraries(muster_protocols_consul_http PRIVATE muster_frontend)
+target_link_libraries(muster_protocols_consul_http PRIVATE muster_frontend_http)

@@ -249,8 +249,7 @@ std::optional<reply> exchange::read() {
     call_.changed = &from_.request.change_details;
   is_expensive_ = is_expensive(to_, call_, request.query);
   call_.accept = request.header("Accept");
-  call_.is_forwarded =
-      by_.parts.watchers && request.has_header(forwarded_header);
+  call_.is_forwarded = !request.forwarded_by.empty();
   call_.from = caller_of(request, by_.parts.proxies);
   if (call_.at.acl_enabled)
     call_.secret = secret_of(request, query_);

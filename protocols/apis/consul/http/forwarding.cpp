@@ -30,35 +30,38 @@ bool is_passed_back(std::string_view header) {
              && name != "x-consul-default-acl-policy");
 }
 
-boost::asio::awaitable<result<forwarded_message>> serve(http_url own,
-                                                        std::string datacenter,
-                                                        forwarded_message given,
-                                                        std::stop_token stop) {
-  if (!v1::is_forwardable(given.target))
+boost::asio::awaitable<result<forwarded_message>>
+serve(http::local_client port, std::string datacenter,
+      forwarded_message message, std::stop_token stop) {
+  const auto verb = http::parse_method(message.method);
+  if (!verb || !v1::is_forwardable(message.target))
     co_return fail(errc::permission_denied, "this request is not forwarded");
-  if (own.port == 0)
-    co_return fail(errc::failed_precondition, "Consul has no TCP port");
-  const auto mark = std::min(given.target.find('?'), given.target.size());
-  own.path = given.target.substr(0, mark);
-  own.query = given.target.substr(std::min(mark + 1, given.target.size()));
-  const auto* secret = outbound::find_header(given.headers, token_header);
-  outbound::request request{.url = std::move(own),
-                            .method = std::move(given.method),
-                            .body = std::move(given.body)};
-  // The default token is only for this datacenter's callers.
-  request.set_header(std::string(token_header),
-                     secret && !secret->empty() ? *secret : "anonymous");
-  request.set_header(std::string(forwarded_header), std::move(datacenter));
-  outbound::call_options how{.timeout = std::min(given.timeout, 2 * wait_max),
-                             .body_bytes_max = response_bytes_max,
-                             .tls = {.skip_verify = true}, // it is this process
-                             .proxies = nullptr,
-                             .stop = std::move(stop)};
-  auto response = co_await outbound::fetch(std::move(request), std::move(how));
+  http::request request;
+  request.verb = *verb;
+  request.target = message.target;
+  request.body = message.body;
+  request.peer_ip = message.client_ip;
+  request.is_tls = true;
+  request.forwarded_by = datacenter;
+  request.meta.trace = message.trace;
+  // The default token is only for this datacenter's callers. No other header is
+  // passed on, so a client cannot pose as a trusted proxy.
+  const auto* secret = outbound::find_header(message.headers, token_header);
+  const std::string token = secret && !secret->empty() ? *secret : "anonymous";
+  request.headers.emplace_back(token_header, token);
+  const http::local_client::options limits{
+      .timeout = std::min(message.timeout, 2 * wait_max),
+      .stop = std::move(stop),
+      .response_bytes_max = response_bytes_max};
+  auto pending = port.send(std::move(request), limits);
+  auto response = co_await std::move(pending);
   MUSTER_CO_TRY(response);
   forwarded_message out{.status = response->status,
                         .headers = std::move(response->headers),
-                        .body = std::move(response->body)};
+                        .body = std::string(response->body_view())};
+  if (!response->content_type.empty())
+    out.headers.emplace(out.headers.begin(), "Content-Type",
+                        response->content_type);
   co_return out;
 }
 
@@ -81,7 +84,9 @@ boost::asio::awaitable<v1::reply> forward(common::context& from,
   forwarded_message message{.method = std::string(to_string(request.verb)),
                             .target = std::move(target),
                             .body = std::string(request.body),
-                            .timeout = wait + response_time};
+                            .timeout = wait + response_time,
+                            .client_ip = std::string(request.peer_ip),
+                            .trace = request.meta.trace};
   message.headers.emplace_back(token_header, secret_of(request, c.query));
   std::stop_source gone;
   from.client.on_gone([gone]() mutable { gone.request_stop(); });
@@ -106,17 +111,11 @@ boost::asio::awaitable<v1::reply> forward(common::context& from,
   co_return out;
 }
 
-common::datacenters::call forwarded_requests_to(const std::string& address,
-                                                std::uint16_t port,
-                                                bool is_tls) {
-  http_url own{.is_secure = is_tls, .host = address, .port = port};
-  if (address == "0.0.0.0" || address == "::")
-    own.host = "127.0.0.1";
-  if (is_tls)
-    outbound::trust_store::of_system(); // not on an I/O thread
-  return [own](std::string datacenter, common::forwarded_message request,
-               std::stop_token stop) {
-    return forwarding::serve(own, std::move(datacenter), std::move(request),
+common::datacenters::call
+forwarded_requests_to(const http::local_client& port) {
+  return [port](std::string datacenter, common::forwarded_message request,
+                std::stop_token stop) {
+    return forwarding::serve(port, std::move(datacenter), std::move(request),
                              std::move(stop));
   };
 }

@@ -7,10 +7,15 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/federation/peers.hpp"
 #include "actors/core/federation/stream.hpp"
+#include "actors/support/trace/propagation.hpp"
 
 namespace muster::federation {
 
 namespace {
+
+/// Older versions neither send nor read these.
+constexpr std::string_view client_ip_header = "X-Muster-Client";
+constexpr std::string_view trace_header = "traceparent";
 
 result<void> check_welcome(const wire::Welcome& welcome,
                            const std::string& from) {
@@ -106,6 +111,11 @@ wire::Http to_wire(common::forwarded_message from) {
   out.set_method(std::move(from.method));
   out.set_target(std::move(from.target));
   out.set_status(from.status);
+  if (!from.client_ip.empty())
+    from.headers.emplace_back(client_ip_header, from.client_ip);
+  if (from.trace != trace_context{})
+    from.headers.emplace_back(trace_header,
+                              trace::format_traceparent(from.trace));
   for (auto& [name, value] : from.headers) {
     auto& header = *out.add_headers();
     header.set_name(std::move(name));
@@ -122,8 +132,15 @@ common::forwarded_message from_wire(const wire::Http& from) {
                                 .status = from.status(),
                                 .body = from.body(),
                                 .timeout = milliseconds{from.timeout_ms()}};
-  for (const auto& header : from.headers())
-    out.headers.emplace_back(header.name(), header.value());
+  for (const auto& header : from.headers()) {
+    if (header.name() == client_ip_header)
+      out.client_ip = header.value();
+    else if (header.name() == trace_header)
+      out.trace =
+          trace::parse_traceparent(header.value()).value_or(trace_context{});
+    else
+      out.headers.emplace_back(header.name(), header.value());
+  }
   return out;
 }
 

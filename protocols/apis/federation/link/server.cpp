@@ -7,12 +7,16 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/node.hpp"
+#include "actors/core/base/ip_address.hpp"
 #include "actors/core/federation/peers.hpp"
 #include "actors/core/federation/stream.hpp"
 #include "actors/support/accounts/sha256.hpp"
 #include "protocols/apis/federation/export/stream_out.hpp"
 #include "protocols/apis/federation/link/client.hpp"
+#include "protocols/apis/federation/link/incoming_call.hpp"
 #include "protocols/apis/federation/records.hpp"
+#include "protocols/frontend/module/api_module.hpp"
+#include "protocols/outbound/probing/networks.hpp"
 #include "protocols/transport/net/listener.hpp"
 
 namespace muster::federation {
@@ -28,29 +32,47 @@ constexpr std::size_t requests_max = 1'024;
 /// stays on record until the link follows it there.
 constexpr milliseconds elsewhere_stream_time{10'000};
 
-struct port_parts {
+struct port_state {
+  explicit port_state(const frontend::module_context& context)
+      : auth(context.auth, context.jobs.node), traffic(context.traffic),
+        audit_log(context.audit) {}
+
+  pipeline::chain chain() const { return {here->node(), auth, traffic.get()}; }
+
+  const common::authorizer auth;
+  const std::shared_ptr<common::traffic_control> traffic;
+  const std::shared_ptr<audit::recorder> audit_log;
   site_ptr here;
   std::shared_ptr<directory> parts;
   common::permits requests{requests_max};
 };
 
 /// One accepted connection.
-class visit {
+class link_session {
 public:
-  visit(port_parts& port, channel& with)
-      : port_(port), here_(*port.here), with_(with), stored_(here_.node()) {}
+  link_session(port_state& port, channel& with, std::string_view peer_ip)
+      : port_(port), here_(*port.here), with_(with), peer_ip_(peer_ip),
+        stored_(here_.node()) {}
 
   boost::asio::awaitable<void> run(int socket) {
     const auto known = here_.state.load();
     if (!co_await with_.accept(socket, known->site()))
       co_return;
-    if (std::ranges::count(known->links(), with_.peer_certificate(),
+    const bool is_linked =
+        std::ranges::count(known->links(), with_.peer_certificate(),
                            &wire::Link::certificate)
-        != 0)
+        != 0;
+    if (is_linked)
       with_.trust();
     if (!co_await with_.receive(hello_))
       co_return;
-    const auto done = co_await prepare();
+    forwarded_ = from_wire(hello_.request());
+    trace_ = forwarded_.trace;
+    incoming_call incoming(hello_, peer_ip_, trace_);
+    auto done = incoming.admit(port_.chain(), is_linked);
+    if (done)
+      done = co_await prepare();
+    incoming.finish(done ? errc::ok : done.error().code, port_.audit_log.get());
     if (!done) {
       welcome_.clear_claims();
       welcome_.clear_copies();
@@ -216,8 +238,15 @@ private:
     if (!permit)
       co_return fail(errc::resource_exhausted,
                      "too many forwarded requests are in progress");
-    auto pending = serve(hello_.name(), from_wire(hello_.request()),
-                         here_.stopping.get_token());
+    // A client on the sender's loopback or Unix socket is not local here, and
+    // older versions name no client. The sending node stands in for these.
+    const auto client = ip_address::parse(forwarded_.client_ip);
+    forwarded_.client_ip = client && !probing::is_loopback(client->text())
+                               ? client->text()
+                               : std::string(peer_ip_);
+    forwarded_.trace = trace_;
+    auto pending =
+        serve(hello_.name(), std::move(forwarded_), here_.stopping.get_token());
     auto response = co_await std::move(pending);
     if (!response) // it may have been executed, so it must not be repeated
       co_return fail(errc::unknown, response.error().message);
@@ -225,38 +254,43 @@ private:
     co_return result<void>{};
   }
 
-  port_parts& port_;
+  port_state& port_;
   site& here_;
   channel& with_;
+  const std::string_view peer_ip_;
   const records stored_;
   wire::Hello hello_;
+  common::forwarded_message forwarded_; ///< empty unless `hello_` has a request
+  trace_context trace_;
   wire::Welcome welcome_;
   wire::State state_;
   peer_match match_ = peer_match::known;
 };
 
-struct guest {
+struct accepted_socket {
   net::tcp_socket socket;
   net::admission::place place;
 };
 
-boost::asio::awaitable<void> welcome(std::shared_ptr<port_parts> port,
-                                     std::shared_ptr<guest> one) {
+boost::asio::awaitable<void>
+run_session(std::shared_ptr<port_state> port,
+            std::shared_ptr<accepted_socket> accepted) {
   boost::system::error_code closed;
-  const int socket = one->socket.release(closed);
+  const int socket = accepted->socket.release(closed);
   if (closed)
     co_return;
   const auto executor = co_await boost::asio::this_coro::executor;
   channel with(executor, port->here->stopping.get_token());
-  visit conversation(*port, with);
-  co_await conversation.run(socket);
+  link_session session(*port, with, accepted->place.address());
+  co_await session.run(socket);
 }
 
 } // namespace serving
 } // namespace
 
 result<std::shared_ptr<const void>>
-open_port(site_ptr here, std::shared_ptr<directory> parts) {
+open_port(const frontend::module_context& context, site_ptr here,
+          std::shared_ptr<directory> parts) {
   using namespace serving;
   const auto& at = here->settings.listener;
   auto opened =
@@ -264,15 +298,16 @@ open_port(site_ptr here, std::shared_ptr<directory> parts) {
                           std::make_shared<net::admission>(
                               connections_max, connections_per_address_max));
   MUSTER_TRY(opened);
-  const auto port = std::make_shared<port_parts>();
+  const auto port = std::make_shared<port_state>(context);
   port->here = std::move(here);
   port->parts = std::move(parts);
   const auto accept = [port](std::size_t /*thread*/, net::tcp_socket socket,
                              net::admission::place place) {
-    const auto one =
-        std::make_shared<guest>(guest{std::move(socket), std::move(place)});
-    port->here->jobs.pool.spawn(port->here->thread,
-                                [port, one] { return welcome(port, one); });
+    const auto accepted = std::make_shared<accepted_socket>(
+        accepted_socket{std::move(socket), std::move(place)});
+    port->here->jobs.pool.spawn(port->here->thread, [port, accepted] {
+      return run_session(port, accepted);
+    });
   };
   (*opened)->start({.welcome = accept, .refuse = [](net::tcp_socket&) {}});
   return std::shared_ptr<const void>(std::move(*opened));

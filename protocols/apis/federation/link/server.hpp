@@ -8,7 +8,8 @@ namespace muster::federation {
 
 /// Listens for other datacenters for as long as the result exists. Open
 /// connections end with `site::stopping`.
-result<std::shared_ptr<const void>> open_port(site_ptr here,
-                                              std::shared_ptr<directory> parts);
+result<std::shared_ptr<const void>>
+open_port(const frontend::module_context& context, site_ptr here,
+          std::shared_ptr<directory> parts);
 
 } // namespace muster::federation

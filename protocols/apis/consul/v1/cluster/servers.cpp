@@ -281,7 +281,9 @@ pb::HostRecord own_host(const call& c) {
 }
 
 pb::HostRecord agent_host(const call& c) {
-  if (means_own_host(c.from) || c.from == c.cluster().members->own().host)
+  // Another datacenter's client has no node in this catalog.
+  if (c.is_forwarded || means_own_host(c.from)
+      || c.from == c.cluster().members->own().host)
     return own_host(c);
   auto out = catalog::implicit_host(c.from);
   if (!c.stored->find_host(out.name()))
