@@ -11,6 +11,7 @@
 #include "actors/api/actors.hpp"
 #include "actors/api/caf_declarations.hpp"
 #include "actors/api/catalog.hpp"
+#include "actors/api/clients.hpp"
 #include "actors/api/config_index.hpp"
 #include "actors/api/connection.hpp"
 #include "actors/api/members.hpp"
@@ -97,6 +98,9 @@ public:
   virtual namespaces_actor namespaces() const = 0;
   /// Null while being restarted, and on a node that stands alone.
   virtual placement_actor placement() const { return {}; }
+  /// Spreads clients over the nodes, and carries the front ends' queries to
+  /// other members. Null while being restarted.
+  virtual balancer_actor balancer() const { return {}; }
 
   /// Starts the actor of an accepted stream. `resource_exhausted` above the
   /// connection limit, `unavailable` while not serving.

@@ -47,13 +47,11 @@ void add_own_products(
   admin::add_health(all, from != nullptr ? &from->pool : nullptr, path,
                     from != nullptr ? ready_pods_check(from->chosen)
                                     : admin::outage_check());
-  all.push_back(
-      admin::status_product([from] { return from->node.balancer(); }));
+  all.push_back(admin::status_product());
   all.push_back(admin::exposure_product(
       from != nullptr ? from->exposure : std::function<std::string()>()));
   all.push_back(admin::database_product(
-      from != nullptr ? from->database : admin::database_control(),
-      [from] { return from->node.balancer(); }));
+      from != nullptr ? from->database : admin::database_control()));
   all.push_back(console::landing_page_product(std::move(signpost)));
 }
 

@@ -59,7 +59,6 @@ main_port_context_of(const front_end_dependencies& from) {
                                               std::chrono::seconds lasts) {
                 return console::enter(request, path, token, lasts);
               },
-          .balancer = [&node = from.node] { return node.balancer(); },
           .clients = [&node = from.node] { return node.clients(); }};
 }
 

@@ -137,8 +137,7 @@ public:
   /// For front ends that wait for rows to change. Any thread.
   api::row_watches& watches();
 
-  /// Spreads clients over the nodes; null while being restarted.
-  api::balancer_actor balancer() const;
+  api::balancer_actor balancer() const override;
   /// The clients with streams to this node; null while it takes none.
   std::shared_ptr<api::client_streams> clients() const;
   /// Sets what `clients` returns. May be null.

@@ -23,7 +23,6 @@ constexpr std::size_t id_bytes_max = 64;
 
 struct database_parts final : common::product_dependencies {
   database_control own;
-  std::function<api::balancer_actor()> balancer;
 };
 
 /// Each member compares the partitions that it leads, but only one claims.
@@ -45,10 +44,9 @@ awaitable<result<std::string>> perform(context& c, std::string_view what) {
   out.object().member("partitions", c.node.facts().partitions + 1);
   out.key("members").array().raw(parts.own(what, id));
   if (!c.node.facts().standalone && what != operation::claim) {
-    const auto balancer = parts.balancer();
     const auto body = std::string(what) + ' ' + id;
     const auto others = co_await common::ask_members(
-        balancer, c.request.meta, common::question_about(database_topic, body));
+        c.node, c.request.meta, common::question_about(database_topic, body));
     if (others)
       for (const auto& each : others->answers)
         out.raw(each);
@@ -96,12 +94,9 @@ constexpr std::string_view audited_params[] = {"repair"};
 } // namespace database_api
 } // namespace
 
-common::product
-database_product(database_control own,
-                 std::function<api::balancer_actor()> balancer) {
+common::product database_product(database_control own) {
   auto parts = std::make_shared<database_api::database_parts>();
   parts->own = std::move(own);
-  parts->balancer = std::move(balancer);
   auto out = http_product();
   out.routes = database_api::rows;
   out.parts = std::move(parts);

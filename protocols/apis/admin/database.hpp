@@ -25,8 +25,7 @@ inline constexpr std::string_view repair_all = "all";
 using database_control =
     std::function<std::string(std::string_view operation, std::string_view id)>;
 
-common::product database_product(database_control own,
-                                 std::function<api::balancer_actor()> balancer);
+common::product database_product(database_control own);
 
 inline constexpr std::string_view database_topic = "database";
 /// Serves the requests that other members pass on.

@@ -27,10 +27,6 @@ using common::json_out;
 /// An unhealthy cluster still gets a status, without the counts that time out.
 constexpr milliseconds count_wait{500};
 
-struct status_parts final : common::product_dependencies {
-  std::function<api::balancer_actor()> balancer;
-};
-
 /// Each is the sum of a metric's series.
 constexpr std::pair<std::string_view, std::string_view> sums[] = {
     {"uptimeSeconds", "process_uptime_seconds"},
@@ -184,9 +180,8 @@ awaitable<http::response> show_status(context& c) {
   if (c.metrics != nullptr)
     out.raw(own_figures(c.node, *c.metrics));
   if (!c.node.facts().standalone) {
-    const auto balancer = c.dependencies<status_parts>().balancer();
     const auto others = co_await common::ask_members(
-        balancer, c.request.meta, common::question_about(status_topic));
+        c.node, c.request.meta, common::question_about(status_topic));
     if (others)
       for (const auto& figures : others->answers)
         out.raw(figures);
@@ -226,12 +221,9 @@ constexpr common::route exposure_rows[] = {
 } // namespace status_api
 } // namespace
 
-common::product status_product(std::function<api::balancer_actor()> balancer) {
-  auto parts = std::make_shared<status_api::status_parts>();
-  parts->balancer = std::move(balancer);
+common::product status_product() {
   auto out = http_product();
   out.routes = status_api::rows;
-  out.parts = std::move(parts);
   return out;
 }
 

@@ -14,9 +14,7 @@
 /// data.
 namespace muster::admin {
 
-/// `balancer` is called for each request, and provides access to the other
-/// members.
-common::product status_product(std::function<api::balancer_actor()> balancer);
+common::product status_product();
 
 /// Serves this node's exposure report, which `report` returns as JSON.
 common::product exposure_product(std::function<std::string()> report);

@@ -130,10 +130,8 @@ start_checks(const module_context& context,
        .heartbeats = std::move(heartbeats),
        .catch_up = [&node] { return catch_up_for_heartbeats(node); },
        .send_heartbeats =
-           [&node, balancer = context.main_port.balancer](
-               node_id to, std::string serialized) {
-             return send_heartbeats(node, balancer(), to,
-                                    std::move(serialized));
+           [&node](node_id to, std::string serialized) {
+             return send_heartbeats(node, to, std::move(serialized));
            }});
 }
 

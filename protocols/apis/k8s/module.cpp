@@ -49,7 +49,6 @@ class k8s_module final : public frontend::api_module {
 public:
   result<void> start(const frontend::module_context& context) override {
     const auto& own = context.settings.of<api_settings>();
-    shared_->balancer = context.main_port.balancer;
     shared_->sync =
         std::make_shared<clusters>(context.jobs, context.watches,
                                    clusters_in(own, context.config_bytes_max),

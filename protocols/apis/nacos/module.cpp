@@ -152,7 +152,9 @@ public:
 private:
   void fill_dependencies(const module_context& context) {
     const auto& port = context.main_port;
-    topology_->balancer = port.balancer;
+    topology_->balancer = [&node = context.jobs.node] {
+      return node.balancer();
+    };
     topology_->clients = port.clients;
     topology_->lookup = port.member_lookup;
     api_->pushes = pushes_.get();
@@ -167,7 +169,6 @@ private:
     api_->asks_who = context.auth.any();
     api_->log_in_by = port.login_type;
     audit_->log = context.audit;
-    audit_->balancer = port.balancer;
     oauth_->oidc = port.oidc;
     oauth_->authn = context.authenticator;
     oauth_->enter_console = port.enter_console;

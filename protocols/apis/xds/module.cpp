@@ -34,7 +34,6 @@ public:
                    "set; Istio can use xds.port, which is {}",
                    own.listen.port);
     const auto& [node, host, pool] = context.jobs;
-    shared_->balancer = context.main_port.balancer;
     shared_->streams = std::make_shared<hub>(
         pool, stream_settings{to_utf8(own.server_id), own.streams_max,
                               std::chrono::seconds{own.ack_timeout_s},

@@ -72,8 +72,7 @@ struct main_port_context {
   std::function<http::response(const http::request&, std::string_view token,
                                std::chrono::seconds lasts)>
       enter_console;
-  /// These return null while the node has none.
-  std::function<api::balancer_actor()> balancer;
+  /// Returns null while the node has none.
   std::function<std::shared_ptr<api::client_streams>()> clients;
 };
 

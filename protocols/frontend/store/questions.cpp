@@ -5,9 +5,9 @@
 namespace muster::common {
 
 boost::asio::awaitable<result<api::front_end_answers>>
-ask_members(api::balancer_actor balancer, const api::request_meta& meta,
+ask_members(const api::node& node, const api::request_meta& meta,
             std::string question, node_id only) {
-  return ask(std::move(balancer),
+  return ask(node.balancer(),
              api::ask_front_ends{meta, std::move(question), only});
 }
 

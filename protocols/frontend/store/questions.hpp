@@ -9,6 +9,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/api/clients.hpp"
+#include "actors/api/node.hpp"
 
 /// Multiplexes the front ends' queries between members over the single channel
 /// `api::ask_front_ends`.
@@ -23,7 +24,7 @@ inline std::string question_about(std::string_view topic,
 
 /// Sends a query to the front ends of the other members, or of member `only`.
 boost::asio::awaitable<result<api::front_end_answers>>
-ask_members(api::balancer_actor balancer, const api::request_meta& meta,
+ask_members(const api::node& node, const api::request_meta& meta,
             std::string question, node_id only = {});
 
 using topic_handlers =

@@ -381,11 +381,10 @@ awaitable<bool> catch_up_for_heartbeats(api::node& node) {
   co_return done.has_value();
 }
 
-awaitable<std::string> send_heartbeats(api::node& node,
-                                       api::balancer_actor through, node_id to,
+awaitable<std::string> send_heartbeats(api::node& node, node_id to,
                                        std::string heartbeats) {
   auto got = co_await common::ask_members(
-      through, frontend::with_timeout(node, majority_wait),
+      node, frontend::with_timeout(node, majority_wait),
       common::question_about(heartbeat_topic, heartbeats), to);
   if (!got || got->answers.empty())
     co_return std::string();

@@ -69,8 +69,7 @@ inline constexpr std::string_view heartbeat_topic = "consul-heartbeats";
 /// The dependencies of the check runner that confirm heartbeats. They give up
 /// after a second, and the heartbeats are then logged.
 awaitable<bool> catch_up_for_heartbeats(api::node& node);
-awaitable<std::string> send_heartbeats(api::node& node,
-                                       api::balancer_actor through, node_id to,
+awaitable<std::string> send_heartbeats(api::node& node, node_id to,
                                        std::string heartbeats);
 
 /// Returns the response for a request that the cluster did not complete.

@@ -42,9 +42,8 @@ awaitable<result<std::string>> ask_leader(common::context& c, question what,
   auto own = co_await common::wait_for<std::string>(start);
   if (!own || !own->empty() || c.node.facts().standalone)
     co_return own;
-  auto others =
-      co_await common::ask_members(shared.balancer(), c.request.meta,
-                                   common::question_about(what.topic, body));
+  auto others = co_await common::ask_members(
+      c.node, c.request.meta, common::question_about(what.topic, body));
   MUSTER_CO_TRY(others);
   for (auto& one : others->answers)
     if (!one.empty())

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <functional>
 #include <memory>
 
 #include <prometheus/collectable.h>
@@ -15,7 +14,6 @@ class clusters;
 
 struct api_context final : common::product_dependencies {
   std::shared_ptr<clusters> sync;
-  std::function<api::balancer_actor()> balancer;
 };
 
 common::product status_product(std::shared_ptr<const api_context> shared);

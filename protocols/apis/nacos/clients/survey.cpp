@@ -245,8 +245,7 @@ awaitable<result<pb::Watchers>> survey_here(const http_parts& parts,
 
 awaitable<result<void>> add_others(context& c, const pb::WatchersAsked& asked,
                                    pb::Watchers& found) {
-  const auto balancer = parts_of(c).watching->topology().balancer();
-  const auto others = co_await common::ask_members(balancer, c.request.meta,
+  const auto others = co_await common::ask_members(c.node, c.request.meta,
                                                    asked.SerializeAsString());
   MUSTER_CO_TRY(others);
   if (!others->silent.empty())

@@ -1,10 +1,8 @@
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <string>
 
-#include "actors/api/clients.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
@@ -14,7 +12,6 @@ namespace muster::nacos {
 
 struct audit_dependencies final : common::product_dependencies {
   std::shared_ptr<audit::recorder> log; ///< null if there is no audit log
-  std::function<api::balancer_actor()> balancer;
 };
 
 /// Errors are formatted as in `http_product`, which has the same context path,

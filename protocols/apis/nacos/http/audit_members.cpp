@@ -185,9 +185,9 @@ private:
     constexpr milliseconds timeout{5'000};
     const api::request_meta meta{context_.request.meta.trace,
                                  context_.node.time().steady() + timeout};
-    const auto balancer = parts_.balancer();
     auto responses = co_await common::ask_members(
-        balancer, meta, common::question_about(audit_topic, query), member);
+        context_.node, meta, common::question_about(audit_topic, query),
+        member);
     MUSTER_CO_TRY(responses);
     if (!responses->answers.empty())
       co_return std::move(responses->answers.front());

@@ -105,9 +105,8 @@ awaitable<or_error<std::string>> find_probe(context& c,
   if (checker == naming::check_kind::none)
     co_return probe_json(checker, "null", {});
   const naming::instance_address at{*key, std::string(place->ip), place->port};
-  const auto balancer = parts_of(c).watching->topology().balancer();
   const auto others =
-      co_await common::ask_members(balancer, c.request.meta, question_of(at));
+      co_await common::ask_members(c.node, c.request.meta, question_of(at));
   if (!others)
     co_return refuse(to_api_error(others.error()));
   const auto own = co_await known.find_last_probe(at);

@@ -100,7 +100,6 @@ private:
 /// What the handlers get from the module.
 struct api_context final : common::product_dependencies {
   std::shared_ptr<hub> streams;
-  std::function<api::balancer_actor()> balancer;
 };
 
 } // namespace muster::xds

@@ -135,8 +135,7 @@ awaitable<http::response> show(common::context& c) {
   api::front_end_answers others;
   if (!c.node.facts().standalone) {
     auto asked = co_await common::ask_members(
-        shared.balancer(), c.request.meta,
-        common::question_about(status_topic, id_part));
+        c.node, c.request.meta, common::question_about(status_topic, id_part));
     if (!asked)
       co_return common::plain_refusal({.kind = common::refusal_kind::busy,
                                        .detail = asked.error().message,
