@@ -8,9 +8,9 @@ from functools import partial
 from typing import Any
 
 from clients.support.accounts import ask
+from harness.support.assertions import becomes, same
 from harness.support.cluster import Cluster
 from harness.support.consul_api import MAX_WAIT_S, Api, ConsulPorts
-from harness.support.consul_tally import becomes, same
 from harness.support.server import CLUSTER_OFFSET, Server, wait_until
 from system.cluster.network import Loopback
 
@@ -129,3 +129,24 @@ def locked(api: Api, key: str, **session: object) -> str:
 
 def holder(api: Api, key: str) -> str | None:
     return api.get(f"/v1/kv/{key}")[0].get("Session")
+
+
+def shows(cluster: ConsulCluster, service: str, *expected: str) -> None:
+    cluster.everywhere(lambda api: statuses(api, service), list(expected))
+
+
+def fill(api: Api, name: str) -> None:
+    """Something of each kind."""
+    register(api, name, Tags=["a"], Meta={"b": "c"}, Check={"TTL": "1h", "Status": "warning"})
+    api.put("/v1/catalog/register", {"Node": name, "Address": "127.0.30.2",
+                                     "Service": {"Service": name, "Port": 81}})
+    api.put(f"/v1/kv/{name}/bytes?flags={2**64 - 1}", bytes(range(256)))
+    locked(api, f"{name}/lock", Name=name)
+    api.ok("POST", "/v1/query", {"Name": name, "Service": {"Service": name}})
+    api.put("/v1/config", {"Kind": "service-defaults", "Name": name, "Protocol": "http"})
+
+
+def contents(api: Api, name: str) -> dict[str, Any]:
+    return {path: api.get(f"/v1/{path}") for path in (
+        f"kv/{name}?recurse&consistent", f"health/service/{name}", "session/list", "query",
+        "config/service-defaults", "agent/services", "agent/checks")}

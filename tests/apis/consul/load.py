@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from apis.consul.consul_cluster import ConsulCluster
+from harness.support.assertions import same
 from harness.support.consul_api import MAX_WAIT_S
-from harness.support.consul_tally import same
 from harness.support.http_client import Response
 from harness.support.server import wait_until
 

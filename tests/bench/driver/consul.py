@@ -17,8 +17,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from harness.support.assertions import at_once, becomes, same
 from harness.support.consul_api import MAX_WAIT_S, Api, ConsulPorts, consul_node
-from harness.support.consul_tally import at_once, becomes, same
 from harness.support.consul_waiting import Crowd, after
 from harness.support.http_client import receive
 from harness.support.server import CLUSTER_OFFSET, SDK_OFFSET, wait_until

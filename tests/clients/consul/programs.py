@@ -15,6 +15,7 @@ from clients.support import packages
 from clients.support.adapter import Adapter
 from clients.support.install import INSTALLERS, ROOT
 from clients.support.workdir import LOGS, workdir
+from harness.support.consul_api import MAX_WAIT_S
 from harness.support.server import PortFamily
 
 HERE = Path(__file__).resolve().parent
@@ -107,3 +108,9 @@ def running(name: str, *command: str | Path, **options: Any) -> Iterator[subproc
             raise
         finally:
             process.kill()
+
+
+def succeeds(*command: str | Path, **variables: object) -> None:
+    done = subprocess.run(command, env=environment(**variables), capture_output=True, text=True,
+                          timeout=2 * MAX_WAIT_S, check=False)
+    assert done.returncode == 0, (done.stdout + done.stderr)[-1500:]

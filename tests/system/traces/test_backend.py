@@ -5,8 +5,8 @@ import tempfile
 from functools import partial
 from pathlib import Path
 
+from harness.support.assertions import becomes, same
 from harness.support.consul_api import MAX_WAIT_S
-from harness.support.consul_tally import becomes, same
 from harness.support.server import Server, wait_until
 from system.traces.callers import PARENT, one_span
 from system.traces.export import GRPC, HTTP, complains, counts, exporting

@@ -5,8 +5,8 @@ import select
 import socket
 from functools import partial
 
+from harness.support.assertions import becomes, same
 from harness.support.consul_api import MAX_WAIT_S
-from harness.support.consul_tally import becomes, same
 from harness.support.server import wait_until
 from system.traces import scripted
 from system.traces.callers import PARENT, one_span

@@ -10,9 +10,9 @@ from urllib.error import HTTPError
 import grpc
 
 from apis.consul.consul_cluster import register, three_nodes
+from harness.support.assertions import same
 from harness.support.cluster import Cluster
 from harness.support.consul_api import MAX_WAIT_S, consul_node
-from harness.support.consul_tally import same
 from harness.support.consul_target import Target
 from harness.support.grpc_pushes import PushedConnection
 from harness.support.http_client import receive

@@ -17,8 +17,8 @@ from apis.memquorum.kafka import rdkafka
 from apis.memquorum.kafka.broker import PASSWORD, USER, Broker
 from apis.memquorum.kafka.rdkafka import Record, Topic, mock_cluster
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
+from harness.support.assertions import becomes, same
 from harness.support.checks import SkipError
-from harness.support.consul_tally import becomes, same
 from harness.support.restoring import replace_by_backup, resume, wait_for_suspension
 from harness.support.server import Server
 from system.monitoring.asking import ask, value_in

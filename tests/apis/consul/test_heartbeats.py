@@ -2,13 +2,20 @@
 
 import time
 
-from apis.consul.consul_cluster import ConsulCluster, register, statuses
-from apis.consul.probes import shows
-from clients.support.accounts import ask
+import pytest
+
+from apis.consul.consul_cluster import (
+    ConsulCluster,
+    register,
+    shows,
+    statuses,
+)
+from harness.support.assertions import becomes, same
 from harness.support.consul_api import MAX_WAIT_S, Api
-from harness.support.consul_tally import becomes, same
+from harness.support.http_client import metric
 from harness.support.server import wait_until
-from system.monitoring.asking import value_in
+
+pytestmark = pytest.mark.process("leader faults")
 
 
 def beat(api: Api, service: str, verb: str = "pass") -> None:
@@ -17,11 +24,10 @@ def beat(api: Api, service: str, verb: str = "pass") -> None:
 
 def log_entries(cluster: ConsulCluster) -> float:
     """Those of all nodes together."""
-    texts = [ask(node, "GET", "/actuator/prometheus") for node in cluster.nodes]
-    return value_in("\n".join(texts), "muster_log_entries_total") or 0
+    return sum(metric(node, "muster_log_entries_total", 0) for node in cluster.nodes)
 
 
-def unchanged_heartbeats_are_not_logged(cluster: ConsulCluster) -> None:
+def test_unchanged_heartbeats_are_not_logged(cluster: ConsulCluster) -> None:
     register(cluster.apis[0], "quiet", Check={"TTL": "1h", "Status": "passing"})
     shows(cluster, "quiet", "passing")
 
@@ -36,7 +42,7 @@ def unchanged_heartbeats_are_not_logged(cluster: ConsulCluster) -> None:
     becomes(entries_for_heartbeats, 0)
 
 
-def a_change_through_another_node_is_never_skipped(cluster: ConsulCluster) -> None:
+def test_a_change_through_another_node_is_never_skipped(cluster: ConsulCluster) -> None:
     """The second node may not have applied the first change yet."""
     register(cluster.apis[0], "flipping", Check={"TTL": "1h", "Status": "passing"})
     shows(cluster, "flipping", "passing")
@@ -47,7 +53,7 @@ def a_change_through_another_node_is_never_skipped(cluster: ConsulCluster) -> No
         same(statuses(first, "flipping"), ["passing"])
 
 
-def heartbeats_keep_a_check_passing_through_failovers(cluster: ConsulCluster) -> None:
+def test_heartbeats_keep_a_check_passing_through_failovers(cluster: ConsulCluster) -> None:
     """The log has no renewal for longer than the TTL, so a new leader cannot count from it."""
     ttl_s = 4
     register(cluster.apis[0], "beating", Check={"TTL": f"{ttl_s}s", "Status": "passing"})
@@ -78,7 +84,3 @@ def heartbeats_keep_a_check_passing_through_failovers(cluster: ConsulCluster) ->
         beat(cluster.living()[0], "beating")
         shows(cluster, "beating", "passing")
     cluster.apis[0].put("/v1/agent/service/deregister/beating")
-
-
-CHECKS = [unchanged_heartbeats_are_not_logged, a_change_through_another_node_is_never_skipped,
-          heartbeats_keep_a_check_passing_through_failovers]

@@ -4,19 +4,23 @@ import collections
 import contextlib
 import dataclasses
 import json
+import os
 import re
 import time
 from collections.abc import Iterator
 from urllib.parse import quote
 
+import pytest
+
 from apis.consul import real
 from apis.consul.dice import IDS, KEYS, SERVICES, THEMES, Dice, Request
 from apis.consul.tolerated import TOLERATED
 from golden.consul_compare import TRACKED, Difference, compare
-from harness.support.checks import SkipError
+from harness.support.assertions import becomes, same
 from harness.support.consul_api import Api, consul_node
-from harness.support.consul_tally import becomes, same
 from harness.support.http_client import Response
+
+pytestmark = pytest.mark.process("differential")
 
 STEPS = 1000
 # Consul's agent syncs all its checks at a random time up to 3 s after its first sync, and again
@@ -108,7 +112,18 @@ def _fresh_pair(program: real.Program, tolerated: collections.Counter[str]) -> I
         yield Pair(program.version, Side(theirs), Side(ports.api), tolerated)
 
 
-def play(program: real.Program, theme: str, seed: str, tolerated: collections.Counter[str]) -> None:
+@pytest.fixture(scope="module")
+def tolerated() -> Iterator[collections.Counter[str]]:
+    reasons: collections.Counter[str] = collections.Counter()
+    yield reasons
+    for reason, count in reasons.most_common():
+        print(f"{count:6} times tolerated: {reason}")
+
+
+@pytest.mark.parametrize("seed", os.environ.get("SEEDS", "1 2 3").split())
+@pytest.mark.parametrize("theme", THEMES)
+def test_random_requests(program: real.Program, theme: str, seed: str,
+                         tolerated: collections.Counter[str]) -> None:
     """Ends at the first difference: later ones may only follow from it."""
     dice = Dice(seed, program.version)
     requests = [dice.one(*THEMES[theme])(dice) for _ in range(STEPS)]
@@ -119,14 +134,14 @@ def play(program: real.Program, theme: str, seed: str, tolerated: collections.Co
         for step, request in enumerate(requests):
             found = pair.differences(request)
             if found and theme == "agent" and time.monotonic() - began > NEXT_SYNC_S:
-                raise SkipError(f"only {step} steps were compared before Consul may have synced")
+                pytest.skip(f"only {step} steps were compared before Consul may have synced")
             writes = [each for each in requests[:step] if each.method != "GET"] if found else []
             assert not found, "\n  ".join([
                 f"step {step}: {request}", *(each.describe(300) for each in found[:10]),
                 "the last writes before it:", *map(str, writes[-10:])])
 
 
-def planted_differences_are_found(program: real.Program) -> None:
+def test_planted_differences_are_found(program: real.Program) -> None:
     """Neither masks nor the table swallow what was sent to only one side."""
     node = {"Node": "n1", "Address": "127.0.9.1"}
     check = {"Name": "c1", "TTL": "1h"}

@@ -1,24 +1,36 @@
-"""Nodes die, restart and hand over. Each check leaves all three running."""
+"""Nodes die, restart and hand over. Each test leaves all three running."""
 
 import json
 import time
 from functools import partial
-from typing import Any
 
-from apis.consul.consul_cluster import ConsulCluster, addresses, holder, locked, register, statuses
+import pytest
+
+from apis.consul.consul_cluster import (
+    ConsulCluster,
+    addresses,
+    contents,
+    fill,
+    holder,
+    locked,
+    register,
+    shows,
+    statuses,
+)
 from apis.consul.data_set import Ends
 from apis.consul.load import Load
-from apis.consul.probes import shows
 from clients.support.accounts import ask
-from harness.support.consul_api import MAX_WAIT_S, Api
-from harness.support.consul_tally import becomes, same
+from harness.support.assertions import becomes, same
+from harness.support.consul_api import MAX_WAIT_S
 from harness.support.consul_target import Target
 from harness.support.consul_waiting import hold
 from harness.support.http_client import receive
 from harness.support.server import wait_until
 
+pytestmark = pytest.mark.process("leader faults")
 
-def leader_killed_under_load(cluster: ConsulCluster) -> None:
+
+def test_leader_killed_under_load(cluster: ConsulCluster) -> None:
     with Load(cluster, "killed").running() as load:
         for _ in range(3):
             with cluster.without(cluster.leader()):
@@ -26,7 +38,7 @@ def leader_killed_under_load(cluster: ConsulCluster) -> None:
             load.advances()
 
 
-def leader_transferred_under_load(cluster: ConsulCluster) -> None:
+def test_leader_transferred_under_load(cluster: ConsulCluster) -> None:
     with Load(cluster, "handed").running() as load:
         old = cluster.leader()
         new, asked = (old + 1) % 3, cluster.apis[(old + 2) % 3]
@@ -43,7 +55,7 @@ def leader_transferred_under_load(cluster: ConsulCluster) -> None:
         load.advances()
 
 
-def timers_and_waiters_outlive_the_leader(cluster: ConsulCluster) -> None:
+def test_timers_and_waiters_outlive_the_leader(cluster: ConsulCluster) -> None:
     leader = cluster.leader()
     other = cluster.apis[leader - 1]
     other.put("/v1/kv/awaited", "old")
@@ -57,7 +69,19 @@ def timers_and_waiters_outlive_the_leader(cluster: ConsulCluster) -> None:
         same(receive(waiting).text, "new")
 
 
-def timers_restart_after_the_majority_was_paused(cluster: ConsulCluster) -> None:
+def test_a_node_alone_answers_only_stale_reads(cluster: ConsulCluster) -> None:
+    leader = cluster.leader()
+    api = cluster.apis[leader]
+    api.put("/v1/kv/alone", "kept")
+    with cluster.without(leader - 1, leader - 2):
+        refused = [api.send("GET", "/v1/kv/alone?consistent"), api.send("PUT", "/v1/kv/unsure")]
+        same([receive(each).status // 100 for each in refused], [5, 5])
+        stale = partial(api.ok, "GET", "/v1/kv/alone?stale&raw")
+        becomes(lambda: stale().headers["X-Consul-KnownLeader"], "false")
+        same(stale().text, "kept")
+
+
+def test_timers_restart_after_the_majority_was_paused(cluster: ConsulCluster) -> None:
     """The leader is among the paused nodes, so it wakes up with overdue timers of its own."""
     ttl_s, leader = 8, cluster.leader()
     api, paused = cluster.apis[leader - 1], [cluster.nodes[leader], cluster.nodes[leader - 2]]
@@ -92,7 +116,8 @@ def timers_restart_after_the_majority_was_paused(cluster: ConsulCluster) -> None
     wait_until(all_have_expired, MAX_WAIT_S, "checks, session and lock expire", 0.2)
 
 
-def checks_are_taken_over(cluster: ConsulCluster) -> None:
+@pytest.mark.process("node faults")
+def test_checks_are_taken_over(cluster: ConsulCluster) -> None:
     ids = [f"probed-{number}" for number in range(12)]
     with Target() as target:
         for number, name in enumerate(ids):
@@ -108,7 +133,25 @@ def checks_are_taken_over(cluster: ConsulCluster) -> None:
             cluster.apis[0].put(f"/v1/agent/service/deregister/{name}")
 
 
-def lock_and_service_outlive_the_node_used(ends: Ends) -> None:
+@pytest.mark.process("node faults")
+def test_restart_of_all_keeps_everything(cluster: ConsulCluster) -> None:
+    host = "127.0.30.1"
+    api = cluster.apis[0].but(source=host)
+    fill(api, "kept")
+    api.put("/v1/kv/kept/gone")
+    api.ok("DELETE", "/v1/kv/kept/gone")
+    before, of_keys = contents(api, "kept"), api.ok("GET", "/v1/kv/kept?keys").index
+    with cluster.without(0, 1, 2):
+        pass
+    for each in cluster.apis:
+        for path, content in contents(each.but(source=host), "kept").items():
+            same((path, content), (path, before[path]))
+        assert each.ok("GET", "/v1/kv/kept?keys").index >= of_keys, "the index went back"
+    becomes(lambda: cluster.nacos_ips(2, "kept"), [host, "127.0.30.2"])
+
+
+@pytest.mark.process("node faults")
+def test_lock_and_service_outlive_the_node_used(ends: Ends) -> None:
     cluster, host = ends.cluster, "127.0.10.1"
     ends.by_consul("steady", host, Address="")
     session = ends.consul("lock", host=host, name="steady")
@@ -126,52 +169,8 @@ def lock_and_service_outlive_the_node_used(ends: Ends) -> None:
     same(ends.consul("renew", host=host, name=session)["Node"], "127-0-10-1")
 
 
-def a_node_alone_answers_only_stale_reads(cluster: ConsulCluster) -> None:
-    leader = cluster.leader()
-    api = cluster.apis[leader]
-    api.put("/v1/kv/alone", "kept")
-    with cluster.without(leader - 1, leader - 2):
-        refused = [api.send("GET", "/v1/kv/alone?consistent"), api.send("PUT", "/v1/kv/unsure")]
-        same([receive(each).status // 100 for each in refused], [5, 5])
-        stale = partial(api.ok, "GET", "/v1/kv/alone?stale&raw")
-        becomes(lambda: stale().headers["X-Consul-KnownLeader"], "false")
-        same(stale().text, "kept")
-
-
-def fill(api: Api, name: str) -> None:
-    """Something of each kind."""
-    register(api, name, Tags=["a"], Meta={"b": "c"}, Check={"TTL": "1h", "Status": "warning"})
-    api.put("/v1/catalog/register", {"Node": name, "Address": "127.0.30.2",
-                                     "Service": {"Service": name, "Port": 81}})
-    api.put(f"/v1/kv/{name}/bytes?flags={2**64 - 1}", bytes(range(256)))
-    locked(api, f"{name}/lock", Name=name)
-    api.ok("POST", "/v1/query", {"Name": name, "Service": {"Service": name}})
-    api.put("/v1/config", {"Kind": "service-defaults", "Name": name, "Protocol": "http"})
-
-
-def contents(api: Api, name: str) -> dict[str, Any]:
-    return {path: api.get(f"/v1/{path}") for path in (
-        f"kv/{name}?recurse&consistent", f"health/service/{name}", "session/list", "query",
-        "config/service-defaults", "agent/services", "agent/checks")}
-
-
-def restart_of_all_keeps_everything(cluster: ConsulCluster) -> None:
-    host = "127.0.30.1"
-    api = cluster.apis[0].but(source=host)
-    fill(api, "kept")
-    api.put("/v1/kv/kept/gone")
-    api.ok("DELETE", "/v1/kv/kept/gone")
-    before, of_keys = contents(api, "kept"), api.ok("GET", "/v1/kv/kept?keys").index
-    with cluster.without(0, 1, 2):
-        pass
-    for each in cluster.apis:
-        for path, content in contents(each.but(source=host), "kept").items():
-            same((path, content), (path, before[path]))
-        assert each.ok("GET", "/v1/kv/kept?keys").index >= of_keys, "the index went back"
-    becomes(lambda: cluster.nacos_ips(2, "kept"), [host, "127.0.30.2"])
-
-
-def old_indexes_are_answered_after_a_restart(ends: Ends) -> None:
+@pytest.mark.process("node faults")
+def test_old_indexes_are_answered_after_a_restart(ends: Ends) -> None:
     ips, indexes = ["127.0.16.3", "127.0.16.4"], []
     watch = partial(ends.consul, "watch", name="beaten")
 
@@ -189,10 +188,3 @@ def old_indexes_are_answered_after_a_restart(ends: Ends) -> None:
         for index in indexes:
             if index != watch(node)["index"]:
                 same(listed(node, index), ips)
-
-
-OF_LEADERS = [leader_killed_under_load, leader_transferred_under_load,
-              timers_and_waiters_outlive_the_leader, a_node_alone_answers_only_stale_reads,
-              timers_restart_after_the_majority_was_paused]
-OF_NODES = [checks_are_taken_over, restart_of_all_keeps_everything]
-WITH_SDKS = [lock_and_service_outlive_the_node_used, old_indexes_are_answered_after_a_restart]

@@ -1,4 +1,4 @@
-"""20,000 queries wait, and one change answers them."""
+"""Tests that would disturb the concurrent ones, and so run after them."""
 
 import concurrent.futures
 import contextlib
@@ -6,6 +6,8 @@ import functools
 import multiprocessing
 
 from apis.consul.consul_cluster import ConsulCluster
+from apis.consul.data_set import CONFIGS, Ends
+from harness.support.assertions import same
 from harness.support.consul_waiting import Crowd, after
 
 AT_EACH_NODE = 6667
@@ -20,7 +22,16 @@ def _do(method: str, *arguments: object) -> None:
     getattr(_crowd(), method)(*arguments)
 
 
-def one_change_answers_20000(cluster: ConsulCluster) -> None:
+def test_deleting_all_keys_spares_configs(ends: Ends) -> None:
+    same(ends.nacos("publish", dataId="spared", content="here"), True)
+    same(ends.consul("cas", name="doomed", value="x"), True)
+    ends.consul("delete-tree", name="")
+    ends.cluster.everywhere(lambda api: api.call("GET", "/v1/kv/?recurse").status, 404)
+    ends.cluster.everywhere(lambda api: api.ok("GET", f"/v1/kv/{CONFIGS}/spared?raw").text, "here")
+    same(ends.nacos("get", dataId="spared"), "here")
+
+
+def test_one_change_answers_20000_queries(cluster: ConsulCluster) -> None:
     target = "/v1/kv/crowd?raw"
     cluster.apis[0].put("/v1/kv/crowd", "old")
     cluster.everywhere(lambda api: api.ok("GET", target).text, "old")
@@ -38,6 +49,3 @@ def one_change_answers_20000(cluster: ConsulCluster) -> None:
         cluster.apis[2].put("/v1/kv/crowd", "new")
         for worker in workers:
             worker.submit(_do, "answered", b"new").result()
-
-
-ALONE = [one_change_answers_20000]

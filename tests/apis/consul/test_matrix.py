@@ -11,11 +11,20 @@ import uuid
 from collections.abc import Iterator
 from typing import Any
 
-from apis.consul.acls import MANAGEMENT, Issuer, known
-from apis.consul.consul_cluster import ConsulCluster, passing, register
+import pytest
+
+from apis.consul.acls import MANAGEMENT, SETTINGS, Issuer, known
+from apis.consul.consul_cluster import (
+    ConsulCluster,
+    passing,
+    register,
+    three_nodes,
+)
 from clients.support.accounts import ask
 from harness.interfaces.check import printed_by
 from harness.support.consul_api import Api
+
+pytestmark = pytest.mark.process("access control")
 
 NAME, MARK, HOST = "canary", "confidential", "127.0.50.1"
 MARKS = (MARK, base64.b64encode(MARK.encode()).decode())
@@ -168,7 +177,13 @@ def _faults(who: str, route: str, got: tuple[int, str], full: tuple[int, str]) -
         yield "is not refused"
 
 
-def every_route_with_every_token(cluster: ConsulCluster) -> None:
+@pytest.fixture(scope="module")
+def cluster() -> Iterator[ConsulCluster]:
+    with three_nodes("matrix", SETTINGS, MANAGEMENT) as running:
+        yield running
+
+
+def test_every_route_with_every_token(cluster: ConsulCluster) -> None:
     admin = cluster.apis[1].but(source=HOST)
     reader, deleted = (admin.put("/v1/acl/token", {"Policies": [{"Name": policy}]})
                        for policy in ("builtin/global-read-only", "global-management"))
@@ -195,6 +210,3 @@ def every_route_with_every_token(cluster: ConsulCluster) -> None:
                   for fault in _faults(who, route, answer, full)]
     assert not wrong, "\n  ".join([f"{len(wrong)} faults in {len(requests)} requests", *wrong])
     assert marked > 30, f"only {marked} requests meet something that could leak"
-
-
-ALONE = [every_route_with_every_token]

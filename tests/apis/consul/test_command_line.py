@@ -6,13 +6,18 @@ import json
 import os
 import re
 import subprocess
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from apis.consul.real import NODE, Program
-from harness.support.consul_api import MAX_WAIT_S, Api
-from harness.support.consul_tally import becomes, same
+from harness.support.assertions import becomes, same
+from harness.support.consul_api import MAX_WAIT_S, Api, consul_node
+
+pytestmark = pytest.mark.process("command line")
 
 SOCKET = "consul.sock"
 
@@ -55,6 +60,26 @@ class Cli:
         return dataclasses.replace(self, api=self.api.but(token=secret))
 
 
+def _on_new_node(program: Program, settings: dict[str, object]) -> Iterator[Cli]:
+    with (tempfile.TemporaryDirectory(dir="/tmp") as folder,
+          consul_node("commands", {**settings, "consul.node-name": NODE,
+                                   "consul.unix-socket.path": f"{folder}/{SOCKET}"}) as (_, ports)):
+        if not settings:  # ACLs would hide the service
+            becomes(lambda: len(ports.api.get("/v1/health/service/consul")), 1)
+        yield Cli(program, ports.api, Path(folder))
+
+
+@pytest.fixture(scope="module")
+def cli(program: Program) -> Iterator[Cli]:
+    yield from _on_new_node(program, {})
+
+
+@pytest.fixture
+def cli_with_acls(program: Program) -> Iterator[Cli]:
+    yield from _on_new_node(program, {"consul.acl.enabled": "true",
+                                      "consul.acl.default-policy": "deny"})
+
+
 def _shows(output: str, pattern: str) -> None:
     assert re.search(pattern, output), f"no {pattern} in {output}"
 
@@ -63,7 +88,7 @@ def _field(output: str, name: str) -> str:
     return re.findall(rf"(?m)^{name}:? +(\S+)", output)[0]
 
 
-def put_and_get(cli: Cli) -> None:
+def test_put_and_get(cli: Cli) -> None:
     cli.run("kv put -flags=7 app/a one")
     cli.run("kv put app/b/c -", given="two")
     same(cli.run("kv get app/a"), "one")
@@ -78,7 +103,7 @@ def put_and_get(cli: Cli) -> None:
     cli.refused("kv get app/a", "No key exists")
 
 
-def export_and_import(cli: Cli) -> None:
+def test_export_and_import(cli: Cli) -> None:
     cli.run("kv put -base64 -flags=3", "moved/ä b", "AP+A")
     cli.run("kv put moved/empty")
     cli.run("kv put moved-not stays")
@@ -91,12 +116,12 @@ def export_and_import(cli: Cli) -> None:
     same(cli.run("kv export moved/"), exported)
 
 
-def members_and_peers(cli: Cli) -> None:
+def test_members_and_peers(cli: Cli) -> None:
     _shows(cli.run("members"), rf"\n{NODE} +127\.0\.0\.1:\d+ +alive +server +1\.20\S+ +2 +dc1")
     _shows(cli.run("operator raft list-peers"), rf"\n{NODE} +\S+ +127\.0\.0\.1:\d+ +leader +true")
 
 
-def services_and_catalog(cli: Cli) -> None:
+def test_services_and_catalog(cli: Cli) -> None:
     (cli.folder / "db.json").write_text(json.dumps(
         {"service": {"name": "db", "port": 5432, "check": {"ttl": "1h"}}}))
     cli.run("services register db.json")
@@ -110,7 +135,7 @@ def services_and_catalog(cli: Cli) -> None:
     same(cli.run(f"catalog services -node={NODE}"), "consul")
 
 
-def snapshot(cli: Cli) -> None:
+def test_snapshot(cli: Cli) -> None:
     cli.run("kv put saved/a old")
     _shows(cli.run("snapshot save state.snap"), "Saved and verified")
     cli.run("kv put saved/a new")
@@ -119,7 +144,8 @@ def snapshot(cli: Cli) -> None:
     same(cli.run("kv get -recurse saved/"), "saved/a:old")
 
 
-def _contend(cli: Cli, slots: int) -> None:
+@pytest.mark.parametrize("slots", [1, 2], ids=["mutex", "semaphore"])
+def test_lock(cli: Cli, slots: int) -> None:
     """A holder's child lasts until its input ends."""
     words = f"lock -n={slots} -pass-stdin"
     with contextlib.ExitStack() as stack:
@@ -137,15 +163,7 @@ def _contend(cli: Cli, slots: int) -> None:
     cli.refused(f"kv get job{slots}/.lock", "No key exists")
 
 
-def lock(cli: Cli) -> None:
-    _contend(cli, 1)
-
-
-def semaphore(cli: Cli) -> None:
-    _contend(cli, 2)
-
-
-def watch(cli: Cli) -> None:
+def test_watch(cli: Cli) -> None:
     seen = cli.folder / "seen"
     with cli.started("watch -type=key -key=watched", "cat >new && mv new seen"):
         for value in ("b25l", "dHdv"):
@@ -154,14 +172,14 @@ def watch(cli: Cli) -> None:
     same([each["Node"]["Node"] for each in cli.json("watch -type=service -service=consul")], [NODE])
 
 
-def event(cli: Cli) -> None:
+def test_event(cli: Cli) -> None:
     fired = _field(cli.run("event -name=deploy one"), "Event ID")
     cli.run("event -name=other two")
     becomes(lambda: [(each["ID"], each["Payload"])
                      for each in cli.json("watch -type=event -name=deploy")], [(fired, "b25l")])
 
 
-def config(cli: Cli) -> None:
+def test_config(cli: Cli) -> None:
     entry = "-kind=service-defaults -name=web"
     cli.run("config write -", given='Kind = "service-defaults"\nName = "web"\nProtocol = "http"')
     same(cli.json(f"config read {entry}")["Protocol"], "http")
@@ -170,7 +188,8 @@ def config(cli: Cli) -> None:
     cli.refused(f"config read {entry}", "404")
 
 
-def acl(cli: Cli) -> None:
+def test_acl(cli_with_acls: Cli) -> None:
+    cli = cli_with_acls
     admin = cli.with_token(_field(cli.run("acl bootstrap"), "SecretID"))
     cli.refused("acl bootstrap", "no longer allowed")
     cli.refused("acl policy list", "Permission denied")
@@ -192,14 +211,9 @@ def acl(cli: Cli) -> None:
     assert policy not in admin.run("acl policy list"), "a deleted policy is listed"
 
 
-def unix_socket(cli: Cli) -> None:
+def test_unix_socket(cli: Cli) -> None:
     local = dataclasses.replace(cli, address=f"unix://{cli.folder / SOCKET}")
     local.run("kv put by/socket one")
     same(cli.run("kv get by/socket"), "one")
     _shows(local.run("members"), f"{NODE} .* alive")
     same(local.run("lock by/lock echo held"), "held")
-
-
-CHECKS = [put_and_get, export_and_import, members_and_peers, services_and_catalog, snapshot, lock,
-          semaphore, watch, event, config, unix_socket]
-ACL_SETTINGS = {"consul.acl.enabled": "true", "consul.acl.default-policy": "deny"}

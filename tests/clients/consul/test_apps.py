@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Spring Cloud Consul, Traefik and Patroni on three nodes. Arguments: names of checks."""
+"""Spring Cloud Consul, Traefik and Patroni on three nodes."""
 
 import contextlib
 import json
@@ -7,20 +6,19 @@ import os
 import shutil
 import signal
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+import pytest
 
-from apis.consul.consul_cluster import holder, passing, three_nodes
+from apis.consul.consul_cluster import holder, passing
 from apis.consul.data_set import CONFIGS, Ends
 from clients.consul import programs
-from clients.consul.programs import adapter, environment, free_port, running, scratch
+from clients.consul.programs import environment, free_port, running, scratch
 from clients.support import jvm
+from harness.support.assertions import becomes, same
 from harness.support.consul_api import MAX_WAIT_S, Api
-from harness.support.consul_tally import Tally, becomes, same
 from harness.support.consul_target import Target
 
 START_S = 240
@@ -41,7 +39,7 @@ def spring(name: str, api: Api, *settings: str) -> Iterator[Started]:
         yield Api(port), process
 
 
-def spring_with_keys_and_http_check(ends: Ends) -> None:
+def test_spring_with_keys_and_http_check(ends: Ends) -> None:
     writer, key = ends.cluster.apis[1], "/v1/kv/config/spring-keys/greeting"
     writer.put(key, "one")
     with spring("spring-keys", ends.cluster.apis[2],
@@ -57,7 +55,7 @@ def spring_with_keys_and_http_check(ends: Ends) -> None:
         becomes(lambda: writer.get("/v1/catalog/service/spring-keys"), [])
 
 
-def spring_with_nacos_files_and_ttl(ends: Ends) -> None:
+def test_spring_with_nacos_files_and_ttl(ends: Ends) -> None:
     ends.nacos("publish", dataId="spring-files.yml", content="greeting: one")
     with spring("spring-files", ends.cluster.apis[2], "config.format=FILES",
                 f"config.prefixes={CONFIGS}", "discovery.heartbeat.enabled=true") as (app, _):
@@ -66,7 +64,9 @@ def spring_with_nacos_files_and_ttl(ends: Ends) -> None:
         becomes(lambda: app.ok("GET", "/greeting").text, "two")
 
 
-def traefik(ends: Ends) -> None:
+def test_traefik(ends: Ends) -> None:
+    if not (traefik := programs.traefik()):
+        pytest.skip("set TRAEFIK, or put traefik or micromamba on the PATH")
     api = ends.cluster.apis[2]
     tags = ["traefik.enable=true", "traefik.http.routers.shop.rule=Path(`/shop`)"]
     with (free_port() as port, Target("127.0.61.1", b"consul") as one,
@@ -78,7 +78,7 @@ def traefik(ends: Ends) -> None:
         api.put(backend, f"http://{one.address}")
         api.put("/v1/kv/traefik/http/routers/keyed/rule", "Path(`/keyed`)")
         api.put("/v1/kv/traefik/http/routers/keyed/service", "keyed")
-        with running("traefik", str(programs.traefik()),
+        with running("traefik", traefik,
                      "--global.checknewversion=false", "--global.sendanonymoususage=false",
                      f"--entrypoints.web.address=127.0.0.1:{port}",
                      f"--providers.consul.endpoints={api.address}",
@@ -148,7 +148,7 @@ def database(name: str, api: Api, python: Path, root: Path) -> Iterator[Api]:
                 becomes(pid_file.exists, False)
 
 
-def patroni(ends: Ends) -> None:
+def test_patroni(ends: Ends) -> None:
     cluster, key = ends.cluster, "service/db/leader"
     leader = cluster.leader()
     api = cluster.apis[leader - 1]
@@ -171,19 +171,3 @@ def patroni(ends: Ends) -> None:
             of_first.close()
             becomes(primaries, ["db/two"], 45 + MAX_WAIT_S)
             same(api.ok("GET", f"/v1/kv/{key}?raw").text, "two")
-
-
-def apps(tally: Tally) -> None:
-    with (three_nodes("apps", {}) as cluster, adapter("java3", cluster.nodes[0].address) as sdk,
-          adapter("consul/api", cluster.apis[1].address) as go):
-        ends = Ends(cluster, sdk, go)
-        ends.connect()
-        proxies = [traefik] if programs.traefik() else []
-        if not proxies:
-            tally.skip("traefik", "set TRAEFIK, or put traefik or micromamba on the PATH")
-        tally.in_turn([spring_with_keys_and_http_check, spring_with_nacos_files_and_ttl, *proxies,
-                       patroni], ends)
-
-
-if __name__ == "__main__":
-    sys.exit(Tally().play([apps]))

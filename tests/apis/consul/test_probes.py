@@ -3,16 +3,22 @@
 import socket
 import time
 
-from apis.consul.consul_cluster import ConsulCluster, holder, locked, register, statuses
-from harness.support.consul_tally import becomes, same
+import pytest
+
+from apis.consul.consul_cluster import (
+    ConsulCluster,
+    holder,
+    locked,
+    register,
+    shows,
+)
+from harness.support.assertions import becomes, same
 from harness.support.consul_target import Target
 
-
-def shows(cluster: ConsulCluster, service: str, *expected: str) -> None:
-    cluster.everywhere(lambda api: statuses(api, service), list(expected))
+pytestmark = pytest.mark.concurrent
 
 
-def http_check_follows_the_status(cluster: ConsulCluster) -> None:
+def test_http_check_follows_the_status(cluster: ConsulCluster) -> None:
     with Target() as target:
         began = time.monotonic()
         register(cluster.apis[0], "by-http", Check={
@@ -26,7 +32,7 @@ def http_check_follows_the_status(cluster: ConsulCluster) -> None:
         cluster.apis[0].put("/v1/agent/service/deregister/by-http")
 
 
-def http_check_times_out(cluster: ConsulCluster) -> None:
+def test_http_check_times_out(cluster: ConsulCluster) -> None:
     with socket.create_server(("127.0.0.1", 0)) as mute:
         register(cluster.apis[1], "mute", Check={
             "HTTP": f"http://127.0.0.1:{mute.getsockname()[1]}/", "Interval": "1s",
@@ -35,7 +41,7 @@ def http_check_times_out(cluster: ConsulCluster) -> None:
         cluster.apis[1].put("/v1/agent/service/deregister/mute")
 
 
-def tcp_check_of_localhost_means_the_caller(cluster: ConsulCluster) -> None:
+def test_tcp_check_of_localhost_means_the_caller(cluster: ConsulCluster) -> None:
     with Target("127.0.20.1") as target:
         register(cluster.apis[1].but(source="127.0.20.1"), "by-tcp",
                  Check={"TCP": f"localhost:{target.port}", "Interval": "1s"})
@@ -44,7 +50,7 @@ def tcp_check_of_localhost_means_the_caller(cluster: ConsulCluster) -> None:
     cluster.apis[1].but(source="127.0.20.1").put("/v1/agent/service/deregister/by-tcp")
 
 
-def ttl_check_is_renewed_at_any_node(cluster: ConsulCluster) -> None:
+def test_ttl_check_is_renewed_at_any_node(cluster: ConsulCluster) -> None:
     register(cluster.apis[0], "by-ttl", Check={"TTL": "6s"})
     shows(cluster, "by-ttl", "critical")
     for api in cluster.apis:
@@ -58,7 +64,7 @@ def ttl_check_is_renewed_at_any_node(cluster: ConsulCluster) -> None:
         assert time.monotonic() - renewed > 5.9, "expired too early"
 
 
-def heartbeat_note_reaches_the_catalog_later(cluster: ConsulCluster) -> None:
+def test_heartbeat_note_reaches_the_catalog_later(cluster: ConsulCluster) -> None:
     host, check = "127.0.20.3", "service:noted"
     api = cluster.apis[0].but(source=host)
     register(api, "noted", Check={"TTL": "1h", "Status": "passing"})
@@ -68,7 +74,7 @@ def heartbeat_note_reaches_the_catalog_later(cluster: ConsulCluster) -> None:
     becomes(lambda: api.get("/v1/health/checks/noted")[0]["Output"], "first")
 
 
-def ttl_expiry_quotes_the_last_note(cluster: ConsulCluster) -> None:
+def test_ttl_expiry_quotes_the_last_note(cluster: ConsulCluster) -> None:
     api = cluster.apis[1].but(source="127.0.20.4")
     register(api, "quoted", Check={"TTL": "1s"})
     for note in ("first", "last"):
@@ -77,7 +83,7 @@ def ttl_expiry_quotes_the_last_note(cluster: ConsulCluster) -> None:
             "TTL expired (last output before timeout follows): last")
 
 
-def critical_check_ends_session_and_service(cluster: ConsulCluster) -> None:
+def test_critical_check_ends_session_and_service(cluster: ConsulCluster) -> None:
     api = cluster.apis[2].but(source="127.0.20.2")
     register(api, "reaped", Check={"TTL": "1h", "Status": "passing",
                                    "DeregisterCriticalServiceAfter": "2s"})
@@ -85,9 +91,3 @@ def critical_check_ends_session_and_service(cluster: ConsulCluster) -> None:
     api.put("/v1/agent/check/fail/service:reaped")
     cluster.everywhere(lambda each: holder(each, "reaped"), None)
     cluster.everywhere(lambda each: each.get("/v1/catalog/service/reaped"), [])
-
-
-CHECKS = [http_check_follows_the_status, http_check_times_out,
-          tcp_check_of_localhost_means_the_caller, ttl_check_is_renewed_at_any_node,
-          heartbeat_note_reaches_the_catalog_later, ttl_expiry_quotes_the_last_note,
-          critical_check_ends_session_and_service]

@@ -1,23 +1,23 @@
-#!/usr/bin/env python3
-"""Consul's libraries and tools, unmodified. Arguments: names of checks."""
+"""consul-template and VictoriaMetrics, unmodified, on three nodes."""
 
 import json
-import subprocess
-import sys
-from functools import partial
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+import pytest
 
-from apis.consul import acls
-from apis.consul.consul_cluster import SETTINGS, three_nodes
 from apis.consul.data_set import CONFIGS, Ends, instance
 from clients.consul import programs
-from clients.consul.concurrent_writes import concurrent_writes
-from clients.consul.programs import HERE, adapter, environment, free_port, running, scratch
-from harness.support.consul_api import MAX_WAIT_S, Api, consul_node
-from harness.support.consul_tally import Tally, at_once, becomes, same
+from clients.consul.programs import (
+    environment,
+    free_port,
+    running,
+    scratch,
+    succeeds,
+)
+from harness.support.assertions import becomes, same
+from harness.support.consul_api import Api
 from harness.support.consul_target import Target
+
+pytestmark = pytest.mark.process("tools")
 
 HAPROXY = """defaults
   mode http
@@ -34,31 +34,7 @@ KEYS = ('{{keyOrDefault "page/title" "none"}}{{range ls "page/items"}} {{.Key}}{
 SCRAPED = 500
 
 
-def succeeds(*command: str | Path, **variables: object) -> None:
-    done = subprocess.run(command, env=environment(**variables), capture_output=True, text=True,
-                          timeout=2 * MAX_WAIT_S, check=False)
-    assert done.returncode == 0, (done.stdout + done.stderr)[-1500:]
-
-
-def go_api(api: Api, tally: Tally) -> None:
-    with adapter("consul/api", api.address) as go:
-        def case(name: str) -> None:
-            tally.count(f"go_api {name}", lambda: go.call("case", name=name, token=api.token))
-
-        at_once([partial(case, name) for name in go.call("cases") if name != "snapshot"])
-        case("snapshot")
-
-
-def py_consul(api: Api) -> None:
-    succeeds(programs.python(), HERE / "py_consul.py", str(api.port), api.token)
-
-
-def npm_consul(api: Api) -> None:
-    succeeds("node", HERE / "node/cases.js", str(api.port), api.token,
-             NODE_PATH=programs.node_modules())
-
-
-def consul_template(ends: Ends) -> None:
+def test_consul_template(ends: Ends) -> None:
     templates = {"haproxy": HAPROXY, "services": ALL_SERVICES, "keys": KEYS}
     ips = [f"127.0.12.{number}" for number in (1, 2, 3)]
     with scratch() as folder:
@@ -88,7 +64,7 @@ def consul_template(ends: Ends) -> None:
                  LD_LIBRARY_PATH=root / programs.LIBRARIES)
 
 
-def victoria_metrics(ends: Ends) -> None:
+def test_victoria_metrics(ends: Ends) -> None:
     """Debian's Prometheus is built without consul_sd_configs."""
     root = programs.debian_tools()
     ips = [f"127.14.{number // 250}.{number % 250 + 1}" for number in range(SCRAPED)]
@@ -118,30 +94,3 @@ def victoria_metrics(ends: Ends) -> None:
             ends.nacos("deregister", service="job-0", instance=instance(ips[0]))
             becomes(lambda: found() ^ nodes, {"127-14-0-1"})
             becomes(lambda: any(path == "/one" for _, path, _ in target.calls), True)
-
-
-def libraries(tally: Tally) -> None:
-    if not tally.chosen([py_consul, npm_consul, go_api, concurrent_writes]):
-        return
-    with consul_node("clients-consul", {**SETTINGS, **acls.SETTINGS}) as (server, ports):
-        api = ports.api.but(token=acls.MANAGEMENT)
-        becomes(lambda: len(api.get("/v1/health/service/consul")), 1)
-        tally.together([py_consul, npm_consul], api)
-        if tally.chosen([go_api]):
-            go_api(api, tally)
-        tally.in_turn([concurrent_writes], api)
-        same(server.stop(MAX_WAIT_S), 0)
-
-
-def tools(tally: Tally) -> None:
-    if not (checks := tally.chosen([consul_template, victoria_metrics])):
-        return
-    with (three_nodes("tools", {}) as cluster, adapter("java3", cluster.nodes[0].address) as sdk,
-          adapter("consul/api", cluster.apis[1].address) as go):
-        ends = Ends(cluster, sdk, go)
-        ends.connect()
-        tally.in_turn(checks, ends)
-
-
-if __name__ == "__main__":
-    sys.exit(Tally().play([libraries, tools]))

@@ -10,19 +10,23 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
+import pytest
+
 from apis.consul.consul_cluster import ConsulCluster, three_nodes
 from clients.support.accounts import ask
+from harness.support.assertions import becomes, same
 from harness.support.consul_api import MAX_WAIT_S, Api, consul_node
-from harness.support.consul_tally import becomes, same
 from harness.support.http_client import Response, receive
 from harness.support.server import Server, wait_until
+
+pytestmark = pytest.mark.process("own nodes")
 
 NODE_ID = "adf4238a-882b-9ddc-4a9d-5b6758e4159e"
 TOKEN = "5b0c1a52-7e0f-4f43-9d0b-3c6f1e2a9d17"
 
 
-@contextlib.contextmanager
-def socket_path() -> Iterator[Path]:
+@pytest.fixture
+def path() -> Iterator[Path]:
     """Under /tmp, because the path of a socket must be short."""
     with tempfile.TemporaryDirectory(dir="/tmp") as folder:
         yield Path(folder) / "consul.sock"
@@ -49,7 +53,7 @@ def refusal(settings: dict[str, object]) -> str:
         return str(server.log_text()[earlier:])
 
 
-def dead_member_leaves_the_consul_service() -> None:
+def test_dead_member_leaves_the_consul_service() -> None:
     def passing(api: Api) -> list[str]:
         return [each["Node"]["Node"] for each in api.get("/v1/health/service/consul?passing")]
 
@@ -67,7 +71,7 @@ def dead_member_leaves_the_consul_service() -> None:
         shows(cluster, "a", "b", "c")
 
 
-def node_has_its_settings_and_its_nacos_instances() -> None:
+def test_node_has_its_settings_and_its_nacos_instances() -> None:
     settings = {"consul.node-id": NODE_ID.upper(), "consul.node-meta": "rack=r1, url:http://a/?b=c",
                 "naming.healthcheck.enabled": "false"}
     with consul_node("consul-own-node", settings) as (server, ports):
@@ -81,7 +85,7 @@ def node_has_its_settings_and_its_nacos_instances() -> None:
         same((node["Meta"]["rack"], node["Meta"]["url"]), ("r1", "http://a/?b=c"))
 
 
-def wrong_settings_stop_the_start() -> None:
+def test_wrong_settings_stop_the_start() -> None:
     for name, value in (
             ("node-id", NODE_ID[:-1]), ("node-meta", "rack"), ("node-meta", "consul-a=b"),
             ("node-meta", "a.b=c"), ("node-meta", "a=1,a=2"), ("node-meta", "a=" + "b" * 513),
@@ -90,8 +94,8 @@ def wrong_settings_stop_the_start() -> None:
         assert f"consul.{name}: " in refusal({f"consul.{name}": value}), (name, value)
 
 
-def socket_acts_for_this_machine() -> None:
-    with socket_path() as path, consul_node("consul-socket", {
+def test_socket_acts_for_this_machine(path: Path) -> None:
+    with consul_node("consul-socket", {
             "consul.unix-socket.path": f"unix://{path}", "consul.unix-socket.mode": "640",
             "consul.trusted-proxies": "127.0.0.1/32", "audit.enabled": "true"}) as (server, ports):
         same(stat.S_IMODE(path.stat().st_mode), 0o640)
@@ -105,35 +109,29 @@ def socket_acts_for_this_machine() -> None:
                 "anonymous read: keys") in server.log_text(), server.log_tail()
 
 
-def socket_file_is_replaced_only_if_stale() -> None:
-    with socket_path() as path:
-        settings: dict[str, object] = {"consul.enabled": "true", "consul.port": 0,
-                                       "consul.unix-socket.path": path}
-        path.write_text("data")
-        assert "is not a socket" in refusal(settings)
-        same(path.read_text(), "data")
-        path.unlink()
-        with Server(name="consul-stale", settings=settings, ready_s=MAX_WAIT_S) as server:
-            becomes(lambda: call(path, "PUT", "/v1/kv/a", "kept").status, 200)
-            same(stat.S_IMODE(path.stat().st_mode), 0o600)
-            assert "another process is listening" in refusal(settings)
-            server.kill9()
-            assert path.is_socket()
-            server.start()
-            becomes(lambda: call(path, "GET", "/v1/kv/a?raw").text, "kept")
-            same(server.stop(MAX_WAIT_S), 0)
-            assert not path.exists()
+def test_socket_file_is_replaced_only_if_stale(path: Path) -> None:
+    settings: dict[str, object] = {"consul.enabled": "true", "consul.port": 0,
+                                   "consul.unix-socket.path": path}
+    path.write_text("data")
+    assert "is not a socket" in refusal(settings)
+    same(path.read_text(), "data")
+    path.unlink()
+    with Server(name="consul-stale", settings=settings, ready_s=MAX_WAIT_S) as server:
+        becomes(lambda: call(path, "PUT", "/v1/kv/a", "kept").status, 200)
+        same(stat.S_IMODE(path.stat().st_mode), 0o600)
+        assert "another process is listening" in refusal(settings)
+        server.kill9()
+        assert path.is_socket()
+        server.start()
+        becomes(lambda: call(path, "GET", "/v1/kv/a?raw").text, "kept")
+        same(server.stop(MAX_WAIT_S), 0)
+        assert not path.exists()
 
 
-def socket_obeys_strict_mode() -> None:
-    with socket_path() as path, consul_node("consul-strict-socket", {
+def test_socket_obeys_strict_mode(path: Path) -> None:
+    with consul_node("consul-strict-socket", {
             "security.mode": "strict", "consul.unix-socket.path": path,
             "consul.acl.tokens.initial-management": TOKEN}):
         becomes(lambda: call(path, "PUT", "/v1/kv/a", X_Consul_Token=TOKEN).status, 200)
         for method, target in (("GET", "kv/a"), ("PUT", "kv/a"), ("GET", "agent/self")):
             same(call(path, method, f"/v1/{target}").status, 403)
-
-
-CHECKS = [dead_member_leaves_the_consul_service, node_has_its_settings_and_its_nacos_instances,
-          wrong_settings_stop_the_start, socket_acts_for_this_machine,
-          socket_file_is_replaced_only_if_stale, socket_obeys_strict_mode]

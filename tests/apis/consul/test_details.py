@@ -3,12 +3,16 @@
 import re
 from functools import partial
 
+import pytest
+
 from apis.consul.consul_cluster import ConsulCluster, register
+from harness.support.assertions import becomes, same
 from harness.support.consul_api import Api
-from harness.support.consul_tally import becomes, same
+
+pytestmark = pytest.mark.concurrent
 
 
-def dns_puts_the_nearest_first(cluster: ConsulCluster) -> None:
+def test_dns_puts_the_nearest_first(cluster: ConsulCluster) -> None:
     api, name = cluster.apis[0], "nearby.query.consul"
     hosts = ["127.60.1.0", "127.60.2.0", "127.60.3.0", "fd00:60::"]
     ips = [f"127.0.60.{number}" for number in range(1, 5)]
@@ -31,7 +35,7 @@ def dns_puts_the_nearest_first(cluster: ConsulCluster) -> None:
              [f"127.60.3.0/24/{scope}"])
 
 
-def empty_meta_is_not_none(cluster: ConsulCluster) -> None:
+def test_empty_meta_is_not_none(cluster: ConsulCluster) -> None:
     api = cluster.apis[0]
     for meta in ({}, None, {"a": "b"}, {}):
         api.put("/v1/catalog/register", {"Node": "plain", "Address": "127.0.61.1", "NodeMeta": meta,
@@ -43,7 +47,7 @@ def empty_meta_is_not_none(cluster: ConsulCluster) -> None:
               of_agent["Service"]["Meta"]], [meta] * 4)
 
 
-def servers_report_their_last_index(cluster: ConsulCluster) -> None:
+def test_servers_report_their_last_index(cluster: ConsulCluster) -> None:
     def indexes(api: Api, path: str) -> list[int]:
         """The leader's first."""
         servers = api.get(f"/v1/operator/{path}")["Servers"]
@@ -58,7 +62,7 @@ def servers_report_their_last_index(cluster: ConsulCluster) -> None:
                        [True] * 3)
 
 
-def entries_are_checked_within(cluster: ConsulCluster) -> None:
+def test_entries_are_checked_within(cluster: ConsulCluster) -> None:
     faults: list[tuple[str, dict[str, object], int, str]] = [
         ("defaults", {"mesh_gateway": {"foo": 1}, "Expose": {"paths": [{"x": None}]}}, 400,
          '2 errors occurred:\n\t* invalid config key "MeshGateway.foo"\n'
@@ -82,7 +86,7 @@ def entries_are_checked_within(cluster: ConsulCluster) -> None:
                   {"Permissions": [{"Action": "allow", "HTTP": 1}]}).status, 400)
 
 
-def entries_come_back_as_clients_read_them(cluster: ConsulCluster) -> None:
+def test_entries_come_back_as_clients_read_them(cluster: ConsulCluster) -> None:
     cluster.apis[0].put("/v1/config", {
         "kind": "service-resolver", "name": "loose", "connect_timeout": 5 * 10**9,
         "subsets": {"v_1": [{"only_passing": "true"}]},
@@ -91,7 +95,3 @@ def entries_come_back_as_clients_read_them(cluster: ConsulCluster) -> None:
     same([entry[key] for key in ("ConnectTimeout", "Subsets", "LoadBalancer")],
          ["5s", {"v_1": {"OnlyPassing": True}},
           {"HashPolicies": [{"SourceIP": True, "CookieConfig": {"TTL": 2 * 10**9}}]}])
-
-
-CHECKS = [dns_puts_the_nearest_first, empty_meta_is_not_none, servers_report_their_last_index,
-          entries_are_checked_within, entries_come_back_as_clients_read_them]

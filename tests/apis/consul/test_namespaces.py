@@ -2,15 +2,18 @@
 
 from functools import partial
 
+import pytest
+
 from apis.consul.consul_cluster import addresses
 from apis.consul.data_set import Ends, instance
 from clients.support.accounts import ask
+from harness.support.assertions import becomes, same
 from harness.support.consul_api import consul_node
-from harness.support.consul_tally import becomes, same
 from harness.support.consul_waiting import hold
 from harness.support.http_client import Response, receive
 
-SETTINGS = {"consul.namespaces": "dev, stage,unused"}
+pytestmark = pytest.mark.concurrent
+
 HEADER = "X-Consul-Namespace"
 
 
@@ -18,7 +21,7 @@ def _refused(answer: Response, why: str) -> None:
     assert answer.status == 400 and why in answer.text, answer
 
 
-def each_namespace_has_its_own_catalog(ends: Ends) -> None:
+def test_each_namespace_has_its_own_catalog(ends: Ends) -> None:
     api, target = ends.cluster.apis[2], "/v1/health/service/spaced"
     ends.add_client("dev", 0, "dev")
     ends.by_nacos("spaced", "127.0.50.1", "dev")
@@ -41,7 +44,7 @@ def each_namespace_has_its_own_catalog(ends: Ends) -> None:
     same(ends.cluster.dig(2, "spaced.service.consul"), ["127.0.50.2"])
 
 
-def queries_wait_within_their_namespace(ends: Ends) -> None:
+def test_queries_wait_within_their_namespace(ends: Ends) -> None:
     api, target = ends.cluster.apis[2], "/v1/health/service/staged?ns=stage"
     ends.add_client("stage", 0, "stage")
     waiting, listing = hold(api, target), hold(api, "/v1/catalog/services?ns=stage")
@@ -55,7 +58,7 @@ def queries_wait_within_their_namespace(ends: Ends) -> None:
     same(receive(waiting).json, [])
 
 
-def nothing_falls_to_the_default_namespace(ends: Ends) -> None:
+def test_nothing_falls_to_the_default_namespace(ends: Ends) -> None:
     api, only = ends.cluster.apis[1], "default namespace only"
     write, node = {"Verb": "set", "Key": "stray"}, {"Node": "stray", "Address": "127.0.52.1"}
     for method, path, body in (
@@ -83,7 +86,7 @@ def nothing_falls_to_the_default_namespace(ends: Ends) -> None:
     same(api.get("/v1/agent/self?ns=dev")["Config"]["Datacenter"], "dc1")
 
 
-def the_setting_opens_all_namespaces_or_none(_: Ends) -> None:
+def test_the_setting_opens_all_namespaces_or_none() -> None:
     target = "/v1/catalog/services?ns=any"
     for value in ("true", "*", "false"):
         with consul_node("consul-namespaces", {"consul.namespaces": value}) as (server, ports):
@@ -93,7 +96,3 @@ def the_setting_opens_all_namespaces_or_none(_: Ends) -> None:
                 _refused(ports.api.call("GET", target), "Enterprise")
             else:
                 becomes(partial(ports.api.get, target), {"web": []})
-
-
-CHECKS = [each_namespace_has_its_own_catalog, queries_wait_within_their_namespace,
-          nothing_falls_to_the_default_namespace, the_setting_opens_all_namespaces_or_none]

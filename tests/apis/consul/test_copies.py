@@ -5,10 +5,14 @@ The tool itself is not on Maven Central, so the SDKs make the calls of its round
 
 from functools import partial
 
+import pytest
+
 from apis.consul.consul_cluster import addresses
 from apis.consul.data_set import Ends, instance
+from harness.support.assertions import becomes, same
 from harness.support.consul_api import MAX_WAIT_S
-from harness.support.consul_tally import becomes, same
+
+pytestmark = pytest.mark.concurrent
 
 SOURCE = "sourceClusterId"
 MARKS = {SOURCE: "from", "destClusterId": "to", "syncSource": "CONSUL"}
@@ -34,7 +38,7 @@ def _sync(ends: Ends, service: str, in_a_batch: bool) -> list[str]:
     return ends.in_nacos(service)
 
 
-def copies_go_with_apps_that_stop(ends: Ends) -> None:
+def test_copies_go_with_apps_that_stop(ends: Ends) -> None:
     ips = ["127.0.25.1", "127.0.25.2"]
     for ip in ips:
         ends.by_consul("synced", ip)
@@ -50,7 +54,7 @@ def copies_go_with_apps_that_stop(ends: Ends) -> None:
         ends.both_list("synced", *ips)
 
 
-def a_copy_goes_with_an_app_that_dies(ends: Ends) -> None:
+def test_a_copy_goes_with_an_app_that_dies(ends: Ends) -> None:
     """A copy that was registered alone has to be found in the list to be removed."""
     ip = "127.0.25.3"
     ends.by_consul("dying", ip, Check={"TTL": "1h", "Status": "passing"})
@@ -60,6 +64,3 @@ def a_copy_goes_with_an_app_that_dies(ends: Ends) -> None:
     ends.consul("ttl", host=ip, name="service:dying", value="fail")
     becomes(sync, [], 30 + MAX_WAIT_S)
     ends.both_list("dying")
-
-
-CHECKS = [copies_go_with_apps_that_stop, a_copy_goes_with_an_app_that_dies]
