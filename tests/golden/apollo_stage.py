@@ -1,10 +1,8 @@
 """What was done to the recorded Apollo through its portal, done by the Open API."""
 
-import contextlib
-from collections.abc import Iterator
 
-from apis.apollo.shared import ADMIN_TOKEN, USER, Portal
-from harness.support.api_nodes import Node, nodes
+from apis.apollo.shared import USER, Portal
+from harness.support.api_nodes import Node
 from harness.support.apollo_api import new_consumer
 
 KEYS = "/apps/golden-keys/envs/DEV/accesskeys"
@@ -50,10 +48,3 @@ class Stage:
                                {"key": "namespace.lock.switch", "value": "true"})
             case _:
                 raise AssertionError(f"nothing is known to come before {sequence}")
-
-
-@contextlib.contextmanager
-def stage() -> Iterator[Stage]:
-    settings = {"apollo.enabled": "true", "apollo.admin-token": ADMIN_TOKEN}
-    with nodes(1, settings, name="golden-apollo") as (node,):
-        yield Stage(node)

@@ -1,41 +1,24 @@
-#!/usr/bin/env python3
 """Replays exchanges recorded from a real Nacos over gRPC against a musterd.
-
-    replay_grpc.py                       # starts a node of its own
-    replay_grpc.py --at 127.0.0.1:8848   # a node that runs (its HTTP address)
-    replay_grpc.py --only config-cas --verbose
 
 nacos-grpc.jsonl        the recordings: one line a step, grouped by `id`
 grpc_scope.json         sequences that are not replayed, and why
 grpc_differences.json   deliberate differences by sequence and step, each with a
                         reason and with what we do instead, which is checked
-Everything else must be equal after masking what is volatile. Exit code 1 and a
-list of what differs otherwise.
+Everything else must be equal after masking what is volatile.
 """
 
-import argparse
 import concurrent.futures
 import json
 import queue
 import re
-import socket
-import sys
 import threading
 import time
-import traceback
-import urllib.error
-import urllib.parse
-import urllib.request
-from pathlib import Path
 
 import grpc
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent))
-from harness.support.nacos_payload import decode, encode  # noqa: E402
-from harness.support.naming_admin import Operator  # noqa: E402
-from harness.support.server import SDK_OFFSET, wait_until  # noqa: E402
-from harness.support.stopping import CheckedServer  # noqa: E402
+from harness.support.http_client import fetch
+from harness.support.nacos_payload import decode, encode
+from harness.support.server import SDK_OFFSET, wait_until
 
 CALL_DEADLINE_S = 30
 # Recorded times are a range, not a value: the recording machine was busy, and so
@@ -45,14 +28,6 @@ EARLY_FACTOR, EARLY_FROM_S = 0.5, 1.0
 ABSENT = object()
 # The recording's window for merging pushes; ours is shorter by default.
 WINDOW_MS = 500
-# These make several calls within one window. A busy machine needs a wider one for that.
-WIDE_WINDOW_MS = 4000
-WITHIN_WINDOW = ("naming-subscribe-merge-window", "naming-reconnect-within-window",
-                 "naming-persistent", "core-stream-cancelled-by-client",
-                 "live-silent-client-no-ack", "naming-persistent-health",
-                 "naming-subscribe-clusters")
-# An instance is pushed as it was registered only if its first probe comes after the window.
-WIDE_PROBE_DELAY_MS = WIDE_WINDOW_MS + 2000
 
 
 # -- one TCP connection -----------------------------------------------------------
@@ -187,10 +162,6 @@ class Mismatch(Exception):
     """Something else than recorded came."""
 
 
-class ServerGone(Exception):
-    """Nothing answers any more: the sequence ends here."""
-
-
 class Replay:
     """One sequence against one server."""
 
@@ -205,8 +176,6 @@ class Replay:
         self.at = {}           # step -> when it was done
         self.caused = {}       # step -> when the last call up to it began
         self.problems = []
-        self.checked = 0
-        self.differed = 0
 
     def connection(self, name):
         if name not in self.connections:
@@ -225,14 +194,9 @@ class Replay:
                 except Mismatch as problem:
                     self.problems.append(f"{step['id']} step {step['step']}: {problem}")
                 self.at[step["step"]] = time.monotonic()
-        except ServerGone as problem:
-            self.problems.append(f"{self.steps[0]['id']}: {problem}")
-        except Exception:  # a bug of the replayer or a dead server: a failure too
-            self.problems.append(f"{self.steps[0]['id']}: {traceback.format_exc()}")
         finally:
             for connection in self.connections.values():
                 connection.close()
-        return self
 
     def do(self, step):
         if self.alive and step["type"].startswith("ClientDetection") \
@@ -240,7 +204,6 @@ class Replay:
             return
         listed = self.differences.get(str(step["step"]))
         if listed and "instead" not in listed:   # this step is not done at all
-            self.differed += 1
             return
         if listed and "do" in listed["instead"]:
             step = {**step, **listed["instead"]["do"]}
@@ -263,8 +226,7 @@ class Replay:
             connection.answers.pop()
             time.sleep(0.05)
             connection.call(self.payload(step))
-        if connection.answers[-1][0].startswith("UNAVAILABLE"):
-            raise ServerGone(connection.answers[-1][0])
+        assert not connection.answers[-1][0].startswith("UNAVAILABLE"), connection.answers[-1][0]
 
     def on_stream_out(self, step, _):
         connection = self.connection(step["connection"])
@@ -293,14 +255,9 @@ class Replay:
 
     def admin_data(self, path, **query):
         """Empty if the server does not know the client or the service."""
-        url = f"http://{self.http}/nacos/v3/admin/{path}?{urllib.parse.urlencode(query)}"
-        try:
-            with urllib.request.urlopen(url, timeout=CALL_DEADLINE_S) as answer:
-                return json.load(answer)["data"] or []
-        except urllib.error.HTTPError as refusal:
-            if refusal.code != 404:
-                raise
-            return []
+        answer = fetch("GET", f"http://{self.http}/nacos/v3/admin/{path}", query=query,
+                       timeout_s=CALL_DEADLINE_S)
+        return [] if answer.status == 404 else answer.ok().json["data"] or []
 
     def end(self, connection, how):
         """Returns when the server has dropped the connection and its instances."""
@@ -341,10 +298,8 @@ class Replay:
         return re.sub(r"(?<!^)(?=[A-Z])", "_", code).upper() + ": " + text
 
     def compare(self, step, instead, kind, got_kind, got):
-        self.checked += 1
         body = step.get("body")
         if instead:
-            self.differed += 1
             kind = instead.get("type", kind)
             body = instead.get("body", body)
             if "members" in instead:
@@ -391,7 +346,6 @@ class Replay:
     def on_stream_in(self, step, instead):
         connection = self.connection(step["connection"])
         if instead and instead.get("nothing"):
-            self.differed += 1
             return
         if first := (instead or {}).get("preceded"):    # by a push that differs so
             push = json.loads(json.dumps(step).replace(first["recorded"], first["instead"]))
@@ -402,7 +356,6 @@ class Replay:
         wanted = (instead or {}).get("type", step["type"])
         came, kind, body = self.take(connection, late)
         if kind is None:
-            self.checked += 1
             raise Mismatch(f"no {wanted} within {late - begin:.1f} s")
         if step.get("body", {}).get("requestId"):
             connection.ids[step["body"]["requestId"]] = body.get("requestId")
@@ -425,12 +378,10 @@ class Replay:
 
     def on_silence(self, step, instead):
         connection = self.connection(step["connection"])
-        self.checked += 1
         if instead:    # we push where Nacos was silent
             self.on_stream_in({**step, **instead["push"]}, None)
             connection.streams[-1].outbox.put(encode("Response", {}, "", json.dumps(
                 {"resultCode": 200, **connection.last_answer}).encode()))
-            self.differed += 1
             return
         until = self.since(step) + self.widened_s + step.get("after_ms", 0) / 1000
         _, kind, body = self.take(connection, until)
@@ -439,14 +390,11 @@ class Replay:
 
     def on_stream_end(self, step, instead):
         if instead and instead.get("nothing"):
-            self.differed += 1
             return
-        self.checked += 1
         streams = self.connection(step["connection"]).streams
         wanted = step["status"].partition(" ")[0].partition(":")[0].upper()
         wanted = "CANCELLED" if wanted == "CANCELED" else wanted
         if instead:
-            self.differed += 1
             wanted = instead.get("status", wanted)
         begin = self.since(step)
         recorded_s = self.seconds(step, instead)
@@ -463,25 +411,17 @@ class Replay:
         method, _, path = step["type"].partition(" ")
         for recorded, here in self.connection_ids.items():
             path = path.replace(recorded, here)
-        request = urllib.request.Request(f"http://{self.http}{path}", method=method)
-
-        def call():
-            try:
-                with urllib.request.urlopen(request, timeout=CALL_DEADLINE_S) as answer:
-                    return answer.status, answer.read().decode()
-            except urllib.error.HTTPError as error:
-                return error.code, error.read().decode()
-
         # The answer may wait for what a stream says in the next steps.
         pool = concurrent.futures.ThreadPoolExecutor(1)
-        self.http_answer = pool.submit(call)
+        self.http_answer = pool.submit(fetch, method, f"http://{self.http}{path}",
+                                       timeout_s=CALL_DEADLINE_S)
         pool.shutdown(wait=False)
 
     def on_http_answer(self, step, instead):
-        status, text = self.http_answer.result()
+        answer = self.http_answer.result()
+        status, text = answer.status, answer.text
         wanted = (instead or {}).get("status", step["status"])
         if str(status) != wanted:
-            self.checked += 1
             raise Mismatch(f"HTTP {status} {text[:200]}, expected {wanted}")
         try:
             body = json.loads(text)
@@ -493,108 +433,3 @@ class Replay:
 def brief(value):
     text = json.dumps(value, ensure_ascii=False)
     return text if len(text) < 1500 else text[:1500] + "…"
-
-
-# -- the whole run ------------------------------------------------------------------
-
-def load(only):
-    sequences = {}
-    with open(HERE / "nacos-grpc.jsonl", encoding="utf-8") as lines:
-        for line in lines:
-            step = json.loads(line)
-            sequences.setdefault(step["id"], []).append(step)
-    scope = json.loads((HERE / "grpc_scope.json").read_text())
-    unknown = [name for name in scope["out"] if name not in sequences]
-    assert not unknown, f"grpc_scope.json names what is not recorded: {unknown}"
-    inside = {name: steps for name, steps in sequences.items()
-              if name not in scope["out"]}
-    if only:
-        inside = {name: steps for name, steps in sequences.items()
-                  if re.search(only, name)}
-    return inside, scope["out"]
-
-
-def check_differences(differences, sequences, out):
-    """Each names a step that is there, says why, and is about what is replayed."""
-    for name, steps in differences["steps"].items():
-        assert name not in out, f"{name} is out of scope and has differences"
-        if name not in sequences:
-            continue
-        known = {str(step["step"]) for step in sequences[name]}
-        for number, listed in steps.items():
-            assert number in known, f"{name} has no step {number}"
-            assert listed.get("reason"), f"{name} step {number} gives no reason"
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--at", help="HTTP address of a node that runs")
-    parser.add_argument("--only", help="regular expression over sequence names")
-    parser.add_argument("--parallel", type=int, default=16)
-    parser.add_argument("--verbose", action="store_true")
-    options = parser.parse_args()
-
-    sequences, out = load(options.only)
-    differences = json.loads((HERE / "grpc_differences.json").read_text())
-    check_differences(differences, sequences, out)
-    if options.at:
-        return report(run_all(sequences, differences, options.at, WINDOW_MS, options), out)
-
-    def on_new_node(window_ms):
-        own = {name: steps for name, steps in sequences.items()
-               if (name in WITHIN_WINDOW) == (window_ms == WIDE_WINDOW_MS)}
-        if not own:
-            return []
-        with CheckedServer(name="golden-grpc",
-                           settings={"naming.push.pushTaskDelay": window_ms}) as node:
-            if window_ms == WIDE_WINDOW_MS:
-                Operator(node).switch("tcpHealthParams", {
-                    "min": WIDE_PROBE_DELAY_MS, "max": WIDE_PROBE_DELAY_MS, "factor": 1})
-            return run_all(own, differences, node.address, window_ms, options)
-
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        done = sum(pool.map(on_new_node, (WINDOW_MS, WIDE_WINDOW_MS)), [])
-    return report(done, out)
-
-
-# These count patterns of the whole server or need it quiet.
-ALONE = ("config-fuzzy-watch-too-many-patterns", "naming-fuzzy-watch-too-many-patterns")
-
-
-def run_all(sequences, differences, http, window_ms, options):
-    def one(name):
-        with socket.socket() as deaf:
-            steps = sequences[name]
-            if name == "naming-persistent-health":    # the port that is probed has to be ours
-                deaf.bind(("127.0.0.1", 0))
-                steps = json.loads(re.sub(r'("port": |#)9\b', rf"\g<1>{deaf.getsockname()[1]}",
-                                          json.dumps(steps)))
-            return name, Replay(steps, differences["steps"].get(name, {}),
-                                differences["everywhere"], http, window_ms,
-                                options.verbose).run()
-
-    # The long ones first, so that they do not stand at the end.
-    length = {name: sum(step.get("after_ms", 0) for step in steps)
-              for name, steps in sequences.items()}
-    together = sorted((n for n in sequences if n not in ALONE), key=lambda n: -length[n])
-    done = []
-    with concurrent.futures.ThreadPoolExecutor(options.parallel) as pool:
-        done += pool.map(one, together)
-    return done + [one(name) for name in sequences if name in ALONE]
-
-
-def report(done, out):
-    failed = [name for name, replay in done if replay.problems]
-    for _, replay in done:
-        for problem in replay.problems:
-            print("FAIL:", problem)
-    checks = sum(replay.checked for _, replay in done)
-    differed = sum(replay.differed for _, replay in done)
-    print(f"{checks} answers and pushes compared, {differed} of them differ on purpose; "
-          f"{len(out)} sequences are out of scope (grpc_scope.json)")
-    print(f"{len(done) - len(failed)} passed, {len(failed)} failed, 0 skipped")
-    return 1 if failed else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

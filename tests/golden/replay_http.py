@@ -1,37 +1,24 @@
-#!/usr/bin/env python3
 """Replays recorded Nacos exchanges against a server and compares.
-
-    replay_http.py [--port 8848] [--only ID]... [--verbose] [--http2]
 
 The records (nacos-http.jsonl, README.md) are of a real Nacos 3.1. Every answer
 has to equal the recorded one after masking what is volatile. Differences made on
 purpose stand with their reason in http_differences/: each says exactly what is
 answered instead, and that is then compared. The store of the server has to be empty
 at the start.
-
-Prints one line per sequence and a sum; the exit code is 1 on any mismatch.
 """
 
-import argparse
 import copy
 import fnmatch
-import functools
 import http.client
 import json
 import re
-import sys
-import threading
 import time
 import urllib.parse
-from pathlib import Path
+from concurrent.futures import ThreadPoolExecutor
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent))
-
-from golden import http2  # noqa: E402
-from harness.support.archives import MULTIPART, multipart, unzipped, zipped  # noqa: E402
-from harness.support.server import wait_until  # noqa: E402
-from harness.support.stopping import CheckedServer  # noqa: E402
+from golden import http2
+from harness.support.archives import MULTIPART, multipart, unzipped, zipped
+from harness.support.server import wait_until
 
 CONTEXT = "/nacos"
 # Waits that the recorded server needed only because it applies writes late.
@@ -67,8 +54,8 @@ class Answer:
         self.body = json.dumps(unzipped(body)) if body.startswith(b"PK\3\4") else body.decode()
 
 
-def over_http1(port, method, target, headers, body):
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_S)
+def over_http1(address, method, target, headers, body):
+    connection = http.client.HTTPConnection(address, timeout=TIMEOUT_S)
     try:
         connection.putrequest(method, target, skip_accept_encoding=True)
         for name, value in headers.items():
@@ -82,9 +69,9 @@ def over_http1(port, method, target, headers, body):
         connection.close()
 
 
-def over_http2(port, method, target, headers, body):
+def over_http2(address, method, target, headers, body):
     """By libcurl: Python's library has no HTTP/2."""
-    response = http2.request(method, f"http://127.0.0.1:{port}{target}", headers, body, TIMEOUT_S)
+    response = http2.request(method, f"http://{address}{target}", headers, body, TIMEOUT_S)
     head, _, text = response.partition(b"\r\n\r\n")
     status, *fields = head.decode("latin-1").split("\r\n")
     return Answer(int(status.split()[1]), dict(f.split(": ", 1) for f in fields), text)
@@ -184,10 +171,8 @@ class Expected:
         self.text = line.get("body") or ""
         self.json = files_of(line["zip"]) if "zip" in line else parse(self.text)
         self.volatile = list(line["volatile"])
-        self.on_purpose = False
 
     def apply(self, change):
-        self.on_purpose = True
         self.status = change.get("status", self.status)
         for name, value in change.get("headers", {}).items():
             if value is None:
@@ -252,12 +237,6 @@ class Differences:
                 and all(wanted.headers.get(k) == v for k, v in
                         rule.get("recorded_headers", {}).items()))
 
-    def unused(self, ids):
-        return [s for s in self.steps if s[0] in ids and s not in self.used]
-
-    def unused_rules(self):
-        return [rule for index, rule in enumerate(self.rules) if index not in self.used]
-
 
 # -- comparing -------------------------------------------------------------------
 
@@ -309,125 +288,43 @@ def compare(line, wanted, got):
 
 # -- running ---------------------------------------------------------------------
 
-class Held(threading.Thread):
-    def __init__(self, server, line, kept):
-        super().__init__(daemon=True)
-        self.job, self.line, self.answer, self.fault = (server, line, kept), line, None, None
-        self.start()
-
-    def run(self):
-        try:
-            self.answer = send(*self.job)
-        except OSError as problem:
-            self.fault = str(problem)
-
-
 class Replay:
-    def __init__(self, server, differences, verbose):
+    """One sequence against one server."""
+
+    def __init__(self, server, differences):
         self.server, self.differences = server, differences
-        self.verbose = verbose
-        self.equal = self.purpose = self.failed = 0
+        self.kept, self.problems = {}, []
 
-    def judge(self, line, got, faults):
-        """Counts one exchange and prints what differs."""
-        if not faults:
-            return
-        self.failed += 1
-        print(f"FAIL: {line['id']}/{line['step']} {line['method']} {line['path']}")
-        if self.verbose:
-            print(f"      query {line['query']} form {str(line['form'])[:300]} "
-                  f"headers {line['headers']}")
-            for fault in faults:
-                print(f"      {fault}")
-
-    def check(self, line, got, kept):
-        wanted = self.differences.expected(line)
-        faults = compare(line, wanted, got)
-        if not faults:
-            self.purpose += wanted.on_purpose
-            self.equal += not wanted.on_purpose
+    def check(self, line, got):
+        if faults := compare(line, self.differences.expected(line), got):
+            self.problems += [f"step {line['step']}: {line['method']} {line['path']} "
+                              f"query {line['query']} form {str(line['form'])[:300]} "
+                              f"headers {line['headers']}", *faults]
         document = parse(got.body)
         for name, pointer in line.get("capture", {}).items():
             for node, key in places(document, pointer) if document else []:
                 if isinstance(node, list) or key in node:
-                    kept[name] = node[key]
-        self.judge(line, got, faults)
-
-    def finish(self, held, kept):
-        held.join(TIMEOUT_S)
-        if held.answer is None:
-            self.judge(held.line, None, [f"no answer: {held.fault}"])
-        else:
-            self.check(held.line, held.answer, kept)
+                    self.kept[name] = node[key]
 
     def held_by_server(self):
         text = self.server("GET", "/metrics", {}, b"").body
         return sum(map(float, re.findall(r"(?m)^muster_http_requests_held\S* (\S+)$", text)))
 
-    def step(self, line, kept, waiting):
-        if line.get("held"):
-            waiting.append(Held(self.server, line, kept))
-            wait_until(lambda: self.held_by_server() >= sum(each.is_alive() for each in waiting),
-                       TIMEOUT_S, "the server holds the long poll", 0.02)
-        else:
-            self.check(line, send(self.server, line, kept), kept)
-        for held in [h for h in waiting
-                     if h.line["answered_after_step"] == line["step"]]:
-            waiting.remove(held)
-            self.finish(held, kept)
-        if line.get("settle_ms", 0) >= SETTLE_MIN_MS:
-            time.sleep(line["settle_ms"] / 1000)
-
-    def sequence(self, name, lines):
-        before = (self.equal, self.purpose, self.failed)
-        kept, waiting = {}, []
-        for line in sorted(lines, key=lambda l: l["step"]):
-            try:
-                self.step(line, kept, waiting)
-            except OSError as problem:
-                self.judge(line, None, [f"no answer: {problem}"])
-        for held in waiting:
-            self.finish(held, kept)
-        now = (self.equal, self.purpose, self.failed)
-        equal, purpose, failed = (b - a for a, b in zip(before, now))
-        print(f"{name:24} {equal:4} equal {purpose:4} on purpose {failed:4} failed", flush=True)
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--port", type=int, help="of a running server; default: start one")
-    parser.add_argument("--only", action="append", help="only this sequence")
-    parser.add_argument("--verbose", action="store_true", help="say what differs")
-    parser.add_argument("--http2", action="store_true", help="with libcurl, over HTTP/2")
-    options = parser.parse_args()
-    if options.port:
-        return replay_all(options, options.port)
-    with CheckedServer(name="golden-http") as node:
-        return replay_all(options, node.port)
-
-
-def replay_all(options, port):
-    sequences = {}
-    for text in (HERE / "nacos-http.jsonl").read_text().splitlines():
-        line = json.loads(text)
-        if not options.only or line["id"] in options.only:
-            sequences.setdefault(line["id"], []).append(line)
-    differences = Differences(sorted(HERE.glob("http_differences/*.json")))
-    server = functools.partial(over_http2 if options.http2 else over_http1, port)
-    replay = Replay(server, differences, options.verbose)
-    for name, lines in sequences.items():
-        replay.sequence(name, lines)
-    for step in differences.unused(sequences):
-        replay.failed += 1
-        print(f"FAIL: difference {step} was never looked at")
-    for rule in [] if options.only else differences.unused_rules():
-        replay.failed += 1
-        print(f"FAIL: no step matches the rule for {rule['paths']}: {rule['reason']}")
-    print(f"{replay.equal} equal, {replay.purpose} different on purpose")
-    print(f"{replay.equal + replay.purpose} passed, "
-          f"{replay.failed} failed, 0 skipped")
-    return 1 if replay.failed else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+    def run(self, lines):
+        waiting = {}
+        with ThreadPoolExecutor(len(lines)) as pool:
+            for line in sorted(lines, key=lambda l: l["step"]):
+                if line.get("held"):
+                    waiting[pool.submit(send, self.server, line, self.kept)] = line
+                    wait_until(lambda: self.held_by_server() >= sum(not h.done() for h in waiting),
+                               TIMEOUT_S, "the server holds the long poll", 0.02)
+                else:
+                    self.check(line, send(self.server, line, self.kept))
+                for held in list(waiting):
+                    if waiting[held]["answered_after_step"] == line["step"]:
+                        self.check(waiting.pop(held), held.result())
+                if line.get("settle_ms", 0) >= SETTLE_MIN_MS:
+                    time.sleep(line["settle_ms"] / 1000)
+        for held, line in waiting.items():
+            self.check(line, held.result())
+        return self.problems

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: replays the HTTP exchanges recorded from a real Nacos 3.1
 # lane: full
-# needs: release
+# needs: release test-venv
 # cpu: 0.05
 # seconds: 50
 # minutes: 10
 # covers: protocols/apis/nacos/ tests/golden/
 # asan: yes
-exec python3 "$ROOT/tests/golden/replay_http.py" --verbose "$@"
+exec "$ROOT/tools/pytest" tests/golden/test_nacos_http.py "$@"

@@ -7,4 +7,4 @@
 # minutes: 10
 # covers: protocols/apis/nacos/ tests/golden/
 # asan: yes
-exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/golden/replay_grpc.py" "$@"
+exec "$ROOT/tools/pytest" tests/golden/test_nacos_grpc.py "$@"

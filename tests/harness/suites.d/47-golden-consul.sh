@@ -7,4 +7,4 @@
 # minutes: 10
 # covers: protocols/apis/consul/ protocols/apis/dns/ protocols/transport/dns/ tests/golden/
 # asan: yes
-exec "$ROOT/build/test-venv/bin/python" "$ROOT/tests/golden/consul_replay.py" "$@"
+exec "$ROOT/tools/pytest" tests/golden/test_consul.py "$@"

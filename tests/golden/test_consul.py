@@ -1,32 +1,30 @@
-#!/usr/bin/env python3
 """Plays the recordings of a real Consul 1.20.1 to nodes that it starts, and compares.
 
 consul-http.jsonl has one exchange a line; those of one `id` are a sequence. `<name>` stands for
 what a `capture` has taken from an answer. A `background` request is answered by the line with
 `join`. consul-dns.jsonl has one question a line, here named `dns:ID`. Neither is ever edited:
-what differs on purpose stands in consul_differences.py.
+what differs on purpose stands in consul_differences.py. A selected exchange is played with its
+whole sequence, and with the sequences whose data it needs.
 """
 
-import argparse
 import concurrent.futures
 import contextlib
 import fnmatch
+import itertools
 import json
 import re
-import sys
 import time
 import urllib.parse
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent))
+import pytest
 
 from golden.consul_compare import Difference, Line, compare
 from golden.consul_differences import WANTED
 from golden.consul_questions import ask
-from harness.support.consul_api import ConsulPorts, consul_node
+from golden.recordings import HERE, exchange_id, read_lines, selected_sequences
+from harness.support.consul_api import MAX_WAIT_S, ConsulPorts, consul_node
 from harness.support.http_client import Response
 from harness.support.server import CLUSTER_OFFSET, Server, wait_until
 
@@ -50,10 +48,9 @@ def recordings() -> list[Line]:
     text = (HERE / "consul-http.jsonl").read_text()
     # Targets of checks that must never run; should they, no resolver is asked.
     text = text.replace("//example.invalid/", "//127.0.0.1:1/").replace('"x:1', '"127.0.0.1:1')
-    questions = map(json.loads, (HERE / "consul-dns.jsonl").read_text().splitlines())
     return [*map(json.loads, text.strip().split("\n")),
             *({**line, "id": f"dns:{line['id']}", "step": 1, "server": "plain"}
-              for line in questions)]
+              for line in read_lines("consul-dns.jsonl"))]
 
 
 def target(line: Line) -> str:
@@ -127,15 +124,15 @@ class Player:
                 found.append(Difference("took", line["took_ms"], round(took_s * 1000)))
         return unwanted(line, found)
 
-    def step(self, line: Line, late_s: float) -> list[Difference]:
+    def step(self, line: Line) -> list[Difference]:
         time.sleep(line.get("delay_ms", 0) / 1000)
         awaits_timer = "delay_ms" in line and line["method"] == "GET"
-        end = time.monotonic() + (late_s if awaits_timer else 0)
+        end = time.monotonic() + (LATE_S if awaits_timer else 0)
         while (found := self.judge(line, *self.exchange(line))) and time.monotonic() < end:
             time.sleep(0.1)
         return found
 
-    def play(self, lines: list[Line], late_s: float) -> Iterator[Outcome]:
+    def play(self, lines: list[Line]) -> Iterator[Outcome]:
         with concurrent.futures.ThreadPoolExecutor() as pool:
             held = []
             for line in lines:
@@ -146,32 +143,27 @@ class Player:
                 elif line.get("background"):
                     held.append((line, pool.submit(self.exchange, line)))
                 else:
-                    yield line, self.step(line, late_s)
+                    yield line, self.step(line)
                 while line.get("join") and held:
                     earlier, exchange = held.pop()
                     yield earlier, self.judge(earlier, *exchange.result())
 
 
-def play_on_new_node(lines: list[Line], late_s: float) -> list[Outcome]:
+@contextlib.contextmanager
+def played_on_new_node(lines: list[Line]) -> Iterator[list[Outcome]]:
     acl = lines[0]["server"] == "acl"
     settings = {"consul.node-name": "n1", **(ACL if acl else {})}
     with consul_node("golden-consul", settings) as (server, consul):
         if not acl:
-            with contextlib.suppress(AssertionError):  # shows as differences
-                wait_until(lambda: consul.api.get("/v1/catalog/service/consul"), late_s, "")
-        outcomes = []
-        for line, found in Player(server, consul, RECOVERY if acl else "").play(lines, late_s):
-            outcomes.append((line, found))
-            if not server.running():
-                break
+            wait_until(lambda: consul.api.get("/v1/catalog/service/consul"), MAX_WAIT_S,
+                       "the node is in the catalog")
+        outcomes = Player(server, consul, RECOVERY if acl else "").play(lines)
+        yield list(itertools.takewhile(lambda _: server.running(), outcomes))
         # Sanitizers report at the end.
-        if (code := server.stop(6 * LATE_S)) != 0 or len(outcomes) < len(lines):
-            outcomes[-1][1].append(Difference("exit", 0, f"{code}, see {server.log_path}"))
-        return outcomes
+        assert server.stop(MAX_WAIT_S) == 0, server.log_tail()
 
 
-def chosen(lines: list[Line], patterns: list[str]) -> list[Line]:
-    ids = {name for each in patterns for name in fnmatch.filter((x["id"] for x in lines), each)}
+def with_needed(lines: list[Line], ids: set[str]) -> list[Line]:
     ids |= {name for each, needs in NEEDS.items() if fnmatch.filter(ids, each) for name in needs}
     if any(line["id"] in ids and line["server"] == "acl" for line in lines):
         ids.add("acl-bootstrap-setup")
@@ -186,36 +178,22 @@ def by_node(lines: list[Line]) -> list[list[Line]]:
     return list(nodes.values())
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", default="*", metavar="ID,...",
-                        help="such as kv-cas,acl-*,dns:svc-a; what they need is played too")
-    parser.add_argument("--width", type=int, default=160, help="of a value that is shown")
-    parser.add_argument("--late", type=float, default=LATE_S, metavar="SECONDS",
-                        help="how long a read after a pause is repeated while it differs")
-    options = parser.parse_args()
-    everything = recordings()
-    nodes = by_node(chosen(everything, options.only.split(",")))
-    if not nodes:
-        parser.error("no such sequence")
-    strays = ({(each.sequence, step) for each in WANTED for step in each.steps}
-              - {(line["id"], line["step"]) for line in everything})
-    for sequence, step in sorted(strays):
-        print(f"FAIL: {sequence} {step}: is listed as different, but not recorded")
-    passed, failed = 0, len(strays)
-    with concurrent.futures.ThreadPoolExecutor(len(nodes)) as pool:
-        for outcomes in pool.map(lambda lines: play_on_new_node(lines, options.late), nodes):
-            for line, found in outcomes:
-                passed, failed = passed + (not found), failed + bool(found)
-                request = (f"{line['type']} {line['name']}" if "transport" in line
-                           else f"{line['method']} {urllib.parse.unquote(target(line))}")
-                for difference in found:
-                    print(f"FAIL: {line['id']} {line['step']} {repr(request)[1:-1][:90]} | "
-                          f"{difference.describe(options.width)}", flush=True)
-    print(f"{passed} passed, {failed} failed, 0 skipped")
-    return 1 if failed else 0
+@pytest.fixture(scope="module")
+def differences(request: pytest.FixtureRequest) -> Iterator[dict[str, list[Difference]]]:
+    nodes = by_node(with_needed(recordings(), selected_sequences(request)))
+    with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor(len(nodes)) as pool:
+        played = pool.map(lambda lines: stack.enter_context(played_on_new_node(lines)), nodes)
+        yield {exchange_id(line): found for outcomes in played for line, found in outcomes}
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.parametrize("line", recordings(), ids=exchange_id)
+def test_exchange(differences: dict[str, list[Difference]], line: Line) -> None:
+    assert exchange_id(line) in differences, "not played: the node has ended"
+    found = [each.describe(300) for each in differences[exchange_id(line)]]
+    asked = (line["type"], line["name"]) if "transport" in line else (line["method"], target(line))
+    assert not found, "\n".join([" ".join(asked), *found])
+
+
+def test_listed_differences_are_recorded() -> None:
+    listed = {(each.sequence, step) for each in WANTED for step in each.steps}
+    assert listed - {(line["id"], line["step"]) for line in recordings()} == set()

@@ -1,37 +1,35 @@
-#!/usr/bin/env python3
 """Plays the recording of a real Apollo 2.4.0 to a node that it starts, and compares.
 
 apollo-http.jsonl has one exchange a line, and each builds on those before it. `<name>` stands
 for what a `save` has taken from an answer. It is never edited: what is answered otherwise on
-purpose stands in apollo_differences.py. With --no-holds it leaves out the two that take long.
+purpose stands in apollo_differences.py. The two long holds are played only if selected.
 """
 
 import base64
 import concurrent.futures
 import contextlib
 import hmac
-import json
 import re
-import sys
 import time
 import urllib.parse
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent))
+import pytest
 
+from apis.apollo.shared import ADMIN_TOKEN
 from golden.apollo_compare import Judge
 from golden.apollo_differences import AWAITED, UNDO, mistakes_in_the_list, wanted
-from golden.apollo_stage import Stage, stage
+from golden.apollo_stage import Stage
 from golden.consul_compare import Difference, Line
-from harness.support.api_nodes import MAX_WAIT_S
+from golden.recordings import exchange_id, read_lines, selected_sequences
+from harness.support.api_nodes import MAX_WAIT_S, nodes
 from harness.support.apollo_api import held_polls
 from harness.support.consul_api import Api
 from harness.support.http_client import Response, receive
 from harness.support.server import wait_until
 
+LINES = read_lines("apollo-http.jsonl")
 HOLDS_S = {"notifications-hold": 60, "notifications-v1-hold": 30}
 Outcome = tuple[Line, list[Difference]]
 
@@ -119,30 +117,22 @@ class Player:
                 yield self._outcome(line, *poll.result())
 
 
-def main() -> int:
-    if sys.argv[1:] not in ([], ["--no-holds"]):
-        sys.exit(__doc__)
-    text = (HERE / "apollo-http.jsonl").read_text()
-    lines = [json.loads(each) for each in text.strip().split("\n")]
-    problems = list(mistakes_in_the_list(lines))
-    lines = [line for line in lines if not (sys.argv[1:] and line["id"] in HOLDS_S)]
-    passed = failed = 0
-    with stage() as scene:
-        for line, found in Player(scene).play(lines):
-            passed, failed = passed + (not found), failed + bool(found)
-            for difference in found:
-                print(f"FAIL: {line['id']} {line['step']} {line['method']} {line['path'][-60:]} | "
-                      f"{difference.describe(300)}", flush=True)
+@pytest.fixture(scope="module")
+def differences(request: pytest.FixtureRequest) -> Iterator[dict[str, list[Difference]]]:
+    unselected = HOLDS_S.keys() - selected_sequences(request)
+    lines = [line for line in LINES if line["id"] not in unselected]
+    settings = {"apollo.enabled": "true", "apollo.admin-token": ADMIN_TOKEN}
+    with nodes(1, settings, name="golden-apollo") as (node,):
+        yield {exchange_id(line): found for line, found in Player(Stage(node)).play(lines)}
         # Sanitizers report at the end.
-        if (code := scene.node.server.stop(MAX_WAIT_S)) != 0:
-            problems.append(f"the node ended with {code}, see {scene.node.server.log_path}")
-    if passed + failed != len(lines):
-        problems.append(f"only {passed + failed} of {len(lines)} exchanges were compared")
-    for problem in problems:
-        print(f"FAIL: {problem}")
-    print(f"{passed} passed, {failed + len(problems)} failed, 0 skipped")
-    return 1 if failed or problems else 0
+        assert node.server.stop(MAX_WAIT_S) == 0, node.server.log_tail()
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.parametrize("line", LINES, ids=exchange_id)
+def test_exchange(differences: dict[str, list[Difference]], line: Line) -> None:
+    found = [each.describe(300) for each in differences[exchange_id(line)]]
+    assert not found, "\n".join([f"{line['method']} {line['path']}", *found])
+
+
+def test_listed_differences_match_the_recording() -> None:
+    assert list(mistakes_in_the_list(LINES)) == []
