@@ -2,7 +2,6 @@
 
 import os
 import subprocess
-import sys
 import tempfile
 import time
 import urllib.request
@@ -274,7 +273,8 @@ def fail_over(sizes, _):
     """How long writes wait when the nodes of leaders are killed one after the other."""
     with tempfile.TemporaryDirectory() as folder:
         done = subprocess.run(
-            [sys.executable, ROOT / "tests/system/cluster/run.py", "--only", "kill-leaders",
+            [ROOT / "tools/pytest", "--quiet", "--capture=no",
+             ROOT / "tests/system/cluster/test_scenarios.py::test_scenario[cluster:kill-leaders]",
              "--minutes", str(sizes["fail-over-minutes"])],
             env={**os.environ, "MUSTER_TEST_LOGS": folder}, capture_output=True, text=True,
             check=False)

@@ -8,5 +8,5 @@
 # asan: long
 # tsan: yes
 # covers: tests/system/cluster/joining.py tests/system/cluster/growing.py tools/musterctl/ protocols/apis/nacos/
-# covers: tests/system/cluster/test_joining.py
+# covers: tests/system/cluster/test_joining.py tests/system/cluster/states.py tests/system/cluster/conftest.py
 exec "$ROOT/tools/pytest" tests/system/cluster/test_joining.py "$@"

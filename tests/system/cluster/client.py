@@ -49,6 +49,12 @@ class Client:
         self._timeout_s = timeout_s
         self._connection = None
 
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.close()
+
     def close(self):
         if self._connection:
             self._connection.close()

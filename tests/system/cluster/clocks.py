@@ -1,10 +1,7 @@
 """The time of day of one node jumps. Only that: clocks that measure how long
 something takes go on, as they do when an operator or a time server sets the time."""
 
-import json
 import time
-import urllib.error
-import urllib.request
 from datetime import datetime
 from pathlib import Path
 
@@ -12,6 +9,7 @@ from system.cluster.lives import EXPIRY_BOUND_S, check_living
 from system.cluster.population import Population
 from system.cluster.stage import p99
 from system.cluster.states import expect_warning
+from harness.support.http_client import fetch
 from harness.support.server import wait_until
 
 HOUR_S, DAY_S = 3600, 86400
@@ -31,11 +29,9 @@ def environment(path):
 
 def time_of_day(node):
     """By that node, as it says where it knows no such path."""
-    try:
-        urllib.request.urlopen(node.url("/no/such/path"), timeout=10).close()
-    except urllib.error.HTTPError as answer:
-        return datetime.fromisoformat(json.load(answer)["timestamp"]).timestamp()
-    raise AssertionError("there is no path that a node does not know")
+    answer = fetch("GET", node.url("/no/such/path"), timeout_s=10)
+    assert answer.status >= 400, answer
+    return datetime.fromisoformat(answer.json["timestamp"]).timestamp()
 
 
 def set_clock(stage, node, ahead_s):

@@ -7,12 +7,12 @@ answered or led by somebody else, and nothing piles up.
 import re
 import statistics
 import time
-import urllib.request
 
 from system.cluster.history import OK
 from system.cluster.lives import peak_rss_mib
 from system.cluster.load import Party
 from system.cluster.stage import RETURN_S_MAX, p99
+from harness.support.http_client import fetch
 from harness.support.server import wait_until
 
 # A write may need two syncs of the leader, and is answered within 5 s or is unknown.
@@ -52,8 +52,7 @@ class Timed(Party):
 
 def figures_of(node, name):
     """By partition."""
-    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=10) as answer:
-        text = answer.read().decode()
+    text = fetch("GET", node.url("/actuator/prometheus"), timeout_s=10).ok().text
     return {partition: float(value) for partition, value in
             re.findall(rf'^{name}{{[^}}]*partition="(\d+)"[^}}]*}} (\S+)', text, re.MULTILINE)}
 

@@ -17,10 +17,8 @@ def write_until_not_ready(stage: Stage, victim: Server) -> None:
     def is_not_ready() -> bool:
         client.publish("big/big", f"{time.monotonic_ns()}{BIG * 'x'}")
         return not victim.ready()
-    try:
+    with client:
         wait_until(is_not_ready, RETURN_S_MAX, f"{victim.name} reports that it can store nothing")
-    finally:
-        client.close()
 
 
 def full_disk(stage: Stage) -> None:

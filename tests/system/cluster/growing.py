@@ -1,10 +1,9 @@
 """Requests to nodes whose cluster is changing its members."""
 
-import subprocess
-from pathlib import Path
+import json
 
-from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
+from system.cluster.states import call, run_musterctl
 
 READY_S = 60
 CONFIGS = "/v1/cs/configs"
@@ -12,36 +11,20 @@ CONFIGS = "/v1/cs/configs"
 
 def publish(node: Server, name: str, content: str) -> None:
     form = {"dataId": name, "group": name, "content": content}
-
-    def done() -> bool:
-        try:
-            response = fetch("POST", node.url(CONFIGS), form=form, timeout_s=10)
-            return (response.status, response.text) == (200, "true")
-        except OSError:
-            return False
-    wait_until(done, READY_S, f"{node.address} takes {name}")
+    wait_until(lambda: call(node, "POST", f"/nacos{CONFIGS}", **form) == (200, "true"), READY_S,
+               f"{node.address} takes {name}")
 
 
 def shows(node: Server, name: str, content: str) -> bool:
-    query = {"dataId": name, "group": name}
-    try:
-        response = fetch("GET", node.url(CONFIGS), query=query, timeout_s=10)
-        return (response.status, response.text) == (200, content)
-    except OSError:
-        return False
+    return call(node, "GET", f"/nacos{CONFIGS}", dataId=name, group=name) == (200, content)
 
 
 def members(node: Server) -> dict[str, dict[str, str]]:
-    try:
-        response = fetch("GET", node.url("/v1/cluster/members", "/muster"), timeout_s=10)
-    except OSError:
-        return {}
-    listed = response.json["members"] if response.status == 200 else []
+    status, body = call(node, "GET", "/muster/v1/cluster/members")
+    listed = json.loads(body)["members"] if status == 200 else []
     return {each["address"]: each for each in listed}
 
 
 def musterctl(asked: Server, *words: str) -> None:
-    program = Path(asked.binary).with_name("musterctl")
-    done = subprocess.run([program, "member", *words, "--node", asked.address],
-                          capture_output=True, text=True, timeout=40, check=False)
+    done = run_musterctl(asked, "member", *words)
     assert done.returncode == 0, f"musterctl {' '.join(words)}: {done.stderr.strip()}"

@@ -1,15 +1,11 @@
 """Nodes that find each other with --join, and waits for their state."""
 
-import contextlib
-import json
 import shutil
-import tempfile
-from collections.abc import Iterator
 from pathlib import Path
 
-from harness.support.http_client import fetch
 from harness.support.server import PortFamily, Server, wait_until
 from system.cluster.growing import READY_S, members, publish, shows
+from system.cluster.states import call
 
 TOKEN = "a-shared-secret-for-this-test"
 CONTENTS = {f"key-{number}": f"content {number}" for number in range(12)}
@@ -76,24 +72,8 @@ class Site:
                    f"node {to} has recorded the data directory of node {number}")
 
 
-@contextlib.contextmanager
-def site(name: str) -> Iterator[Site]:
-    with tempfile.TemporaryDirectory(prefix="muster-joining-") as folder:
-        made = Site(Path(folder), name)
-        try:
-            yield made
-        finally:
-            for node in made.nodes.values():
-                node.close()
-            made.family.release()
-
-
 def readiness(node: Server) -> str:
-    try:
-        response = fetch("GET", node.url("/health/ready", ""), timeout_s=5)
-        return json.dumps(response.json) if response.status == 200 else response.text
-    except OSError:
-        return ""
+    return call(node, "GET", "/health/ready")[1]
 
 
 def expect_waiting(node: Server, reason: str, in_log: str = "") -> None:

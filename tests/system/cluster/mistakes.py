@@ -2,6 +2,7 @@
 acknowledged stays, and each node serves as the member it is, or says why it does not."""
 
 import shutil
+import tempfile
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -109,12 +110,7 @@ def old_copy(stage: Stage, scratch: Path) -> None:
 
 
 def mistakes(stage: Stage) -> None:
-    scratch = Path(stage.nodes[0].data).parent / f"{stage.nodes[0].data.name}-mistakes"
     for _ in stage.rounds(1):
-        scratch.mkdir()
-        try:
-            wrong_lists(stage, scratch)
-            swapped_directories(stage, scratch)
-            old_copy(stage, scratch)
-        finally:
-            shutil.rmtree(scratch)
+        with tempfile.TemporaryDirectory(dir=stage.nodes[0].data.parent) as scratch:
+            for mistake in (wrong_lists, swapped_directories, old_copy):
+                mistake(stage, Path(scratch))

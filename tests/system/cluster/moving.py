@@ -1,11 +1,11 @@
 """Clients that move to where a server sends them, as Java's and Go's do."""
 
-import json
 import time
-import urllib.request
+from contextlib import closing
 
 from harness.support.grpc_connection import DATA, GrpcConnection
 from harness.support.nacos_payload import decode
+from harness.support.http_client import fetch
 from harness.support.server import SDK_OFFSET, wait_until
 
 CLIENTS = 30
@@ -167,19 +167,13 @@ class Crowd:
 
     @staticmethod
     def _listed(node):
-        told = fetch(node, f"/v1/ns/instance/list?serviceName={SERVICE}")
-        return {host["port"] for host in json.loads(told)["hosts"]}
-
-
-def fetch(node, path, method="GET"):
-    request = urllib.request.Request(node.url(path), method=method)
-    with urllib.request.urlopen(request, timeout=10) as answer:
-        return answer.read()
+        told = fetch("GET", node.url(f"/v1/ns/instance/list?serviceName={SERVICE}"), timeout_s=10)
+        return {host["port"] for host in told.ok().json["hosts"]}
 
 
 def loads(node):
     """SDKs by node, as one of them says; {} until all have answered."""
-    told = json.loads(fetch(node, "/v3/admin/core/loader/cluster"))["data"]
+    told = fetch("GET", node.url("/v3/admin/core/loader/cluster"), timeout_s=10).ok().json["data"]
     if not told["completed"]:
         return {}
     return {row["address"]: row["sdkConCount"] for row in told["detail"]}
@@ -197,12 +191,11 @@ def spread_clients(stage):
     """All clients are on one node; any node is asked to spread them."""
     for turn in stage.rounds(1):
         nodes = stage.nodes
-        crowd = Crowd(nodes, nodes[turn % len(nodes)])
-        try:
+        with closing(Crowd(nodes, nodes[turn % len(nodes)])) as crowd:
             for number in range(100):
                 before = sum(client.moves for client in crowd.clients)
-                fetch(nodes[number % len(nodes)],
-                      "/v3/admin/core/loader/smartReloadCluster", "POST")
+                url = nodes[number % len(nodes)].url("/v3/admin/core/loader/smartReloadCluster")
+                fetch("POST", url, timeout_s=10).ok()
                 crowd.look_until(crowd.settled, "all who moved are registered")
                 if spread(loads(nodes[0]).values()):
                     break
@@ -212,14 +205,11 @@ def spread_clients(stage):
             moved = sum(client.moves for client in crowd.clients)
             assert moved >= before and moved >= len(crowd.clients) // 2, counts
             assert min(map(crowd.count_at, nodes)) >= 4, counts
-        finally:
-            crowd.close()
 
 
 def stop_in_turn(stage):
     """Each node is stopped and started, and sends its clients elsewhere first."""
-    crowd = Crowd(stage.nodes, stage.nodes[0])
-    try:
+    with closing(Crowd(stage.nodes, stage.nodes[0])) as crowd:
         for number in stage.rounds(len(stage.nodes)):
             victim = stage.nodes[number % len(stage.nodes)]
             others = [node for node in stage.nodes if node is not victim]
@@ -235,5 +225,3 @@ def stop_in_turn(stage):
         sent = sum(client.moves for client in crowd.clients) - cut_off
         stage.figures |= {"sent_elsewhere": sent, "cut_off": cut_off}
         assert sent, "nobody was asked to move"
-    finally:
-        crowd.close()

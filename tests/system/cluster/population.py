@@ -350,12 +350,7 @@ class Population:
         def still_shown():
             return [f"{each.service} {each.ip} at {node.name}" for each in dead
                     for node in self._nodes if (each.ip, node) not in self._gone_s]
-        try:
-            wait_until(lambda: not still_shown(),
-                       max(due(each) for each in dead) - time.monotonic() + bound_s, "")
-        except AssertionError:
-            left = still_shown()
-            raise AssertionError(f"{len(left)} dead instances are still shown {bound_s} s "
-                                 f"after their time: {left[:5]}") from None
+        wait_until(lambda: not still_shown(), max(map(due, dead)) - time.monotonic() + bound_s,
+                   lambda: f"{len(still_shown())} dead instances are gone: {still_shown()[:5]}")
         return [1000 * (self._gone_s[each.ip, node] - due(each)) for each in dead
                 for node in self._nodes]

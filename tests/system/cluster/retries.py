@@ -109,11 +109,8 @@ class Appender(Party):
 
 
 def shown_by(node, stage, keys):
-    client = stage.client(node, "lists")
-    try:
+    with stage.client(node, "lists") as client:
         return [client.get(key) for key in keys]
-    finally:
-        client.close()
 
 
 def words_in(stage, keys):

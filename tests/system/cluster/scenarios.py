@@ -54,7 +54,7 @@ class Scenario:
     knob: Callable | None = None
     # Comparing the tables is expensive, so paced load does not make it more frequent.
     big_tables: bool = False
-    # The nodes begin as the release of this commit; played by name only (tests/harness/suites.d).
+    # The nodes begin as the release of this commit.
     released: str = ""
 
 
@@ -104,8 +104,7 @@ def crash_cycles(stage):
 
 def expect_refusals(stage, node, groups):
     """A node without a majority takes no write, and says so in time."""
-    client = stage.client(node, "minority", timeout_s=REFUSAL_S_MAX)
-    try:
+    with stage.client(node, "minority", timeout_s=REFUSAL_S_MAX) as client:
         for group in groups:
             begun = time.monotonic()
             done = client.publish(f"{group}/minority", f"{node.name}-{time.monotonic_ns()}")
@@ -113,8 +112,6 @@ def expect_refusals(stage, node, groups):
             assert done and done[0] != OK, f"{node.name} alone answered {done} to a write"
             assert client.is_connected(), f"{node.name} alone did not answer a write"
             stage.refusals_s.append(took)
-    finally:
-        client.close()
 
 
 def isolate(stage):
@@ -236,7 +233,9 @@ def torn_lines(stage):
     stage.figures["torn"] = stage.network.relay.torn
 
 
-OF_NODES = [
+# Each key is a suite in tests/harness/suites.d; the tests fail if one is missing there.
+SUITES: dict[str, list[Scenario]] = {}
+SUITES["cluster"] = [
     Scenario("no-fault", "v1, v2 and v3 on all nodes, nothing goes wrong", Loopback, calm),
     Scenario("no-fault-tls", "the same with TLS between the nodes", Loopback, calm, tls=True),
     Scenario("kill-leaders", "kill -9 of each leader", Loopback, kill_one),
@@ -247,7 +246,7 @@ OF_NODES = [
              loses_power=True),
     Scenario("freeze-leader", "SIGSTOP of a leader, then SIGCONT", Loopback, freeze),
 ]
-OF_CLIENTS = [
+SUITES["cluster-clients"] = [
     Scenario("stale-reads", "how old reads are on nodes that are cut off or slept", Namespaces,
              stale_reads),
     Scenario("retries-elsewhere", "clients ask again elsewhere while leaders are killed",
@@ -263,7 +262,7 @@ OF_CLIENTS = [
     Scenario("stop-in-turn", "each node is stopped, its clients go elsewhere first", Loopback,
              stop_in_turn),
 ]
-OF_INSTANCES = [
+SUITES["cluster-instances"] = [
     Scenario("instances", "ephemeral instances while nodes die, restart and sleep",
              Loopback, living, load=FEW),
     Scenario("all-return", "all nodes die, and all clients come back at once",
@@ -271,7 +270,7 @@ OF_INSTANCES = [
     Scenario("clock-jumps", "the time of day of a node jumps by an hour, by a day", Loopback,
              clocks.clock_steps, load=FEW, knob=clocks.environment),
 ]
-OF_MEMBERS = [
+SUITES["cluster-members"] = [
     Scenario("move-leaders", "each node gives its leaderships away, and gets them back", Loopback,
              leaders_move),
     Scenario("change-members", "members come, drain, go, lose their disks",
@@ -287,7 +286,7 @@ OF_MEMBERS = [
     Scenario("node-states", "absent members block no writes; readiness and logs name each state",
              Loopback, node_states, spares=1, load=FEW),
 ]
-OF_DISKS = [
+SUITES["cluster-disks"] = [
     Scenario("power-loss-at-disk-calls",
              "power loss before some call of a disk, while members change", Loopback, deaths,
              loses_power=True, spares=1),
@@ -298,7 +297,7 @@ OF_DISKS = [
     Scenario("full-disk", "the disk of one node is full for a while", Loopback, full_disk,
              load={"workers": 4}),
 ]
-OF_NETWORK = [
+SUITES["cluster-network"] = [
     Scenario("isolate-one", "each node alone, clients on both sides", Namespaces, isolate),
     Scenario("one-way-cut", "deaf and mute nodes", Namespaces, one_way),
     Scenario("isolate-one-five", "each of five nodes alone, clients on both sides", Namespaces,
@@ -309,33 +308,7 @@ OF_NETWORK = [
     Scenario("slow-lines", "delay and little bandwidth between nodes", Relayed, slow_lines),
     Scenario("torn-lines", "connections that end within a message", Relayed, torn_lines),
 ]
-
-# Each key is a suite in tests/harness/suites.d; run.py fails if one is missing there.
-SUITES = {
-    "cluster": OF_NODES,
-    "cluster-clients": OF_CLIENTS,
-    "cluster-instances": OF_INSTANCES,
-    "cluster-members": OF_MEMBERS,
-    "cluster-disks": OF_DISKS,
-    "cluster-network": OF_NETWORK,
-}
-
-SCENARIOS = [
-    *(each for suite in SUITES.values() for each in suite),
-    *(Scenario(f"rolling-upgrade-{commit}", "nodes of that release become today's, one by one",
-               Loopback, upgrade, released=commit) for commit, upgrade in UPGRADES.items()),
+SUITES["upgrade-rolling"] = [
+    Scenario(f"rolling-upgrade-{commit}", "nodes of that release become today's, one by one",
+             Loopback, upgrade, released=commit) for commit, upgrade in UPGRADES.items()
 ]
-
-# What some were called before; `--only` takes both.
-FORMER_NAMES = {
-    "l1": "no-fault", "l1-tls": "no-fault-tls", "l2": "stale-reads", "l3": "retries-elsewhere",
-    "l4": "pushes", "l4-five": "pushes-five", "l6": "instances", "l7": "all-return",
-    "c1": "spread-clients", "c2": "stop-in-turn", "n1": "kill-leaders",
-    "n1-five": "kill-leaders-five", "d1": "kill-nodes", "d2": "power-loss",
-    "d4": "power-loss-at-disk-calls", "m1": "move-leaders", "m2": "change-members",
-    "m2-five": "grow-to-five", "m3": "cut-off-joiner", "n5": "freeze-leader",
-    "n4": "foreign-node", "n6": "clock-jumps", "n7": "slow-disks", "n2-isolate": "isolate-one",
-    "n2-one-way": "one-way-cut", "n2-five": "isolate-one-five", "n2-bridge": "bridge",
-    "n2-halves": "no-majority", "n3-loss": "packet-loss", "n3-slow": "slow-lines",
-    "n3-torn": "torn-lines",
-}

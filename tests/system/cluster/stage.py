@@ -135,10 +135,8 @@ class Stage:
                 if done and done[0] == OK:
                     left.discard(group)
             return not left
-        try:
+        with client:
             wait_until(all_taken, RETURN_S_MAX, f"{node.name} takes writes again")
-        finally:
-            client.close()
 
     def read_everything(self):
         """What each node shows of each key goes into the history."""
@@ -203,10 +201,8 @@ class Stage:
                 # An unknown one may have come through.
                 return done in ((OK, True), (OK, None)) or (
                     client.get(key) == (OK, content))
-            try:
+            with client:
                 wait_until(sealed, RETURN_S_MAX, f"{node.name} takes a last write of {key}")
-            finally:
-                client.close()
             final[key] = content
         return final
 
@@ -220,10 +216,8 @@ class Stage:
                     if client.get(key) == (OK, final[key]):
                         left.discard(key)
                 return not left
-            try:
+            with client:
                 wait_until(agrees, SETTLE_S_MAX, f"{node.name} shows the last writes")
-            finally:
-                client.close()
 
     def _expect_equal_tables(self):
         """Members compare their tables all the time, and say so if they differ."""
@@ -241,9 +235,6 @@ class Stage:
         def wrong():
             return [f"{each.name}: {key}" for each in self.load.listeners
                     for key, content in each.known.items() if content != final[key]]
-        try:
-            wait_until(lambda: not wrong(), SETTLE_S_MAX, "listeners know the last writes")
-        except AssertionError:
-            raise AssertionError("listeners were not told of the last write: "
-                                 + ", ".join(wrong()[:5])) from None
+        wait_until(lambda: not wrong(), SETTLE_S_MAX,
+                   lambda: f"these listeners know the last write: {wrong()[:5]}")
         return sum(each.told for each in self.load.listeners)

@@ -5,13 +5,13 @@ import re
 import subprocess
 import uuid
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlencode
-from urllib.request import urlopen
 
 from clients.support.cluster_probe import hosts
 from harness.support.connection import Connection
+from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 from system.cluster.stage import Stage
 
@@ -23,12 +23,8 @@ NEVER_DOWN = "--core.member.fail-access-cnt=100"
 def call(node: Server, method: str, path: str, **parameters: str) -> tuple[int, str]:
     """Returns status 0 if the node does not respond."""
     try:
-        connection = Connection(node.address)
-        try:
-            response: tuple[int, str] = connection.call(method, path, **parameters)
-            return response
-        finally:
-            connection.close()
+        with closing(Connection(node.address)) as connection:
+            return connection.call(method, path, **parameters)
     except OSError:
         return 0, ""
 
@@ -79,8 +75,8 @@ def join_with_instances(stage: Stage, node: Server, asked: Server) -> None:
     lasting = json.dumps({"preserved.heart.beat.timeout": "170000",
                           "preserved.ip.delete.timeout": "175000"})
     for ip in ips:
-        query = urlencode({"serviceName": "joined", "ip": ip, "port": 80, "metadata": lasting})
-        urlopen(asked.url(f"/v1/ns/instance?{query}"), b"", timeout=20).close()
+        query = {"serviceName": "joined", "ip": ip, "port": 80, "metadata": lasting}
+        fetch("POST", asked.url("/v1/ns/instance"), query=query, timeout_s=20).ok()
     serving = [each for each in stage.nodes if each is not node]
     wait_until(lambda: all(hosts(each, "joined") == ips for each in serving), 20,
                "the members list the instances")

@@ -1,13 +1,12 @@
 """A member's address is taken by a node of another cluster, which knows the same
 addresses as its own members."""
 
-import json
 import time
-import urllib.request
 
 from system.cluster.client import HttpClient
 from harness.support.cluster import READY_S, Cluster
 from system.cluster.history import OK, History
+from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 
 WAIT_S = 20
@@ -26,26 +25,19 @@ def other_cluster(stage):
 
 def written(node, key):
     """Not in the history: it is another store."""
-    client = HttpClient(node, History().recorder("stranger"))
-    try:
+    with HttpClient(node, History().recorder("stranger")) as client:
         done = client.publish(key, "theirs")
         assert done and done[0] == OK, f"the other cluster answers {done} to a write"
-    finally:
-        client.close()
 
 
 def shown(stage, node, key):
-    client = stage.client(node, "strangers")
-    try:
+    with stage.client(node, "strangers") as client:
         return client.get(key)
-    finally:
-        client.close()
 
 
 def state_of(stage, asked, member):
     """As a node shows it, which shows nobody who is not a member."""
-    with urllib.request.urlopen(asked.url("/v1/core/cluster/nodes"), timeout=10) as answer:
-        told = json.load(answer)["data"]
+    told = fetch("GET", asked.url("/v1/core/cluster/nodes"), timeout_s=10).ok().json["data"]
     addresses = {each["address"]: each["state"] for each in told}
     assert set(addresses) == {node.address for node in stage.nodes}, (
         f"{asked.name} shows {sorted(addresses)}")
@@ -72,19 +64,14 @@ def take_address(stage):
     client.close()
     wait_for_memory(stage.nodes)
     stage.cluster.kill9(stage.nodes)
-    other = other_cluster(stage)
-    strangers = other.nodes
-    try:
-        other.start()
+    with other_cluster(stage) as other:
+        strangers = other.nodes
         written(strangers[-1], KEY_THEIRS)
         wait_for_memory(strangers)
-        for each in strangers:
-            each.kill9()
+        other.kill9()
         intruder = strangers[-1]
         for number in stage.rounds(1):
             play_beside(stage, members, absent, intruder, is_first=number == 0)
-    finally:
-        other.close()
 
 
 def play_beside(stage, members, absent, intruder, is_first):

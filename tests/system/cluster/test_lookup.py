@@ -2,18 +2,18 @@
 
 import contextlib
 import http.server
-import json
-import subprocess
 import threading
-import urllib.parse
-import urllib.request
 
+from harness.support.cluster import start_all
+from harness.support.http_client import fetch
 from harness.support.server import PortFamily, Server, wait_until
+from system.cluster.growing import CONFIGS, shows
 
 NODES = 3
 READY_S = 60
 LIST_PATH = "/nacos/serverlist"
 SETTINGS_CODE = 2
+LOOKUP = {"core.member.lookup.type": "address-server", "address.server.domain": "127.0.0.1"}
 
 
 class AddressServer:
@@ -51,15 +51,9 @@ class AddressServer:
         self._server.server_close()
 
 
-def fetch(node, path, form=None):
-    data = urllib.parse.urlencode(form).encode() if form else None
-    with urllib.request.urlopen(node.url(path), data, timeout=10) as answer:
-        return answer.read().decode()
-
-
 def members_of(node):
-    told = json.loads(fetch(node, "/v3/admin/core/cluster/node/list"))["data"]
-    return {each["address"] for each in told}
+    told = fetch("GET", node.url("/v3/admin/core/cluster/node/list"), timeout_s=10).ok()
+    return {each["address"] for each in told.json["data"]}
 
 
 def refuses_wrong_directory(port, data):
@@ -67,66 +61,44 @@ def refuses_wrong_directory(port, data):
     with AddressServer("") as lists:
         for mode in ((), ("--check-config",)):
             node = Server(port=port, data=data, args=mode, name="lookup-swapped", settings={
-                "core.member.lookup.type": "address-server",
-                "address.server.domain": "127.0.0.1", "address.server.port": str(lists.port)})
-            try:
+                **LOOKUP, "address.server.port": str(lists.port)})
+            with contextlib.closing(node):
                 node.start(wait=False)
                 code = node.process.wait(30)
-            finally:
-                node.close()
             said = node.log_tail()
             assert code == SETTINGS_CODE and "--moved" in said, f"{mode}: {code}\n{said}"
         assert lists.asked == 0, f"asked {lists.asked} times"
 
 
-def test_cluster_by_lookup():
+def test_cluster_by_lookup(stack):
     """Three nodes that know nothing but the address server become one cluster."""
-    families = [PortFamily() for _ in range(NODES)]
-    addresses = {f"127.0.0.1:{family.port}" for family in families}
-    nodes = []
-    try:
-        with AddressServer("\n".join(sorted(addresses)) + "\n", refusals=2) as lists:
-            settings = {"core.member.lookup.type": "address-server",
-                        "address.server.domain": "127.0.0.1"}
-            for number, family in enumerate(families):
-                nodes.append(Server(
-                    port=family.port, ready_s=READY_S, name=f"lookup-n{number + 1}",
-                    settings=settings, env={"address_server_port": str(lists.port)}))
-                nodes[-1].start(wait=False)
-            for node in nodes:
-                node.wait_ready()
-            assert lists.asked >= NODES + 2, f"asked {lists.asked} times"
-        wait_until(lambda: all(members_of(node) == addresses for node in nodes), READY_S,
-                   lambda: f"all nodes list all members: {list(map(members_of, nodes))}")
-        where = "/v1/cs/configs"
-        key = {"dataId": "found", "group": "lookup"}
-        assert fetch(nodes[0], where, {**key, "content": "x"}) == "true"
-        query = f"{where}?{urllib.parse.urlencode(key)}"
-
-        def shown():
-            try:
-                return all(fetch(node, query) == "x" for node in nodes)
-            except OSError:
-                return False
-        wait_until(shown, 20, "all nodes show the config")
-        for node in nodes[:2]:
-            node.kill9()
-        refuses_wrong_directory(nodes[0].port, nodes[1].data)
-    finally:
+    nodes = [Server(ready_s=READY_S, name=f"lookup-n{number + 1}", settings=LOOKUP)
+             for number in range(NODES)]
+    addresses = {node.address for node in nodes}
+    with AddressServer("\n".join(sorted(addresses)) + "\n", refusals=2) as lists:
         for node in nodes:
-            node.close()
-        for family in families:
-            family.release()
+            stack.callback(node.close)
+            node.env["address_server_port"] = str(lists.port)
+        start_all(nodes)
+        assert lists.asked >= NODES + 2, f"asked {lists.asked} times"
+    wait_until(lambda: all(members_of(node) == addresses for node in nodes), READY_S,
+               lambda: f"all nodes list all members: {list(map(members_of, nodes))}")
+    form = {"dataId": "found", "group": "found", "content": "x"}
+    assert fetch("POST", nodes[0].url(CONFIGS), form=form, timeout_s=10).ok().text == "true"
+    wait_until(lambda: all(shows(node, "found", "x") for node in nodes), 20,
+               "all nodes show the config")
+    for node in nodes[:2]:
+        node.kill9()
+    refuses_wrong_directory(nodes[0].port, nodes[1].data)
 
 
 def refusal(what, body, arguments, refusals=0, tries=2):
     """The start ends by itself; its last words name the settings and the address."""
     with AddressServer(body, refusals) as lists:
         node = Server(name="lookup-refused", settings={
-            "core.member.lookup.type": "address-server",
-            "address.server.domain": "127.0.0.1", "address.server.port": str(lists.port),
+            **LOOKUP, "address.server.port": str(lists.port),
             "core.address-server.retry": str(tries), **arguments})
-        try:
+        with contextlib.closing(node):
             before = len(node.log_text())
             node.start(wait=False)
             code = node.process.wait(30)
@@ -136,8 +108,6 @@ def refusal(what, body, arguments, refusals=0, tries=2):
                          "http://127.0.0.1:"):
                 assert word in said, f"{what}: does not say {word}\n{said}"
             return lists.asked, said
-        finally:
-            node.close()
 
 
 def test_starts_without_list():

@@ -13,7 +13,7 @@ from harness.support.grpc_connection import GrpcConnection
 from harness.support.nacos_payload import fields
 from harness.support.server import SDK_OFFSET, Server, wait_until
 from system.cluster.growing import READY_S, members, publish
-from system.cluster.joining import TOKEN, Site, expect_waiting, readiness, site
+from system.cluster.joining import TOKEN, Site, expect_waiting, readiness
 from system.cluster.network import missing_for_namespaces
 from system.cluster.states import call, expect_warning, run_musterctl, status_of
 
@@ -24,15 +24,15 @@ GUARDED = ("--core.auth.enabled=true", "--core.auth.admin.enabled=false",
 OWN_PROCESS_IDS = ["unshare", "--map-root-user", "--pid", "--kill-child", "--mount-proc"]
 
 
-def founding(s: Site, *numbers: int) -> tuple[str, ...]:
-    return (*s.join(*numbers), "--bootstrap-expect", str(len(numbers)))
+def founding(site: Site, *numbers: int) -> tuple[str, ...]:
+    return (*site.join(*numbers), "--bootstrap-expect", str(len(numbers)))
 
 
-def start_three(s: Site) -> None:
+def start_three(site: Site) -> None:
     for number in (1, 2, 3):
-        s.start(number, *founding(s, 1, 2, 3))
-    s.fill(1)
-    s.expect_members(1, 2, 3)
+        site.start(number, *founding(site, 1, 2, 3))
+    site.fill(1)
+    site.expect_members(1, 2, 3)
 
 
 def expect_no_warning(node: Server, words: str) -> None:
@@ -47,142 +47,138 @@ def expect_tolerance(node: Server, count: int) -> None:
                lambda: f"{count} more nodes can fail: {status_of(node)}", 0.2)
 
 
-def test_a_clone_does_not_displace_the_member() -> None:
-    with site("clone") as s:
-        start_three(s)
-        real = s.nodes[3]
-        os.kill(real.pid, signal.SIGSTOP)
-        shutil.copytree(s.data(3), s.data(13))
-        os.kill(real.pid, signal.SIGCONT)
-        clone_args = (*founding(s, 1, 2, 3), "--advertise", real.host)
-        clone = s.start(13, *clone_args)
-        expect_waiting(clone, "another process is running as the same member")
-        expect_warning(s.nodes[1], f"a second process claims to be member {real.address}")
-        publish(real, "beside", "the clone")
-        clone.kill9()
+def test_a_clone_does_not_displace_the_member(site: Site) -> None:
+    start_three(site)
+    real = site.nodes[3]
+    os.kill(real.pid, signal.SIGSTOP)
+    shutil.copytree(site.data(3), site.data(13))
+    os.kill(real.pid, signal.SIGCONT)
+    clone_args = (*founding(site, 1, 2, 3), "--advertise", real.host)
+    clone = site.start(13, *clone_args)
+    expect_waiting(clone, "another process is running as the same member")
+    expect_warning(site.nodes[1], f"a second process claims to be member {real.address}")
+    publish(real, "beside", "the clone")
+    clone.kill9()
 
-        real.restart()
-        s.expect_members(1, 2, 3)
-        assert "older copy" not in real.log_text()
+    real.restart()
+    site.expect_members(1, 2, 3)
+    assert "older copy" not in real.log_text()
 
-        real.kill9()
-        outdated = s.start(13, *clone_args, host=real.host)
-        expect_waiting(outdated, "its data directory is an outdated copy")
-        expect_warning(s.nodes[1], f"{real.address} was started with an older copy")
-        outdated.kill9()
-        real.start()
-        expect_no_warning(s.nodes[1], "older copy")
+    real.kill9()
+    outdated = site.start(13, *clone_args, host=real.host)
+    expect_waiting(outdated, "its data directory is an outdated copy")
+    expect_warning(site.nodes[1], f"{real.address} was started with an older copy")
+    outdated.kill9()
+    real.start()
+    expect_no_warning(site.nodes[1], "older copy")
 
 
-def test_a_clone_stays_refused_when_the_member_stops() -> None:
+def test_a_clone_stays_refused_when_the_member_stops(site: Site) -> None:
     """It lacks writes that the member has acknowledged, so it must never vote."""
-    with site("moved-clone") as s:
-        start_three(s)
-        real = s.nodes[3]
-        os.kill(real.pid, signal.SIGSTOP)
-        shutil.copytree(s.data(3), s.data(13))
-        os.kill(real.pid, signal.SIGCONT)
-        age = (s.data(3) / "AGE").read_bytes()
-        clone = s.start(13, *founding(s, 1, 2, 3), "--moved", f"{real.address}={s.address(13)}")
-        expect_warning(s.nodes[1], f"a second process at {clone.address} claims to be member")
-        wait_until(lambda: (s.data(3) / "AGE").read_bytes() != age, READY_S, "the age increases")
-        # A checksum line precedes a pb.DirectoryAge. The other nodes store its first field.
-        _, use = next(fields((s.data(3) / "AGE").read_bytes().partition(b"\n")[2]))
-        for number in (1, 2):
-            wait_until(lambda number=number: use in (s.data(number) / "KNOWN").read_bytes(),
-                       READY_S, f"node {number} knows the new age")
-        real.kill9()
-        expect_waiting(clone, "its data directory is an outdated copy")
-        real.start()
-        s.expect_members(1, 2, 3)
+    start_three(site)
+    real = site.nodes[3]
+    os.kill(real.pid, signal.SIGSTOP)
+    shutil.copytree(site.data(3), site.data(13))
+    os.kill(real.pid, signal.SIGCONT)
+    age = (site.data(3) / "AGE").read_bytes()
+    clone = site.start(13, *founding(site, 1, 2, 3), "--moved",
+                       f"{real.address}={site.address(13)}")
+    expect_warning(site.nodes[1], f"a second process at {clone.address} claims to be member")
+    wait_until(lambda: (site.data(3) / "AGE").read_bytes() != age, READY_S, "the age increases")
+    # A checksum line precedes a pb.DirectoryAge. The other nodes store its first field.
+    _, use = next(fields((site.data(3) / "AGE").read_bytes().partition(b"\n")[2]))
+    for number in (1, 2):
+        wait_until(lambda number=number: use in (site.data(number) / "KNOWN").read_bytes(),
+                   READY_S, f"node {number} knows the new age")
+    real.kill9()
+    expect_waiting(clone, "its data directory is an outdated copy")
+    real.start()
+    site.expect_members(1, 2, 3)
 
 
-def test_weaker_settings_need_consent() -> None:
+def test_weaker_settings_need_consent(site: Site) -> None:
     def is_open(node: Server) -> bool:
         return call(node, "GET", "/nacos/v1/cs/configs", dataId="key-0", group="key-0")[0] == 200
 
     def restart(number: int, *args: str) -> Server:
-        s.nodes[number].kill9()
-        return s.start(number, *s.join(1, 2, 3), *args)
+        site.nodes[number].kill9()
+        return site.start(number, *site.join(1, 2, 3), *args)
 
-    with site("security") as s:
-        start_three(s)
-        first = restart(1, *GUARDED)
-        first.wait_ready()
-        expect_warning(s.nodes[2], f"member {s.address(3)} has weaker security settings")
-        # A member whose turn has not come yet can restart with its old settings.
-        restart(3).wait_ready()
-        for number in (2, 3):
-            restart(number, *GUARDED).wait_ready()
-        expect_no_warning(first, "security settings")
+    start_three(site)
+    first = restart(1, *GUARDED)
+    first.wait_ready()
+    expect_warning(site.nodes[2], f"member {site.address(3)} has weaker security settings")
+    # A member whose turn has not come yet can restart with its old settings.
+    restart(3).wait_ready()
+    for number in (2, 3):
+        restart(number, *GUARDED).wait_ready()
+    expect_no_warning(first, "security settings")
 
-        joining = s.start(4, *s.join(1))
-        expect_waiting(joining, "joining the cluster", "it lacks core.auth.enabled=true")
-        expect_warning(first, f"{s.address(4)} is refused")
-        # SDKs would use its placeholder token at the other members too.
-        assert call(joining, "POST", "/nacos/v1/auth/login", username="a", password="b")[0] == 503
-        assert s.address(4) not in members(first)
-        assert run_musterctl(first, "member", "add", s.address(4)).returncode == 0
-        wait_until(lambda: f"connection from {s.address(4)}: {s.address(4)} is refused"
-                   in first.log_text(), READY_S, "the added node is refused too")
-        assert not joining.ready() and not is_open(joining)
-        joining.kill9()
-        assert run_musterctl(first, "member", "remove", s.address(4), "--wait").returncode == 0
+    joining = site.start(4, *site.join(1))
+    expect_waiting(joining, "joining the cluster", "it lacks core.auth.enabled=true")
+    expect_warning(first, f"{site.address(4)} is refused")
+    # SDKs would use its placeholder token at the other members too.
+    assert call(joining, "POST", "/nacos/v1/auth/login", username="a", password="b")[0] == 503
+    assert site.address(4) not in members(first)
+    assert run_musterctl(first, "member", "add", site.address(4)).returncode == 0
+    wait_until(lambda: f"connection from {site.address(4)}: {site.address(4)} is refused"
+               in first.log_text(), READY_S, "the added node is refused too")
+    assert not joining.ready() and not is_open(joining)
+    joining.kill9()
+    assert run_musterctl(first, "member", "remove", site.address(4), "--wait").returncode == 0
 
-        weak = restart(3)
-        expect_waiting(weak, "its security settings differ", "--security.allow-downgrade=true")
-        expect_warning(first, f"{s.address(3)} is refused")
-        assert not is_open(weak)
-        for number in (3, 2, 1):
-            restart(number, "--security.allow-downgrade=true").wait_ready()
-            assert is_open(s.nodes[number])
-        expect_warning(s.nodes[1], f"member {s.address(3)} has security.allow-downgrade=true")
-        restart(3).wait_ready()
-
-
-def test_replaces_the_next_disk_as_soon_as_all_are_ready() -> None:
-    with site("replacing") as s:
-        start_three(s)
-        for number in (1, 2):
-            s.lose_disk(number)
-            fresh = s.start(number, *founding(s, 1, 2, 3))
-            wait_until(lambda fresh=fresh: "UP" in readiness(fresh), READY_S,
-                       f"{fresh.address} is ready", 0.005)
-            # A partition whose leadership is moving reports no voters.
-            listed = json.loads(call(fresh, "GET", "/muster/v1/cluster/members")[1])
-            [own] = [each for each in listed["members"] if each["address"] == fresh.address]
-            assert own["votes"] == listed["groupsKnown"], f"ready before it votes: {listed}"
-        s.expect_members(1, 2, 3)
-        s.expect_votes(1, 3 * PARTITIONS)
+    weak = restart(3)
+    expect_waiting(weak, "its security settings differ", "--security.allow-downgrade=true")
+    expect_warning(first, f"{site.address(3)} is refused")
+    assert not is_open(weak)
+    for number in (3, 2, 1):
+        restart(number, "--security.allow-downgrade=true").wait_ready()
+        assert is_open(site.nodes[number])
+    expect_warning(site.nodes[1], f"member {site.address(3)} has security.allow-downgrade=true")
+    restart(3).wait_ready()
 
 
-def test_status_reports_absent_members() -> None:
-    with site("absent") as s:
-        start_three(s)
-        first = s.nodes[1]
-        expect_tolerance(first, 1)
-        assert "Can fail:       1 more node\n" in run_musterctl(first, "status").stdout
-        s.nodes[3].kill9()
-        expect_tolerance(first, 0)
-        expect_warning(first, f"musterctl member remove {s.address(3)}")
-
-        s.nodes[2].kill9()
-        wait_until(lambda: members(first).get(s.address(3), {}).get("neededBy")
-                   == list(range(PARTITIONS)), READY_S,
-                   lambda: f"all partitions need the absent member: {members(first)}", 0.2)
-        for number in (2, 3):
-            s.nodes[number].start(wait=False)
-        s.expect_members(1, 2, 3)
-
-        expect_removal_explained(s, 3)
+def test_replaces_the_next_disk_as_soon_as_all_are_ready(site: Site) -> None:
+    start_three(site)
+    for number in (1, 2):
+        site.lose_disk(number)
+        fresh = site.start(number, *founding(site, 1, 2, 3))
+        wait_until(lambda fresh=fresh: "UP" in readiness(fresh), READY_S,
+                   f"{fresh.address} is ready", 0.005)
+        # A partition whose leadership is moving reports no voters.
+        listed = json.loads(call(fresh, "GET", "/muster/v1/cluster/members")[1])
+        [own] = [each for each in listed["members"] if each["address"] == fresh.address]
+        assert own["votes"] == listed["groupsKnown"], f"ready before it votes: {listed}"
+    site.expect_members(1, 2, 3)
+    site.expect_votes(1, 3 * PARTITIONS)
 
 
-def expect_removal_explained(s: Site, number: int) -> None:
-    removed, reason = s.nodes[number], "the node was removed from the cluster"
-    removal = ("member", "remove", s.address(number), "--wait")
+def test_status_reports_absent_members(site: Site) -> None:
+    start_three(site)
+    first = site.nodes[1]
+    expect_tolerance(first, 1)
+    assert "Can fail:       1 more node\n" in run_musterctl(first, "status").stdout
+    site.nodes[3].kill9()
+    expect_tolerance(first, 0)
+    expect_warning(first, f"musterctl member remove {site.address(3)}")
+
+    site.nodes[2].kill9()
+    wait_until(lambda: members(first).get(site.address(3), {}).get("neededBy")
+               == list(range(PARTITIONS)), READY_S,
+               lambda: f"all partitions need the absent member: {members(first)}", 0.2)
+    for number in (2, 3):
+        site.nodes[number].start(wait=False)
+    site.expect_members(1, 2, 3)
+
+    expect_removal_explained(site, 3)
+
+
+def expect_removal_explained(site: Site, number: int) -> None:
+    removed, reason = site.nodes[number], "the node was removed from the cluster"
+    removal = ("member", "remove", site.address(number), "--wait")
     removed.wait_ready()
     with contextlib.closing(GrpcConnection(removed.host, removed.port + SDK_OFFSET)) as sdk:
-        assert run_musterctl(s.nodes[1], *removal).returncode == 0
+        assert run_musterctl(site.nodes[1], *removal).returncode == 0
         wait_until(lambda: reason in readiness(removed), READY_S, "the node knows of its removal")
         # After a code from 300 to 399, the Go and Python SDKs would stay on this node.
         refusal = sdk.call("HealthCheckRequest", {}, "internal")[1]
@@ -198,18 +194,17 @@ def need_own_process_ids() -> None:
         raise SkipError("needs root, for PID namespaces")
 
 
-def test_nodes_with_equal_process_ids_form_a_cluster() -> None:
+def test_nodes_with_equal_process_ids_form_a_cluster(site: Site) -> None:
     """They also share this machine's MAC addresses, as some containers do."""
     need_own_process_ids()
-    with site("containers") as s:
-        s.wrap = OWN_PROCESS_IDS
-        for number in (1, 2):
-            s.start(number, *founding(s, 1, 2))
-        s.fill(1)
-        s.expect_members(1, 2)
+    site.wrap = OWN_PROCESS_IDS
+    for number in (1, 2):
+        site.start(number, *founding(site, 1, 2))
+    site.fill(1)
+    site.expect_members(1, 2)
 
 
-def test_nodes_without_ipv4_form_a_cluster() -> None:
+def test_nodes_without_ipv4_form_a_cluster(stack: contextlib.ExitStack) -> None:
     """Their network has no IPv4 address at all, and each node has the process ID 1."""
     need_own_process_ids()
     if missing_for_namespaces() or not Path("/proc/net/if_inet6").exists():
@@ -218,23 +213,22 @@ def test_nodes_without_ipv4_form_a_cluster() -> None:
     addresses = [f"[{host}]:8848" for host in hosts]
     setup = ["ip link set lo up", "ip -4 address flush dev lo",
              *(f"ip address add {host}/128 dev lo nodad" for host in hosts), "echo", "cat"]
-    with contextlib.ExitStack() as stack:
-        network = stack.enter_context(subprocess.Popen(
-            ["unshare", "--net", "sh", "-ec", "; ".join(setup)], stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE))
-        assert network.stdout and network.stdout.readline(), "the network was not set up"
-        inside = ["nsenter", "--target", str(network.pid), "--net"]
-        for number, host in enumerate(hosts):
-            node = stack.enter_context(contextlib.closing(Server(
-                host=host, port=8848, name=f"ipv6-{number}", wrap=[*inside, *OWN_PROCESS_IDS],
-                args=["--join", ",".join(addresses), "--bootstrap-expect", "2",
-                      "--storage.partitions=3"], env={"MUSTER_CLUSTER_JOIN_TOKEN": TOKEN})))
-            node.start(wait=False)
+    network = stack.enter_context(subprocess.Popen(
+        ["unshare", "--net", "sh", "-ec", "; ".join(setup)], stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE))
+    assert network.stdout and network.stdout.readline(), "the network was not set up"
+    inside = ["nsenter", "--target", str(network.pid), "--net"]
+    for number, host in enumerate(hosts):
+        node = stack.enter_context(contextlib.closing(Server(
+            host=host, port=8848, name=f"ipv6-{number}", wrap=[*inside, *OWN_PROCESS_IDS],
+            args=["--join", ",".join(addresses), "--bootstrap-expect", "2",
+                  "--storage.partitions=3"], env={"MUSTER_CLUSTER_JOIN_TOKEN": TOKEN})))
+        node.start(wait=False)
 
-        def musterctl(*words: str) -> subprocess.CompletedProcess[str]:
-            return subprocess.run([*inside, Path(node.binary).with_name("musterctl"), *words],
-                                  input="content", capture_output=True, text=True, check=False)
-        wait_until(lambda: musterctl("config", "put", "a", "--node", addresses[0]).returncode == 0,
-                   READY_S, node.log_tail, 0.2)
-        wait_until(lambda: musterctl("config", "get", "a", "--node", addresses[1]).stdout
-                   == "content", READY_S, node.log_tail, 0.2)
+    def musterctl(*words: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([*inside, Path(node.binary).with_name("musterctl"), *words],
+                              input="content", capture_output=True, text=True, check=False)
+    wait_until(lambda: musterctl("config", "put", "a", "--node", addresses[0]).returncode == 0,
+               READY_S, node.log_tail, 0.2)
+    wait_until(lambda: musterctl("config", "get", "a", "--node", addresses[1]).stdout
+               == "content", READY_S, node.log_tail, 0.2)

@@ -1,16 +1,16 @@
 """A cluster of the released version that becomes one of today's, node by node."""
 
 import functools
-import os
 import time
-from pathlib import Path
+from contextlib import closing
 
-from harness.support.connection import Connection
-from harness.support.server import ROOT, Server, wait_until
+from harness.support.http_client import Response, fetch
+from harness.support.server import Server, wait_until
 from system.cluster.history import OK
 from system.cluster.moving import Crowd
 from system.cluster.stage import Stage
 from system.upgrade import RELEASES
+from system.upgrade.fixtures import TODAY
 
 # Of the node that is stopped: its clients go first.
 STOP_S = 30
@@ -45,45 +45,38 @@ def expect_filled(stage: Stage, keys: list[str]) -> None:
         client.close()
 
 
-def make_administrator(node: Server) -> tuple[int, str]:
-    connection = Connection(node.address)
-    try:
-        return connection.call("POST", "/nacos/v3/auth/user/admin", password="Upgraded-1")
-    finally:
-        connection.close()
+def make_administrator(node: Server) -> Response:
+    form = {"password": "Upgraded-1"}
+    return fetch("POST", node.url("/v3/auth/user/admin"), form=form, timeout_s=10)
 
 
 def expect_no_accounts(node: Server) -> None:
     """Old nodes would skip them, and still not have them once they are new."""
-    status, said = make_administrator(node)
-    assert status != 200 and "update it first" in said, f"{node.name} says {status} {said}"
+    refusal = make_administrator(node)
+    assert refusal.status != 200 and "update it first" in refusal.text, f"{node.name}: {refusal}"
 
 
 def expect_accounts(stage: Stage) -> None:
-    wait_until(lambda: make_administrator(stage.nodes[0])[0] == 200, STOP_S,
+    wait_until(lambda: make_administrator(stage.nodes[0]).status == 200, STOP_S,
                "an administrator once all nodes are new")
-    for node in stage.nodes:
-        connection = Connection(node.address)
-        wait_until(lambda connection=connection: connection.call(
-            "POST", "/nacos/v3/auth/user/login", username="nacos",
-            password="Upgraded-1")[0] == 200, STOP_S, f"the administrator at {node.name}")
-        connection.close()
+    form = {"username": "nacos", "password": "Upgraded-1"}
+    for url in (node.url("/v3/auth/user/login") for node in stage.nodes):
+        wait_until(lambda url=url: fetch("POST", url, form=form, timeout_s=10).status == 200,
+                   STOP_S, f"a login at {url}")
 
 
 def upgrade_in_turn(stage: Stage, knows_accounts: bool = False) -> None:
     """`knows_accounts` says whether the released version already has accounts."""
-    today = Path(os.environ.get("MUSTERD", ROOT / "build/release/musterd"))
     keys = [f"old-{number}/d" for number in range(60)]
     writer = stage.client(stage.nodes[0], "writer")
     for key in keys:
         assert writer.publish(key, f"{key} of old") == (OK, None), f"{key} was not taken"
     writer.close()
-    crowd = Crowd(stage.nodes, stage.nodes[0])
-    try:
+    with closing(Crowd(stage.nodes, stage.nodes[0])) as crowd:
         for number, node in enumerate(stage.nodes):
             since = time.monotonic_ns()
             stop(stage, crowd, node)
-            node.binary = str(today)
+            node.binary = str(TODAY)
             stage.cluster.start([node])
             stage.wait_for_progress(since, f"{node.name} was upgraded")
             stage.wait_for_writes_at(node)
@@ -95,8 +88,6 @@ def upgrade_in_turn(stage: Stage, knows_accounts: bool = False) -> None:
                 crowd.look_until(crowd.settled, "clients of a node that died are back")
             expect_filled(stage, keys)
         expect_accounts(stage)
-    finally:
-        crowd.close()
 
 
 # Each release with the function that upgrades its cluster.

@@ -1,34 +1,16 @@
 """A row that one node alone has is found by comparing the members' tables, and goes."""
 
 import subprocess
-import urllib.error
-import urllib.parse
-import urllib.request
 from pathlib import Path
 
+from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
+from system.cluster.growing import CONFIGS, shows
 from system.cluster.stage import Stage
 
-GROUP, DATA_ID = "compared", "row"
+GROUP = DATA_ID = "compared"
 FOUND_S_MAX = 60
 FOUND = "differs from the majority's; its replica"
-
-
-def content(node: Server) -> str | None:
-    """As the node shows it; None if it does not answer."""
-    names = urllib.parse.urlencode({"group": GROUP, "dataId": DATA_ID})
-    try:
-        with urllib.request.urlopen(node.url(f"/v1/cs/configs?{names}"), timeout=10) as answer:
-            return answer.read().decode()
-    except (urllib.error.URLError, OSError):
-        return None
-
-
-def publish(node: Server, text: str) -> None:
-    form = urllib.parse.urlencode({"group": GROUP, "dataId": DATA_ID, "content": text})
-    with urllib.request.urlopen(node.url("/v1/cs/configs"), form.encode(),
-                                timeout=10) as answer:
-        assert answer.read() == b"true", "the config was not published"
 
 
 def change_row(node: Server, text: str) -> None:
@@ -42,11 +24,12 @@ def change_row(node: Server, text: str) -> None:
 def wrong_rows(stage: Stage) -> None:
     """Each node in turn; clients go on writing elsewhere."""
     stage.expects_differences = True
-    publish(stage.nodes[0], "right")
+    form = {"group": GROUP, "dataId": DATA_ID, "content": "right"}
+    assert fetch("POST", stage.nodes[0].url(CONFIGS), form=form, timeout_s=10).ok().text == "true"
     found = 0
     for number in stage.rounds(2):
         node = stage.nodes[number % len(stage.nodes)]
-        wait_until(lambda node=node: content(node) == "right", FOUND_S_MAX,
+        wait_until(lambda node=node: shows(node, DATA_ID, "right"), FOUND_S_MAX,
                    f"{node.name} has the row")
         assert node.stop(30) == 0, f"{node.name} did not end well"
         change_row(node, f"wrong-{number}")
@@ -55,7 +38,7 @@ def wrong_rows(stage: Stage) -> None:
         wait_until(lambda since=since: any(FOUND in each.log_text()[begun:]
                                            for each, begun in since.items()),
                    FOUND_S_MAX, f"the wrong row of {node.name} is found")
-        wait_until(lambda node=node: content(node) == "right", FOUND_S_MAX,
+        wait_until(lambda node=node: shows(node, DATA_ID, "right"), FOUND_S_MAX,
                    f"{node.name} shows what the others show")
         found += 1
     stage.figures["wrong_rows"] = found

@@ -105,14 +105,11 @@ def test_credentials_in_requests(nodes: list[Server]) -> None:
     for who, expected in ((ANN, 404), (WRONG, 403), (ADMIN, 404)):
         status, text = read(node, who)
         assert status == expected, f"{who['username']}: {status}, {text}"
-    sdk = GrpcConnection(node.host, node.sdk_port, MAX_WAIT_S)
-    try:
+    with closing(GrpcConnection(node.host, node.sdk_port, MAX_WAIT_S)) as sdk:
         for who, expected in ((ANN, NO_CONFIG), (WRONG, 403), (ADMIN, NO_CONFIG)):
             sdk.shown = who
             answer = sdk.call("ConfigQueryRequest", {**CONFIG, "tenant": ""})[1]
             assert answer["errorCode"] == expected, f"{who['username']}: {answer}"
-    finally:
-        sdk.close()
 
 
 def test_directory_outage(nodes: list[Server], directory: Slapd) -> None:

@@ -9,7 +9,6 @@ import signal
 import socket
 import ssl
 import subprocess
-import tempfile
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -40,17 +39,12 @@ def musterctl(*words: str | Path) -> subprocess.CompletedProcess[str]:
     return run(MUSTERCTL, *words)
 
 
-@contextlib.contextmanager
-def folder() -> Iterator[Path]:
-    with tempfile.TemporaryDirectory(prefix="muster-operations-") as name:
-        yield Path(name)
-
-
-def make_certificates(at: Path) -> tuple[str, ...]:
-    made = musterctl("tls", "init", "--dir", at, "--node", "127.0.0.1,other")
+def make_certificates(folder: Path) -> tuple[str, ...]:
+    made = musterctl("tls", "init", "--dir", folder, "--node", "127.0.0.1,other")
     assert made.returncode == 0, made.stderr
-    return (f"--cluster.tls.ca={at}/ca.crt", f"--cluster.tls.certificate={at}/127.0.0.1.crt",
-            f"--cluster.tls.key={at}/127.0.0.1.key")
+    return (f"--cluster.tls.ca={folder}/ca.crt",
+            f"--cluster.tls.certificate={folder}/127.0.0.1.crt",
+            f"--cluster.tls.key={folder}/127.0.0.1.key")
 
 
 def said_after(node: Server, begin: int, words: str) -> None:
@@ -59,38 +53,46 @@ def said_after(node: Server, begin: int, words: str) -> None:
                lambda: f"the log says '{words}':\n{node.log_tail(5)}")
 
 
+def reload(node: Server, *expected: str) -> str:
+    """Sends SIGHUP and waits for these messages. Returns what the node has logged since."""
+    begin = len(node.log_text())
+    node.process.send_signal(signal.SIGHUP)
+    for words in expected:
+        said_after(node, begin, words)
+    return str(node.log_text()[begin:])
+
+
 # -- settings -------------------------------------------------------------------
 
 
-def test_invalid_settings_stop_the_start() -> None:
+def test_invalid_settings_stop_the_start(folder: Path) -> None:
     """Each ends the start with code 2; --check-config finds the same and changes nothing."""
     family = PortFamily()
     own = f"127.0.0.1:{family.port}"
-    with folder() as at:
-        tls = make_certificates(at / "tls")
-        mine = ("--members", own)
-        rows: list[tuple[str, tuple[str, ...]]] = [
-            ("not in the member list", ("--members", "127.0.0.1:1,127.0.0.1:2")),
-            ("remote.grpc.listen.ip", ("--remote.grpc.listen.ip=203.0.113.7",)),
-            ("would be used twice", (*mine, "--server.grpc.port.offset=1001")),
-            ("dns.port: port 8500 would be used twice",
-             ("--consul.enabled=true", "--dns.enabled=true", "--dns.port=8500")),
-            ("is this server itself", ("--dns.enabled=true", "--dns.upstream=127.0.0.1:8600")),
-            ("data.dir", (f"--data.dir={MUSTERD}/data",)),
-            ("log.file", (f"--log.file={MUSTERD}/muster.log",)),
-            ("cluster.tls.ca", (*mine, *tls, f"--cluster.tls.ca={at}/none.crt")),
-            ("cluster.tls.key", (*mine, *tls, f"--cluster.tls.key={at}/tls/other.key")),
-            ("not valid for 127.0.0.1",
-             (*mine, *tls, f"--cluster.tls.key={at}/tls/other.key",
-              f"--cluster.tls.certificate={at}/tls/other.crt")),
-        ]
-        for word, arguments in rows:
-            usual = ("--bind", "127.0.0.1", "--port", str(family.port), "--data", at / "data")
-            for mode in (("--check-config",), ()):
-                done = run(MUSTERD, *usual, *arguments, *mode, cwd=str(at))
-                assert done.returncode == SETTINGS_CODE and word in done.stderr, (
-                    f"{arguments} {mode}: {done.returncode}\n{done.stderr}")
-            assert not (at / "data").exists(), f"{arguments}: the data directory was made"
+    tls = make_certificates(folder / "tls")
+    mine = ("--members", own)
+    rows: list[tuple[str, tuple[str, ...]]] = [
+        ("not in the member list", ("--members", "127.0.0.1:1,127.0.0.1:2")),
+        ("remote.grpc.listen.ip", ("--remote.grpc.listen.ip=203.0.113.7",)),
+        ("would be used twice", (*mine, "--server.grpc.port.offset=1001")),
+        ("dns.port: port 8500 would be used twice",
+         ("--consul.enabled=true", "--dns.enabled=true", "--dns.port=8500")),
+        ("is this server itself", ("--dns.enabled=true", "--dns.upstream=127.0.0.1:8600")),
+        ("data.dir", (f"--data.dir={MUSTERD}/data",)),
+        ("log.file", (f"--log.file={MUSTERD}/muster.log",)),
+        ("cluster.tls.ca", (*mine, *tls, f"--cluster.tls.ca={folder}/none.crt")),
+        ("cluster.tls.key", (*mine, *tls, f"--cluster.tls.key={folder}/tls/other.key")),
+        ("not valid for 127.0.0.1",
+         (*mine, *tls, f"--cluster.tls.key={folder}/tls/other.key",
+          f"--cluster.tls.certificate={folder}/tls/other.crt")),
+    ]
+    for word, arguments in rows:
+        usual = ("--bind", "127.0.0.1", "--port", str(family.port), "--data", folder / "data")
+        for mode in (("--check-config",), ()):
+            done = run(MUSTERD, *usual, *arguments, *mode, cwd=str(folder))
+            assert done.returncode == SETTINGS_CODE and word in done.stderr, (
+                f"{arguments} {mode}: {done.returncode}\n{done.stderr}")
+        assert not (folder / "data").exists(), f"{arguments}: the data directory was made"
     family.release()
 
 
@@ -119,14 +121,13 @@ def test_check_before_the_first_start() -> None:
     assert "--consul.enabled=true" in shown and not re.search("TEXT|--deployment", shown), shown
 
 
-def test_warns_of_a_size_without_a_unit() -> None:
-    with folder() as at:
-        for setting, warns in (("limits.memory=512", True), ("storage.config-cache-size=128", True),
-                               ("limits.memory=512MB", False), ("limits.memory=0", False),
-                               ("log.file-size=1024", False), ("log.file-count=128", False)):
-            done = run(MUSTERD, "--check-config", "--bind=127.0.0.1", f"--{setting}", cwd=str(at))
-            hint = f"is a number of bytes; did you mean {setting.split('=')[1]}MB?"
-            assert done.returncode == 0 and (hint in done.stdout + done.stderr) == warns, done
+def test_warns_of_a_size_without_a_unit(folder: Path) -> None:
+    for setting, warns in (("limits.memory=512", True), ("storage.config-cache-size=128", True),
+                           ("limits.memory=512MB", False), ("limits.memory=0", False),
+                           ("log.file-size=1024", False), ("log.file-count=128", False)):
+        done = run(MUSTERD, "--check-config", "--bind=127.0.0.1", f"--{setting}", cwd=str(folder))
+        hint = f"is a number of bytes; did you mean {setting.split('=')[1]}MB?"
+        assert done.returncode == 0 and (hint in done.stdout + done.stderr) == warns, done
 
 
 def test_check_config_beside_a_running_node() -> None:
@@ -146,58 +147,50 @@ def test_check_config_beside_a_running_node() -> None:
 # -- reloads --------------------------------------------------------------------
 
 
-def test_sighup_reloads_settings_and_reopens_logs() -> None:
+def test_sighup_reloads_settings_and_reopens_logs(folder: Path) -> None:
     """SIGHUP: the level changes, log files are opened again, a broken file changes nothing."""
-    with folder() as at:
-        config, log = at / "muster.yml", at / "muster.log"
-        config.write_text("muster:\n  log:\n    level: info\n")
-        with Server(name="operations-reload",
-                    args=["--config", str(config), f"--log.file={log}"]) as node:
-            def hup(text: str, expected: str) -> str:
-                config.write_text(text)
-                begin = len(node.log_text())
-                node.process.send_signal(signal.SIGHUP)
-                said_after(node, begin, expected)
-                return str(node.log_text()[begin:])
+    config, log = folder / "muster.yml", folder / "muster.log"
+    config.write_text("muster:\n  log:\n    level: info\n")
+    with Server(name="operations-reload",
+                args=["--config", str(config), f"--log.file={log}"]) as node:
+        def hup(text: str, expected: str) -> str:
+            config.write_text(text)
+            return reload(node, expected)
 
-            publish(node, "before")
-            assert "before" not in node.log_text()
-            log.rename(at / "muster.log.1")
-            hup("muster:\n  log:\n    level: debug\n", "changed: muster.log.level")
-            assert log.exists(), "the log file was not opened again"
-            publish(node, "secret-words")
-            said_after(node, 0, "config publish public/operations/key")
-            assert "secret-words" not in node.log_text(), "contents are in the log"
-            log.rename(at / "muster.log.2")
-            hup("muster: [", "keeping the current settings")
-            wait_until(lambda: log.exists() and "keeping the current settings" in log.read_text(),
-                       SAID_S, "the log file is opened again")
-            said = hup("muster:\n  log:\n    level: debug\n  cluster.tls:\n    ca: a\n"
-                       "    certificate: b\n    key: c\n", "only after a restart")
-            assert "cluster certificates" not in said, said
-            said = hup("muster:\n  log:\n    level: info\n  server.http.workers: 3\n",
-                       "only after a restart")
-            assert "restart: muster.server.http.workers" in said, said
-            assert node.stop() == 0
+        publish(node, "before")
+        assert "before" not in node.log_text()
+        log.rename(folder / "muster.log.1")
+        hup("muster:\n  log:\n    level: debug\n", "changed: muster.log.level")
+        assert log.exists(), "the log file was not opened again"
+        publish(node, "secret-words")
+        said_after(node, 0, "config publish public/operations/key")
+        assert "secret-words" not in node.log_text(), "contents are in the log"
+        log.rename(folder / "muster.log.2")
+        hup("muster: [", "keeping the current settings")
+        wait_until(lambda: log.exists() and "keeping the current settings" in log.read_text(),
+                   SAID_S, "the log file is opened again")
+        said = hup("muster:\n  log:\n    level: debug\n  cluster.tls:\n    ca: a\n"
+                   "    certificate: b\n    key: c\n", "only after a restart")
+        assert "cluster certificates" not in said, said
+        said = hup("muster:\n  log:\n    level: info\n  server.http.workers: 3\n",
+                   "only after a restart")
+        assert "restart: muster.server.http.workers" in said, said
+        assert node.stop() == 0
 
 
-def test_reload_refuses_a_new_invalid_value() -> None:
+def test_reload_refuses_a_new_invalid_value(folder: Path) -> None:
     """Some invalid values do not stop a start, but a reload must not reset them to the default."""
-    with folder() as at:
-        config = at / "muster.yml"
-        config.write_text("cluster.replicas: 5\nlocality-weight: heavy\n")
-        with Server(name="operations-invalid-reload", args=["--config", str(config)]) as node:
-            def hup(replicas: int, expected: str) -> str:
-                config.write_text(f"cluster.replicas: {replicas}\n\nlocality-weight: heavy\n")
-                begin = len(node.log_text())
-                node.process.send_signal(signal.SIGHUP)
-                said_after(node, begin, expected)
-                return str(node.log_text()[begin:])
+    config = folder / "muster.yml"
+    config.write_text("cluster.replicas: 5\nlocality-weight: heavy\n")
+    with Server(name="operations-invalid-reload", args=["--config", str(config)]) as node:
+        def hup(replicas: int, expected: str) -> str:
+            config.write_text(f"cluster.replicas: {replicas}\n\nlocality-weight: heavy\n")
+            return reload(node, expected)
 
-            for _ in range(2):
-                hup(7, "keeping the current settings: muster.cluster.replicas: '7' is invalid")
-            assert "changed:" not in hup(5, "reloaded settings")
-            hup(3, "changed: muster.cluster.replicas")
+        for _ in range(2):
+            hup(7, "keeping the current settings: muster.cluster.replicas: '7' is invalid")
+        assert "changed:" not in hup(5, "reloaded settings")
+        hup(3, "changed: muster.cluster.replicas")
 
 
 def publish(node: Server, content: str) -> None:
@@ -214,59 +207,52 @@ def certificate_of(node: Server, certs: Path) -> bytes:
         return secured.getpeercert(binary_form=True) or b""
 
 
-def test_renews_certificates() -> None:
+def test_renews_certificates(folder: Path) -> None:
     """New certificates are shown after SIGHUP; files that do not do change nothing."""
-    family = PortFamily()
-    with folder() as at:
-        tls = make_certificates(at)
-        with Server(port=family.port, name="operations-tls",
-                    args=["--members", f"127.0.0.1:{family.port}", *tls]) as node:
-            first = certificate_of(node, at)
-            for name in ("127.0.0.1.crt", "127.0.0.1.key"):
-                (at / name).rename(at / f"{name}.old")
-            begin = len(node.log_text())
-            node.process.send_signal(signal.SIGHUP)
-            said_after(node, begin, "keeping the current settings: cluster.tls.certificate")
-            assert certificate_of(node, at) == first
-            renewed = musterctl("tls", "init", "--dir", at, "--node", "127.0.0.1")
-            assert renewed.returncode == 0, renewed.stderr
-            node.process.send_signal(signal.SIGHUP)
-            said_after(node, begin, "reloaded cluster certificates")
-            assert certificate_of(node, at) != first
-    family.release()
+    tls = make_certificates(folder)
+    node = Server(name="operations-tls", args=tls)
+    with Cluster([node]):
+        first = certificate_of(node, folder)
+        for name in ("127.0.0.1.crt", "127.0.0.1.key"):
+            (folder / name).rename(folder / f"{name}.old")
+        reload(node, "keeping the current settings: cluster.tls.certificate")
+        assert certificate_of(node, folder) == first
+        renewed = musterctl("tls", "init", "--dir", folder, "--node", "127.0.0.1")
+        assert renewed.returncode == 0, renewed.stderr
+        reload(node, "reloaded cluster certificates")
+        assert certificate_of(node, folder) != first
 
 
-def test_serves_https() -> None:
+def test_serves_https(folder: Path) -> None:
     """HTTPS beside HTTP on one port, and only HTTPS if wanted; files that are replaced are
     shown to new clients without a word from anybody."""
-    with folder() as at:
-        make_certificates(at)
-        with Server(name="operations-https",
-                    args=[f"--tls.cert=file:{at}/127.0.0.1.crt",
-                          f"--tls.key=file:{at}/127.0.0.1.key"]) as node:
-            trusted = ssl.create_default_context(cafile=str(at / "ca.crt"))
-            path = f"{node.address}/nacos/v3/admin/core/state/liveness"
+    make_certificates(folder)
+    with Server(name="operations-https",
+                args=[f"--tls.cert=file:{folder}/127.0.0.1.crt",
+                      f"--tls.key=file:{folder}/127.0.0.1.key"]) as node:
+        trusted = ssl.create_default_context(cafile=str(folder / "ca.crt"))
+        path = f"{node.address}/nacos/v3/admin/core/state/liveness"
 
-            def shown() -> bytes:
-                with (socket.create_connection((node.host, node.port), 10) as plain,
-                      trusted.wrap_socket(plain, server_hostname=node.host) as secured):
-                    return secured.getpeercert(binary_form=True) or b""
+        def shown() -> bytes:
+            with (socket.create_connection((node.host, node.port), 10) as plain,
+                  trusted.wrap_socket(plain, server_hostname=node.host) as secured):
+                return secured.getpeercert(binary_form=True) or b""
 
-            for url in (f"http://{path}", f"https://{path}"):
-                fetch("GET", url, tls=trusted).ok()
-            first = shown()
-            for name in ("127.0.0.1.crt", "127.0.0.1.key"):
-                (at / name).unlink()
-            renewed = musterctl("tls", "init", "--dir", at, "--node", "127.0.0.1")
-            assert renewed.returncode == 0, renewed.stderr
-            wait_until(lambda: shown() != first, SAID_S, "the new certificate is shown")
-            node.stop()
-            node.args.append("--tls.compatibility=false")
-            node.start(wait=False)
-            wait_until(lambda: connects(node), SAID_S, "the node listens")
-            fetch("GET", f"https://{path}", tls=trusted).ok()
-            refused = fetch("GET", f"http://{path}")
-            assert refused.status == 400 and "https://" in refused.text, refused
+        for url in (f"http://{path}", f"https://{path}"):
+            fetch("GET", url, tls=trusted).ok()
+        first = shown()
+        for name in ("127.0.0.1.crt", "127.0.0.1.key"):
+            (folder / name).unlink()
+        renewed = musterctl("tls", "init", "--dir", folder, "--node", "127.0.0.1")
+        assert renewed.returncode == 0, renewed.stderr
+        wait_until(lambda: shown() != first, SAID_S, "the new certificate is shown")
+        node.stop()
+        node.args.append("--tls.compatibility=false")
+        node.start(wait=False)
+        wait_until(lambda: connects(node), SAID_S, "the node listens")
+        fetch("GET", f"https://{path}", tls=trusted).ok()
+        refused = fetch("GET", f"http://{path}")
+        assert refused.status == 400 and "https://" in refused.text, refused
 
 
 def connects(node: Server) -> bool:
@@ -279,10 +265,7 @@ def test_standalone_node_ignores_cluster_certificates() -> None:
     """A standalone node does not say that it read certificates: it has no use for them."""
     with Server(name="operations-alone", args=["--cluster.tls.ca=a", "--cluster.tls.certificate=b",
                                                "--cluster.tls.key=c"]) as node:
-        begin = len(node.log_text())
-        node.process.send_signal(signal.SIGHUP)
-        said_after(node, begin, "reloaded settings")
-        assert "certificates" not in node.log_text()[begin:], node.log_tail(5)
+        assert "certificates" not in reload(node, "reloaded settings")
 
 
 def lives(pid: int) -> bool:
@@ -294,15 +277,15 @@ def lives(pid: int) -> bool:
 
 
 @contextlib.contextmanager
-def at_terminal(at: Path, shell: str) -> Iterator[tuple[int, int]]:
+def at_terminal(folder: Path, shell: str) -> Iterator[tuple[int, int]]:
     """A terminal, and the id of the `shell` that has started a node there, which ends at last."""
     family = PortFamily()
-    log, node = at / "log", at / "id"
+    log, node = folder / "log", folder / "id"
     pid, terminal = pty.fork()
     if pid == 0:
-        os.chdir(at)
+        os.chdir(folder)
         os.execvp("bash", ["bash", "-c", shell, "bash", MUSTERD, "--bind", "127.0.0.1", "--port",
-                           str(family.port), "--data", str(at / "data"), f"--log.file={log}"])
+                           str(family.port), "--data", str(folder / "data"), f"--log.file={log}"])
     try:
         wait_until(lambda: node.exists() and log.exists() and "SDK gRPC on" in log.read_text(),
                    SAID_S, "the node serves")
@@ -320,22 +303,22 @@ def at_terminal(at: Path, shell: str) -> Iterator[tuple[int, int]]:
         family.release()
 
 
-def test_ends_with_its_terminal() -> None:
+def test_ends_with_its_terminal(folder: Path) -> None:
     """A closed terminal ends what was started there, as with any program."""
-    with folder() as at, at_terminal(at, 'echo $$ >id; exec "$@"') as (terminal, _):
+    with at_terminal(folder, 'echo $$ >id; exec "$@"') as (terminal, _):
         os.close(terminal)
 
 
-def test_outlives_its_shell() -> None:
+def test_outlives_its_shell(folder: Path) -> None:
     """A node that was left behind at a terminal, since closed, reloads at SIGHUP like any other."""
     leave = ('set -m; "$@" >/dev/null 2>&1 & echo $! >id; '
              'until grep -qs "SDK gRPC on" log; do sleep 0.1; done')
-    with folder() as at, at_terminal(at, leave) as (terminal, shell):
+    with at_terminal(folder, leave) as (terminal, shell):
         wait_until(lambda: not lives(shell), SAID_S, "the shell ends")
         os.close(terminal)
-        node = int((at / "id").read_text())
+        node = int((folder / "id").read_text())
         os.kill(node, signal.SIGHUP)
-        wait_until(lambda: "reloaded settings" in (at / "log").read_text(), SAID_S,
+        wait_until(lambda: "reloaded settings" in (folder / "log").read_text(), SAID_S,
                    "the node reads its settings again")
         os.kill(node, signal.SIGTERM)
 
@@ -375,37 +358,31 @@ def test_adds_a_member_that_has_just_left() -> None:
     assert added.returncode == 0 and added.stdout == "127.0.0.1:2: join started\n", added
 
 
-def test_reports_missing_members() -> None:
+def test_reports_missing_members(cluster: Cluster) -> None:
     """Two of three are gone: the third says so, in musterctl, log and metrics."""
-    nodes = [Server(ready_s=60, name=f"operations-n{number}") for number in (1, 2, 3)]
-    cluster = Cluster(nodes)
-    try:
-        cluster.start()
-        left, *gone = nodes
+    left, *gone = cluster.nodes
 
-        def all_well() -> bool:
-            whole = musterctl("member", "--node", left.address, "list")
-            return whole.returncode == 0 and not whole.stderr
-        # Members hear of each other's readiness a moment later.
-        wait_until(all_well, SAID_S, "musterctl has nothing to complain of", 0.2)
-        begin = len(left.log_text())
-        for node in gone:
-            node.kill9()
+    def all_well() -> bool:
+        whole = musterctl("member", "--node", left.address, "list")
+        return whole.returncode == 0 and not whole.stderr
+    # Members hear of each other's readiness a moment later.
+    wait_until(all_well, SAID_S, "musterctl has nothing to complain of", 0.2)
+    begin = len(left.log_text())
+    for node in gone:
+        node.kill9()
 
-        def is_reported() -> bool:
-            shown = musterctl("member", "list", "--node", left.address)
-            assert shown.returncode == 0 and len(shown.stdout.splitlines()) == 4, shown
-            return "partition 0 has no leader" in shown.stderr and all(
-                f"{node.address} is DOWN since 20" in shown.stderr for node in gone)
-        wait_until(is_reported, 40, "musterctl says who is missing", 0.2)
-        said_after(left, begin, "had no leader for")
-        leaderless = 'muster_raft_leaderless_seconds{partition="0"}'
-        wait_until(lambda: metric(left, leaderless) > 0, SAID_S, "the metric rises", 0.1)
-        gone[0].start()
-        said_after(left, begin, "a leader again, after")
-        wait_until(lambda: metric(left, leaderless) == 0, SAID_S, "the metric is 0 again", 0.1)
-    finally:
-        cluster.close()
+    def is_reported() -> bool:
+        shown = musterctl("member", "list", "--node", left.address)
+        assert shown.returncode == 0 and len(shown.stdout.splitlines()) == 4, shown
+        return "partition 0 has no leader" in shown.stderr and all(
+            f"{node.address} is DOWN since 20" in shown.stderr for node in gone)
+    wait_until(is_reported, 40, "musterctl says who is missing", 0.2)
+    said_after(left, begin, "had no leader for")
+    leaderless = 'muster_raft_leaderless_seconds{partition="0"}'
+    wait_until(lambda: metric(left, leaderless) > 0, SAID_S, "the metric rises", 0.1)
+    gone[0].start()
+    said_after(left, begin, "a leader again, after")
+    wait_until(lambda: metric(left, leaderless) == 0, SAID_S, "the metric is 0 again", 0.1)
 
 
 # -- limits ---------------------------------------------------------------------
@@ -421,38 +398,34 @@ def answers(node: Server) -> int:
     return fetch("GET", node.url("/v1/cs/configs?dataId=no&group=no")).status
 
 
-def test_rate_limits_are_read_from_files() -> None:
+def test_rate_limits_are_read_from_files(folder: Path) -> None:
     """Rules that are there before the node, saved by any editor and changed while it runs. One
     that cannot be read stays as it was."""
-    with folder() as at:
-        rules = at / "data/tps"
-        rules.mkdir(parents=True)
-        (rules / "ConfigQuery").write_bytes(
-            b"\xef\xbb\xbf" + one_an_hour().replace("\n", "\r\n").encode())
-        (rules / "ConfigQuary").write_text(one_an_hour())
-        with Server(name="operations-limits", data=at / "data") as node:
-            said_after(node, 0, "tps/ConfigQuary: this rule has no effect")
-            assert (answers(node), answers(node)) == (404, 503)
-            refused = 'muster_limits_refused_total{point="ConfigQuery",kind="point"}'
-            assert metric(node, refused) == 1
+    rules = folder / "data/tps"
+    rules.mkdir(parents=True)
+    (rules / "ConfigQuery").write_bytes(
+        b"\xef\xbb\xbf" + one_an_hour().replace("\n", "\r\n").encode())
+    (rules / "ConfigQuary").write_text(one_an_hour())
+    with Server(name="operations-limits", data=folder / "data") as node:
+        said_after(node, 0, "tps/ConfigQuary: this rule has no effect")
+        assert (answers(node), answers(node)) == (404, 503)
+        refused = 'muster_limits_refused_total{point="ConfigQuery",kind="point"}'
+        assert metric(node, refused) == 1
 
-            def hup(text: str, expected: str) -> None:
-                (rules / "ConfigQuery").write_text(text)
-                begin = len(node.log_text())
-                node.process.send_signal(signal.SIGHUP)
-                said_after(node, begin, expected)
-                said_after(node, begin, "reloaded settings")
+        def hup(text: str, expected: str) -> None:
+            (rules / "ConfigQuery").write_text(text)
+            reload(node, expected, "reloaded settings")
 
-            hup('{"pointRule": {"maxCount": "many"}}', "tps/ConfigQuery: maxCount is not a whole")
-            assert answers(node) == 503
-            hup(one_an_hour("monitor"), "ConfigQuery 1 in 3600 s (monitor only)")
-            assert (answers(node), answers(node)) == (404, 404)
-            hup(one_an_hour(), "ConfigQuery 1 in 3600 s")
-            assert (answers(node), answers(node)) == (404, 503)
-            begin = len(node.log_text())
-            (rules / "ConfigQuery").write_text(" \n")
-            said_after(node, begin, "rate limit rules: none")  # without a signal
-            wait_until(lambda: answers(node) == 404, SAID_S, "the limit is lifted")
+        hup('{"pointRule": {"maxCount": "many"}}', "tps/ConfigQuery: maxCount is not a whole")
+        assert answers(node) == 503
+        hup(one_an_hour("monitor"), "ConfigQuery 1 in 3600 s (monitor only)")
+        assert (answers(node), answers(node)) == (404, 404)
+        hup(one_an_hour(), "ConfigQuery 1 in 3600 s")
+        assert (answers(node), answers(node)) == (404, 503)
+        begin = len(node.log_text())
+        (rules / "ConfigQuery").write_text(" \n")
+        said_after(node, begin, "rate limit rules: none")  # without a signal
+        wait_until(lambda: answers(node) == 404, SAID_S, "the limit is lifted")
 
 
 # -- accounts ---------------------------------------------------------------------

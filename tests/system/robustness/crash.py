@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """kill -9 under write load: no acknowledged write may be lost, none may be torn.
 
 Writers publish and remove configs and register persistent instances over keep-alive
@@ -8,22 +7,14 @@ was on its way when the server died. Sometimes it is killed again while it start
 sometimes half a record stands at the end of its log, as after a power cut.
 """
 
-import argparse
 import json
 import os
-import random
-import shutil
-import statistics
-import sys
 import threading
 import time
-from pathlib import Path
+from contextlib import closing
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
-
-from harness.support.connection import Connection  # noqa: E402
-from harness.support.server import Server, wait_until  # noqa: E402
+from harness.support.connection import Connection
+from harness.support.server import wait_until
 
 WRITERS = 8
 KEYS_OF_A_WRITER = 40
@@ -211,59 +202,5 @@ def start_again(server, rng):
 
 
 def check_all(server, writers):
-    connection = Connection(server.address)
-    try:
+    with closing(Connection(server.address)) as connection:
         return [each for writer in writers for each in writer.check(connection)]
-    finally:
-        connection.close()
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--cycles", type=int, default=200 if LONG else 50)
-    parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
-    options = parser.parse_args()
-    print(f"seed {options.seed}; again: tests/system/robustness/crash.py --cycles "
-          f"{options.cycles} --seed {options.seed}", flush=True)
-    rng = random.Random(options.seed)
-    writers = [Writer(n, random.Random(rng.random())) for n in range(WRITERS)]
-    failed, lost, starts = 0, 0, []
-    server = Server(name="crash", settings=NO_PROBES | SETTINGS, ready_s=60)
-    try:
-        server.start()
-        for cycle in range(1, options.cycles + 1):
-            load_and_kill(server, writers, rng)
-            if rng.random() < TORN_SHARE:
-                tear_end(server, rng)
-            starts.append(start_again(server, rng))
-            wrong = check_all(server, writers)
-            if wrong:
-                failed += 1
-                lost += len(wrong)
-                print(f"FAIL: cycle {cycle}: {len(wrong)} keys: " + "; ".join(wrong[:5]),
-                      flush=True)
-    except AssertionError as problem:
-        failed += 1
-        print(f"FAIL: cycle {len(starts) + 1}: {problem}")
-    finally:
-        if failed:
-            kept = Path(os.environ.get("MUSTER_TEST_LOGS", ROOT / "build/test-logs"),
-                        f"crash-data-{options.seed}")
-            shutil.copytree(server.data, kept, dirs_exist_ok=True)
-            print(f"data kept in {kept}, log in {server.log_path}")
-        server.close()
-    acked = sum(writer.acked for writer in writers)
-    refused = sum(writer.refused for writer in writers)
-    if starts:
-        print(f"{acked} writes acknowledged, {refused} refused, {len(starts)} kills; start "
-              f"median {statistics.median(starts):.2f} s, longest {max(starts):.2f} s")
-    print(f"board: suite=crash acked_writes={acked} lost={lost} kills={len(starts)}")
-    if acked == 0:
-        failed += 1
-        print("FAIL: no write was acknowledged: nothing was shown")
-    print(f"{len(starts) - min(failed, len(starts))} passed, {failed} failed, 0 skipped")
-    return 1 if failed else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())

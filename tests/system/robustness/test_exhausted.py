@@ -13,6 +13,7 @@ import socket
 import threading
 import time
 from collections.abc import Callable
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
@@ -108,38 +109,35 @@ def check_while_full(server: Server, load: Load) -> None:
 
 @pytest.mark.usefixtures("mount_namespaces")
 @pytest.mark.parametrize("first_to_fill", ["tables", "log"])
-def test_full_disk(first_to_fill: str) -> None:
+def test_full_disk(first_to_fill: str, stack: ExitStack) -> None:
     settings = SETTINGS if first_to_fill == "tables" else {}
     server = Server(name="full-disk", settings=NO_PROBES | settings)
     volume = SmallVolume(server.data, VOLUME_MIB)
+    stack.callback(volume.close)
     server.wrap = list(volume.inside)
     returns = []
-    try:
-        server.start()
-        with Load(server) as load:
-            for _ in range(ROUNDS):
-                load.wait_for(load.acked, 200, "writes are taken")
-                volume.fill()
-                wait_until(lambda: not server.ready(), RETURN_S_MAX,
-                           "readiness tells that nothing can be stored")
-                load.wait_for(load.refused, 20, "writes are refused")
-                check_while_full(server, load)
-                volume.free()
-                freed = time.monotonic()
-                wait_until(server.ready, RETURN_S_MAX, "the server is ready by itself")
-                load.wait_for(load.acked, 10, "writes are taken again")
-                returns.append(time.monotonic() - freed)
-        wrong = check_all(server, load.writers)
-        assert not wrong, f"{len(wrong)} keys: " + "; ".join(wrong[:5])
-        server.kill9()
-        server.start()
-        wrong = check_all(server, load.writers)
-        assert not wrong, f"after kill -9 {len(wrong)} keys: " + "; ".join(wrong[:5])
-        print(f"board: suite=full_disk_{first_to_fill} acked_writes={load.acked()} "
-              f"refused={load.refused()} return_s_max={max(returns):.1f}", flush=True)
-    finally:
-        server.close()
-        volume.close()
+    stack.enter_context(server)
+    with Load(server) as load:
+        for _ in range(ROUNDS):
+            load.wait_for(load.acked, 200, "writes are taken")
+            volume.fill()
+            wait_until(lambda: not server.ready(), RETURN_S_MAX,
+                       "readiness tells that nothing can be stored")
+            load.wait_for(load.refused, 20, "writes are refused")
+            check_while_full(server, load)
+            volume.free()
+            freed = time.monotonic()
+            wait_until(server.ready, RETURN_S_MAX, "the server is ready by itself")
+            load.wait_for(load.acked, 10, "writes are taken again")
+            returns.append(time.monotonic() - freed)
+    wrong = check_all(server, load.writers)
+    assert not wrong, f"{len(wrong)} keys: " + "; ".join(wrong[:5])
+    server.kill9()
+    server.start()
+    wrong = check_all(server, load.writers)
+    assert not wrong, f"after kill -9 {len(wrong)} keys: " + "; ".join(wrong[:5])
+    print(f"board: suite=full_disk_{first_to_fill} acked_writes={load.acked()} "
+          f"refused={load.refused()} return_s_max={max(returns):.1f}", flush=True)
 
 
 def open_many(address: tuple[str, int]) -> list[socket.socket]:
@@ -153,30 +151,27 @@ def open_many(address: tuple[str, int]) -> list[socket.socket]:
     return found
 
 
-def test_writes_continue_without_free_descriptors() -> None:
+def test_writes_continue_without_free_descriptors(stack: ExitStack) -> None:
     server = Server(name="descriptors", settings=NO_PROBES | SETTINGS, wrap=[
         "sh", "-c", f'ulimit -n {DESCRIPTORS}; exec "$@"', "sh"])
     sockets: list[socket.socket] = []
-    try:
-        server.start()
-        assert f"open file limit is {DESCRIPTORS} " in server.log_text(), server.log_tail()
-        with Load(server) as load:
-            load.wait_for(load.acked, 100, "writes are taken")
-            for port in (server.port, server.sdk_port):
-                sockets += open_many((server.host, port))
-            assert len(sockets) > DESCRIPTORS, f"only {len(sockets)} connections were opened"
-            # Some MiB: each write buffer becomes a file or two.
-            load.wait_for(load.acked, 4000, "writes go on", 120)
-            assert load.refused() == 0, f"{load.refused()} writes were refused"
-            used = len(list(Path(f"/proc/{server.pid}/fd").iterdir()))
-            for each in sockets:
-                each.close()
-        assert "storage has stopped" not in server.log_text(), server.log_tail()
-        wait_until(lambda: status_of(server, "/v1/console/health/readiness") == 200,
-                   RETURN_S_MAX, "there is room for clients again")
-        wrong = check_all(server, load.writers)
-        assert not wrong, f"{len(wrong)} keys: " + "; ".join(wrong[:5])
-        print(f"board: suite=no_descriptors connections={len(sockets)} descriptors={used} "
-              f"of={DESCRIPTORS}", flush=True)
-    finally:
-        server.close()
+    stack.enter_context(server)
+    assert f"open file limit is {DESCRIPTORS} " in server.log_text(), server.log_tail()
+    with Load(server) as load:
+        load.wait_for(load.acked, 100, "writes are taken")
+        for port in (server.port, server.sdk_port):
+            sockets += open_many((server.host, port))
+        assert len(sockets) > DESCRIPTORS, f"only {len(sockets)} connections were opened"
+        # Some MiB: each write buffer becomes a file or two.
+        load.wait_for(load.acked, 4000, "writes go on", 120)
+        assert load.refused() == 0, f"{load.refused()} writes were refused"
+        used = len(list(Path(f"/proc/{server.pid}/fd").iterdir()))
+        for each in sockets:
+            each.close()
+    assert "storage has stopped" not in server.log_text(), server.log_tail()
+    wait_until(lambda: status_of(server, "/v1/console/health/readiness") == 200,
+               RETURN_S_MAX, "there is room for clients again")
+    wrong = check_all(server, load.writers)
+    assert not wrong, f"{len(wrong)} keys: " + "; ".join(wrong[:5])
+    print(f"board: suite=no_descriptors connections={len(sockets)} descriptors={used} "
+          f"of={DESCRIPTORS}", flush=True)

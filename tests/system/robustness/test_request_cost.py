@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 
 from harness.support import grpc_connection as h2
+from harness.support.http_client import metric
 from harness.support.nacos_payload import decode, encode
 from harness.support.server import PortFamily, Server, wait_until
 
@@ -60,10 +61,8 @@ class Node:
     def manage(self, target: str, body: Any, method: str = "PUT") -> tuple[int, bytes]:
         return send(self.consul, method, target, json.dumps(body), MANAGER)
 
-    def body_bytes(self) -> int:
-        text = send(self.server.port, "GET", "/nacos/actuator/prometheus")[1].decode()
-        return sum(int(float(line.split()[-1])) for line in text.splitlines()
-                   if line.startswith("muster_http_body_bytes"))
+    def body_bytes(self) -> float:
+        return metric(self.server, "muster_http_body_bytes")
 
     def thread_stat(self, column: int) -> dict[str, int]:
         out = {}
@@ -275,45 +274,44 @@ def test_only_frequent_requests_run_on_io_threads(node: Node) -> None:
     assert [target for port, target in others if wakes_of_workers(port, target) < 10] == []
 
 
-def test_long_lists_are_rendered_in_workers() -> None:
+def test_long_lists_are_rendered_in_workers(node: Node, stack: contextlib.ExitStack) -> None:
     count = 2100
     instances = [{"ip": "127.0.0.1", "port": n + 1, "metadata": {"k": "v" * 500}}
                  for n in range(count)]
     service = {"serviceName": "big", "groupName": "DEFAULT_GROUP", "namespace": "public"}
     value = base64.b64encode(bytes(300_000)).decode()
-    with running() as node, contextlib.ExitStack() as stack:
-        main = node.server.port
+    main = node.server.port
 
-        def listed(port: int, target: str, word: bytes) -> int:
-            return send(port, "GET", target, headers=MANAGER)[1].count(word)
+    def listed(port: int, target: str, word: bytes) -> int:
+        return send(port, "GET", target, headers=MANAGER)[1].count(word)
 
-        for first in range(0, count, 700):  # a connection can register 1000
-            sdk = stack.enter_context(contextlib.closing(node.sdk()))
-            batch = {"type": "batchRegisterInstance", "instances": instances[first:first + 700]}
-            answer = sdk.call_with("BatchInstanceRequest", json.dumps(service | batch).encode())
-            assert answer["resultCode"] == 200, answer
-        wait_until(lambda: listed(node.consul, "/v1/catalog/service/big", b"ServicePort") == count,
-                   TIMEOUT_S, "Consul shows the instances")
-        for n in range(10):
-            write = {"KV": {"Verb": "set", "Key": f"k/{n}", "Value": value}}
-            assert node.manage("/v1/txn", [write])[0] == 200
-        for port, target, word, rows in [
-                (main, "/nacos/v1/ns/instance/list?serviceName=big", b'"port"', count),
-                (main, "/nacos/v2/ns/instance/list?serviceName=big", b'"port"', count),
-                (main, "/nacos/v3/client/ns/instance/list?serviceName=big", b'"port"', count),
-                (node.consul, "/v1/health/service/big", b'"Service":{', count),
-                (node.consul, "/v1/health/service/big?passing&index=1", b'"Service":{', count),
-                (node.consul, "/v1/kv/k?recurse", b'"Key"', 10)]:
-            with node.working_in_workers(target):
-                assert listed(port, target, word) == rows, target
-        # All instances are on one node, whose checks are then found through an index.
-        health = json.loads(send(node.consul, "GET", "/v1/health/service/big", headers=MANAGER)[1])
-        assert [[check["ServiceID"] for check in row["Checks"] if check["ServiceID"]]
-                for row in health] == [[row["Service"]["ID"]] for row in health]
-        for kind, more in (("ServiceQueryRequest", {"cluster": "DEFAULT"}),
-                           ("SubscribeServiceRequest", {"clusters": "DEFAULT", "subscribe": True})):
-            with node.working_in_workers(kind):
-                assert len(sdk.call(kind, service | more)[1]["serviceInfo"]["hosts"]) == count
+    for first in range(0, count, 700):  # a connection can register 1000
+        sdk = stack.enter_context(contextlib.closing(node.sdk()))
+        batch = {"type": "batchRegisterInstance", "instances": instances[first:first + 700]}
+        answer = sdk.call_with("BatchInstanceRequest", json.dumps(service | batch).encode())
+        assert answer["resultCode"] == 200, answer
+    wait_until(lambda: listed(node.consul, "/v1/catalog/service/big", b"ServicePort") == count,
+               TIMEOUT_S, "Consul shows the instances")
+    for n in range(10):
+        write = {"KV": {"Verb": "set", "Key": f"k/{n}", "Value": value}}
+        assert node.manage("/v1/txn", [write])[0] == 200
+    for port, target, word, rows in [
+            (main, "/nacos/v1/ns/instance/list?serviceName=big", b'"port"', count),
+            (main, "/nacos/v2/ns/instance/list?serviceName=big", b'"port"', count),
+            (main, "/nacos/v3/client/ns/instance/list?serviceName=big", b'"port"', count),
+            (node.consul, "/v1/health/service/big", b'"Service":{', count),
+            (node.consul, "/v1/health/service/big?passing&index=1", b'"Service":{', count),
+            (node.consul, "/v1/kv/k?recurse", b'"Key"', 10)]:
+        with node.working_in_workers(target):
+            assert listed(port, target, word) == rows, target
+    # All instances are on one node, whose checks are then found through an index.
+    health = json.loads(send(node.consul, "GET", "/v1/health/service/big", headers=MANAGER)[1])
+    assert [[check["ServiceID"] for check in row["Checks"] if check["ServiceID"]]
+            for row in health] == [[row["Service"]["ID"]] for row in health]
+    for kind, more in (("ServiceQueryRequest", {"cluster": "DEFAULT"}),
+                       ("SubscribeServiceRequest", {"clusters": "DEFAULT", "subscribe": True})):
+        with node.working_in_workers(kind):
+            assert len(sdk.call(kind, service | more)[1]["serviceInfo"]["hosts"]) == count
 
 
 def test_large_instances_are_rendered_in_workers() -> None:

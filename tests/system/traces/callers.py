@@ -2,10 +2,8 @@
 
 import dataclasses
 import secrets
-import urllib.parse
-import urllib.request
 
-from harness.support.consul_api import MAX_WAIT_S
+from harness.support.http_client import fetch
 from harness.support.server import Server
 
 # Only what a test asks for is traced.
@@ -24,10 +22,9 @@ class Trace:
 
 def traced(url: str, method: str = "GET", **parameters: object) -> Trace:
     trace = Trace()
-    request = urllib.request.Request(f"{url}?{urllib.parse.urlencode(parameters)}", method=method,
-                                     headers=trace.headers)
-    with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
-        header = answer.headers["traceparent"] or ""
+    response = fetch(method, url, query=parameters, headers=trace.headers)
+    assert response.status < 300, response
+    header = response.headers["traceparent"] or ""
     assert header.startswith(f"00-{trace.id}-") and PARENT not in header, header
     return trace
 

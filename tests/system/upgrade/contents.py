@@ -7,9 +7,10 @@ import hashlib
 import http.client
 import itertools
 import json
-import urllib.parse
 from dataclasses import dataclass, field
 from typing import Any
+
+from harness.support.http_client import fetch
 
 # Times of this moment, not of the data.
 VOLATILE = {"lastRefTime", "lastHeartBeat", "lastHeartBeatTime"}
@@ -34,18 +35,11 @@ class Request:
 
 def ask(address: str, request: Request) -> tuple[int, http.client.HTTPMessage, bytes]:
     """Status, headers and body; parameters travel in the form or in the query."""
-    form = urllib.parse.urlencode(request.parameters)
-    target, body = "/nacos" + request.path, form
-    if request.method in ("GET", "DELETE"):
-        target, body = f"{target}?{form}", ""
-    connection = http.client.HTTPConnection(address, timeout=20)
-    try:
-        connection.request(request.method, target, body, {
-            "Content-Type": "application/x-www-form-urlencoded", **request.headers})
-        answer = connection.getresponse()
-        return answer.status, answer.headers, answer.read()
-    finally:
-        connection.close()
+    in_query = request.method in ("GET", "DELETE")
+    query, form = (request.parameters, {}) if in_query else ({}, request.parameters)
+    answer = fetch(request.method, f"http://{address}/nacos{request.path}", query=query, form=form,
+                   headers=request.headers, timeout_s=20)
+    return answer.status, answer.headers, answer.body
 
 
 # -- configs --------------------------------------------------------------------

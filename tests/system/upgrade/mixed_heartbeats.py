@@ -3,12 +3,11 @@ others kept them in memory."""
 
 import contextlib
 import time
-import urllib.request
 from pathlib import Path
 
 from harness.support.cluster import member_arguments
+from harness.support.http_client import metric
 from harness.support.server import Server, wait_until
-from system.monitoring.asking import value_in
 from system.upgrade import fixtures, mixed_consul
 from system.upgrade.exchanges import TIMEOUT_S, port
 
@@ -42,8 +41,7 @@ def beat_past_the_ttl() -> None:
 
 
 def unlogged(node: Server) -> float:
-    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=TIMEOUT_S) as response:
-        return value_in(response.read().decode(), "muster_consul_unlogged_heartbeats_total") or 0
+    return metric(node, "muster_consul_unlogged_heartbeats_total", 0)
 
 
 def upgrade_and_go_back(old_server: Path) -> None:

@@ -1,26 +1,17 @@
-#!/usr/bin/env python3
 """A simulated operator runs random sequences of the manual's procedures and common mistakes on two
 linked clusters, while clients of every API write. Needs root.
 
 Every acknowledged write must stay readable or be a listed conflict, and a status without warnings
 must mean that all copies agree. The seed fixes the steps and their choices, but not the timing.
-Environment: MUSTERD = the program (default build/release/musterd).
 """
 
-import argparse
 import datetime
 import os
 import random
-import signal
-import subprocess
-import sys
-import traceback
-from pathlib import Path
 
-sys.path[0] = str(Path(__file__).resolve().parents[2])
+import pytest
 
 from harness.support.stopping import stop_cleanly
-from system.cluster.network import enter_own_network, missing_for_namespaces
 from system.procedures import clients, steps
 from system.procedures.ledger import Ledger
 from system.procedures.sites import NAMES, SHARED, SIZE, Deployment
@@ -31,6 +22,7 @@ from system.upgrade.fixtures import TODAY, released
 # This seed draws replace_disks, restore and follow.
 DEFAULT_SEED, DEFAULT_STEPS = 463, 3
 LONG_SEEDS, LONG_STEPS = 12, 10
+IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
 
 # The name of each step, and its site.
 Plan = list[tuple[str, str]]
@@ -48,10 +40,9 @@ def draw_plan(seed: int, count: int, release: str | None) -> Plan:
 def parse_plan(text: str) -> Plan:
     plan = [(name, site) for name, _, site in (each.partition(":") for each in text.split(","))]
     for name, site in plan:
-        if name not in steps.STEPS or site not in NAMES:
-            raise argparse.ArgumentTypeError(
-                f"{name}:{site} is not STEP:SITE; the steps are {', '.join(steps.STEPS)}, and the "
-                f"sites {' and '.join(NAMES)}")
+        assert name in steps.STEPS and site in NAMES, (
+            f"{name}:{site} is not STEP:SITE; the steps are {', '.join(steps.STEPS)}, and the "
+            f"sites {' and '.join(NAMES)}")
     return plan
 
 
@@ -98,50 +89,29 @@ def play(seed: int, plan: Plan, release: str | None, begun: Plan) -> None:
           f"conflicts_applied={watch.conflicts_applied}")
 
 
-def passes(seed: int, plan: Plan, release: str | None) -> bool:
-    print(f"seed {seed}" + (f", starting from {release}" if release else ""), flush=True)
-    begun: Plan = []
-    try:
-        play(seed, plan, release, begun)
-    except (AssertionError, OSError, subprocess.TimeoutExpired) as problem:
-        traceback.print_tb(problem.__traceback__, file=sys.stdout)
-        taken = ",".join(f"{name}:{site}" for name, site in begun)
-        options = (f" --steps {taken}" if taken else "") + (f" --from {release}" if release else "")
-        print(f"FAIL: seed {seed}, after the steps [{taken}]: {problem}\n"
-              f"To repeat it, run: tests/system/procedures/run.py --seed {seed}{options}",
-              flush=True)
-        return False
-    return True
-
-
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--seed", type=int, help="run only this seed")
-    parser.add_argument("--count", type=int, help="how many steps to draw for each seed")
-    parser.add_argument("--steps", type=parse_plan, metavar="STEP:SITE,...",
-                        help="take these steps instead of drawing them")
-    parser.add_argument("--from", dest="release", choices=RELEASES[2:],
-                        help="install this release first, and upgrade it")
-    options = parser.parse_args()
-    if obstacle := missing_for_namespaces():
-        print(f"SKIP: {obstacle}\n0 passed, 0 failed, 1 skipped")
-        return 0
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("ended by SIGTERM"))
-    enter_own_network()
-    is_long = os.environ.get("MUSTER_TEST_LONG") == "1"
-    runs = [(DEFAULT_SEED if options.seed is None else options.seed, options.release)]
-    if is_long and options.seed is None and not options.steps:
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    options = metafunc.config.option
+    assert options.first_release in (None, *RELEASES[2:]), f"--from takes one of {RELEASES[2:]}"
+    runs = [(DEFAULT_SEED if options.seed is None else options.seed, options.first_release)]
+    if IS_LONG and options.seed is None and not options.steps:
         # Other seeds every day. Every third starts from the last release.
         first = datetime.date.today().toordinal() * LONG_SEEDS
         runs += [(seed, None if seed % 3 else RELEASES[-1])
                  for seed in range(first, first + LONG_SEEDS)]
-    count = options.count or (LONG_STEPS if is_long else DEFAULT_STEPS)
-    passed = sum(passes(seed, options.steps or draw_plan(seed, count, release), release)
-                 for seed, release in runs)
-    print(f"{passed} passed, {len(runs) - passed} failed, 0 skipped")
-    return 0 if passed == len(runs) else 1
+    metafunc.parametrize(("seed", "release"), runs)
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.usefixtures("network_namespaces", "clean_up_on_sigterm")
+def test_no_write_is_lost(seed: int, release: str | None, pytestconfig: pytest.Config) -> None:
+    options = pytestconfig.option
+    count = options.count or (LONG_STEPS if IS_LONG else DEFAULT_STEPS)
+    plan = parse_plan(options.steps) if options.steps else draw_plan(seed, count, release)
+    begun: Plan = []
+    try:
+        play(seed, plan, release, begun)
+    except Exception as problem:
+        taken = ",".join(f"{name}:{site}" for name, site in begun)
+        flags = (f" --steps {taken}" if taken else "") + (f" --from {release}" if release else "")
+        problem.add_note(
+            f"To repeat it, run: tools/pytest tests/system/procedures --seed {seed}{flags}")
+        raise

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """A restart that nobody notices: lists of ephemeral instances through kill -9 and SIGTERM.
 
 Clients register over HTTP (by heart-beats) and over gRPC (by connection) and come back
@@ -8,18 +7,15 @@ instance, show it twice or as unhealthy; clients that died with the server have 
 in time. The same for three nodes that end at once.
 """
 
-import argparse
 import json
 import os
 import random
-import sys
 import threading
 import time
 from collections.abc import Callable
-from pathlib import Path
+from contextlib import closing
 
-ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "tests"))
+import pytest
 
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
@@ -65,11 +61,10 @@ class Client(threading.Thread):
                 self.ended.wait(self.rng.uniform(*BACK_AFTER_S))
 
     def _live_by_beats(self) -> None:
-        connection = Connection(self.rng.choice(self.cluster.nodes).address, 5)
         beat = {"ip": self.ip, "port": 80, "cluster": "DEFAULT", "weight": 1,
                 "serviceName": f"DEFAULT_GROUP@@{service_name(self.service)}",
                 "metadata": METADATA, "scheduled": True}
-        try:
+        with closing(Connection(self.rng.choice(self.cluster.nodes).address, 5)) as connection:
             while not self.ended.is_set():
                 status, _ = connection.call(
                     "PUT", f"/nacos/v1/ns/instance/beat?serviceName={beat['serviceName']}",
@@ -78,13 +73,10 @@ class Client(threading.Thread):
                     raise OSError(f"a beat was answered {status}")
                 self.registered.set()
                 self.ended.wait(BEAT_EVERY_S)
-        finally:
-            connection.close()
 
     def _live_by_connection(self) -> None:
         node = self.rng.choice(self.cluster.nodes)
-        connection = GrpcConnection(node.host, node.sdk_port, 5, "naming")
-        try:
+        with closing(GrpcConnection(node.host, node.sdk_port, 5, "naming")) as connection:
             _, answer = connection.call("InstanceRequest", {
                 "type": "registerInstance", "namespace": "public",
                 "groupName": "DEFAULT_GROUP", "serviceName": service_name(self.service),
@@ -96,8 +88,6 @@ class Client(threading.Thread):
             self.registered.set()
             while not self.ended.wait(0.2):
                 connection.call("HealthCheckRequest", {}, "internal")
-        finally:
-            connection.close()
 
 
 class Poller(threading.Thread):
@@ -115,16 +105,13 @@ class Poller(threading.Thread):
     def run(self) -> None:
         while not self.ended.is_set():
             try:
-                connection = Connection(self.server.address, 5)
-                try:
+                with closing(Connection(self.server.address, 5)) as connection:
                     while not self.ended.is_set():
                         for service in range(SERVICES):
                             self._check(service, hosts_of(connection, service))
                         if self.lists > self.hurries_until:
                             self.hurries.clear()
                         self.hurries.wait(REST_S)
-                finally:
-                    connection.close()
             except OSError:
                 self.hurry()
                 self.ended.wait(AGAIN_S)
@@ -241,52 +228,18 @@ class Run:
         self.cluster.close()
 
 
-def play(count: int, cycles: int, seed: int) -> tuple[int, int]:
-    """How many restarts passed and failed."""
+@pytest.mark.parametrize("count", [1, 3], ids=["standalone", "three-nodes"])
+def test_instances_stay_listed(count: int, seed: int, pytestconfig: pytest.Config) -> None:
     servers = [Server(name=f"restart-{count}-{n}", ready_s=60) for n in range(count)]
-    run = Run(Cluster(servers, standalone=count == 1), random.Random(seed))
-    kinds = {"kill -9": run.cluster.kill9, "SIGTERM": run.cluster.stop}
-    passed = failed = wrong_lists = 0
-
-    def judge(what: str) -> None:
-        nonlocal passed, failed, wrong_lists
-        wrong = run.wrong()
-        passed, failed = passed + (not wrong), failed + bool(wrong)
-        wrong_lists += len(wrong)
-        for each in wrong[:5]:
-            print(f"FAIL: {count} nodes, {what}: {each} ({len(wrong)} in all)", flush=True)
-
-    try:
+    wrong: list[str] = []
+    with closing(Run(Cluster(servers, standalone=count == 1), random.Random(seed))) as run:
         run.begin()
-        for name, end in [*kinds.items()] * cycles:
+        for end in [run.cluster.kill9, run.cluster.stop] * (pytestconfig.option.count or 3):
             run.restart(end)
-            judge(f"after {name}")
+            wrong += [f"after {end.__name__}: {each}" for each in run.wrong()]
         run.dead_are_gone()
-        judge("until the dead were gone")
-    except AssertionError as problem:
-        failed += 1
-        print(f"FAIL: {count} nodes: {problem}")
-    finally:
-        run.close()
+        wrong += [f"until the dead were gone: {each}" for each in run.wrong()]
     lists = sum(poller.lists for poller in run.pollers)
-    print(f"board: suite=restart nodes={count} lists={lists} wrong={wrong_lists} "
-          f"away_s_max={max(run.away, default=0):.2f}", flush=True)
-    return passed, failed
-
-
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--cycles", type=int, default=3, help="of each kind")
-    parser.add_argument("--nodes", type=int, help="only so many; default: 1, then 3")
-    parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
-    options = parser.parse_args()
-    print(f"seed {options.seed}", flush=True)
-    results = [play(count, options.cycles, options.seed)
-               for count in ([options.nodes] if options.nodes else [1, 3])]
-    passed, failed = (sum(each) for each in zip(*results, strict=True))
-    print(f"{passed} passed, {failed} failed, 0 skipped")
-    return 1 if failed else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+    print(f"board: suite=restart nodes={count} lists={lists} wrong={len(wrong)} "
+          f"away_s_max={max(run.away):.2f}", flush=True)
+    assert not wrong, f"{len(wrong)} wrong lists: {wrong[:5]}"
