@@ -1,12 +1,19 @@
 """Fixtures for all Python tests. A folder's own conftest.py adds those of its product."""
 
 import contextlib
+import random
+import signal
 from collections.abc import Iterator
 
 import pytest
 
 from harness.support.cluster import Cluster
 from harness.support.server import Server
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--seed", type=int, help="the seed of a randomized test")
+    parser.addoption("--minutes", type=float, help="how long a scenario lasts; 0: its short form")
 
 
 @pytest.fixture
@@ -35,3 +42,17 @@ def stack() -> Iterator[contextlib.ExitStack]:
     """Closes what the test has entered."""
     with contextlib.ExitStack() as entered:
         yield entered
+
+
+@pytest.fixture
+def seed(pytestconfig: pytest.Config) -> int:
+    given = pytestconfig.option.seed
+    chosen = random.randrange(1 << 32) if given is None else given
+    print(f"running with --seed {chosen}", flush=True)
+    return chosen
+
+
+@pytest.fixture(scope="session")
+def clean_up_on_sigterm() -> None:
+    """pytest tears fixtures down after an interrupt, so a timeout leaves nothing behind."""
+    signal.signal(signal.SIGTERM, signal.default_int_handler)

@@ -1,7 +1,6 @@
 """Fixtures for the tests that run containers."""
 
 import contextlib
-import signal
 from collections.abc import Iterator
 
 import pytest
@@ -10,10 +9,8 @@ from deploy.container import engine
 
 
 @pytest.fixture(scope="session")
-def container_engine() -> Iterator[None]:
+def container_engine(clean_up_on_sigterm: None) -> Iterator[None]:
     """Moves pytest into private network and mount namespaces, in which podman runs."""
-    # pytest tears fixtures down after an interrupt, so a timeout leaves no control group behind.
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
     with contextlib.ExitStack() as stack:
         if obstacle := engine.start(stack):
             pytest.skip(obstacle)

@@ -1,8 +1,6 @@
 """Options and fixtures of the system tests. A test that needs root is skipped without it."""
 
 import os
-import random
-import signal
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -14,8 +12,6 @@ from system.cluster.network import enter_own_network, missing_for_namespaces
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--seed", type=int, help="the seed of a randomized test")
-    parser.addoption("--minutes", type=float, help="how long a scenario lasts; 0: its short form")
     parser.addoption("--nodes", type=int, help="the size of a scenario's cluster")
     parser.addoption("--count", type=int, help="how many kills, restarts or operator steps")
     parser.addoption("--steps", metavar="STEP:SITE,...", help="the simulated operator's steps")
@@ -27,19 +23,6 @@ def folder() -> Iterator[Path]:
     """Unlike `tmp_path`, it is removed at once, with the data that nodes have left there."""
     with tempfile.TemporaryDirectory(prefix="muster-test-") as name:
         yield Path(name)
-
-
-@pytest.fixture
-def seed(pytestconfig: pytest.Config) -> int:
-    given = pytestconfig.option.seed
-    chosen = random.randrange(1 << 32) if given is None else given
-    print(f"running with --seed {chosen}", flush=True)
-    return chosen
-
-
-@pytest.fixture(scope="session")
-def clean_up_on_sigterm() -> None:
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
 
 
 @pytest.fixture(scope="session")
