@@ -159,8 +159,4 @@ result<Message> decode_outcome(const result<model::outcome>& done) {
 /// after retries. Any thread; asks no actor.
 bool is_upgrade_complete(const api::node& node, std::uint32_t command_set);
 
-/// Whether a write was refused, with no effect, because a member runs an older
-/// version or has not reported its version yet.
-bool is_refused_for_version(const error& failure);
-
 } // namespace muster::frontend
