@@ -1,11 +1,7 @@
 // The mesh and peering routes, which respond like a Consul with both disabled.
-#include <memory>
-
-#include <openssl/pem.h>
-#include <openssl/x509.h>
-
 #include "actors/core/base/hex.hpp"
 #include "actors/core/base/utc_text.hpp"
+#include "actors/support/tls/certificates.hpp"
 #include "protocols/apis/consul/v1/base/documents.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/mesh/entries.hpp"
@@ -20,28 +16,15 @@ constexpr std::string_view active = "root";
 constexpr std::chrono::seconds root_lasts = std::chrono::days{3'650};
 
 /// Returns a PEM certificate. Its key is discarded, because it signs nothing.
-std::string self_signed(const std::string& name) {
-  const std::shared_ptr<EVP_PKEY> key(
-      EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"), EVP_PKEY_free);
-  const std::shared_ptr<X509> kept(X509_new(), X509_free);
-  const std::shared_ptr<BIO> out(BIO_new(BIO_s_mem()), BIO_free);
-  auto* made = kept.get();
-  if (!key || !made || !out
-      || ASN1_INTEGER_set(X509_get_serialNumber(made), 1) != 1
-      || !X509_gmtime_adj(X509_getm_notBefore(made), 0)
-      || !X509_gmtime_adj(X509_getm_notAfter(made), root_lasts.count())
-      || X509_NAME_add_entry_by_txt(
-             X509_get_subject_name(made), "CN", MBSTRING_ASC,
-             reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0)
-             != 1
-      || X509_set_issuer_name(made, X509_get_subject_name(made)) != 1
-      || X509_set_pubkey(made, key.get()) != 1
-      || X509_sign(made, key.get(), EVP_sha256()) == 0
-      || PEM_write_bio_X509(out.get(), made) != 1)
-    refuse(500, "failed to generate the root certificate");
-  char* text = nullptr;
-  const auto size = BIO_get_mem_data(out.get(), &text);
-  return {text, static_cast<std::size_t>(size)};
+std::string self_signed(const std::string& name, wall_time now) {
+  const auto root = tls::make_authority(name, {now, now + root_lasts});
+  // The response states the serial number 1.
+  auto* certificate = root ? root->certificate.get() : nullptr;
+  if (certificate && ASN1_INTEGER_set(X509_get_serialNumber(certificate), 1)
+      && X509_sign(certificate, root->key.get(), EVP_sha256()) > 0)
+    if (const auto pem = tls::to_pem(*certificate))
+      return *pem;
+  refuse(500, "failed to generate the root certificate");
 }
 
 json::object make_root(const call& c) {
@@ -49,7 +32,7 @@ json::object make_root(const call& c) {
   auto domain = to_hex(sha256(c.at.datacenter).substr(0, 16));
   for (const auto dash : {8U, 13U, 18U, 23U})
     domain.insert(dash, 1, '-');
-  const auto pem = self_signed(domain + ".consul");
+  const auto pem = self_signed(domain + ".consul", c.now);
   std::string id;
   for (const char byte : sha256(pem).substr(0, 20))
     id += (id.empty() ? "" : ":") + to_hex({&byte, 1});
