@@ -1,4 +1,5 @@
-# The modules of musterd (protocols/frontend/module).
+# The modules of musterd (protocols/frontend/module). Nacos is first, so that the SDK port
+# opens and closes right after the main port.
 set(MUSTER_MODULES
   protocols/apis/nacos
   protocols/apis/consul
@@ -25,25 +26,24 @@ add_subdirectory(security)
 # a faulty file system.
 muster_library(muster_application PCH node BATCH 16
   COLD address_server certificates descriptors encryption host_check interfaces join/
-  ldap_users monitoring/ oidc own_data recovery/ reload resources run startup_signals
+  ldap_users monitoring/ oidc own_data recovery/ reload resources rule_files run startup_signals
   front_ends/backup_parts front_ends/console_parts front_ends/ready_pods
   SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
   certificates.cpp front_ends/main_port.cpp
   front_ends/console_parts.cpp front_ends/side_port.cpp
-  front_ends/backup_parts.cpp front_ends/sdk_port.cpp
+  front_ends/backup_parts.cpp
   front_ends/module_ports.cpp front_ends/ready_pods.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   join/join_setup.cpp join/leaving.cpp join/security_settings.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
   node_metrics.cpp oidc.cpp resources.cpp startup_signals.cpp
-  own_data.cpp reload.cpp run.cpp tracing.cpp
+  own_data.cpp reload.cpp rule_files.cpp run.cpp tracing.cpp
   recovery/commands.cpp recovery/partitions.cpp recovery/sources.cpp)
 target_link_libraries(muster_application
   PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
   PRIVATE muster_frontend muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound
-    muster_frontend_http muster_protocols_grpc muster_protocols_nacos
-    muster_protocols_nacos_grpc muster_node_database muster_node_security
+    muster_frontend_http muster_protocols_grpc muster_node_database muster_node_security
     muster_protocols_console
     muster_frontend_module muster_module_entries
     muster_protocols_admin)

@@ -12,8 +12,6 @@
 #include "actors/node/security/anonymous_access.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "protocols/apis/console/routes.hpp"
-#include "protocols/apis/nacos/grpc/message_table.hpp"
-#include "protocols/apis/nacos/grpc/unary.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 
 namespace muster {
@@ -104,12 +102,13 @@ std::string list_permissions() {
   for (const auto& product : main_port_tables())
     add_permissions(out, "main", product);
   add_permissions(out, "console", console::page_product(nullptr));
-  for (const auto& type : nacos::remote::message_types())
-    if (type.from != nacos::remote::source::cluster)
-      add_permission_line(out, "sdk\tnacos\tgRPC\t" + std::string(type.name),
-                          type.needs, {});
   for (const auto& [spec, make] : module_entries()) {
     const auto tables = make()->tables();
+    for (const auto& message : tables.sdk)
+      add_permission_line(out,
+                          "sdk\t" + std::string(spec->name) + "\tgRPC\t"
+                              + std::string(message.name),
+                          message.needs, {});
     for (const auto& product : tables.http)
       add_permissions(out, std::string(spec->port->name), product);
     for (const auto& one : tables.grpc)
@@ -124,16 +123,12 @@ std::string list_permissions() {
 }
 
 node_tables node_tables_of(const settings& s) {
-  node_tables out{.auth = switches_of(s),
-                  .modules = module_entries(),
-                  .own = own_main_port_tables(),
-                  .sdk = {},
-                  .on_console_port = side_port::for_console(s).serves,
-                  .on_mcp_port = side_port::for_mcp_registry(s).serves,
-                  .console_permissions = &reach_into_main_port};
-  for (const auto& type : nacos::remote::message_types())
-    out.sdk.emplace_back(type.name, type.needs);
-  return out;
+  return {.auth = switches_of(s),
+          .modules = module_entries(),
+          .own = own_main_port_tables(),
+          .on_console_port = side_port::for_console(s).serves,
+          .on_mcp_port = side_port::for_mcp_registry(s).serves,
+          .console_permissions = &reach_into_main_port};
 }
 
 void declare_secret_paths() {
@@ -162,17 +157,6 @@ std::string list_requests() {
     out.append("console ").append(http::to_string(row.verb));
     out.append(" ").append(row.pattern).append("\n");
   }
-  const auto add_message = [&out](std::string_view name) {
-    out += "grpc ";
-    out += name;
-    out += '\n';
-  };
-  add_message(nacos::remote::server_check);
-  add_message(nacos::remote::connection_setup);
-  for (const auto& type : nacos::remote::message_types())
-    // This port rejects server-to-server messages.
-    if (type.from != nacos::remote::source::cluster)
-      add_message(type.name);
   return out + list_modules() + list_listeners();
 }
 

@@ -9,11 +9,11 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/node/rule_files.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/text_file.hpp"
-#include "protocols/apis/nacos/codec/limit_rules.hpp"
-#include "protocols/apis/nacos/grpc/message_table.hpp"
-#include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/base/metrics/metrics.hpp"
+#include "protocols/frontend/module/api_module.hpp"
 
 namespace muster {
 
@@ -24,10 +24,14 @@ namespace fs = std::filesystem;
 /// Returns the distinct control points of HTTP and gRPC.
 std::vector<std::string_view> points() {
   std::vector<std::string_view> out;
-  for (const auto& row : nacos::http_routes())
-    out.push_back(row.point);
-  for (const auto& type : nacos::remote::message_types())
-    out.push_back(type.point);
+  for (const auto& entry : module_entries()) {
+    const auto tables = entry.make()->tables();
+    for (const auto& product : tables.main)
+      for (const auto& row : product.routes)
+        out.push_back(row.point);
+    for (const auto& message : tables.sdk)
+      out.push_back(message.point);
+  }
   std::erase(out, std::string_view{});
   std::ranges::sort(out);
   out.erase(std::ranges::unique(out).begin(), out.end());
@@ -131,7 +135,7 @@ void limit_files::read_clients(common::traffic_rules& into) const {
   std::error_code failed;
   if (!fs::exists(clients_, failed) && !failed)
     return;
-  if (auto rule = read_file(clients_, nacos::read_connection_rule)) {
+  if (auto rule = read_file(clients_, rule_files::read_connection_rule)) {
     into.clients_max = rule->clients_max;
     into.watched = std::move(rule->watched);
   } else {
@@ -162,7 +166,7 @@ void limit_files::read_point(const fs::path& file,
     return spdlog::warn(
         "{}: this rule has no effect, because no limit point has that name",
         file.string());
-  const auto rule = read_file(file, nacos::read_point_rule);
+  const auto rule = read_file(file, rule_files::read_point_rule);
   if (rule && *rule)
     into.points.emplace(name, **rule);
   if (rule)

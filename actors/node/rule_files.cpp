@@ -1,4 +1,4 @@
-#include "protocols/apis/nacos/codec/limit_rules.hpp"
+#include "actors/node/rule_files.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include "protocols/base/text/json.hpp"
 #include "protocols/base/text/words.hpp"
 
-namespace muster::nacos {
+namespace muster::rule_files {
 
 namespace {
 
@@ -116,4 +116,4 @@ result<connection_rule> read_connection_rule(std::string_view text) {
   return out;
 }
 
-} // namespace muster::nacos
+} // namespace muster::rule_files

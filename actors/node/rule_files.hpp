@@ -13,7 +13,7 @@
 /// Pure parsers for Nacos' limit rule files. A blank text means no rule. Absent
 /// and null members get Nacos' defaults, and unknown members are ignored. An
 /// `invalid_argument` error names the member.
-namespace muster::nacos {
+namespace muster::rule_files {
 
 /// Parses `{"pointName":…,"pointRule":{"maxCount":N,"period":"SECONDS",
 /// "monitorType":"intercept"}}`. Returns nullopt if there is no limit, which
@@ -28,4 +28,4 @@ struct connection_rule {
 /// Parses `{"countLimit":N,"monitorIpList":["10.0.0.1"]}`.
 result<connection_rule> read_connection_rule(std::string_view text);
 
-} // namespace muster::nacos
+} // namespace muster::rule_files

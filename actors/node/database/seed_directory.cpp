@@ -2,7 +2,7 @@
 
 #include <cstddef>
 #include <filesystem>
-#include <optional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -12,11 +12,8 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/keys.hpp"
 #include "actors/node/config_folder/nacos_files.hpp"
-#include "protocols/apis/nacos/codec/config_form.hpp"
-#include "protocols/apis/nacos/codec/config_type.hpp"
-#include "protocols/apis/nacos/codec/names.hpp"
-#include "protocols/apis/nacos/module.hpp"
-#include "protocols/base/formats/syntax.hpp"
+#include "actors/node/settings/modules.hpp"
+#include "protocols/frontend/module/api_module.hpp"
 
 namespace muster {
 
@@ -29,31 +26,14 @@ using config_folder::nacos_file;
 constexpr std::size_t seed_entries_max = 10'000;
 constexpr std::size_t seed_bytes_max = std::size_t{32} << 20U;
 
-/// The result has views into `file`.
-nacos::config_form seed_form(const nacos_file& file) {
-  const auto option = [&file](const char* name) {
-    const auto found = file.metadata.find(name);
-    return found == file.metadata.end() ? std::string_view()
-                                        : std::string_view(found->second);
-  };
-  nacos::config_form form;
-  form.key = {file.space, file.group, file.data_id};
-  form.content = file.content;
-  form.type = option("type");
-  if (form.type.empty())
-    form.type = nacos::type_by_extension(file.data_id);
-  form.description = option("desc");
-  form.app_name = option("appName");
-  form.tags = option("configTags");
-  return form;
-}
-
-/// Applies the node's rules to the files, and turns them into records. Throws
+/// Applies the modules' rules to the files, and turns them into records. Throws
 /// `config_folder::stop`.
 class seed_reader {
 public:
-  explicit seed_reader(const settings& s)
-      : settings_(s), rules_(s.of<nacos::api_settings>().rules) {}
+  explicit seed_reader(const settings& s) : settings_(s) {
+    for (const auto& entry : module_entries())
+      modules_.push_back(entry.make());
+  }
 
   std::vector<imports::record>
   read(const config_folder::read_options& options) && {
@@ -75,10 +55,10 @@ public:
       options.warn(file.string() + " is ignored; " + advice);
     std::vector<imports::record> records;
     for (const auto& space : found.top_folders) {
-      if (!is_valid(&nacos::checked_names::space, space))
-        reject(space
-               + ": invalid namespace ID; use at most 64 letters, digits, - "
-                 "and _");
+      for (const auto& product : modules_)
+        if (const auto valid = product->check_seed_namespace(settings_, space);
+            !valid)
+          reject(space + ": " + valid.error().message);
       if (space == public_namespace)
         continue;
       auto& record = records.emplace_back();
@@ -96,60 +76,55 @@ private:
     config_folder::refuse(fs::path(settings_.config.seed_dir) / fault);
   }
 
-  bool is_valid(std::string_view nacos::checked_names::*kind,
-                const std::string& name) const {
-    nacos::checked_names checked;
-    checked.*kind = name;
-    return is_utf8(name) && nacos::valid_config_name(name)
-           && !nacos::check_names(checked, rules_);
-  }
-
-  std::optional<std::string> fault_of(const nacos_file& file) const {
-    if (!is_valid(&nacos::checked_names::group, file.group)
-        || !is_valid(&nacos::checked_names::data_id, file.data_id))
-      return "invalid name; use letters, digits and - _ . : (at most 128 for a "
-             "group, 256 for a data ID)";
-    if (nacos::blank(file.content))
-      return "a config cannot be empty";
-    if (file.content.size() > settings_.config.content_bytes_max)
-      return "is larger than config.maxContent ("
-             + std::to_string(settings_.config.content_bytes_max) + " bytes)";
-    const auto form = seed_form(file);
-    if (const auto syntax = common::syntax_named(form.type);
-        syntax && rules_.check_formats)
-      if (const auto fault = common::check_syntax(*syntax, file.content))
-        return "is not valid " + std::string(form.type) + ": " + fault->text();
-    if (!file.metadata.empty())
-      if (const auto fine = nacos::check_form(form, rules_); !fine)
-        return fine.error().text;
-    return std::nullopt;
+  /// The result has views into `file`.
+  result<frontend::seed_config> prepare(const nacos_file& file) const {
+    const auto option = [&file](const char* name) {
+      const auto found = file.metadata.find(name);
+      return found == file.metadata.end() ? std::string_view()
+                                          : std::string_view(found->second);
+    };
+    frontend::seed_config config{.space = file.space,
+                                 .group = file.group,
+                                 .data_id = file.data_id,
+                                 .content = file.content,
+                                 .content_bytes_max =
+                                     settings_.config.content_bytes_max,
+                                 .has_options = !file.metadata.empty(),
+                                 .type = option("type"),
+                                 .description = option("desc"),
+                                 .app_name = option("appName"),
+                                 .tags = option("configTags")};
+    for (const auto& product : modules_)
+      MUSTER_TRY(product->prepare_seed_config(settings_, config));
+    return config;
   }
 
   void add_config(const config_folder::file_tree& tree, nacos_file& file) {
-    if (const auto fault = fault_of(file)) {
-      const auto text =
-          file.space + '/' + file.group + '/' + file.data_id + ": " + *fault;
+    auto seed = prepare(file);
+    if (!seed) {
+      const auto text = file.space + '/' + file.group + '/' + file.data_id
+                        + ": " + seed.error().message;
       file.metadata.clear();
-      if (fault_of(file))
+      seed = prepare(file);
+      if (!seed)
         config_folder::refuse(text);
       tree.tolerate(text, "the metadata of its options file is ignored");
     }
-    const auto form = seed_form(file);
     auto& record = configs_.emplace_back();
     record.mutable_key()->set_namespace_id(file.space);
     record.mutable_key()->set_group(file.group);
     record.mutable_key()->set_data_id(file.data_id);
     auto& config = *record.mutable_config();
-    config.set_type(std::string(form.type));
-    config.set_description(std::string(form.description));
-    config.set_app_name(std::string(form.app_name.value_or("")));
-    config.set_tags(std::string(form.tags.value_or("")));
+    config.set_type(std::string(seed->type));
+    config.set_description(std::string(seed->description));
+    config.set_app_name(std::string(seed->app_name));
+    config.set_tags(std::string(seed->tags));
     config.set_md5(plain_md5_hex(file.content));
     config.set_content(std::move(file.content));
   }
 
   const settings& settings_;
-  const nacos::request_rules& rules_;
+  std::vector<std::unique_ptr<frontend::api_module>> modules_;
   std::vector<imports::record> configs_;
 };
 

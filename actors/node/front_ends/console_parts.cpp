@@ -11,7 +11,6 @@
 #include "actors/node/front_ends/module_ports.hpp"
 #include "protocols/apis/console/parts.hpp"
 #include "protocols/apis/console/routes.hpp"
-#include "protocols/apis/nacos/http/oauth.hpp"
 #include "protocols/frontend/auth/oidc_log_in.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
@@ -71,8 +70,9 @@ common::product console_page(const front_end_dependencies& from,
   parts->context_path = s.server.context_path;
   parts->is_tls = s.tls.is_on();
   parts->has_audit = from.audit != nullptr;
+  // With this parameter, the login ends in `main_port_context::enter_console`.
   if (from.oidc)
-    parts->provider_url = nacos::console_login_url(*from.oidc);
+    parts->provider_url = from.oidc->settings().login_url() + "?then=console";
   return console::page_product(std::move(parts));
 }
 

@@ -80,10 +80,8 @@ void add_response_cache_metrics(const front_end_dependencies& parts);
 
 /// The main port: Muster's own routes, and those that modules add to them.
 std::unique_ptr<front_end> make_main_port(const front_end_dependencies& parts);
-/// Nacos' gRPC port for SDKs.
-std::unique_ptr<front_end> make_sdk_port(const front_end_dependencies& parts);
 
-/// These two and the modules, in the order in which they open and stop.
+/// The main port and the modules, in the order in which they open and stop.
 std::vector<std::unique_ptr<front_end>>
 make_front_ends(front_end_dependencies parts);
 

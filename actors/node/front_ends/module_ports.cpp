@@ -4,6 +4,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstddef>
+#include <functional>
 #include <iterator>
 #include <span>
 #include <string>
@@ -20,12 +21,12 @@
 #include "actors/node/interfaces.hpp"
 #include "actors/node/limits.hpp"
 #include "actors/node/security/strict_routes.hpp"
+#include "actors/node/settings/host_resources.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/runtime/cluster/messages.hpp"
 #include "actors/support/settings/values.hpp"
 #include "muster/peer.pb.h"
 #include "protocols/apis/console/session.hpp"
-#include "protocols/apis/nacos/http/metric_names.hpp"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/frontend/store/datacenters.hpp"
 
@@ -58,8 +59,45 @@ main_port_context_of(const front_end_dependencies& from) {
                                               std::string_view token,
                                               std::chrono::seconds lasts) {
                 return console::enter(request, path, token, lasts);
-              },
-          .clients = [&node = from.node] { return node.clients(); }};
+              }};
+}
+
+/// What all gRPC ports have in common.
+rpc::server_settings grpc_settings_of(const front_end_dependencies& from) {
+  const auto& s = from.chosen;
+  rpc::server_settings server;
+  server.tls = from.sdk_tls.context;
+  server.plain_too = from.sdk_tls.plain_too;
+  server.calls_max =
+      std::min<std::size_t>(server.calls_max, s.memory.requests_max);
+  server.overload = overload_rules_of(s);
+  server.send_budget = from.send_budget;
+  server.streams.stalled_after = s.grpc.push_timeout;
+  server.pings = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,
+                  s.grpc.permit_keep_alive_time};
+  return server;
+}
+
+frontend::sdk_port_context
+sdk_port_context_of(const front_end_dependencies& from) {
+  const auto& s = from.chosen;
+  auto server = grpc_settings_of(from);
+  server.address = s.grpc_address();
+  server.port = s.sdk_port();
+  server.message_bytes_max = s.grpc.inbound_bytes_max;
+  // The largest message must fit, even if it is escaped throughout.
+  server.memory_bytes_max = std::min<std::size_t>(
+      server.memory_bytes_max,
+      std::max(s.memory.grpc_receive_bytes, 4 * s.grpc.inbound_bytes_max));
+  server.streams.queued_messages_max = s.grpc.push_queue_max;
+  return {.server = std::move(server),
+          // Two at least, so that a slow request does not hold up all others.
+          .threads = std::max(2U, usable_cpus()),
+          .request_bytes_max = std::max(s.memory.request_bytes,
+                                        s.grpc.inbound_bytes_max * 3 / 2),
+          .serve_clients =
+              std::bind_front(&runtime::node::serve_clients, &from.node),
+          .clients = std::bind_front(&runtime::node::clients, &from.node)};
 }
 
 frontend::module_context module_context_of(const front_end_dependencies& from) {
@@ -74,8 +112,7 @@ frontend::module_context module_context_of(const front_end_dependencies& from) {
                       .reload_settings = [] { ::kill(::getpid(), SIGHUP); },
                       .log_level = &logging::level,
                       .listen_to_log = &logging::listen,
-                      .transfer_leadership = &order_leadership_transfer,
-                      .add_metric_aliases = &nacos::add_nacos_names},
+                      .transfer_leadership = &order_leadership_transfer},
           .auth = switches_of(s),
           .authenticator = from.authn,
           .audit = from.audit,
@@ -86,6 +123,7 @@ frontend::module_context module_context_of(const front_end_dependencies& from) {
           .http_port = shared.port,
           .grpc_port = port_of(frontend::shared_grpc_port, s).port,
           .main_port = main_port_context_of(from),
+          .sdk_port = sdk_port_context_of(from),
           .datacenter = s.cluster.datacenter,
           .zone = s.cluster.zone,
           .datacenters = std::make_shared<common::datacenters>(),
@@ -176,6 +214,8 @@ public:
 
   std::string where() const override {
     std::string out;
+    for (const auto* each : started_)
+      out += each->describe_ports();
     for (const auto& port : ports_) {
       if (!out.empty() && port.spec == &frontend::shared_grpc_port) {
         out += ", gRPC on port " + std::to_string(port.port);
@@ -188,6 +228,11 @@ public:
       out += (out.empty() ? "" : ", ") + names + " on " + endpoints_of(port);
     }
     return out;
+  }
+
+  void prepare_stop() override {
+    for (auto* each : started_)
+      each->prepare_stop();
   }
 
   void stop(milliseconds grace) override {
@@ -253,22 +298,14 @@ private:
                                     parts_.traffic,
                                     parts_.audit,
                                     parts_.metrics});
-    rpc::server_settings wanted;
-    wanted.address = port.address;
-    wanted.port = port.port;
-    wanted.tls = parts_.sdk_tls.context;
-    wanted.plain_too = parts_.sdk_tls.plain_too && !port.needs_tls;
-    wanted.connections_max = s.grpc.connections_max;
-    wanted.memory_bytes_max = s.memory.grpc_receive_bytes;
-    wanted.calls_max =
-        std::min<std::size_t>(wanted.calls_max, s.memory.requests_max);
-    wanted.overload = overload_rules_of(s);
-    wanted.send_budget = parts_.send_budget;
-    wanted.streams.stalled_after = s.grpc.push_timeout;
-    wanted.pings = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,
-                    s.grpc.permit_keep_alive_time};
+    auto server = grpc_settings_of(parts_);
+    server.address = port.address;
+    server.port = port.port;
+    server.plain_too = server.plain_too && !port.needs_tls;
+    server.connections_max = s.grpc.connections_max;
+    server.memory_bytes_max = s.memory.grpc_receive_bytes;
     auto started =
-        rpc::server::start(std::move(wanted), std::move(methods), parts_.pool);
+        rpc::server::start(std::move(server), std::move(methods), parts_.pool);
     MUSTER_TRY(started);
     grpc_.push_back(std::move(*started));
     return {};
@@ -299,7 +336,6 @@ make_front_ends(front_end_dependencies parts) {
   if (!sharing.empty())
     all.push_back(std::make_unique<module_ports>(parts, std::move(sharing)));
   all.push_back(make_main_port(parts));
-  all.push_back(make_sdk_port(parts));
   // These stop after the main port, which may serve their routes.
   for (const auto& each : parts.modules->enabled)
     if (!uses_shared_port(each))

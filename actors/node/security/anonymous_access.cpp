@@ -230,9 +230,9 @@ void anonymous_access_finder::add_main_port(frontend::exposed_api& line) const {
 void anonymous_access_finder::add_sdk_port(frontend::exposed_api& line) const {
   findings all;
   for (const auto& each : providers_)
-    if (each.spec != nullptr && each.spec->name == "nacos")
-      for (const auto& [name, needs] : tables_.sdk)
-        all.push_back(find(each, {needs, name}, needs, tables_.auth));
+    for (const auto& message : each.tables.sdk)
+      all.push_back(find(each, {message.needs, message.name}, message.needs,
+                         tables_.auth));
   // A request for a lock also returns its state.
   if (!tables_.auth.open)
     all.push_back({{"locks"}, false, true});

@@ -3,8 +3,6 @@
 #include <functional>
 #include <memory>
 #include <span>
-#include <string_view>
-#include <utility>
 #include <vector>
 
 #include "actors/node/settings/settings.hpp"
@@ -19,8 +17,6 @@ struct node_tables {
   common::auth_switches auth;
   std::span<const frontend::module_entry> modules;
   std::vector<common::product> own; ///< on the main port
-  /// The messages of the SDK port, by name.
-  std::vector<std::pair<std::string_view, common::permission>> sdk;
   /// Select the routes of the main port that these ports serve too.
   route_filter on_console_port, on_mcp_port;
   /// For the routes that the console's pages call, if no module selects them.

@@ -44,9 +44,11 @@ process_calls process_calls_of(const frontend::module_context& context) {
     process.shut_down();
   };
   // With the names that MemQuorum's alerts and dashboard use.
-  auto metrics_text = [process, metrics = context.metrics] {
+  auto metrics_text = [modules = context.all_modules,
+                       metrics = context.metrics] {
     common::metric_list all(metrics->collect());
-    process.add_metric_aliases(all);
+    for (const auto* product : modules)
+      product->add_metric_aliases(all);
     for (auto& one : all.find("http_server_requests_seconds"))
       all.counter("http_requests_total", "HTTP requests handled",
                   static_cast<double>(one.summary.sample_count),

@@ -11,4 +11,5 @@ endforeach()
 muster_optimize_less()
 muster_library(muster_module_nacos PCH net
   DEPS muster_protocols_nacos muster_protocols_nacos_ai_http muster_protocols_nacos_clients
-    muster_protocols_nacos_core muster_protocols_nacos_dns muster_protocols_nacos_naming)
+    muster_protocols_nacos_core muster_protocols_nacos_dns muster_protocols_nacos_grpc
+    muster_protocols_nacos_naming)

@@ -1,22 +1,34 @@
 #include "protocols/apis/nacos/module.hpp"
 
+#include <algorithm>
+#include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "actors/api/node.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "actors/core/cluster/client_balance.hpp"
 #include "actors/support/settings/values.hpp"
 #include "protocols/apis/nacos/ai/http/routes.hpp"
 #include "protocols/apis/nacos/ai/pending_writes.hpp"
 #include "protocols/apis/nacos/clients/routes.hpp"
 #include "protocols/apis/nacos/clients/survey.hpp"
+#include "protocols/apis/nacos/codec/config_form.hpp"
+#include "protocols/apis/nacos/codec/config_type.hpp"
+#include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/core/routes.hpp"
 #include "protocols/apis/nacos/dns/zone.hpp"
+#include "protocols/apis/nacos/grpc/message_table.hpp"
+#include "protocols/apis/nacos/grpc/sdk_server.hpp"
+#include "protocols/apis/nacos/grpc/unary.hpp"
 #include "protocols/apis/nacos/http/audit.hpp"
 #include "protocols/apis/nacos/http/audit_members.hpp"
 #include "protocols/apis/nacos/http/configs/routes.hpp"
+#include "protocols/apis/nacos/http/metric_names.hpp"
 #include "protocols/apis/nacos/http/oauth.hpp"
 #include "protocols/apis/nacos/http/parts.hpp"
 #include "protocols/apis/nacos/http/prometheus.hpp"
@@ -28,6 +40,7 @@
 #include "protocols/apis/nacos/naming/probe_routes.hpp"
 #include "protocols/apis/nacos/naming/routes.hpp"
 #include "protocols/apis/nacos/udp/pusher.hpp"
+#include "protocols/base/formats/syntax.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
@@ -58,6 +71,76 @@ std::string_view data_of(const frontend::reachable_endpoint& endpoint) {
   if (pattern.contains("/listener") && needs.of == common::resource::identity)
     return "config listeners";
   return {};
+}
+
+remote::sdk_server_settings sdk_settings_of(const module_context& context) {
+  const auto& own = context.settings.of<api_settings>();
+  remote::sdk_server_settings sdk(context.sdk_port.server);
+  sdk.threads = context.sdk_port.threads;
+  sdk.bytes_max = std::min(sdk.bytes_max, context.sdk_port.request_bytes_max);
+  sdk.auth = context.auth;
+  sdk.authn = context.authenticator;
+  sdk.traffic = context.traffic;
+  sdk.audit = context.audit;
+  sdk.rules = own.rules_with(context.config_bytes_max);
+  sdk.fuzzy_configs = {own.fuzzy_config_patterns_max, own.fuzzy_configs_max};
+  sdk.fuzzy_services = {own.fuzzy_service_patterns_max, own.fuzzy_services_max};
+  return sdk;
+}
+
+std::vector<frontend::sdk_message> sdk_messages() {
+  std::vector<frontend::sdk_message> served;
+  for (const auto& type : remote::message_types())
+    // This port rejects server-to-server messages.
+    if (type.from != remote::source::cluster)
+      served.push_back({type.name, type.needs, type.point});
+  return served;
+}
+
+std::string list_sdk_messages() {
+  std::string lines;
+  for (const auto name : {remote::server_check, remote::connection_setup})
+    lines.append("grpc ").append(name).append("\n");
+  for (const auto& message : sdk_messages())
+    lines.append("grpc ").append(message.name).append("\n");
+  return lines;
+}
+
+bool is_valid_seed_name(std::string_view checked_names::*kind,
+                        std::string_view name, const request_rules& rules) {
+  checked_names checked;
+  checked.*kind = name;
+  return is_utf8(name) && valid_config_name(name)
+         && !check_names(checked, rules);
+}
+
+std::optional<std::string> seed_error(const frontend::seed_config& config,
+                                      const request_rules& rules) {
+  if (!is_valid_seed_name(&checked_names::group, config.group, rules)
+      || !is_valid_seed_name(&checked_names::data_id, config.data_id, rules))
+    return "invalid name; use letters, digits and - _ . : (at most 128 for a "
+           "group, 256 for a data ID)";
+  if (blank(config.content))
+    return "a config cannot be empty";
+  if (config.content.size() > config.content_bytes_max)
+    return "is larger than config.maxContent ("
+           + std::to_string(config.content_bytes_max) + " bytes)";
+  if (const auto syntax = common::syntax_named(config.type);
+      syntax && rules.check_formats)
+    if (const auto fault = common::check_syntax(*syntax, config.content))
+      return "is not valid " + std::string(config.type) + ": " + fault->text();
+  if (!config.has_options)
+    return std::nullopt;
+  config_form form;
+  form.key = {config.space, config.group, config.data_id};
+  form.content = config.content;
+  form.type = config.type;
+  form.description = config.description;
+  form.app_name = config.app_name;
+  form.tags = config.tags;
+  if (const auto valid = check_form(form, rules); !valid)
+    return valid.error().text;
+  return std::nullopt;
 }
 
 class nacos_module final : public frontend::api_module {
@@ -104,7 +187,10 @@ public:
         prometheus_product(path_, has_service_discovery_)};
     add_core(all, api_, path_);
     all.push_back(probes_product(api_, checks_, path_));
-    return {.main = std::move(all), .questions = questions_};
+    return {.main = std::move(all),
+            .sdk = sdk_messages(),
+            .questions = questions_,
+            .list_routes = &list_sdk_messages};
   }
 
   void describe_access(const frontend::settings_context& /*node*/,
@@ -114,12 +200,80 @@ public:
       access.subjects = {std::string(data)};
   }
 
-  void on_closed(milliseconds /*grace*/) override {
+  result<void> on_listening(const module_context& context) override {
+    context_ = &context;
+    auto& node = context.jobs.node;
+    auto opened =
+        remote::sdk_server::open(node, node.system(), sdk_settings_of(context));
+    MUSTER_TRY(opened);
+    sdk_ = std::move(*opened);
+    context.metrics->add(sdk_->metrics());
+    context.sdk_port.serve_clients(sdk_->streams());
+    return {};
+  }
+
+  std::string describe_ports() const override {
+    const auto& server = context_->sdk_port.server;
+    const auto* tls = !server.tls        ? ""
+                      : server.plain_too ? " with optional TLS"
+                                         : " with TLS";
+    return std::string("SDK gRPC") + tls + " on " + server.address + ":"
+           + std::to_string(server.port);
+  }
+
+  /// Asks all clients with streams to move to members that serve, if there are
+  /// any.
+  void prepare_stop() override {
+    if (!sdk_)
+      return;
+    const auto connected = context_->sdk_port.clients();
+    const auto targets =
+        muster::cluster::refuges(*context_->jobs.node.members());
+    if (targets.empty() || connected->counts().all == 0)
+      return;
+    drain_began_ = std::chrono::steady_clock::now();
+    connected->shed(0, targets);
+  }
+
+  void on_closed(milliseconds grace) override {
+    if (drain_began_)
+      sdk_->wait_empty(std::chrono::ceil<milliseconds>(
+          *drain_began_ + grace - std::chrono::steady_clock::now()));
+    if (sdk_) {
+      // Half of the time for requests in progress, the rest for what they
+      // started.
+      sdk_->stop(grace / 2);
+      context_->sdk_port.serve_clients(nullptr);
+    }
     if (checks_)
       checks_->shut_down();
     if (pushes_)
       pushes_->stop();
     ai_writes_.reset();
+  }
+
+  void add_metric_aliases(common::metric_list& metrics) const override {
+    add_nacos_names(metrics);
+  }
+
+  result<void> check_seed_namespace(const keys::setting_groups& settings,
+                                    std::string_view id) const override {
+    if (is_valid_seed_name(&checked_names::space, id,
+                           settings.of<api_settings>().rules))
+      return {};
+    return fail(
+        errc::invalid_argument,
+        "invalid namespace ID; use at most 64 letters, digits, - and _");
+  }
+
+  result<void>
+  prepare_seed_config(const keys::setting_groups& settings,
+                      frontend::seed_config& config) const override {
+    if (config.type.empty())
+      config.type = type_by_extension(config.data_id);
+    if (auto message = seed_error(config, settings.of<api_settings>().rules))
+      return fail(errc::invalid_argument, std::move(*message));
+    return {};
   }
 
   result<void> add_dns_zone(const module_context& context,
@@ -155,7 +309,7 @@ private:
     topology_->balancer = [&node = context.jobs.node] {
       return node.balancer();
     };
-    topology_->clients = port.clients;
+    topology_->clients = context.sdk_port.clients;
     topology_->lookup = port.member_lookup;
     api_->pushes = pushes_.get();
     api_->watching = std::make_shared<watchers>(topology_);
@@ -188,6 +342,10 @@ private:
   const std::shared_ptr<oauth_dependencies> oauth_ =
       std::make_shared<oauth_dependencies>();
   common::topic_handlers questions_;
+  const module_context* context_ = nullptr; ///< set by `on_listening`
+  std::unique_ptr<remote::sdk_server> sdk_;
+  /// When the clients were asked to move to other members, if they were.
+  std::optional<std::chrono::steady_clock::time_point> drain_began_;
 };
 
 } // namespace

@@ -55,8 +55,6 @@ struct process_controls {
   /// Asks a partition that this node leads to make `successor` its leader.
   void (*transfer_leadership)(const api::node&, partition_id,
                               node_id successor);
-  /// Repeats the node's metrics under the names that dashboards expect.
-  void (*add_metric_aliases)(common::metric_list&);
 };
 
 /// For the routes of the main port that describe and administer the node.
@@ -72,7 +70,17 @@ struct main_port_context {
   std::function<http::response(const http::request&, std::string_view token,
                                std::chrono::seconds lasts)>
       enter_console;
-  /// Returns null while the node has none.
+};
+
+/// The node has the settings of the SDK port, because the cluster record
+/// identifies a member by it. A module opens it in `on_listening`.
+struct sdk_port_context {
+  rpc::server_settings server;
+  std::size_t threads;
+  std::size_t request_bytes_max; ///< of all requests that are being handled
+  /// Gives the port's clients to the node, which moves them between members.
+  std::function<void(std::shared_ptr<api::client_streams>)> serve_clients;
+  /// Returns them, or null while the port is closed. Any thread.
   std::function<std::shared_ptr<api::client_streams>()> clients;
 };
 
@@ -99,6 +107,7 @@ struct module_context {
   std::uint16_t http_port;
   std::uint16_t grpc_port;
   main_port_context main_port;
+  sdk_port_context sdk_port;
 
   std::string datacenter; ///< may be empty
   std::string zone;       ///< may be empty
@@ -109,12 +118,20 @@ struct module_context {
   std::vector<api_module*> all_modules;          ///< including disabled ones
 };
 
+/// A request type of the SDK port. The views refer to static data.
+struct sdk_message {
+  std::string_view name;
+  common::permission needs;
+  std::string_view point; ///< its name in rate limit rules; may be empty
+};
+
 /// What one module serves.
 struct api_tables {
   std::vector<common::product> http = {};    ///< on `module_spec::port`
   std::vector<pipeline::grpc_api> grpc = {}; ///< on `module_spec::grpc_port`
   /// Part of the main port's own API, and so of the console's and the MCP port.
   std::vector<common::product> main = {};
+  std::vector<sdk_message> sdk = {};
   /// For other members. The empty topic gets the queries without a known one.
   common::topic_handlers questions = {};
   std::span<const common::secret_path> secret_paths = {};
@@ -169,6 +186,14 @@ struct catalog_access {
   bool is_open = false;     ///< anonymous callers can write
 };
 
+/// A config in `config.seed-dir`.
+struct seed_config {
+  std::string_view space, group, data_id, content;
+  std::size_t content_bytes_max;
+  bool has_options; ///< an options file sets some of the following
+  std::string_view type, description, app_name, tags;
+};
+
 /// Fails if a backup request lacks a credential. Called on any thread.
 using backup_check = std::function<result<void>(const http::request&)>;
 
@@ -192,6 +217,11 @@ public:
   virtual result<void> on_listening(const module_context& /*context*/) {
     return {};
   }
+  /// For the startup log: the open ports that `module_spec` does not declare.
+  virtual std::string describe_ports() const { return {}; }
+  /// Precedes the first `stop` of any module, so that clients can start to
+  /// leave.
+  virtual void prepare_stop() {}
   /// Stops jobs and streams before the module's ports close. Called only after
   /// `start`, even if that failed.
   virtual void stop() {}
@@ -204,6 +234,24 @@ public:
   virtual std::optional<console_api>
   console_routes(const module_context& /*context*/) const {
     return std::nullopt;
+  }
+
+  /// Repeats the node's metrics under the names that the product's dashboards
+  /// expect. Any thread.
+  virtual void add_metric_aliases(common::metric_list& /*metrics*/) const {}
+
+  // These two apply the API's rules to `config.seed-dir`, without `start`.
+
+  virtual result<void>
+  check_seed_namespace(const keys::setting_groups& /*settings*/,
+                       std::string_view /*id*/) const {
+    return {};
+  }
+  /// Also sets the type, if the config has none.
+  virtual result<void>
+  prepare_seed_config(const keys::setting_groups& /*settings*/,
+                      seed_config& /*config*/) const {
+    return {};
   }
 
   // The exposure report calls these two without `start`.

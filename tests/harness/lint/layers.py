@@ -15,9 +15,11 @@ LAYERS = {
     "protocols/transport/": ("protocols/base/",),
     "protocols/frontend/": ("protocols/outbound/", "protocols/transport/"),
     "protocols/apis/": ("protocols/frontend/",),
-    "actors/node/": ("actors/runtime/", "protocols/apis/", "storage/"),
+    "actors/node/": ("actors/runtime/", "protocols/frontend/", "storage/"),
 }
 APIS = "protocols/apis/"
+# The node knows all other APIs only through the list of modules, which CMake generates.
+NODE_APIS = (f"{APIS}admin/", f"{APIS}console/")
 GENERATED = ("muster/", "muster_version.inc", "doors/", "xds/")
 
 # The paths that may include a library. The longest matching prefix of a header decides.
@@ -66,6 +68,8 @@ def may_include(name: str, header: str, *, is_library: bool) -> bool:
         library = max(filter(header.startswith, LIBRARIES), key=len, default=None)
         return library is None or name.startswith(LIBRARIES[library])
     folder = folder_of(name)
+    if folder == "actors/node/" and header.startswith(NODE_APIS):
+        return True
     return header.startswith((folder, *GENERATED, *below(folder if folder in LAYERS else APIS)))
 
 
@@ -95,6 +99,8 @@ SAMPLES = [
     ("protocols/apis/xds/rules/a.cpp", "<boost/asio/post.hpp>", False),
     ("protocols/base/a.cpp", "<boost/beast/http.hpp>", False),
     ("protocols/other/a.cpp", "<string>", False),
+    ("actors/node/a.cpp", '"protocols/apis/admin/b.hpp"', True),
+    ("actors/node/a.cpp", '"protocols/apis/nacos/module.hpp"', False),
     ("actors/core/a.cpp", "<thread>", False),
 ]
 

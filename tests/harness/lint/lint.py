@@ -390,8 +390,6 @@ def module_settings_are_obeyed(tree):
     for header in tree.of("/module.hpp", under="protocols/"):
         declared = strip(tree.text(header))
         code = declared + strip(tree.text(header.replace(".hpp", ".cpp")))
-        # The node opens the SDK port with settings of the Nacos module.
-        code += strip(tree.text("actors/node/front_ends/sdk_port.cpp"))
         for member in re.findall(r"&api_settings::(\w+)>\(", declared):
             if not re.search(rf"\.{member}\b|value_of<&api_settings::{member}>", code):
                 yield f"{header}: the setting {member} is never read"

@@ -18,18 +18,8 @@ constexpr std::size_t escape_room = 3;
 constexpr std::size_t envelope_bytes = 64U << 10U;
 
 rpc::server_settings shell_settings(const sdk_server_settings& s) {
-  rpc::server_settings out;
-  out.address = s.address;
-  out.port = s.port;
-  out.tls = s.tls;
-  out.plain_too = s.plain_too;
+  rpc::server_settings out = s;
   out.message_bytes_max = s.message_bytes_max * escape_room + envelope_bytes;
-  out.memory_bytes_max = s.memory_bytes_max;
-  out.calls_max = s.calls_max;
-  out.overload = s.overload;
-  out.streams = s.streams;
-  out.pings = s.keepalive;
-  out.send_budget = s.send_budget;
   return out;
 }
 

@@ -20,24 +20,15 @@
 
 namespace muster::nacos::remote {
 
-struct sdk_server_settings {
-  std::string address = "0.0.0.0";
-  std::uint16_t port = 9848; ///< 0 = any free one
-  /// If set, clients use TLS. `plain_too` also allows plain text.
-  std::shared_ptr<const net::tls_context> tls;
-  bool plain_too = true;
-  /// The size limit of a request, measured after JSON unescaping.
-  std::size_t message_bytes_max = 10U << 20U;
-  /// The total size of the requests that are being received.
-  std::size_t memory_bytes_max = 1U << 30U;
-  std::size_t calls_max = 50'000;
-  rpc::overload_rules overload;
+/// Here, `message_bytes_max` is measured after JSON unescaping.
+struct sdk_server_settings : rpc::server_settings {
+  sdk_server_settings() { message_bytes_max = 10U << 20U; }
+  explicit sdk_server_settings(const rpc::server_settings& transport)
+      : rpc::server_settings(transport) {}
+
   std::size_t threads = 2;
   /// The total size of the requests that are being handled.
   std::size_t bytes_max = 512U << 20U;
-  rpc::stream_limits streams;
-  rpc::keepalive keepalive;
-  std::shared_ptr<common::send_budget> send_budget; ///< null: no limit
   fuzzy_bounds fuzzy_configs;
   fuzzy_bounds fuzzy_services;
   milliseconds request_timeout{5'000};
@@ -55,7 +46,7 @@ struct sdk_server_settings {
 /// connection; what is in memory is answered at once, everything else by a
 /// coroutine on the same thread.
 ///
-/// Owned by the node's wiring; the node and its actor system must outlive it.
+/// Owned by the module; the node and its actor system must outlive it.
 /// Its methods can be called on any thread except the server's own.
 class sdk_server {
 public:

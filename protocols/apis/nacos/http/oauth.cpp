@@ -150,10 +150,6 @@ constexpr common::route table[] = {
 } // namespace oauth_api
 } // namespace
 
-std::string console_login_url(const common::oidc_log_in& by) {
-  return by.settings().login_url() + "?then=console";
-}
-
 common::product oauth_product(std::shared_ptr<const oauth_dependencies> parts,
                               std::string context_path) {
   return product_beside(oauth_api::table, std::move(parts),

@@ -24,9 +24,6 @@ struct oauth_dependencies final : common::product_dependencies {
       enter_console;
 };
 
-/// Returns the URL at which the console starts a login.
-std::string console_login_url(const common::oidc_log_in& by);
-
 /// Errors are formatted as in `http_product`, which has the same context path,
 /// comes first and handles the requests that match no route here either.
 common::product oauth_product(std::shared_ptr<const oauth_dependencies> parts,

@@ -5,10 +5,10 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/apis/nacos/codec/limit_rules.hpp"
+#include "actors/node/rule_files.hpp"
 
 using namespace muster;
-using namespace muster::nacos;
+using namespace muster::rule_files;
 using namespace std::chrono_literals;
 
 namespace {
