@@ -28,6 +28,11 @@ std::map<std::string, std::string> map_of(const object& in,
   return {all.begin(), all.end()};
 }
 
+/// A function pointer has no default arguments.
+bool flag_or_false(const object& in, std::string_view name) {
+  return flag_at(in, name);
+}
+
 template <class Row>
 std::vector<Row> rows_of(const object& in, std::string_view name) {
   std::vector<Row> out;
@@ -143,8 +148,8 @@ struct fields<service_summary_row> : json_fields<service_summary_row> {
                                    named<"ChecksPassing", v1::integer_of>,
                                    named<"ChecksWarning", v1::integer_of>,
                                    named<"ChecksCritical", v1::integer_of>,
-                                   named<"ConnectNative", flag_at>,
-                                   named<"ConnectedWithProxy", flag_at>};
+                                   named<"ConnectNative", flag_or_false>,
+                                   named<"ConnectedWithProxy", flag_or_false>};
 };
 
 } // namespace muster::filter

@@ -132,7 +132,7 @@ void read_headers(const json::object& given, pb::Probe& into) {
                 static_cast<std::size_t>(into.headers_size())
                     + each.value().get_array().size(),
                 check_headers_max, "headers");
-    for (auto& value : strings_at(all, each.key())) {
+    for (auto& value : strings_at(each.value(), {})) {
       auto& one = *into.add_headers();
       one.set_name(std::string(each.key()));
       one.set_value(std::move(value));

@@ -29,9 +29,9 @@ struct agent_fixture : muster::test::consul_api {
   }
   /// A field of the check, as the caller's agent shows it.
   std::string at_agent(std::string_view name) {
-    return string_at(
-        object_at(parse_object(ask("GET", "/v1/agent/checks").body),
-                  "service:web"),
+    return muster::string_at(
+        muster::object_at(parse_object(ask("GET", "/v1/agent/checks").body),
+                          "service:web"),
         name);
   }
   muster::pb::CheckRecord stored(const std::string& id = "service:web") {

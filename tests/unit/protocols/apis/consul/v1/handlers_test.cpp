@@ -21,7 +21,7 @@ struct guarded_api : consul_api {
   }
   void become(const reply& made) {
     REQUIRE(made.status == 200);
-    secret = string_at(parse_object(made.body), "SecretID");
+    secret = muster::string_at(parse_object(made.body), "SecretID");
   }
 };
 
@@ -31,8 +31,8 @@ TEST_CASE_FIXTURE(consul_api,
                   "a caller's node exists while anything is registered on it") {
   from = "10.0.0.7";
   ask("PUT", register_service, "", R"({"Name":"web"})");
-  const auto session =
-      string_at(parse_object(ask("PUT", "/v1/session/create").body), "ID");
+  const auto session = muster::string_at(
+      parse_object(ask("PUT", "/v1/session/create").body), "ID");
   ask("PUT", "/v1/agent/service/deregister/", "web");
   CHECK(table_snapshot->find_host("10-0-0-7"));
   ask("PUT", "/v1/session/destroy/", session);
@@ -64,8 +64,8 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(consul_api,
                   "a restore moves no index back, and locks stay locks") {
-  const auto session =
-      string_at(parse_object(ask("PUT", "/v1/session/create").body), "ID");
+  const auto session = muster::string_at(
+      parse_object(ask("PUT", "/v1/session/create").body), "ID");
   ask("PUT", "/v1/kv/", "a?acquire=" + session, "old");
   const auto file = ask("GET", "/v1/snapshot").body;
   ask("PUT", "/v1/session/destroy/", session);
@@ -110,8 +110,10 @@ TEST_CASE_FIXTURE(consul_api, "not-found responses match Consul's") {
       {"KV":{"Verb":"get","Key":"a\"b"}},
       {"Check":{"Verb":"set","Check":{"Node":"n","CheckID":"c","ServiceID":"s"}}}])");
   const auto errors = objects_of(parse_object(failed.body), "Errors");
-  CHECK(string_at(errors.at(0), "What") == R"(key "a\"b" doesn't exist)");
-  CHECK(string_at(errors.at(1), "What") == "Missing service registration");
+  CHECK(muster::string_at(errors.at(0), "What")
+        == R"(key "a\"b" doesn't exist)");
+  CHECK(muster::string_at(errors.at(1), "What")
+        == "Missing service registration");
 }
 
 TEST_CASE_FIXTURE(guarded_api, "a write based on a stale snapshot is not "
@@ -205,11 +207,12 @@ TEST_CASE_FIXTURE(consul_api, "intentions are found from both of their ends") {
   const auto made =
       ask("POST", "/v1/connect/intentions", "",
           R"({"SourceName":"a","DestinationName":"b","Action":"allow"})");
-  CHECK(ask("GET", routes, string_at(parse_object(made.body), "ID")).status
+  CHECK(ask("GET", routes, muster::string_at(parse_object(made.body), "ID"))
+            .status
         == 200);
   const auto is_allowed = [&](std::string_view query) {
-    return flag_at(parse_object(ask("GET", routes + "check", query).body),
-                   "Allowed");
+    return muster::flag_at(
+        parse_object(ask("GET", routes + "check", query).body), "Allowed");
   };
   CHECK(is_allowed("?source=a&destination=b"));
   CHECK_FALSE(is_allowed("?source=A&destination=b"));
@@ -243,10 +246,11 @@ TEST_CASE_FIXTURE(consul_api,
             == 200);
   };
   const auto is_allowed = [&] {
-    return flag_at(parse_object(ask("GET", "/v1/connect/intentions/check",
-                                    "?source=a&destination=b")
-                                    .body),
-                   "Allowed");
+    return muster::flag_at(
+        parse_object(ask("GET", "/v1/connect/intentions/check",
+                         "?source=a&destination=b")
+                         .body),
+        "Allowed");
   };
   CHECK(is_allowed());
   bool allows = false;

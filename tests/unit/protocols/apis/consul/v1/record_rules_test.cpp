@@ -42,7 +42,7 @@ struct racing_requests : muster::test::consul_api {
   std::string create(const write& one, std::string_view member = "ID") {
     const auto made = send(one);
     REQUIRE_MESSAGE(made.status == 200, made.body);
-    return string_at(parse_object(made.body), member);
+    return muster::string_at(parse_object(made.body), member);
   }
   /// Whether `slow` has to be decided again when `fast` overtakes it.
   bool conflicts(const write& slow, const write& fast) {
@@ -78,7 +78,7 @@ struct racing_requests : muster::test::consul_api {
     };
     body["AccessorID"] = id;
     add(acl_tokens, id, body);
-    add(acl_secrets, to_hex(sha256(id)), {{"AccessorID", id}});
+    add(acl_secrets, muster::to_hex(sha256(id)), {{"AccessorID", id}});
   }
   /// Stores tokens as an older release does after logins.
   void add_logins(const std::string& method, int first, int end) {
@@ -283,7 +283,7 @@ TEST_CASE_FIXTURE(racing_requests, "edits of one destination all take effect") {
              parse_object(
                  ask("GET", "/v1/config/", "service-intentions/db").body),
              "Sources"))
-      out += string_at(each, "Name");
+      out += muster::string_at(each, "Name");
     return out;
   };
   create({"PUT", "/v1/config", "",
