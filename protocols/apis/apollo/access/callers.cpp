@@ -27,7 +27,7 @@ using roles::kind;
 
 std::string needed(call& in, std::string_view member,
                    std::string_view or_else) {
-  std::string value(common::trim(in.text(in.body(), member)));
+  auto value = in.trimmed(in.body(), member);
   in.require(!value.empty(), or_else);
   return value;
 }
@@ -89,7 +89,7 @@ step create_consumer(call& in) {
   one.set_expires_ms(parse_timestamp_param(in, "expires", in.query("expires"))
                          .value_or(year_2099_ms));
   in.require(one.expires_ms() > now_of(in), "expires must be in the future");
-  one.set_token(std::string(common::trim(in.text(body, "token"))));
+  one.set_token(in.trimmed(body, "token"));
   if (one.token().empty())
     one.set_token(random_letters("0123456789abcdef", token_letters));
   in.require(!is_same_secret(one.token(), in.shared.admin_token),
@@ -111,10 +111,7 @@ step list_consumers(call& in) {
   access_domain::read what;
   set_window(in, *what.mutable_consumers(), std::int64_t{page} * size, size);
   return ask<access_domain>(what, [](call&, const found& answer) {
-    json::array out;
-    for (const auto& one : answer.consumers())
-      out.push_back(summary_of(one));
-    return ok(out);
+    return ok(views_of(answer.consumers(), summary_of));
   });
 }
 
@@ -216,7 +213,8 @@ acc::Person built_in_person() {
 
 step current_user(call& in) {
   const auto& standing = in.who.more->standing;
-  return ok(view_of(standing.has_user() ? standing.user() : built_in_person()));
+  return ok(
+      person_view(standing.has_user() ? standing.user() : built_in_person()));
 }
 
 step search_users(call& in) {
@@ -227,10 +225,7 @@ step search_users(call& in) {
   set_window(in, *users.mutable_window(), in.number("offset", 0),
              in.number("limit", 10));
   return ask<access_domain>(what, [](call&, const found& answer) {
-    json::array out;
-    for (const auto& one : answer.users())
-      out.push_back(view_of(one));
-    return ok(out);
+    return ok(views_of(answer.users(), person_view));
   });
 }
 
@@ -240,9 +235,9 @@ step show_user(call& in) {
   return ask<access_domain>(what, [](call& at, const found& answer) {
     const auto name = at.path("userId");
     if (answer.standing().has_user())
-      return ok(view_of(answer.standing().user()));
+      return ok(person_view(answer.standing().user()));
     at.require(name == built_in_user, "user not exists for userName:" + name);
-    return ok(view_of(built_in_person()));
+    return ok(person_view(built_in_person()));
   });
 }
 
@@ -298,7 +293,7 @@ bool may_set_any_password(const call& in, std::string_view user) {
 access_domain::change user_change(call& in, bool may_be_oneself) {
   access_domain::change what;
   auto& user = *what.mutable_put_user();
-  user.set_name(std::string(common::trim(in.text(in.body(), "username"))));
+  user.set_name(in.trimmed(in.body(), "username"));
   if (const auto on = in.text(in.body(), "enabled"); !on.empty())
     user.set_is_disabled(!in.flag(in.body(), "enabled"));
   const bool is_oneself = may_be_oneself && in.who.is == api_caller::kind::user
@@ -408,7 +403,7 @@ std::string in_one_form(std::string text) {
 } // namespace caller_api
 } // namespace
 
-json::object view_of(const acc::Person& row) {
+json::object person_view(const acc::Person& row) {
   const auto& profile = row.profile();
   return {{"userId", row.name()},
           {"name", profile.display_name().empty() ? row.name()

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "protocols/apis/apollo/access/routes.hpp"
+#include "protocols/apis/apollo/open_api/views.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
@@ -28,11 +29,9 @@ bool is_of_cluster(const call& in) {
 // -- role holders ------------------------------------------------------------
 
 json::array people_in(const found& answer, int role) {
-  json::array out;
-  if (role < answer.holders_size())
-    for (const auto& one : answer.holders(role).all())
-      out.push_back(view_of(one));
-  return out;
+  if (role >= answer.holders_size())
+    return {};
+  return views_of(answer.holders(role).all(), person_view);
 }
 
 access_domain::read holders_of(std::initializer_list<kind> kinds,

@@ -22,7 +22,7 @@ std::span<const common::route> audit_routes();
 
 using access_domain = model::apollo_access_domain;
 
-json::object view_of(const acc::Person& row);
+json::object person_view(const acc::Person& row);
 
 /// Returns a required query parameter, trimmed.
 std::string name_in_query(call& in, std::string_view name);

@@ -214,7 +214,7 @@ step create_token(call& in) {
   auto& one = *what.mutable_make_token();
   one.set_user(owner_of(in));
   one.set_credentials(in.who.more->standing.credentials());
-  one.set_name(std::string(common::trim(in.text(in.body(), "name"))));
+  one.set_name(in.trimmed(in.body(), "name"));
   in.require(!one.name().empty(), "Token name can not be blank");
   const auto limit = in.number(in.body(), "rateLimit");
   in.require(limit >= 0 && limit <= std::numeric_limits<std::int32_t>::max(),

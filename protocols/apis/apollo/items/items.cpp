@@ -85,7 +85,7 @@ step if_well_formed(call& in, item_list items, step next) {
 step get_item(call& in) {
   auto what = read_of(in);
   what.set_item(key_in_path(in));
-  return look(what, [](call&, const Found& found) {
+  return lookup<domain>(what, [](call&, const Found& found) {
     return ok(view_of(found.items(0)));
   });
 }
@@ -101,7 +101,7 @@ step list_items(call& in) {
         .append("findItemsByNamespace.page: page should be positive or 0");
   in.require(faults.empty(), faults);
   take_page(in, 50, *what.mutable_items());
-  return look(what, [page = what.items()](call&, const Found& found) {
+  return lookup<domain>(what, [page = what.items()](call&, const Found& found) {
     return ok(json::object{{"page", page.skip() / page.size()},
                            {"size", page.size()},
                            {"total", found.total()},
@@ -112,7 +112,7 @@ step list_items(call& in) {
 step list_branch_items(call& in) {
   auto what = read_of(in);
   what.set_branch(in.path("branchName"));
-  return look(what, [](call&, const Found& found) {
+  return lookup<domain>(what, [](call&, const Found& found) {
     return ok(views_of(found.items()));
   });
 }
@@ -151,13 +151,11 @@ step update_item(call& in) {
   auto editor = in.text(in.body(), "dataChangeLastModifiedBy");
   if (creates && blank(editor))
     editor = creator;
-  const bool is_known =
-      in.who.is != api_caller::kind::consumer || !blank(in.query("operator"));
-  in.require(!blank(key) && (is_known || !blank(editor)),
+  in.require(!blank(key) && in.can_name_author(editor),
              "key and dataChangeLastModifiedBy can not be empty");
   in.require(key == key_in_path(in),
              "Key in path and payload is not consistent");
-  in.require(!creates || is_known || !blank(creator),
+  in.require(!creates || in.can_name_author(creator),
              "dataChangeCreatedBy is required when createIfNotExists is true");
   what.mutable_put()->set_may_create(creates);
   what.mutable_put()->set_may_update(true);
@@ -192,8 +190,7 @@ const common::json_value* text_in_body(call& in) {
 step parse_text(call& in, std::string_view format,
                 const common::json_value* text,
                 std::function<step(call&, item_list&)> then) {
-  Read what;
-  *what.mutable_place() = in.place;
+  auto what = read_of(in);
   what.mutable_items()->set_size(~0U);
   return ask<domain>(
       what, [format, text, next = std::move(then)](call&, const Found& found) {
@@ -284,10 +281,7 @@ json::object view_of_difference(const Found::Difference& difference) {
                         {"comment", one.comment()},
                         {"lineNum", one.line()}};
   };
-  json::array created;
   json::array updated;
-  for (const auto& one : difference.changes().created())
-    created.push_back(plain(one));
   for (const auto& one : difference.changes().updated())
     updated.push_back(plain(one.is()));
   const auto& target = difference.target();
@@ -297,7 +291,7 @@ json::object view_of_difference(const Found::Difference& difference) {
                      {"env", target.env()},
                      {"clusterName", target.cluster()},
                      {"namespaceName", target.name()}}}};
-  out["createItems"] = std::move(created);
+  out["createItems"] = views_of(difference.changes().created(), plain);
   out["updateItems"] = std::move(updated);
   out["deleteItems"] = json::array{};
   if (difference.is_missing())
@@ -310,11 +304,8 @@ step compare_items(call& in) {
   in.need(right::read);
   auto what = read_of(in);
   *what.mutable_compare() = sync_in_body(in, right::read);
-  return look(what, [](call&, const Found& found) {
-    json::array out;
-    for (const auto& one : found.differences())
-      out.push_back(view_of_difference(one));
-    return ok(std::move(out));
+  return lookup<domain>(what, [](call&, const Found& found) {
+    return ok(views_of(found.differences(), view_of_difference));
   });
 }
 
@@ -369,19 +360,13 @@ json::object view_in_commit(const ap::Item& item) {
 }
 
 json::object view_of_commit(const ap::Place& place, const ap::Commit& commit) {
-  const auto list = [](const auto& items) {
-    json::array out;
-    for (const auto& one : items)
-      out.push_back(view_in_commit(one));
-    return out;
-  };
   json::object sets;
-  sets["createItems"] = list(commit.created());
+  sets["createItems"] = views_of(commit.created(), view_in_commit);
   auto& updates = sets["updateItems"].emplace_array();
   for (const auto& one : commit.updated())
     updates.push_back(json::object{{"oldItem", view_in_commit(one.was())},
                                    {"newItem", view_in_commit(one.is())}});
-  sets["deleteItems"] = list(commit.deleted());
+  sets["deleteItems"] = views_of(commit.deleted(), view_in_commit);
   json::object out{{"changeSets", json::serialize(sets)},
                    {"appId", place.app()},
                    {"clusterName", place.cluster()},
@@ -396,7 +381,7 @@ step list_commits(call& in) {
   auto what = read_of(in);
   take_page(in, 10, *what.mutable_commits());
   what.mutable_commits()->set_key(to_utf8(in.query("key")));
-  return look(what, [](call&, const Found& found) {
+  return lookup<domain>(what, [](call&, const Found& found) {
     return worker_step<http::response>(
         [found] {
           json::array out;

@@ -120,12 +120,14 @@ awaitable<step> release_advisory(call& in, pb::LockChange what) {
 } // namespace
 
 step show(call& in) {
-  return itemwork::look(lock_query(in), [](call&, const Found& found) -> step {
-    if (!found.locked_by().empty())
-      return ok(lock_view(found, nullptr));
-    return step::later(
-        [found](call& same) { return read_advisory(same, found); });
-  });
+  return lookup<itemwork::domain>(lock_query(in),
+                                  [](call&, const Found& found) -> step {
+                                    if (!found.locked_by().empty())
+                                      return ok(lock_view(found, nullptr));
+                                    return step::later([found](call& same) {
+                                      return read_advisory(same, found);
+                                    });
+                                  });
 }
 
 step acquire(call& in) {
@@ -136,7 +138,7 @@ step acquire(call& in) {
              "ttlMs is " + std::to_string(ttl) + "; the maximum is "
                  + std::to_string(lock_domain::ttl_ms_max));
   what.set_ttl_ms(frontend::lock_ttl_ms(ttl > 0 ? ttl : default_ttl_ms));
-  return itemwork::look(
+  return lookup<itemwork::domain>(
       lock_query(in), [what](call& now, const Found& found) -> step {
         if (!found.locked_by().empty() && found.locked_by() != what.owner())
           return held_by(now, 409, found.locked_by());
@@ -148,10 +150,12 @@ step acquire(call& in) {
 
 step release(call& in) {
   const auto what = lock_change(in, pb::LockChange::RELEASE, in.query("user"));
-  return itemwork::look(lock_query(in), [what](call&, const Found&) -> step {
-    return step::later(
-        [what](call& same) { return release_advisory(same, what); });
-  });
+  return lookup<itemwork::domain>(lock_query(in),
+                                  [what](call&, const Found&) -> step {
+                                    return step::later([what](call& same) {
+                                      return release_advisory(same, what);
+                                    });
+                                  });
 }
 
 } // namespace muster::apollo::namespace_locks

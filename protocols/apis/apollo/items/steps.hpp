@@ -15,19 +15,6 @@ using ap::items::Change;
 using ap::items::Found;
 using ap::items::Read;
 
-/// Like `ask`, but a rejected query becomes the error response.
-template <class Then>
-step look(const Read& what, Then then) {
-  return ask<domain>(
-      what, [go_on = std::move(then)](call& in, const Found& found) -> step {
-        if (found.refusal().empty())
-          return go_on(in, found);
-        return fail(found.is_not_found() ? errc::not_found
-                                         : errc::invalid_argument,
-                    found.refusal());
-      });
-}
-
 template <class Value>
 awaitable<step> await_worker(call& in, std::function<result<Value>()> job,
                              std::function<step(call&, Value&)> then) {

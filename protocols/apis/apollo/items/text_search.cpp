@@ -83,23 +83,24 @@ struct search {
 };
 
 step read_next_page(const std::shared_ptr<search>& job) {
-  return itemwork::look(job->next, [job](call& in, const Found& found) -> step {
-    const bool has_room =
-        std::ranges::all_of(found.pieces(), [&](const auto& piece) {
-          return job->take(in.who, piece);
-        });
-    if (has_room && !found.next().empty()) {
-      job->next.mutable_walk()->set_from(found.next());
-      if (++job->pages < pages_max)
-        return read_next_page(job);
-      job->is_incomplete = true;
-    }
-    if (job->start_next_pass())
-      return read_next_page(job);
-    return ok(json::object{{"apps", job->apps},
-                           {"items", job->items},
-                           {"hasMoreData", job->is_incomplete}});
-  });
+  return lookup<itemwork::domain>(
+      job->next, [job](call& in, const Found& found) -> step {
+        const bool has_room =
+            std::ranges::all_of(found.pieces(), [&](const auto& piece) {
+              return job->take(in.who, piece);
+            });
+        if (has_room && !found.next().empty()) {
+          job->next.mutable_walk()->set_from(found.next());
+          if (++job->pages < pages_max)
+            return read_next_page(job);
+          job->is_incomplete = true;
+        }
+        if (job->start_next_pass())
+          return read_next_page(job);
+        return ok(json::object{{"apps", job->apps},
+                               {"items", job->items},
+                               {"hasMoreData", job->is_incomplete}});
+      });
 }
 
 } // namespace text_search
@@ -112,12 +113,13 @@ step search_by_text(call& in) {
   in.require(job->text.size() <= 256, "query must be at most 256 bytes");
   job->next.mutable_walk()->mutable_envs()->Add(in.shared.envs.begin(),
                                                 in.shared.envs.end());
-  return structure::look(structure::question(in, ap::structure::Read::SETTINGS),
-                         [job](call&, const ap::structure::Found& portal) {
-                           job->includes_items = model::apollo::flag_in(
-                               portal.settings(), "searchByItem.switch", true);
-                           return text_search::read_next_page(job);
-                         });
+  return lookup<structure::domain>(
+      structure::question(in, ap::structure::Read::SETTINGS),
+      [job](call&, const ap::structure::Found& portal) {
+        job->includes_items = model::apollo::flag_in(
+            portal.settings(), "searchByItem.switch", true);
+        return text_search::read_next_page(job);
+      });
 }
 
 } // namespace muster::apollo

@@ -55,7 +55,7 @@ step export_items(call& in) {
   Read what;
   *what.mutable_place() = in.place;
   what.mutable_items()->set_size(~0U);
-  return look(what, [](call&, const Found& found) {
+  return lookup<domain>(what, [](call&, const Found& found) {
     ap::items::Filled filled;
     *filled.mutable_items() = found.items();
     return download(file_name_of(found.place().name()),
@@ -81,7 +81,7 @@ std::string time_in_name(call& in) {
 }
 
 step export_on(const std::shared_ptr<exporting>& job) {
-  return look(job->next, [job](call& in, const Found& found) -> step {
+  return lookup<domain>(job->next, [job](call& in, const Found& found) -> step {
     const common::zip_limits most;
     job->bytes += found.ByteSizeLong();
     job->pieces.insert(job->pieces.end(), found.pieces().begin(),
@@ -174,7 +174,8 @@ step import_on(const std::shared_ptr<importing>& job) {
     *trial.mutable_by() = job->by;
     trial.set_continues(job->tried > 0);
     *trial.mutable_bring() = job->steps[job->tried++];
-    return look(what, [job](call&, const Found&) { return import_on(job); });
+    return lookup<domain>(
+        what, [job](call&, const Found&) { return import_on(job); });
   }
   if (job->taken == job->steps.size())
     return ok(json::object{
@@ -262,8 +263,8 @@ step import_items(call& in) {
   Read exists;
   *exists.mutable_place() = in.place;
   exists.mutable_lock();
-  return look(exists,
-              [then = std::move(next)](call&, const Found&) { return then; });
+  return lookup<domain>(
+      exists, [then = std::move(next)](call&, const Found&) { return then; });
 }
 
 struct searching {
@@ -298,7 +299,7 @@ void take_hits(searching& job, const Found& found) {
 }
 
 step search_on(const std::shared_ptr<searching>& job) {
-  return look(job->next, [job](call&, const Found& found) -> step {
+  return lookup<domain>(job->next, [job](call&, const Found& found) -> step {
     constexpr std::size_t pages_max = 500;
     take_hits(*job, found);
     if (!found.next().empty() && !job->next.walk().envs().empty()) {

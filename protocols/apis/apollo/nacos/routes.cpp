@@ -153,10 +153,7 @@ step list_links(call& in) {
   nx::Read what;
   *what.mutable_links() = in.place;
   return ask<domain>(what, [](call&, const nx::Found& found) {
-    json::array all;
-    for (const auto& link : found.links())
-      all.emplace_back(link_view(link));
-    return ok(all);
+    return ok(views_of(found.links(), link_view));
   });
 }
 

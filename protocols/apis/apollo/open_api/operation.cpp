@@ -185,6 +185,15 @@ void call::refuse(error why) {
     fault_ = std::move(why);
 }
 
+std::string call::trimmed(const json_value& of, std::string_view name) {
+  return std::string(common::trim(text(of, name)));
+}
+
+bool call::can_name_author(std::string_view named) const {
+  return who.is != api_caller::kind::consumer || !common::blank(named)
+         || !common::blank(query("operator"));
+}
+
 ap::Author call::author(std::string_view named) {
   author_ = who.name;
   if (who.is == api_caller::kind::consumer) {

@@ -61,6 +61,9 @@ public:
   std::int64_t number(const json_value& of, std::string_view name);
   std::vector<std::string> texts(const json_value& of, std::string_view name);
 
+  /// Like `text`, without surrounding whitespace.
+  std::string trimmed(const json_value& of, std::string_view name);
+
   /// Reads a numeric ID from the path.
   std::uint64_t id(std::string_view name);
   /// Returns the canonical name of a configured environment.
@@ -78,6 +81,8 @@ public:
   /// Returns the author of a change: the calling user or, for a consumer, the
   /// query's `operator`, or else `named` from the body. It must be a user.
   ap::Author author(std::string_view named = {});
+  /// For the cases in which Apollo's error text differs from that of `author`.
+  bool can_name_author(std::string_view named = {}) const;
   const std::string& last_author() const noexcept { return author_; }
 
   const std::optional<error>& fault() const noexcept { return fault_; }
@@ -133,6 +138,26 @@ template <class Domain, class Then>
 step ask(const typename Domain::read& what, Then then) {
   return read_step(Domain::number, what.SerializeAsString(),
                    make_continuation<typename Domain::found>(std::move(then)));
+}
+
+template <class Found>
+concept reports_not_found = requires(Found rows) { rows.is_not_found(); };
+
+/// Like `ask`, but a rejected query becomes the error response.
+template <class Domain, class Then>
+step lookup(const typename Domain::read& query, Then then) {
+  return ask<Domain>(
+      query,
+      [go_on = std::move(then)](call& in,
+                                const typename Domain::found& rows) -> step {
+        if (rows.refusal().empty())
+          return go_on(in, rows);
+        if constexpr (reports_not_found<typename Domain::found>) {
+          if (rows.is_not_found())
+            return fail(errc::not_found, rows.refusal());
+        }
+        return fail(errc::invalid_argument, rows.refusal());
+      });
 }
 
 /// Calls `then(call&, const Domain::changed&)`, or responds with the error.

@@ -17,12 +17,17 @@ json::object view_of(const ap::GrayRule& rule);
 /// Omits `items`. `kind` is the application's own definition or the public one.
 json::object view_of(const ap::Namespace& row, const ap::Definition& kind);
 
+template <class Rows, class View>
+json::array views_of(const Rows& rows, const View& view) {
+  json::array out;
+  for (const auto& entry : rows)
+    out.push_back(view(entry));
+  return out;
+}
+
 template <class Rows>
 json::array views_of(const Rows& rows) {
-  json::array out;
-  for (const auto& row : rows)
-    out.push_back(view_of(row));
-  return out;
+  return views_of(rows, [](const auto& entry) { return view_of(entry); });
 }
 
 } // namespace muster::apollo

@@ -38,13 +38,7 @@ void need_to_read_releases(call& in) {
 template <class Then>
 step find(const call& in, rp::Read what, Then then) {
   *what.mutable_place() = in.place;
-  return ask<domain>(
-      what,
-      [go_on = std::move(then)](call& same, const rp::Found& found) -> step {
-        if (!found.refusal().empty())
-          return fail(errc::invalid_argument, found.refusal());
-        return go_on(same, found);
-      });
+  return lookup<domain>(what, std::move(then));
 }
 
 void set_page(rp::Read::Page& to, call::window from) {
@@ -70,9 +64,7 @@ std::pair<rp::Change, rp::Note> release_of(call& in) {
   note.set_is_emergency(in.flag(body, "isEmergencyPublish"));
   note.set_is_by_person(!is_consumer(in));
   const auto by = in.text(body, "releasedBy");
-  const bool has_author = !is_consumer(in) || !common::blank(by)
-                          || !common::blank(in.query("operator"));
-  in.require(has_author && !common::blank(note.title()),
+  in.require(in.can_name_author(by) && !common::blank(note.title()),
              "Params(releaseTitle and releasedBy) can not be empty");
   return {change_of(in, by), std::move(note)};
 }
@@ -348,8 +340,7 @@ step set_rules(call& in) {
              "ruleItems must be a list; an empty list removes all rules");
   for (const auto& item : list.items()) {
     auto& rule = *rules.add_rules();
-    rule.set_client_app(
-        std::string(common::trim(in.text(item, "clientAppId"))));
+    rule.set_client_app(in.trimmed(item, "clientAppId"));
     add_trimmed(*rule.mutable_ips(), in.texts(item, "clientIpList"));
     add_trimmed(*rule.mutable_labels(), in.texts(item, "clientLabelList"));
   }

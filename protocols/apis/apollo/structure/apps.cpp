@@ -1,13 +1,12 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/support/accounts/random.hpp"
+#include "protocols/apis/apollo/access/secrets.hpp"
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
 #include "protocols/apis/apollo/structure/known_settings.hpp"
 #include "protocols/apis/apollo/structure/query_helpers.hpp"
 #include "protocols/apis/apollo/structure/routes.hpp"
-#include "protocols/base/text/digest.hpp"
 
 namespace muster::apollo::structure {
 
@@ -16,11 +15,7 @@ namespace {
 using model::apollo::place_of;
 
 std::string new_secret() {
-  std::array<unsigned char, 16> bytes{};
-  accounts::fill_random(bytes);
-  std::string out;
-  common::append_hex(out, bytes.data(), bytes.size());
-  return out;
+  return random_letters("0123456789abcdef", 32);
 }
 
 json::object app_view(const ap::App& row) {
@@ -61,12 +56,12 @@ bool may_read(const call& in, const std::string& app) {
 
 ap::App app_in(call& in, const json_value& from) {
   ap::App out;
-  out.set_app(word(in, from, "appId"));
-  out.set_name(word(in, from, "name"));
-  out.set_org_id(word(in, from, "orgId"));
-  out.set_org_name(word(in, from, "orgName"));
-  out.set_owner_name(word(in, from, "ownerName"));
-  out.set_owner_email(word(in, from, "ownerEmail"));
+  out.set_app(in.trimmed(from, "appId"));
+  out.set_name(in.trimmed(from, "name"));
+  out.set_org_id(in.trimmed(from, "orgId"));
+  out.set_org_name(in.trimmed(from, "orgName"));
+  out.set_owner_name(in.trimmed(from, "ownerName"));
+  out.set_owner_email(in.trimmed(from, "ownerEmail"));
   return out;
 }
 
@@ -77,10 +72,10 @@ st::Change new_app(call& in, const json_value& from,
   in.require(!app.app().empty(), "AppId is null or blank");
   in.need(right::create_app, place_of({}, app.app()));
   const bool is_owner_known = is_user(in.node, app.owner_name());
-  auto named = word(in, from, "dataChangeCreatedBy");
+  auto named = in.trimmed(from, "dataChangeCreatedBy");
   if (named.empty() && is_owner_known) // older clients name only the owner
     named = app.owner_name();
-  in.require(can_name_author(in, named), "Application's owner not exist.");
+  in.require(in.can_name_author(named), "Application's owner not exist.");
   auto asked = change_by(in, named);
   auto& wanted = *asked.mutable_create_app();
   *wanted.mutable_app() = app;
@@ -147,13 +142,13 @@ step list_apps(call& in, std::span<const std::string> names) {
     return ok(json::array{});
   auto what = question(in, st::Read::APPS);
   what.mutable_names()->Add(names.begin(), names.end());
-  return look(what, &tell_apps);
+  return lookup<domain>(what, &tell_apps);
 }
 
 step find_apps(call& in) {
   const auto list = in.query("appIds");
   if (common::blank(list))
-    return look(question(in, st::Read::APPS), &tell_apps);
+    return lookup<domain>(question(in, st::Read::APPS), &tell_apps);
   const auto names = split_comma_list(list);
   for (const auto& app : names)
     in.need(right::read, place_of({}, app));
@@ -163,7 +158,7 @@ step find_apps(call& in) {
 step get_app(call& in) {
   auto what = question(in, st::Read::APPS);
   what.add_names(in.place.app());
-  return look(what, [](call& by, const st::Found& found) -> step {
+  return lookup<domain>(what, [](call& by, const st::Found& found) -> step {
     if (found.apps().empty())
       return fail(errc::invalid_argument, "App not found: " + by.place.app());
     return ok(app_view(found.apps(0)));
@@ -198,7 +193,7 @@ step search_apps(call& in) {
   auto what = question(in, st::Read::SEARCH);
   what.set_text(std::string(common::trim(in.query("query"))));
   set_window(what, in.paging(20));
-  return look(what, [what](call& by, const st::Found& found) {
+  return lookup<domain>(what, [what](call& by, const st::Found& found) {
     json::array content;
     for (const auto& row : found.apps())
       if (may_read(by, row.app()))
@@ -217,18 +212,18 @@ using env_writer = void (*)(json::array& to, const std::string& env,
                             const std::vector<ap::Cluster>& clusters);
 
 step list_by_env(call& in, env_writer write) {
-  return look(question(in, st::Read::CLUSTERS),
-              [write](call& by, const st::Found& found) {
-                json::array out;
-                for (const auto& env : by.shared.envs) {
-                  std::vector<ap::Cluster> there;
-                  for (const auto& row : found.clusters())
-                    if (row.place().env() == env)
-                      there.push_back(row);
-                  write(out, env, there);
-                }
-                return ok(out);
-              });
+  return lookup<domain>(question(in, st::Read::CLUSTERS),
+                        [write](call& by, const st::Found& found) {
+                          json::array out;
+                          for (const auto& env : by.shared.envs) {
+                            std::vector<ap::Cluster> there;
+                            for (const auto& row : found.clusters())
+                              if (row.place().env() == env)
+                                there.push_back(row);
+                            write(out, env, there);
+                          }
+                          return ok(out);
+                        });
 }
 
 step env_clusters(call& in) {
@@ -267,19 +262,19 @@ step miss_envs(call& in) {
 }
 
 step get_cluster(call& in) {
-  return look(question(in, st::Read::CLUSTERS),
-              [](call&, const st::Found& found) {
-                return ok(cluster_view(found.clusters(0)));
-              });
+  return lookup<domain>(question(in, st::Read::CLUSTERS),
+                        [](call&, const st::Found& found) {
+                          return ok(cluster_view(found.clusters(0)));
+                        });
 }
 
 step create_cluster(call& in) {
   auto place = in.place;
-  place.set_cluster(word(in, in.body(), "name"));
+  place.set_cluster(in.trimmed(in.body(), "name"));
   in.need(right::create_cluster, place);
   require_same_app(in);
-  const auto named = word(in, in.body(), "dataChangeCreatedBy");
-  in.require(!place.cluster().empty() && can_name_author(in, named),
+  const auto named = in.trimmed(in.body(), "dataChangeCreatedBy");
+  in.require(!place.cluster().empty() && in.can_name_author(named),
              "name and dataChangeCreatedBy should not be null or empty");
   auto asked = change_by(in, named);
   *asked.mutable_create_cluster()->mutable_place() = place;
@@ -310,12 +305,10 @@ step create_key(call& in) {
 }
 
 step find_keys(call& in) {
-  return look(question(in, st::Read::KEYS), [](call&, const st::Found& found) {
-    json::array out;
-    for (const auto& row : found.keys())
-      out.push_back(key_view(row));
-    return ok(out);
-  });
+  return lookup<domain>(question(in, st::Read::KEYS),
+                        [](call&, const st::Found& found) {
+                          return ok(views_of(found.keys(), key_view));
+                        });
 }
 
 ap::AccessKey key_in_path(call& in) {
@@ -379,7 +372,7 @@ step set_key_enabled(call& in, ap::AccessKey key, bool is_enabled, Then then) {
 template <class Then>
 step with_app_key(call& in, Then then) {
   const auto id = in.id("accessKeyId");
-  return look(
+  return lookup<domain>(
       question(in, st::Read::KEYS),
       [id, go_on = std::move(then)](call& same, const st::Found& all) -> step {
         const auto key = std::ranges::find(all.keys(), id, &ap::AccessKey::id);
@@ -413,12 +406,10 @@ step create_app_key(call& in) {
 }
 
 step list_app_keys(call& in) {
-  return look(question(in, st::Read::KEYS), [](call&, const st::Found& found) {
-    json::array out;
-    for (const auto& row : found.keys())
-      out.push_back(batata_key_view(row));
-    return ok(out);
-  });
+  return lookup<domain>(question(in, st::Read::KEYS),
+                        [](call&, const st::Found& found) {
+                          return ok(views_of(found.keys(), batata_key_view));
+                        });
 }
 
 http::response key_response(call& /*in*/, const ap::AccessKey& key) {

@@ -86,8 +86,8 @@ st::Read question_with_details(call& in, st::Read::Kind kind) {
 
 /// Lists the namespaces that the caller may read.
 step list_namespaces(const st::Read& what) {
-  return look(what, [is_extended = what.with_changes()](
-                        call& by, const st::Found& found) {
+  return lookup<domain>(what, [is_extended = what.with_changes()](
+                                  call& by, const st::Found& found) {
     json::array out;
     for (const auto& shown : found.shown())
       if (by.who.may(right::read, shown.row().place()))
@@ -96,9 +96,8 @@ step list_namespaces(const st::Read& what) {
   });
 }
 
-step show_one(call& in, st::Read::Kind kind) {
-  const auto what = question_with_details(in, kind);
-  return look(
+step show_one(const st::Read& what) {
+  return lookup<domain>(
       what, [is_extended = what.with_changes()](call&, const st::Found& found) {
         return ok(namespace_view(found.shown(0), is_extended));
       });
@@ -109,11 +108,11 @@ step find_namespaces(call& in) {
 }
 
 step find_namespace(call& in) {
-  return show_one(in, st::Read::NAMESPACES);
+  return show_one(question_with_details(in, st::Read::NAMESPACES));
 }
 
 step find_public_one(call& in) {
-  return show_one(in, st::Read::PUBLIC_ONE);
+  return show_one(question_with_details(in, st::Read::PUBLIC_ONE));
 }
 
 step find_namesakes(call& in) {
@@ -147,9 +146,9 @@ step create_namespaces(call& in) {
   for (const auto& one : listed) {
     if (in.fault())
       break;
-    auto place = place_of(word(in, one, "env"), word(in, one, "appId"),
-                          word(in, one, "clusterName"),
-                          word(in, one, "appNamespaceName"));
+    auto place = place_of(in.trimmed(one, "env"), in.trimmed(one, "appId"),
+                          in.trimmed(one, "clusterName"),
+                          in.trimmed(one, "appNamespaceName"));
     in.require(!place.env().empty() && !place.app().empty()
                    && !place.cluster().empty() && !place.name().empty(),
                lacking);
@@ -169,13 +168,13 @@ step delete_namespace(call& in) {
 }
 
 step find_missing(call& in) {
-  return look(question(in, st::Read::MISSING),
-              [](call&, const st::Found& found) {
-                json::array out;
-                for (const auto& row : found.definitions())
-                  out.emplace_back(row.name());
-                return ok(out);
-              });
+  return lookup<domain>(question(in, st::Read::MISSING),
+                        [](call&, const st::Found& found) {
+                          json::array out;
+                          for (const auto& row : found.definitions())
+                            out.emplace_back(row.name());
+                          return ok(out);
+                        });
 }
 
 step create_missing(call& in) {
@@ -196,34 +195,36 @@ step tell_statuses(call& /*in*/, const st::Found& found) {
 }
 
 step release_status(call& in) {
-  return look(question(in, st::Read::SETTINGS), [](call& by,
-                                                   const st::Found& portal) {
-    auto what = question(by, st::Read::UNRELEASED);
-    what.clear_envs();
-    auto chosen = split_comma_list(model::apollo::text_in(
-        portal.settings(), "namespace.publish.tips.supported.envs"));
-    std::ranges::transform(chosen, chosen.begin(), &model::apollo::env_named);
-    for (const auto& env : by.shared.envs)
-      if (std::ranges::find(chosen, env) != chosen.end())
-        what.add_envs(env);
-    return look(what, &tell_statuses);
-  });
+  return lookup<domain>(
+      question(in, st::Read::SETTINGS), [](call& by, const st::Found& portal) {
+        auto what = question(by, st::Read::UNRELEASED);
+        what.clear_envs();
+        auto chosen = split_comma_list(model::apollo::text_in(
+            portal.settings(), "namespace.publish.tips.supported.envs"));
+        std::ranges::transform(chosen, chosen.begin(),
+                               &model::apollo::env_named);
+        for (const auto& env : by.shared.envs)
+          if (std::ranges::find(chosen, env) != chosen.end())
+            what.add_envs(env);
+        return lookup<domain>(what, &tell_statuses);
+      });
 }
 
 step find_usage(call& in) {
-  return look(question(in, st::Read::USAGE), [](call&, const st::Found& found) {
-    json::array out;
-    for (const auto& one : found.usages())
-      out.push_back(
-          json::object{{"namespaceName", one.place().name()},
-                       {"appId", one.place().app()},
-                       {"clusterName", one.place().cluster()},
-                       {"envName", one.place().env()},
-                       {"instanceCount", one.instances()},
-                       {"branchInstanceCount", one.branch_instances()},
-                       {"linkedNamespaceCount", one.associated()}});
-    return ok(out);
-  });
+  return lookup<domain>(
+      question(in, st::Read::USAGE), [](call&, const st::Found& found) {
+        json::array out;
+        for (const auto& one : found.usages())
+          out.push_back(
+              json::object{{"namespaceName", one.place().name()},
+                           {"appId", one.place().app()},
+                           {"clusterName", one.place().cluster()},
+                           {"envName", one.place().env()},
+                           {"instanceCount", one.instances()},
+                           {"branchInstanceCount", one.branch_instances()},
+                           {"linkedNamespaceCount", one.associated()}});
+        return ok(out);
+      });
 }
 
 bool is_format(std::string_view text) {
@@ -245,10 +246,10 @@ step create_definition(call& in) {
   require_same_app(in);
   ap::Definition wanted;
   wanted.set_app(in.place.app());
-  wanted.set_name(word(in, body, "name"));
+  wanted.set_name(in.trimmed(body, "name"));
   wanted.set_is_public(in.flag(body, "isPublic"));
   wanted.set_comment(in.text(body, "comment"));
-  const auto format = word(in, body, "format");
+  const auto format = in.trimmed(body, "format");
   wanted.set_format(lower(format));
   in.require(!wanted.name().empty() && !format.empty(), lacking);
   in.require(wanted.name().size() <= 128,
@@ -275,21 +276,22 @@ step create_definition(call& in) {
 /// Lists the application's definitions, or all public ones if the path names no
 /// application.
 step find_definitions(call& in) {
-  return look(question(in, st::Read::DEFINITIONS),
-              [](call& by, const st::Found& found) {
-                json::array out;
-                for (const auto& row : found.definitions())
-                  if (by.who.may(right::read, place_of({}, row.app())))
-                    out.push_back(definition_view(row));
-                return ok(out);
-              });
+  return lookup<domain>(
+      question(in, st::Read::DEFINITIONS),
+      [](call& by, const st::Found& found) {
+        json::array out;
+        for (const auto& row : found.definitions())
+          if (by.who.may(right::read, place_of({}, row.app())))
+            out.push_back(definition_view(row));
+        return ok(out);
+      });
 }
 
 step find_definition(call& in) {
-  return look(question(in, st::Read::DEFINITIONS),
-              [](call&, const st::Found& found) {
-                return ok(definition_view(found.definitions(0)));
-              });
+  return lookup<domain>(question(in, st::Read::DEFINITIONS),
+                        [](call&, const st::Found& found) {
+                          return ok(definition_view(found.definitions(0)));
+                        });
 }
 
 step delete_definition(call& in) {
@@ -337,10 +339,7 @@ json::object extended_view(const st::Shown& shown) {
 step show_namespace(call& in, const ap::Place& place) {
   auto what = question_with_details(in, st::Read::NAMESPACES);
   *what.mutable_place() = place;
-  return look(
-      what, [is_extended = what.with_changes()](call&, const st::Found& found) {
-        return ok(namespace_view(found.shown(0), is_extended));
-      });
+  return show_one(what);
 }
 
 } // namespace muster::apollo::structure

@@ -28,37 +28,11 @@ inline void set_window(st::Read& what, call::window shown) {
   what.set_size(shown.size);
 }
 
-/// Like `ask`, but a rejected query becomes the error response.
-template <class Then>
-step look(const st::Read& what, Then then) {
-  return ask<domain>(
-      what,
-      [go_on = std::move(then)](call& in, const st::Found& found) -> step {
-        if (!found.refusal().empty())
-          return fail(found.is_not_found() ? errc::not_found
-                                           : errc::invalid_argument,
-                      found.refusal());
-        return go_on(in, found);
-      });
-}
-
 /// `named` is the operator given in the body.
 inline st::Change change_by(call& in, std::string_view named = {}) {
   st::Change out;
   *out.mutable_by() = in.author(named);
   return out;
-}
-
-/// For the cases in which Apollo's error text differs from that of
-/// `call::author`.
-inline bool can_name_author(const call& in, std::string_view named) {
-  return in.who.is != api_caller::kind::consumer || !named.empty()
-         || !common::blank(in.query("operator"));
-}
-
-/// Returns an object's field with surrounding whitespace removed.
-inline std::string word(call& in, const json_value& of, std::string_view name) {
-  return std::string(common::trim(in.text(of, name)));
 }
 
 inline void require_same_app(call& in) {

@@ -20,7 +20,7 @@ step list_envs(call& in) {
 }
 
 step list_organizations(call& in) {
-  return look(
+  return lookup<domain>(
       question(in, st::Read::SETTINGS),
       [](call& by, const st::Found& portal) -> step {
         const auto text =
@@ -58,7 +58,7 @@ void require_default(call& in, std::string_view cluster) {
 }
 
 step put_setting(call& in) {
-  const auto name = word(in, in.body(), "key");
+  const auto name = in.trimmed(in.body(), "key");
   const auto written = in.text(in.body(), "value");
   in.require(!name.empty(), "ServerConfig.Key cannot be blank");
   in.require(!common::blank(written), "ServerConfig.Value cannot be blank");
@@ -85,16 +85,16 @@ step delete_setting(call& in) {
 }
 
 step find_settings(call& in) {
-  return look(question(in, st::Read::SETTINGS),
-              [](call& by, const st::Found& found) {
-                const auto& all = found.settings().by_name();
-                const std::map<std::string, ap::Settings::One> sorted(
-                    all.begin(), all.end());
-                json::array out;
-                for (const auto& [name, row] : sorted)
-                  out.push_back(setting_view(by, name, row));
-                return ok(out);
-              });
+  return lookup<domain>(question(in, st::Read::SETTINGS),
+                        [](call& by, const st::Found& found) {
+                          const auto& all = found.settings().by_name();
+                          const std::map<std::string, ap::Settings::One> sorted(
+                              all.begin(), all.end());
+                          json::array out;
+                          for (const auto& [name, row] : sorted)
+                            out.push_back(setting_view(by, name, row));
+                          return ok(out);
+                        });
 }
 
 /// Includes members that are down. A member that never served this API has no
