@@ -26,7 +26,7 @@ add_subdirectory(security)
 # a faulty file system.
 muster_library(muster_application PCH node BATCH 16
   COLD address_server certificates descriptors encryption host_check interfaces join/
-  ldap_users monitoring/ oidc own_data recovery/ reload resources rule_files run startup_signals
+  ldap_users monitoring/ oidc own_data recovery/ reload resources run startup_signals
   front_ends/backup_parts front_ends/console_parts front_ends/ready_pods
   SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
