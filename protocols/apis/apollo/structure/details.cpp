@@ -32,7 +32,7 @@ awaitable<json::object> release_details(call& in, std::uint64_t id) {
   releases_domain::read query;
   *query.mutable_place() = in.place;
   query.mutable_by_id()->add_ids(id);
-  const auto found = co_await lookup<releases_domain>(in, query);
+  const auto found = co_await fetch<releases_domain>(in, query);
   if (found.releases().empty()) {
     in.refuse({errc::unavailable, "a release has just been removed; retry"});
     co_return json::object();
@@ -95,13 +95,13 @@ awaitable<step> collect(call& in, st::Read query, st::Shown shown) {
   auto out = co_await namespace_details(in, shown);
   out["canModify"] = in.who.may(right::modify, in.place);
   out["canRelease"] = in.who.may(right::release, in.place);
-  const auto for_client = co_await lookup<serving_domain>(in, client_query(in));
+  const auto for_client = co_await fetch<serving_domain>(in, client_query(in));
   out["hasEnabledAccessKey"] = !for_client.guard().secrets().empty();
   auto served = co_await served_releases(in, for_client);
   out["servedReleases"] = std::move(served);
   if (!shown.row().branch().empty()) {
     query.mutable_place()->set_cluster(shown.row().branch());
-    const auto found = co_await lookup<domain>(in, query);
+    const auto found = co_await fetch<domain>(in, query);
     if (!found.shown().empty()) {
       auto branch = co_await namespace_details(in, found.shown(0));
       out["branch"] = std::move(branch);
