@@ -5,8 +5,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-# This replaces the script's folder, whose packages would hide those of the same name in tests.
-sys.path[0] = str(Path(__file__).resolve().parents[1])
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from apis.grpc_interop import install as grpc
 from apis.xds import install as xds

@@ -1,17 +1,14 @@
 """Java SDKs with an encryption plug-in: they see plain text, the server never does."""
 
-import contextlib
 import hashlib
 import json
-from collections.abc import Iterator
+from contextlib import closing
 from typing import Any
 
 import pytest
 
 from clients.support.accounts import ask
-from clients.support.adapter import Adapter
-from clients.support.install import INSTALLERS
-from clients.support.workdir import workdir
+from clients.support.sdks import running
 from harness.support.cluster import Cluster
 from harness.support.server import Server
 from harness.support.stored_bytes import files_with
@@ -23,13 +20,7 @@ NAME = {"dataId": "cipher-aes-database.properties", "group": "SECRETS"}
 SECRET = "password=Tr0ub4dor"
 FIRST, SECOND = f"{SECRET}&1\n密码\n", f"{SECRET}&2"
 
-
-@contextlib.contextmanager
-def client(sdk: str, node: Server) -> Iterator[Adapter]:
-    with (workdir("cipher") as folder,
-          contextlib.closing(Adapter(sdk, INSTALLERS[sdk](), node.address,
-                                     folder / sdk)) as adapter):
-        yield adapter
+pytestmark = pytest.mark.usefixtures("no_snapshots")
 
 
 def held(node: Server) -> dict[str, str]:
@@ -50,7 +41,7 @@ def replaced_last(node: Server) -> dict[str, str]:
 
 def exchange(nodes: list[Server], writing: str, reading: str) -> None:
     here, there = nodes[0], nodes[-1]
-    with client(writing, here) as writer, client(reading, there) as reader:
+    with running(writing, here.address) as writer, running(reading, there.address) as reader:
         def arrives(content: str | None) -> None:
             reader.await_event("it", lambda received: received == content, MAX_WAIT_S, content)
             assert reader.call("get", **NAME) == content
@@ -74,18 +65,11 @@ def exchange(nodes: list[Server], writing: str, reading: str) -> None:
         assert not files_with(node.data, SECRET.encode())
 
 
-@pytest.fixture(autouse=True)
-def no_snapshots(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("MUSTER_TEST_NO_SNAPSHOTS", "1")
-
-
 def test_one_node() -> None:
     with Server(name="cipher", ready_s=MAX_WAIT_S) as node:
         exchange([node], "java2", "java3")
 
 
 def test_three_nodes() -> None:
-    with (contextlib.closing(Loopback(3)) as network,
-          contextlib.closing(Cluster.on_network(network, "cipher")) as cluster):
-        cluster.start()
+    with closing(Loopback(3)) as network, Cluster.on_network(network, "cipher") as cluster:
         exchange(cluster.nodes, "java3", "java2")

@@ -8,9 +8,7 @@ from contextlib import ExitStack, contextmanager
 import pytest
 
 from apis.grpc_interop.frame_proxy import GOAWAY, HEADERS, PING, FrameProxy, Side
-from clients.support.adapter import Adapter
-from clients.support.install import INSTALLERS
-from clients.support.workdir import workdir
+from clients.support.sdks import running
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
@@ -59,19 +57,15 @@ def test_memory_of_idle_clients() -> None:
 
 
 @pytest.mark.long
-def test_keep_alive_of_the_go_sdk(stack: ExitStack) -> None:
+def test_keep_alive_of_the_go_sdk(stack: ExitStack, monkeypatch: pytest.MonkeyPatch) -> None:
     """It stays on its connections, with the shortest keep-alive it can be given. Its health
     checks come more often, so that most pings are never sent."""
     node = stack.enter_context(Server(name="grpc-keep-alive"))
     family = PortFamily()
     stack.callback(family.release)
     proxy = stack.enter_context(FrameProxy(node.sdk_port, family.port + SDK_OFFSET))
-    os.environ[KEEP_ALIVE] = "10000"
-    stack.callback(os.environ.pop, KEEP_ALIVE)
-    command = INSTALLERS["go"]()
-    folder = stack.enter_context(workdir("keep-alive"))
-    sdk = Adapter("go", command, f"127.0.0.1:{family.port}", folder / "sdk")
-    stack.callback(sdk.close)
+    monkeypatch.setenv(KEEP_ALIVE, "10000")
+    sdk = stack.enter_context(running("go", f"127.0.0.1:{family.port}"))
     assert sdk.call("publish", dataId="a", group="b", content="c")
     made, calls = proxy.connections, proxy.count(Side.CLIENT, HEADERS)
     wait_until(lambda: proxy.count(Side.CLIENT, HEADERS) - calls >= CHECKS,

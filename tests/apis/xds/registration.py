@@ -5,9 +5,7 @@ from collections.abc import Mapping
 from typing import Any, Self
 
 from apis.xds.nodes import Node
-from clients.support.adapter import Adapter
-from clients.support.install import INSTALLERS
-from clients.support.workdir import workdir
+from clients.support.sdks import running
 
 
 class NacosSdk(contextlib.ExitStack):
@@ -18,9 +16,7 @@ class NacosSdk(contextlib.ExitStack):
         self._address = node.server.address
 
     def __enter__(self) -> Self:
-        folder = self.enter_context(workdir("xds")) / "go"
-        self.adapter = Adapter("go", INSTALLERS["go"](), self._address, folder)
-        self.callback(self.adapter.close)
+        self.adapter = self.enter_context(running("go", self._address))
         return self
 
     def register(self, service: str, port: int, metadata: Mapping[str, str] | None = None,

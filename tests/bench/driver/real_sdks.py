@@ -1,12 +1,10 @@
 """Real Nacos SDKs that keep an instance registered while a benchmark runs."""
 
 from collections.abc import Iterator
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 
-from clients.support.adapter import Adapter
 from clients.support.context import PUSH_DEADLINE_S, Context, instance
-from clients.support.install import INSTALLERS
-from clients.support.workdir import workdir
+from clients.support.sdks import running
 from harness.support.server import Server
 
 from .resources import Row
@@ -19,12 +17,11 @@ class RegisteredSdks:
     """Each SDK registers one instance of a service, and the first also subscribes to it."""
 
     def __init__(self, stack: ExitStack, node: Server) -> None:
-        folder = stack.enter_context(workdir("bench"))
         instances = [instance("127.0.0.1", 8000 + number) for number in range(len(SDKS))]
         clients = []
         for sdk, own in zip(SDKS, instances, strict=True):
-            adapter = Adapter(sdk, INSTALLERS[sdk](), node.address, folder / sdk)
-            clients.append(Context(sdk, stack.enter_context(closing(adapter)), node, "bench"))
+            adapter = stack.enter_context(running(sdk, node.address))
+            clients.append(Context(sdk, adapter, node, "bench"))
             clients[-1].register(SERVICE, own)
         self._subscriber = clients[0]
         self._subscriber.subscribe(SERVICE, "main")

@@ -11,20 +11,16 @@ from system.cluster.network import Loopback
 
 def maintain(nodes: list[Server], *users: User) -> None:
     """`users`: an administrator and a reader, if there are accounts."""
-    code = java_apps.run("maintainer", ",".join(node.address for node in nodes),
-                         *(word for user in users for word in (user.name, user.password)))
-    assert code == 0, "see the lines above"
+    java_apps.run("maintainer", ",".join(node.address for node in nodes),
+                  *(word for user in users for word in (user.name, user.password)))
 
 
 def test_one_node_with_accounts() -> None:
     with Server(name="maintainer", settings={"core.auth.enabled": "true"}) as node:
-        admin = Admin(node)
-        admin.create()
+        admin = Admin(node).create()
         maintain([node], admin.me, admin.add(User("reader"), READING))
 
 
 def test_three_nodes() -> None:
-    with (closing(Loopback(3)) as network,
-          closing(Cluster.on_network(network, "maintainer")) as cluster):
-        cluster.start()
+    with closing(Loopback(3)) as network, Cluster.on_network(network, "maintainer") as cluster:
         maintain(cluster.nodes)

@@ -1,7 +1,7 @@
 """What every SDK must show at a server with accounts: one list of cases for all of them.
 
 A case is a function of a `Desk` that raises on failure. What is refused afterwards, too, it
-leaves to `Desk.at_the_end`.
+leaves to `Desk.at_the_end`, which checks it again after all other cases.
 """
 
 import itertools
@@ -38,10 +38,10 @@ class Desk:
     _numbers = itertools.count(1)
 
     def __init__(self, sdk: str, adapter: Adapter, nodes: list[Server], admin: Admin,
-                 case: str) -> None:
+                 case: str, at_the_end: Callable[[Callable[[], None]], object]) -> None:
         self.sdk, self.admin, self.nodes = sdk, admin, nodes
         self._adapter, self.case = adapter, case
-        self.checks: list[Callable[[], None]] = []
+        self.at_the_end = at_the_end
 
     def add_user(self, *permissions: tuple[str, str]) -> User:
         """The nodes then remember the password. Otherwise an SDK's login would queue behind all
@@ -58,10 +58,6 @@ class Desk:
         addresses = ",".join(node.address for node in nodes or self.nodes)
         adapter = SignedIn(self._adapter, shown, addresses, namespace)
         return Context(self.sdk, adapter, self.admin.server, self.case, self.admin.token)
-
-    def at_the_end(self, check: Callable[[], None]) -> None:
-        """After all other cases of the SDK."""
-        self.checks.append(check)
 
 
 def takes_effect(condition: Callable[[], bool], what: str) -> None:
@@ -155,7 +151,7 @@ def read_only(d: Desk) -> None:
     expect_no_reading(d.client(user, namespace=OTHER_NAMESPACE), key, service)
 
 
-def granted(d: Desk) -> None:
+def permission_granted(d: Desk) -> None:
     """While the SDK runs, and was refused before."""
     user = d.add_user()
     c = d.client(user)
@@ -195,11 +191,11 @@ def taken(d: Desk, user: User, take: Callable[[], None]) -> None:
     witness.await_told(service, [stays, comes], HEARD_S)
 
     def hears_nothing() -> None:
-        expect("after" not in loser.heard(key), "a listener without the permission gets a push")
+        expect("after" not in loser.heard(key), f"{key} is pushed without the permission")
         pushed = [host["ip"] for hosts in loser.adapter.events(service) for host in hosts]
         # A UDP subscription lasts for 15 seconds after the last poll that was allowed.
         expect(comes["ip"] not in pushed or d.sdk == "java1.4",
-               "a subscriber without the permission gets a push")
+               f"{service} is pushed without the permission")
 
     hears_nothing()
     d.at_the_end(hears_nothing)
@@ -271,22 +267,3 @@ def has_ended(server: Server, token: str) -> bool:
     except RefusedError as refusal:
         return refusal.status == 403
     return False
-
-
-ON_ONE_NODE: dict[str, Callable[[Desk], None]] = {
-    "right-password": right_password,
-    "wrong-password": wrong_password,
-    "read-only": read_only,
-    "permission-granted": granted,
-    "permission-taken": permission_taken,
-    "password-taken": password_taken,
-}
-WITH_BRIEF_TOKENS: dict[str, Callable[[Desk], None]] = {"token-expires": token_expires}
-
-# An SDK at one node, an administrator at another one.
-ON_THREE_NODES: dict[str, Callable[[Desk], None]] = {
-    "same-everywhere": same_everywhere,
-    "permission-granted": granted,
-    "permission-taken": permission_taken,
-    "password-taken": password_taken,
-}

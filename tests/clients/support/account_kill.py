@@ -1,8 +1,9 @@
 """SDKs that are logged in at three nodes, one of which is killed: the leader of the accounts."""
 
-import re
-import urllib.request
+from contextlib import ExitStack
+from typing import Self
 
+from harness.support.http_client import metric
 from harness.support.server import Server, wait_until
 
 from .account_cases import Desk, expect_no_reading, reads, takes_effect
@@ -12,19 +13,14 @@ from .context import GROUP, LIST_DEADLINE_S, expect_equal, instance, refused
 from .restart import NOT_FOR
 
 WRITE_EVERY_S = 0.25
-LEADS_ACCOUNTS = re.compile(r'^muster_raft_leader\{partition="0"\} 1$', re.MULTILINE)
-
-
-def leads(node: Server) -> bool:
-    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=60) as answer:
-        return bool(LEADS_ACCOUNTS.search(answer.read().decode()))
+LEADS_ACCOUNTS = 'muster_raft_leader{partition="0"}'
 
 
 def find_leader(nodes: list[Server]) -> Server:
     found: list[Server] = []
 
     def is_there() -> bool:
-        found[:] = [node for node in nodes if leads(node)]
+        found[:] = [node for node in nodes if metric(node, LEADS_ACCOUNTS, default=0) == 1]
         return len(found) == 1
 
     wait_until(is_there, LIST_DEADLINE_S, "one node leads the partition with the accounts")
@@ -73,18 +69,21 @@ class Killed:
         wait_until(lambda: self._newest_heard() > after, RELISTEN_S_MAX.get(sdk, BACK_S_MAX),
                    f"{sdk} hears what it writes")
 
-    def prepare(self) -> None:
+    def prepare(self, stack: ExitStack) -> Self:
         self._writer.listen(self._key, "listener")
         self._writer.register(self._service, self._mine)
         self._writer.subscribe(self._service, "main")
         self._writer.await_told(self._service, [self._mine], LIST_DEADLINE_S)
         for each in self._threads:
             each.start()
+            stack.callback(each.stop)
         self._await_writes(0)
         wait_until(lambda: reads(self._intruder, self._key), LIST_DEADLINE_S, "get is answered")
+        return self
 
     def goes_on(self, admin: Admin) -> None:
         """`admin` is at a node that is left."""
+        self._desk.admin = admin
         self._await_writes(self._asked)
         if self._desk.sdk not in NOT_FOR["subscription-recovers"]:
             comes = instance("10.9.4.2")
@@ -114,8 +113,3 @@ class Killed:
         else:
             raise AssertionError("the node does not know that a permission was taken")
         expect_no_reading(self._intruder, self._key, self._service)
-
-    def stop(self) -> None:
-        for each in self._threads:
-            if each.is_alive():
-                each.stop()

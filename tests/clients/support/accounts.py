@@ -8,7 +8,9 @@ import time
 import urllib.parse
 from collections.abc import Callable
 from dataclasses import dataclass
+from typing import Self
 
+from harness.support.http_client import receive
 from harness.support.server import Server
 
 from .adapter import Adapter
@@ -42,18 +44,14 @@ def ask(server: Server, method: str, path: str, token: str = "", **parameters: s
                                       source_address=(OWN_ADDRESS, 0))
     shown = {"Authorization": f"Bearer {token}"} if token else {}
     form = urllib.parse.urlencode(parameters)
-    try:
-        if method in ("GET", "DELETE"):
-            link.request(method, f"/nacos{path}?{form}", headers=shown)
-        else:
-            link.request(method, f"/nacos{path}", form, {"Content-Type": FORM, **shown})
-        answer = link.getresponse()
-        text = answer.read().decode()
-    finally:
-        link.close()
-    if answer.status != 200:
-        raise RefusedError(answer.status, text)
-    return text
+    if method in ("GET", "DELETE"):
+        link.request(method, f"/nacos{path}?{form}", headers=shown)
+    else:
+        link.request(method, f"/nacos{path}", form, {"Content-Type": FORM, **shown})
+    response = receive(link)
+    if response.status != 200:
+        raise RefusedError(response.status, response.text)
+    return response.text
 
 
 def log_in(server: Server, user: User) -> dict[str, str | int | bool]:
@@ -71,13 +69,10 @@ class Admin:
         self._lock, self._adding = threading.Lock(), threading.Lock()
         self._token, self._renew_at = "", 0.0
 
-    def create(self) -> None:
+    def create(self) -> Self:
         """Works once, on any node."""
         ask(self.server, "POST", "/v3/auth/user/admin", password=self.me.password)
-
-    def at(self, server: Server) -> "Admin":
-        """The same one at another node."""
-        return Admin(server)
+        return self
 
     def token(self) -> str:
         """One that lasts for a while."""

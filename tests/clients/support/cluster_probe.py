@@ -1,18 +1,15 @@
 """What plain HTTP shows of a cluster while SDKs work on it: what is the server's part."""
 
 import contextlib
-import json
 import threading
 import time
-import urllib.error
-import urllib.parse
-import urllib.request
 from collections import Counter, defaultdict
 from functools import partial
 
 from system.cluster.client import HttpClient
 from system.cluster.history import OK, History
 from system.cluster.load import Load
+from harness.support.http_client import fetch
 from harness.support.server import wait_until
 
 from .context import GROUP
@@ -24,13 +21,12 @@ RETURN_S_MAX = 20
 
 def hosts(node, service):
     """Addresses of instances as this node lists them; None if it does not serve."""
-    query = urllib.parse.urlencode({"serviceName": service, "groupName": GROUP})
     try:
-        with urllib.request.urlopen(node.url(f"/v1/ns/instance/list?{query}"),
-                                    timeout=5) as answer:
-            return {each["ip"] for each in json.load(answer)["hosts"]}
-    except (urllib.error.URLError, OSError):
+        response = fetch("GET", node.url("/v1/ns/instance/list"), timeout_s=5,
+                         query={"serviceName": service, "groupName": GROUP})
+    except OSError:
         return None
+    return {each["ip"] for each in response.json["hosts"]} if response.status == 200 else None
 
 
 @contextlib.contextmanager

@@ -1,10 +1,8 @@
 """What scenarios are written with: one SDK and the server, seen from outside."""
 
 import json
-import urllib.error
-import urllib.parse
-import urllib.request
 
+from harness.support.http_client import fetch
 from harness.support.server import wait_until
 
 from .adapter import SdkError
@@ -25,38 +23,25 @@ class Http:
     def __init__(self, server, token=None):
         self._server, self._token = server, token
 
-    def _request(self, method, path, **parameters):
-        body = urllib.parse.urlencode(parameters).encode() if parameters else None
-        shown = {"Authorization": f"Bearer {self._token()}"} if self._token else {}
-        request = urllib.request.Request(self._server.url(path), body, shown, method=method)
-        with urllib.request.urlopen(request, timeout=60) as answer:
-            return answer.read()
+    def _request(self, method, path, **options):
+        token = self._token() if self._token else ""
+        return fetch(method, self._server.url(path), token=token, **options)
 
     def content(self, data_id):
-        query = urllib.parse.urlencode({"dataId": data_id, "group": GROUP})
-        try:
-            return self._request("GET", f"/v1/cs/configs?{query}").decode()
-        except urllib.error.HTTPError as refusal:
-            if refusal.code == 404:
-                return None
-            raise
+        response = self._request("GET", "/v1/cs/configs", query={"dataId": data_id, "group": GROUP})
+        return None if response.status == 404 else response.ok().text
 
     def publish(self, data_id, content):
-        assert self._request("POST", "/v1/cs/configs", dataId=data_id, group=GROUP,
-                             content=content) == b"true"
+        form = {"dataId": data_id, "group": GROUP, "content": content}
+        assert self._request("POST", "/v1/cs/configs", form=form).ok().text == "true"
 
     def hosts(self, service):
-        query = urllib.parse.urlencode({"serviceName": service, "groupName": GROUP})
-        return json.loads(self._request("GET", f"/v1/ns/instance/list?{query}"))["hosts"]
+        query = {"serviceName": service, "groupName": GROUP}
+        return self._request("GET", "/v1/ns/instance/list", query=query).ok().json["hosts"]
 
-    def register_persistent(self, service: str, ip: str, port: int) -> None:
-        assert self._request("POST", "/v1/ns/instance", serviceName=service,
-                             groupName=GROUP, ip=ip, port=port, ephemeral="false") == b"ok"
-
-    def register_sick(self, service, ip, port):
-        """An ephemeral instance that is not healthy; no beat ever makes it so."""
-        assert self._request("POST", "/v1/ns/instance", serviceName=service,
-                             groupName=GROUP, ip=ip, port=port, healthy="false") == b"ok"
+    def register(self, service, ip, port, **more):
+        form = {"serviceName": service, "groupName": GROUP, "ip": ip, "port": port, **more}
+        assert self._request("POST", "/v1/ns/instance", form=form).ok().text == "ok"
 
 
 class Context:

@@ -29,7 +29,7 @@ class Lists(threading.Thread):
         while not self._ended.wait(LIST_EVERY_S):
             try:
                 hosts = self._http.hosts(self._service)
-            except (OSError, json.JSONDecodeError):
+            except (AssertionError, OSError, json.JSONDecodeError):
                 self.refused_at = time.monotonic()
                 continue
             self.answered_at = time.monotonic()
@@ -73,6 +73,7 @@ class Restart:
                    "the persistent instance is listed")
         # No registration waits for the journal, so an immediate kill could lose this one.
         wait_until(self._is_in_journal, LIST_DEADLINE_S, "the ephemeral instance is saved")
+        return self
 
     def _is_in_journal(self):
         try:

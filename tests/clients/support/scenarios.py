@@ -151,7 +151,8 @@ def health_lists(c):
         c.adapter.call("batch", service=service, group=GROUP, instances=[well, sick])
     else:
         c.register(service, well)
-        c.http.register_sick(service, sick["ip"], sick["port"])
+        # No heartbeat ever makes it healthy.
+        c.http.register(service, sick["ip"], sick["port"], healthy="false")
     c.await_hosts(service, [well, sick])
     c.await_hosts(service, [well], healthy=True)
     c.await_hosts(service, [sick], healthy=False)
@@ -165,10 +166,9 @@ def subscribe(c):
     c.subscribe(service, client="subscriber")
     c.await_told(service, [stays], LIST_DEADLINE_S)
     c.register(service, comes, client="other")
-    joined = c.await_told(service, [stays, comes], PUSH_DEADLINE_S)
+    c.await_told(service, [stays, comes], PUSH_DEADLINE_S)
     c.deregister(service, comes, client="other")
-    left = c.await_told(service, [stays], PUSH_DEADLINE_S)
-    return f"join {joined:.2f} s, leave {left:.2f} s"
+    c.await_told(service, [stays], PUSH_DEADLINE_S)
 
 
 # -- two languages -------------------------------------------------------------
@@ -214,4 +214,3 @@ ONLY_FOR = {
     "cas": WITH_CAS,
     "batch": WITH_BATCH,
 }
-CROSS = "cross-language"

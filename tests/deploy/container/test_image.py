@@ -13,11 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from clients.support.adapter import Adapter, SdkError
+from clients.support import sdks
 from clients.support.context import Context
-from clients.support.install import INSTALLERS
 from clients.support.scenarios import ALONE
-from clients.support.workdir import workdir
 from deploy.container import engine
 from deploy.container.engine import (
     CGROUP,
@@ -141,14 +139,9 @@ def test_is_unhealthy_while_it_waits_to_join() -> None:
 
 def test_java_sdk_with_256_mib() -> None:
     with (serving("small", "--memory=256m", "--memory-swap=256m") as node,
-          workdir("container") as folder,
-          contextlib.closing(Adapter("java3", INSTALLERS["java3"](), node.address,
-                                     folder / "java3")) as adapter):
+          sdks.running("java3", node.address) as adapter):
         for name in ("publish-get-remove", "big-value", "register-deregister", "subscribe"):
-            try:
-                ALONE[name](Context("java3", adapter, node, name))
-            except SdkError as problem:
-                raise AssertionError(f"{name}: {problem}") from None
+            ALONE[name](Context("java3", adapter, node, name))
         assert value_in(ask(8848, "/metrics").text, "muster_memory_limit_bytes") == 256 << 20
 
 

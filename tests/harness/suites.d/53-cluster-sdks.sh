@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: real Nacos SDKs on a cluster whose nodes are killed and restarted
 # lane: full
-# needs: release nacos-sdks
+# needs: release nacos-sdks test-venv
 # cpu: 0.8
 # seconds: 40
 # minutes: 30
-# covers: tests/clients/run_cluster.py tests/clients/support/ tests/clients/java/ tests/clients/go/ tests/system/cluster/ protocols/apis/nacos/ protocols/transport/grpc/
+# covers: tests/clients/conftest.py tests/clients/test_cluster.py tests/clients/support/ tests/clients/java/ tests/clients/go/ tests/system/cluster/ protocols/apis/nacos/ protocols/transport/grpc/
 # With --long it adds the Java 2 SDK, and each scenario lasts three minutes.
-exec python3 "$ROOT/tests/clients/run_cluster.py" --scenario kill,rolling
+exec "$ROOT/tools/pytest" tests/clients/test_cluster.py::test_{kill,rolling} "$@"

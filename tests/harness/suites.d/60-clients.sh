@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # about: eight real Nacos SDKs against one node, including kill -9
 # lane: full
-# needs: release nacos-sdks
+# needs: release nacos-sdks test-venv
 # cpu: 0.35
 # seconds: 80
 # minutes: 15
-# covers: tests/clients/run.py tests/clients/support/ tests/clients/java/ tests/clients/java_old/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/apis/nacos/ protocols/transport/grpc/
+# covers: tests/clients/conftest.py tests/clients/test_scenarios.py tests/clients/support/ tests/clients/java/ tests/clients/java_old/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/apis/nacos/ protocols/transport/grpc/
 # asan: long
-exec python3 "$ROOT/tests/clients/run.py"
+exec "$ROOT/tools/pytest" tests/clients/test_scenarios.py "$@"

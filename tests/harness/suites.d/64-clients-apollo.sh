@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # about: Apollo's clients for Java, Spring Boot, Go and Node, on one node and on three
 # lane: full
-# needs: release apollo-clients
+# needs: release apollo-clients test-venv
 # cpu: 0.6
 # seconds: 35
 # minutes: 20
 # covers: tests/clients/apollo/ tests/clients/apps/shared/ tests/clients/java/pom.xml tests/clients/support/ tests/apis/apollo/shared.py protocols/apis/apollo/
-exec python3 "$ROOT/tests/clients/apollo/run.py"
+exec "$ROOT/tools/pytest" tests/clients/apollo "$@"

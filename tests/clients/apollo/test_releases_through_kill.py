@@ -6,6 +6,8 @@ import threading
 import urllib.parse
 from collections.abc import Callable
 
+import pytest
+
 from apis.apollo.shared import USER, Portal, path_of
 from clients.apollo.readers import Readers, await_change
 from clients.support.account_kill import find_leader
@@ -117,5 +119,11 @@ class LeaderKill:
             assert self._poll(node, -1)[0] >= self._notified, node.url
         self._await_clients(Portal(self._victim), "with all")
 
-    def checks(self) -> list[Callable[[], None]]:
-        return [self.ids_grow_through_the_kill, self.values_keep_coming, self.no_release_is_lost]
+
+@pytest.mark.process("Apollo cluster")
+@pytest.mark.parametrize("nodes", [3], ids=["three-nodes"], indirect=True)
+def test_leader_kill(readers: Readers) -> None:
+    kill = LeaderKill(readers)
+    kill.ids_grow_through_the_kill()
+    kill.values_keep_coming()
+    kill.no_release_is_lost()

@@ -1,75 +1,53 @@
-#!/usr/bin/env python3
 """Real SDKs on a cluster whose nodes are killed, restarted and cut off; see README.md."""
 
-import argparse
 import os
 import random
-import signal
 import statistics
-import sys
 import time
-import traceback
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
-from pathlib import Path
+from contextlib import closing
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests"))
+import pytest
 
-from clients.support import cluster_probe  # noqa: E402
-from clients.support.cluster_sdk import ClusterSdk  # noqa: E402
-from clients.support.install import INSTALLERS  # noqa: E402
-from clients.support.workdir import workdir  # noqa: E402
-from harness.support.cluster import Cluster  # noqa: E402
-from system.cluster.network import (  # noqa: E402
-    Loopback, Namespaces, enter_own_network, missing_for_namespaces)
-from system.cluster.scenarios import expect_few_late  # noqa: E402
-from system.cluster.stage import INTERRUPTION_MS_MIN  # noqa: E402
-from harness.support.server import wait_until  # noqa: E402
+from clients.support import cluster_probe
+from clients.support.cluster_sdk import ClusterSdk
+from clients.support.install import INSTALLERS
+from clients.support.workdir import workdir
+from harness.support.cluster import Cluster
+from system.cluster.network import Loopback, Namespaces, enter_own_network, missing_for_namespaces
+from system.cluster.scenarios import expect_few_late
+from system.cluster.stage import INTERRUPTION_MS_MIN
+from harness.support.server import wait_until
 
-LONG_MINUTES = 3
-SHORT_SDKS = ("java3", "go")
-LONG_SDKS = ("java3", "java2", "go")
+IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
+DEFAULT_MINUTES = 3 if IS_LONG else 0
+DEFAULT_SDKS = "java3,java2,go" if IS_LONG else "java3,go"
 LINES_MAX = 20
 # How long a node stays cut off: longer than an election.
 CUT_S = 5
+
+pytestmark = pytest.mark.usefixtures("no_snapshots", "clean_up_on_sigterm")
 
 
 class Stage:
     """A cluster with all SDKs at work."""
 
-    def __init__(self, name, sdks, network, options, workdir):
+    def __init__(self, stack, name, commands, network, seed, minutes):
         self.name, self.network = name, network
-        self.rng, self._minutes = random.Random(options.seed), options.minutes
-        self._commands, self._workdir = sdks, workdir
-        self._stack = ExitStack()
-        self.cluster = Cluster.on_network(network, f"sdks-{name}")
-        self._stack.callback(self.cluster.close)
-        self._pool = self._stack.enter_context(ThreadPoolExecutor(len(sdks)))
-        self.sdks, self.faults = [], 0
-        self.outages_ms = {sdk: [] for sdk in sdks}
-        self.probed_ms, self.listed_s = [], []
-
-    def __enter__(self):
-        try:
-            self.cluster.start()
-            addresses = [node.address for node in self.nodes]
-            self.sdks = [ClusterSdk(sdk, command, addresses, self._workdir)
-                         for sdk, command in self._commands.items()]
-            for each in self.sdks:
-                self._stack.callback(each.close)
-            self._each(ClusterSdk.start)
-            self.watcher = cluster_probe.Watcher(self.nodes)
-            self._wait_until_listed()
-            self.watcher.start()
-            self._stack.callback(self.watcher.stop)
-        except BaseException:
-            self._stack.close()
-            raise
-        return self
-
-    def __exit__(self, *_):
-        self._stack.close()
+        self.rng, self._minutes = random.Random(seed), minutes
+        self.outages_ms = {sdk: [] for sdk in commands}
+        self.faults, self.probed_ms, self.listed_s = 0, [], []
+        folder = stack.enter_context(workdir(name))
+        self.cluster = stack.enter_context(Cluster.on_network(network, f"sdks-{name}"))
+        self._pool = stack.enter_context(ThreadPoolExecutor(len(commands)))
+        addresses = [node.address for node in self.nodes]
+        self.sdks = [stack.enter_context(closing(ClusterSdk(sdk, command, addresses, folder)))
+                     for sdk, command in commands.items()]
+        self._each(ClusterSdk.start)
+        self.watcher = cluster_probe.Watcher(self.nodes)
+        self._wait_until_listed()
+        self.watcher.start()
+        stack.callback(self.watcher.stop)
 
     def _each(self, work, *arguments):
         """All SDKs at once."""
@@ -169,10 +147,30 @@ def percentiles(whose, waits_ms):
             f"{whose}_outage_ms_p99={waits[min(len(waits) - 1, len(waits) * 99 // 100)]}")
 
 
+@pytest.fixture(scope="module")
+def commands(pytestconfig):
+    """Installs the SDKs, and then moves pytest to an empty network if it can."""
+    names = pytestconfig.getoption("cluster_sdks", None) or DEFAULT_SDKS
+    installed = {sdk: INSTALLERS[sdk]() for sdk in names.split(",")}
+    if not missing_for_namespaces():
+        enter_own_network()
+    return installed
+
+
+@pytest.fixture
+def stage(request, commands, seed, monkeypatch, stack):
+    # The SDKs detect a frozen node by their timeouts.
+    monkeypatch.setenv("MUSTER_TEST_DEFAULT_TIMEOUTS", "1")
+    name, minutes = request.node.name.removeprefix("test_"), request.config.option.minutes
+    network = stack.enter_context(closing(Namespaces(3) if name == "partition" else Loopback(3)))
+    return Stage(stack, name, commands, network, seed,
+                 DEFAULT_MINUTES if minutes is None else minutes)
+
+
 # -- what is done to a cluster -------------------------------------------------
 
 
-def kill(stage):
+def test_kill(stage):
     """kill -9 of each node, which leads a third of the groups; it is down until all SDKs
     are back at others."""
     for victim in stage.each_node():
@@ -182,9 +180,10 @@ def kill(stage):
         stage.wait_until_back(since)
         stage.cluster.start([victim])
         stage.note([since])
+    stage.judge()
 
 
-def rolling(stage):
+def test_rolling(stage):
     """SIGTERM and start of one node after the other, as operators do it: nobody waits for
     clients."""
     for nodes in stage.rounds():
@@ -196,9 +195,11 @@ def rolling(stage):
             node.start()
         stage.wait_until_back(moments[-1])
         stage.note(moments)
+    stage.judge()
 
 
-def partition(stage):
+@pytest.mark.skipif(bool(missing_for_namespaces()), reason=missing_for_namespaces())
+def test_partition(stage):
     """Each node is cut off from the others, but not from its clients. SDKs stay with a
     node that answers, so those that are at it have to wait until the cut is healed."""
     for victim in stage.each_node():
@@ -211,9 +212,10 @@ def partition(stage):
         stage.network.heal()
         stage.wait_until_back(time.monotonic())
         stage.note([since])
+    stage.judge()
 
 
-def freeze(stage):
+def test_freeze(stage):
     """SIGSTOP of each node in turn. Its clients keep their connections, and have to find
     out by themselves that nobody answers."""
     for victim in stage.each_node():
@@ -223,80 +225,4 @@ def freeze(stage):
         stage.wait_until_back(since)
         stage.cluster.resume(victim)
         stage.note([since])
-
-
-SCENARIOS = {"kill": (kill, Loopback), "rolling": (rolling, Loopback),
-             "freeze": (freeze, Loopback), "partition": (partition, Namespaces)}
-
-
-# -- running it ----------------------------------------------------------------
-
-
-def chosen(text, known, default):
-    names = text.split(",") if text else default
-    if unknown := set(names) - set(known):
-        sys.exit(f"unknown: {', '.join(sorted(unknown))}; there are: {', '.join(known)}")
-    return list(names)
-
-
-def parse():
-    parser = argparse.ArgumentParser(description=__doc__)
-    long = os.environ.get("MUSTER_TEST_LONG") == "1"
-    parser.add_argument("--sdk", help=f"comma list of {', '.join(LONG_SDKS)}")
-    parser.add_argument("--scenario", help=f"comma list of {', '.join(SCENARIOS)}")
-    parser.add_argument("--minutes", type=float, default=LONG_MINUTES if long else 0,
-                        help="each scenario goes on for so long; 0: its short form")
-    parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
-    options = parser.parse_args()
-    options.sdks = chosen(options.sdk, LONG_SDKS, LONG_SDKS if long else SHORT_SDKS)
-    options.scenarios = chosen(options.scenario, SCENARIOS, SCENARIOS)
-    return options
-
-
-def play(name, sdks, options):
-    scenario, network_kind = SCENARIOS[name]
-    network = network_kind(3)
-    try:
-        with workdir(name) as folder, Stage(name, sdks, network, options, folder) as stage:
-            scenario(stage)
-            stage.judge()
-    finally:
-        network.close()
-
-
-def main():
-    options = parse()
-    # Whoever ends this also ends the nodes.
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("ended by SIGTERM"))
-    sdks = {sdk: INSTALLERS[sdk]() for sdk in options.sdks}
-    no_namespaces = missing_for_namespaces()
-    if not no_namespaces:
-        enter_own_network()
-    # What could not be read from a node is not to look like an old answer of it.
-    os.environ["MUSTER_TEST_NO_SNAPSHOTS"] = "1"
-    # The SDKs detect a frozen node by their timeouts.
-    os.environ["MUSTER_TEST_DEFAULT_TIMEOUTS"] = "1"
-    passed = failed = skipped = 0
-    for name in options.scenarios:
-        if SCENARIOS[name][1] is not Loopback and no_namespaces:
-            print(f"SKIP: {name}: {no_namespaces}")
-            skipped += 1
-            continue
-        begun = time.monotonic()
-        try:
-            play(name, sdks, options)
-            passed += 1
-            print(f"ok: {name} ({time.monotonic() - begun:.0f} s)")
-        except Exception as problem:  # the other scenarios are played all the same
-            failed += 1
-            print(f"FAIL: {name}: {problem}\n  again: tests/clients/run_cluster.py "
-                  f"--sdk {','.join(sdks)} --scenario {name} --seed {options.seed}")
-            if not isinstance(problem, AssertionError):
-                traceback.print_exc(file=sys.stdout)
-        sys.stdout.flush()
-    print(f"{passed} passed, {failed} failed, {skipped} skipped")
-    return 1 if failed else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+    stage.judge()
