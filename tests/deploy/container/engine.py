@@ -6,18 +6,15 @@ import json
 import os
 import secrets
 import shutil
-import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import threading
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from deploy.container.storage import driver
-from harness.support.checks import run_checks
 from harness.support.server import ROOT, wait_until
 
 IMAGE = "localhost/muster:latest"
@@ -153,20 +150,3 @@ def start(stack: contextlib.ExitStack) -> str:
 
 def load(archive: Word) -> None:
     podman("load", "--quiet", "--input", archive)
-
-
-def main(archive: Path, checks: Sequence[Callable[[], None]],
-         fixture: Callable[[], contextlib.AbstractContextManager[None]]) -> int:
-    """Runs the checks without pytest, inside the fixture and with the archive's image loaded."""
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
-    with contextlib.ExitStack() as stack:
-        if obstacle := start(stack):
-            return skip(checks, obstacle)
-        load(archive)
-        with fixture():
-            return run_checks(checks)
-
-
-def skip(checks: Sequence[Callable[[], None]], reason: str) -> int:
-    print(f"SKIP: {reason}\n0 passed, 0 failed, {len(checks)} skipped")
-    return 0

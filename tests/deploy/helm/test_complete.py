@@ -1,4 +1,4 @@
-"""complete.py [CHECK...]: follows the manual with the real image on a complete cluster."""
+"""Follows the manual with the real image on a complete cluster."""
 
 import json
 import os
@@ -7,14 +7,13 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+import pytest
 
 from deploy.helm.load import Load, stored_configs
 from deploy.helm.release import DEADLINE_S, Release, request
 from harness.kubernetes import complete, isolation, programs
 from harness.kubernetes.complete import IPV4, IPV6, CompleteCluster
 from harness.kubernetes.control_plane import LOGS, ControlPlane
-from harness.support.checks import run_checks
 from harness.support.server import ROOT, wait_until
 from system.cluster.network import missing_for_namespaces
 
@@ -135,30 +134,25 @@ def operator_on_dual_stack(folder: Path) -> None:
         check_lost_majority(release, load)
 
 
-CHECKS = {check.__name__: check for check in (chart_on_ipv6, operator_on_dual_stack)}
-
-
-def isolated(name: str) -> Callable[[], None]:
-    def check() -> None:
-        # The folder is deleted outside of the namespaces, where nothing is mounted in it.
-        with tempfile.TemporaryDirectory() as scratch:
-            assert isolation.run_isolated([sys.executable, __file__, "--inside", name, scratch],
-                                          SECONDS_MAX) == 0, "see the traceback above"
-    check.__name__ = name
-    return check
-
-
-def main() -> int:
-    if sys.argv[1:2] == ["--inside"]:
-        isolation.prepare(Path(sys.argv[3]))
-        CHECKS[sys.argv[2]](Path(sys.argv[3], "cluster"))
-        return 0
+@pytest.fixture
+def kubernetes() -> None:
+    """Replaces the folder's shared cluster, because each scenario starts its own."""
     if obstacle := (programs.missing() or complete.missing() or missing_for_namespaces()
                     or ("" if IMAGE.exists() else f"there is no image {IMAGE}")):
-        print(f"SKIP: {obstacle}\n0 passed, 0 failed, {len(CHECKS)} skipped")
-        return 0
-    return run_checks([isolated(name) for name in CHECKS])
+        pytest.skip(obstacle)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("scenario", [chart_on_ipv6, operator_on_dual_stack])
+def test_complete_cluster(kubernetes: None, scenario: Callable[[Path], None]) -> None:
+    """Runs this file as a program, because only a new process can enter a PID namespace."""
+    # The folder is deleted outside of the namespaces, where nothing is mounted in it.
+    with tempfile.TemporaryDirectory() as scratch:
+        command = ["env", f"PYTHONPATH={ROOT / 'tests'}", sys.executable, "-P", __file__,
+                   scenario.__name__, scratch]
+        assert isolation.run_isolated(command, SECONDS_MAX) == 0, "see the traceback above"
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    isolation.prepare(Path(sys.argv[2]))
+    globals()[sys.argv[1]](Path(sys.argv[2], "cluster"))
