@@ -55,13 +55,6 @@ def new_service(node: Server) -> str:
     return name
 
 
-def get(c: Context, config: str) -> object:
-    try:
-        return c.get(config)
-    except SdkError:
-        return ERROR
-
-
 def count_hosts(c: Context, service: str) -> object:
     try:
         return len(c.adapter.call("list", service=service, group=GROUP, healthy=None))
@@ -103,12 +96,12 @@ def rule_is_zero(node: Server) -> bool:
 
 
 def expect_reads(c: Context, config: str, service: str) -> None:
-    expect_equal(get(c, config), CONTENT, "get")
+    expect_equal(c.get_or(ERROR, config), CONTENT, "get")
     expect_equal(count_hosts(c, service), 1, "list")
 
 
 def expect_failed_reads(c: Context, config: str, service: str) -> None:
-    expect_equal(get(c, config), None if c.sdk in HIDE_CONFIG_ERRORS else ERROR, "refused get")
+    assert c.get_or(ERROR, config) == (None if c.sdk in HIDE_CONFIG_ERRORS else ERROR)
     expect_equal(count_hosts(c, service), ERROR, "refused list")
     # Java 1.x subscribes for an ordinary list, and discards the error.
     is_hidden = not refused(lambda: c.adapter.call("subscribe", service=service, group=GROUP,
@@ -147,7 +140,7 @@ def test_rate_limit(adapters: Adapters, sdk: str) -> None:
             wait_until(was_limited, WAIT_S, f"{what} exceeds its limit")
 
         limit(node, READS, 1)
-        repeat_until_limited("get", lambda: get(c, new_config(node)) == CONTENT)
+        repeat_until_limited("get", lambda: c.get_or(ERROR, new_config(node)) == CONTENT)
         repeat_until_limited("list", lambda: count_hosts(c, new_service(node)) == 1)
         if sdk != "python-http":  # It raises an error unless it has another address.
             limit(node, WRITES, 1)
@@ -158,7 +151,7 @@ def test_rate_limit(adapters: Adapters, sdk: str) -> None:
         wait_until(partial(rule_is_zero, node), WAIT_S, "the rule applies")
         expect_failed_reads(c, config, service)
         expect(not publishes(c), "a refused publish succeeded")
-        expect_equal(get(c, known), ERROR if sdk == "python-grpc" else CONTENT,
+        expect_equal(c.get_or(ERROR, known), ERROR if sdk == "python-grpc" else CONTENT,
                      "refused get of a config that has a snapshot")
 
 
@@ -178,7 +171,7 @@ def test_burst(adapters: Adapters, queueing: Server, sdk: str) -> None:
     configs = [new_config(queueing) for _ in range(BURST)]
     with ThreadPoolExecutor(BURST) as pool:
         expect_equal(list(pool.map(lambda _: registers(c), configs)), [True] * BURST, "register")
-        expect_equal(list(pool.map(partial(get, c), configs)), [CONTENT] * BURST, "get")
+        expect_equal(list(pool.map(c.get, configs)), [CONTENT] * BURST, "get")
 
 
 @pytest.fixture(scope="module")
@@ -228,14 +221,14 @@ class Reader:
     def read_until(self, is_over: Callable[[], bool]) -> None:
         def reads() -> bool:
             was_over = is_over()
-            seen = get(self.c, self._config), count_hosts(self.c, self._service)
+            seen = self.c.get_or(ERROR, self._config), count_hosts(self.c, self._service)
             expect(seen[0] in (CONTENT, ERROR) and seen[1] in (1, ERROR), f"it read {seen}")
             return was_over and ERROR not in seen
         wait_until(reads, RECONNECT_S, "the SDK reads from another node", pause_s=0.1)
 
     def without_leader(self, config: str, service: str) -> None:
         """A read can still fail while the SDK looks for the node that is left."""
-        wait_until(lambda: get(self.c, config) == CONTENT, WAIT_S, "get without a leader", 0.2)
+        wait_until(lambda: self.c.get_or(ERROR, config) == CONTENT, WAIT_S, "a config", 0.2)
         wait_until(lambda: count_hosts(self.c, service) != ERROR, WAIT_S, "a list", 0.2)
         expect_reads(self.c, config, service)
         expect(not publishes(self.c), "a publish succeeded without a leader")

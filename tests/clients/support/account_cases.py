@@ -10,6 +10,8 @@ import time
 from collections.abc import Callable, Iterable
 from functools import partial
 
+import pytest
+
 from harness.support.server import Server, wait_until
 
 from .accounts import EVERYTHING, READING, Admin, RefusedError, SignedIn, User, ask, log_in
@@ -83,12 +85,8 @@ def logs_in(node: Server, user: User) -> bool:
 
 def expect_no_reading(c: Context, key: str, service: str) -> None:
     """Says why, and shows nothing."""
-    try:
-        got = c.get(key)
-    except SdkError as problem:
-        expect(any(cause in str(problem) for cause in CAUSES), f"no cause in: {problem}")
-    else:
-        raise AssertionError(f"get is answered {got!r}")
+    with pytest.raises(SdkError, match="|".join(CAUSES)):
+        c.get(key)
     expect_equal(c.hosts(service), [], "list without the permission")
 
 
@@ -103,10 +101,7 @@ def expect_no_writing(c: Context, key: str, service: str, ip: str = "10.9.9.9") 
 
 
 def reads(c: Context, key: str) -> bool:
-    try:
-        return c.get(key) is not None
-    except SdkError:
-        return False
+    return c.get_or(None, key) is not None
 
 
 def publishes(c: Context, key: str, content: str = "written") -> bool:
@@ -230,16 +225,15 @@ def token_expires(d: Desk) -> None:
     # Later than all that the SDK has shown so far.
     last = str(log_in(d.admin.server, user)["accessToken"])
     wait_until(lambda: has_ended(d.admin.server, last), HEARD_S, "the token ends", PAUSE_S)
-    wait_until(lambda: not refused(lambda: owner.publish(key, "after")), LOG_IN_S,
+    wait_until(lambda: publishes(owner, key, "after"), LOG_IN_S,
                "a user with a new token publishes", PAUSE_S)
     wait_until(lambda: not refused(lambda: owner.register(service, comes)), LOG_IN_S,
                "a user with a new token registers", PAUSE_S)
     c.await_heard(key, "after", LOG_IN_S)
     c.await_told(service, [mine, comes], LOG_IN_S)
-    wait_until(lambda: not refused(lambda: c.publish(key, "last")), LOG_IN_S,
-               "publish is accepted", PAUSE_S)
+    wait_until(lambda: publishes(c, key, "last"), LOG_IN_S, "publish is accepted", PAUSE_S)
     c.await_heard(key, "last", LOG_IN_S)
-    lists.end()
+    lists.stop()
     expect_equal(lists.wrong, [], f"lists without {mine['ip']}, or with two of it")
 
 

@@ -3,6 +3,8 @@
 from contextlib import ExitStack
 from typing import Self
 
+import pytest
+
 from harness.support.http_client import metric
 from harness.support.server import Server, wait_until
 
@@ -50,9 +52,8 @@ class Killed:
         self._acknowledged = number
         return True
 
-    def _intrude(self) -> bool:
+    def _intrude(self) -> None:
         self._intrusions += not refused(lambda: self._intruder.publish(self._key, "not allowed"))
-        return True
 
     def _newest_heard(self) -> int:
         heard = self._writer.heard(self._key)
@@ -106,10 +107,7 @@ class Killed:
         wait_until(lambda: int(content(self._token)) >= self._acknowledged, LIST_DEADLINE_S,
                    "the last write is read with a token from before the kill")
         stale = str(log_in(node, self._reader)["accessToken"])
-        try:
+        # The permission was revoked while the node was down.
+        with pytest.raises(RefusedError, match="^403:"):
             content(stale)
-        except RefusedError as refusal:
-            expect_equal(refusal.status, 403, "a permission that was taken meanwhile")
-        else:
-            raise AssertionError("the node does not know that a permission was taken")
         expect_no_reading(self._intruder, self._key, self._service)

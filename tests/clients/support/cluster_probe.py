@@ -1,7 +1,6 @@
 """What plain HTTP shows of a cluster while SDKs work on it: what is the server's part."""
 
 import contextlib
-import threading
 import time
 from collections import Counter, defaultdict
 from functools import partial
@@ -12,6 +11,7 @@ from system.cluster.load import Load
 from harness.support.http_client import fetch
 from harness.support.server import wait_until
 
+from .cluster_sdk import Repeated
 from .context import GROUP
 
 LOOK_EVERY_S = 0.1
@@ -58,14 +58,13 @@ def wait_for_contents(nodes, keys):
         client.close()
 
 
-class Watcher(threading.Thread):
+class Watcher(Repeated):
     """Asks every node for the instances of services again and again."""
 
     def __init__(self, nodes):
-        super().__init__(daemon=True)
+        super().__init__(self._look_at_all, LOOK_EVERY_S)
         self._nodes = nodes
         self._known = {}
-        self._ended = threading.Event()
         self.looks = Counter()
         self.missing = defaultdict(list)
 
@@ -73,11 +72,10 @@ class Watcher(threading.Thread):
         """From now on every node has to list these."""
         self._known[service] = set(ips)
 
-    def run(self):
-        while not self._ended.wait(LOOK_EVERY_S):
-            for node in self._nodes:
-                for service in list(self._known):
-                    self._look(node, service)
+    def _look_at_all(self):
+        for node in self._nodes:
+            for service in list(self._known):
+                self._look(node, service)
 
     def _look(self, node, service):
         wanted, asked_at = self._known[service], time.strftime("%X")
@@ -88,8 +86,3 @@ class Watcher(threading.Thread):
         if lost := wanted - listed:
             self.missing[service].append(
                 f"{service}: {node.name} did not list {sorted(lost)} ({asked_at})")
-
-    def stop(self):
-        self._ended.set()
-        if self.is_alive():
-            self.join()

@@ -10,7 +10,7 @@ import time
 from harness.support.server import wait_until
 
 from .adapter import Adapter, SdkError
-from .context import GROUP, instance
+from .context import GROUP, instance, refused
 from .reads import Key
 
 # Of each kind: those that Guest reads, and those that it listens to. A process of the Go
@@ -31,7 +31,7 @@ RELISTEN_S_MAX = {"java2": 200, "java3": 200}
 
 
 class Repeated(threading.Thread):
-    """Calls act() again and again."""
+    """Calls act() again and again, and sooner after it has returned False."""
 
     def __init__(self, act, every_s):
         super().__init__(daemon=True)
@@ -43,7 +43,7 @@ class Repeated(threading.Thread):
         try:
             while not self._ended.is_set():
                 done = self._act()
-                self._ended.wait(self._every_s if done else PAUSE_S)
+                self._ended.wait(PAUSE_S if done is False else self._every_s)
         except Exception as problem:  # raised again by `stop`
             self.error = problem
 
@@ -112,12 +112,8 @@ class ClusterSdk:
         return self._processes[process].call(op, client, **members)
 
     def _until_accepted(self, process, op, client, **members):
-        def accepted():
-            try:
-                return self._call(process, op, client, **members)
-            except SdkError:
-                return False
-        wait_until(accepted, BACK_S_MAX, f"{self.sdk}: {op} is accepted", pause_s=PAUSE_S)
+        wait_until(lambda: not refused(lambda: self._call(process, op, client, **members)),
+                   BACK_S_MAX, f"{self.sdk}: {op} is accepted", pause_s=PAUSE_S)
 
     # -- configs ----------------------------------------------------------------
 
@@ -140,7 +136,6 @@ class ClusterSdk:
                 continue
             if content:  # Java answers null as well if it could not ask
                 key.read(reader, asked_at, content)
-        return True
 
     def wait_until_back(self, since):
         """Until writes asked for since then are acknowledged, read, and told of."""

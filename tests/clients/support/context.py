@@ -62,6 +62,12 @@ class Context:
     def get(self, data_id, client="main"):
         return self.adapter.call("get", client, dataId=data_id, group=GROUP)
 
+    def get_or(self, on_error, data_id, client="main"):
+        try:
+            return self.get(data_id, client)
+        except SdkError:
+            return on_error
+
     def remove(self, data_id):
         return self.adapter.call("remove", dataId=data_id, group=GROUP)
 

@@ -1,12 +1,11 @@
 """One kill -9 for all SDKs: what must have survived, and who must recover by itself."""
 
 import json
-import threading
 import time
 
 from harness.support.server import wait_until
 
-from .adapter import SdkError
+from .cluster_sdk import Repeated
 from .context import LIST_DEADLINE_S, Context, expect_equal, instance, refused
 
 # The gRPC line of nacos-sdk-python repeats lost registrations each 30 s only.
@@ -16,33 +15,27 @@ STAYS_S = 46
 LIST_EVERY_S = 0.05
 
 
-class Lists(threading.Thread):
+class Lists(Repeated):
     """Lists a service all the time; notes each answer without exactly one of `ip`."""
 
     def __init__(self, http, service, ip):
-        super().__init__(name=f"lists of {service}", daemon=True)
+        super().__init__(self._list, LIST_EVERY_S)
         self._http, self._service, self._ip = http, service, ip
-        self._ended = threading.Event()
         self.refused_at, self.answered_at, self.wrong = None, 0.0, []
 
-    def run(self):
-        while not self._ended.wait(LIST_EVERY_S):
-            try:
-                hosts = self._http.hosts(self._service)
-            except (AssertionError, OSError, json.JSONDecodeError):
-                self.refused_at = time.monotonic()
-                continue
-            self.answered_at = time.monotonic()
-            shown = [h["healthy"] for h in hosts if h["ip"] == self._ip]
-            if shown != [True]:
-                self.wrong.append(shown)
+    def _list(self):
+        try:
+            hosts = self._http.hosts(self._service)
+        except (AssertionError, OSError, json.JSONDecodeError):
+            self.refused_at = time.monotonic()
+            return
+        self.answered_at = time.monotonic()
+        shown = [h["healthy"] for h in hosts if h["ip"] == self._ip]
+        if shown != [True]:
+            self.wrong.append(shown)
 
     def since_restart_s(self):
         return self.answered_at - self.refused_at if self.refused_at else 0.0
-
-    def end(self):
-        self._ended.set()
-        self.join(10)
 
 
 class Restart:
@@ -93,10 +86,7 @@ class Restart:
                    lambda: f"get answers the old content, but {self._got()!r}", pause_s=0.2)
 
     def _got(self):
-        try:
-            return self.c.get(self.key, client="listener")
-        except SdkError:
-            return None
+        return self.c.get_or(None, self.key, client="listener")
 
     def persistent_survives(self):
         hosts = self.c.http.hosts(self.durable)
@@ -121,7 +111,7 @@ class Restart:
     def ephemeral_never_missed(self):
         wait_until(lambda: self.lists.since_restart_s() > STAYS_S, STAYS_S + LIST_DEADLINE_S,
                    "lists are answered long after the kill", pause_s=0.2)
-        self.lists.end()
+        self.lists.stop()
         expect_equal(self.lists.wrong, [], "lists without it, or with two of it")
 
     def subscription_recovers(self):
