@@ -44,13 +44,10 @@ class Tarball:
         podman(*self.in_image("--detach", "--name=tarball", *options), "/opt/server",
                "--config", f"{PREFIX}/etc/muster/application.yml", "--data=/data/node",
                "--bind=127.0.0.1", *arguments)
-        try:
+        with engine.removed_afterwards("tarball"):
             node = Node("tarball")
             node.wait(lambda: node_is_ready(node), "ready")
             yield node
-        finally:
-            engine.keep_log("tarball")
-            podman("rm", "--force", "--time=0", "tarball")
 
     def loaded_libraries(self) -> set[str]:
         maps = podman("exec", "tarball", "cat", "/proc/1/maps")

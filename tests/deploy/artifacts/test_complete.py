@@ -61,7 +61,7 @@ def test_image_has_the_name_that_the_chart_uses() -> None:
 def test_image_serves_a_config(container_engine: None) -> None:
     engine.load(FILES.one(IMAGE_ARCHIVE))
     podman(*RUN, "--pull=never", "--detach", "--name=image", IMAGE)
-    try:
+    with engine.removed_afterwards("image"):
         node = Node("image")
         node.wait_ready()
         node.publish("greeting", "hello")
@@ -70,9 +70,6 @@ def test_image_serves_a_config(container_engine: None) -> None:
         assert "\nrocksdb=" in podman("exec", "image", "cat", f"/usr/share/doc/muster/{LICENSES}")
         revision = engine.inspect("image")["Config"]["Labels"]["org.opencontainers.image.revision"]
         assert f"{VERSION} ({revision})" in podman("exec", "image", "musterd", "--version")
-    finally:
-        engine.keep_log("image")
-        podman("rm", "--force", "--time=0", "--volumes", "image")
 
 
 @pytest.mark.parametrize("check", [test_tarball.test_serves_a_config_with_bundled_libraries_only,

@@ -57,6 +57,15 @@ def keep_log(container: str) -> None:
         file.write(log_of(container))
 
 
+@contextlib.contextmanager
+def removed_afterwards(container: str) -> Iterator[None]:
+    try:
+        yield
+    finally:
+        keep_log(container)
+        podman("rm", "--force", "--time=0", "--volumes", container)
+
+
 def is_healthy(container: str) -> bool:
     """Runs the image's health check. Without systemd, podman does not run it by itself."""
     return attempt("podman", "healthcheck", "run", container).returncode == 0

@@ -22,17 +22,7 @@ from typing import Any
 import pytest
 
 from deploy.container import engine
-from deploy.container.engine import (
-    CGROUP,
-    IMAGE,
-    Word,
-    attempt,
-    inspect,
-    is_healthy,
-    log_of,
-    podman,
-    run,
-)
+from deploy.container.engine import CGROUP, IMAGE, Word, attempt, inspect, log_of, podman, run
 from deploy.container.node import Node, status
 from harness.support.server import ROOT, wait_until
 from system.monitoring.asking import ask
@@ -89,7 +79,7 @@ class Project:
             def has_ended() -> bool:
                 with contextlib.suppress(subprocess.TimeoutExpired):
                     return process.wait(2) is not None
-                is_healthy(NODES[0].container)
+                engine.is_healthy(NODES[0].container)
                 return False
             try:
                 wait_until(has_ended, engine.DEADLINE_S, "docker compose up ends")

@@ -17,16 +17,7 @@ from clients.support import sdks
 from clients.support.context import Context
 from clients.support.scenarios import ALONE
 from deploy.container import engine
-from deploy.container.engine import (
-    CGROUP,
-    IMAGE,
-    Word,
-    attempt,
-    inspect,
-    is_healthy,
-    log_of,
-    podman,
-)
+from deploy.container.engine import CGROUP, IMAGE, Word, attempt, inspect, log_of, podman
 from deploy.container.node import Node, status
 from harness.support.server import ROOT
 from system.monitoring.asking import PASSWORD, ask, value_in
@@ -47,11 +38,8 @@ def loaded_image(container_engine: None) -> None:
 @contextlib.contextmanager
 def container(name: str, *options: Word, port: int = 8848) -> Iterator[Node]:
     podman(*RUN, "--detach", "--name", name, *options, IMAGE)
-    try:
+    with engine.removed_afterwards(name):
         yield Node(name, port)
-    finally:
-        engine.keep_log(name)
-        podman("rm", "--force", "--time=0", "--volumes", name)
 
 
 @contextlib.contextmanager
@@ -116,7 +104,7 @@ def test_files_needed_at_run_time() -> None:
 def test_serves_without_settings_and_keeps_its_data() -> None:
     volume = "--volume=plain:/var/lib/muster"
     with serving("first", volume) as node:
-        assert is_healthy("first")
+        assert engine.is_healthy("first")
         process = podman("exec", "first", "cat", "/proc/1/status").split()
         assert process[1] == "musterd" and process[process.index("Uid:") + 1] == str(USER), process
         assert status(8081, "/") == 200
@@ -130,11 +118,9 @@ def test_serves_without_settings_and_keeps_its_data() -> None:
 def test_is_unhealthy_while_it_waits_to_join() -> None:
     token = variables(MUSTER_CLUSTER_JOIN_TOKEN=secrets.token_hex(16))
     podman(*RUN, "--detach", "--name=waiting", *PORTS, *token, IMAGE, "--join", "127.0.0.1:1")
-    try:
+    with engine.removed_afterwards("waiting"):
         Node("waiting").wait(lambda: status(8848, "/health/live") == 200, "live")
-        assert not is_healthy("waiting")
-    finally:
-        podman("rm", "--force", "--time=0", "--volumes", "waiting")
+        assert not engine.is_healthy("waiting")
 
 
 def test_java_sdk_with_256_mib() -> None:
@@ -155,7 +141,7 @@ def test_secret_files_seeding_and_any_user_id() -> None:
                   *variables(MUSTER_SECURITY_MODE="strict",
                              MUSTER_SECURITY_INITIAL_ADMIN_PASSWORD_FILE="/run/secrets/password"),
                   ) as node):
-        assert is_healthy("seeded")
+        assert engine.is_healthy("seeded")
         assert node.get("app.yml").status == 403
         node.log_in(PASSWORD)
         node.wait_content("app.yml", "a: 1\n")

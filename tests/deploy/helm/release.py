@@ -1,7 +1,6 @@
 """One release of the chart in a namespace of its own, and the ways to observe it."""
 
 import contextlib
-import http.client
 import json
 import os
 import re
@@ -16,6 +15,7 @@ from harness.kubernetes.api import Object, path_of
 from harness.kubernetes.control_plane import LOGS, ControlPlane
 from harness.kubernetes.pod import Image, Node
 from harness.kubernetes.volumes import read_data
+from harness.support.http_client import fetch
 from harness.support.server import ROOT, wait_until
 
 CHART = ROOT / "deploy/helm/muster"
@@ -46,24 +46,25 @@ def images() -> dict[str, Image]:
 def request(address: str, port: int, method: str, target: str, headers: dict[str, str],
             body: str | None = None) -> tuple[int, str]:
     """The status is 0 if there was no response."""
-    connection = http.client.HTTPConnection(address, port, timeout=30)
+    url = f"http://[{address}]:{port}" if ":" in address else f"http://{address}:{port}"
     try:
-        connection.request(method, target, body, {
-            "Content-Type": "application/x-www-form-urlencoded", **headers})
-        response = connection.getresponse()
-        return response.status, response.read().decode()
-    except (OSError, http.client.HTTPException) as error:
+        response = fetch(method, url + target, body.encode() if body else None, timeout_s=30,
+                         headers={"Content-Type": "application/x-www-form-urlencoded", **headers})
+    except OSError as error:
         return 0, repr(error)
-    finally:
-        connection.close()
+    return response.status, response.text
 
 
 class Release:
+    POLL_S = 0.4
+
     def __init__(self, control: ControlPlane, node: Node, namespace: str, values: Object) -> None:
         self.control, self.node, self.namespace = control, node, namespace
         self.values = QUICK | values
         self.domain = f"muster-headless.{namespace}.svc.cluster.local"
         self._token = ""
+        # Problems of the stand-in that contain one of these texts are expected.
+        self.tolerated: list[str] = []
         control.create_namespace(namespace)
 
     def __enter__(self) -> Self:
@@ -118,10 +119,12 @@ class Release:
 
     def wait(self, condition: Callable[[], object], what: str | Callable[[], str]) -> None:
         def holds() -> object:
-            assert not (problems := self.node.problems_in(self.namespace)), "; ".join(problems)
+            problems = [each for each in self.node.problems_in(self.namespace)
+                        if not any(text in each for text in self.tolerated)]
+            assert not problems, "; ".join(problems)
             return condition()
 
-        wait_until(holds, DEADLINE_S, what, 0.4)
+        wait_until(holds, DEADLINE_S, what, self.POLL_S)
 
     def credentials(self) -> dict[str, str]:
         """The administrator's header. The cluster creates the account just after it is ready."""

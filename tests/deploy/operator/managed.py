@@ -2,11 +2,11 @@
 
 import contextlib
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Any, Self
 
 from deploy.helm.load import Load
-from deploy.helm.release import DEADLINE_S, QUICK, Release
+from deploy.helm.release import QUICK, Release
 from harness.kubernetes.api import Object, path_of
 from harness.kubernetes.control_plane import LOGS, ControlPlane
 from harness.kubernetes.pod import Node
@@ -27,13 +27,13 @@ def resource(name: str, spec: Object) -> Object:
 class Managed(Release):
     """The cluster's pods and Services have the names that those of the chart have."""
 
+    POLL_S = 0.2
+
     def __init__(self, control: ControlPlane, node: Node, namespace: str,
                  values: Object | None = None) -> None:
         super().__init__(control, node, namespace, (values or {}) | {"operator": {
             "enabled": True, "leaseSeconds": 4, "allowPodTemplates": True,
             "installCRD": not control.api.find(DEFINITION)}})
-        # Problems of the stand-in that contain one of these texts are expected.
-        self.tolerated: list[str] = []
         # The pods that were stopped within `one_at_a_time`.
         self.stopped: list[str] = []
 
@@ -60,17 +60,12 @@ class Managed(Release):
     def secret(self, name: str = "") -> dict[str, str]:
         return super().secret(name or "muster-credentials")
 
-    def wait(self, condition: Callable[[], object], what: str | Callable[[], str]) -> None:
-        def holds() -> object:
-            problems = [each for each in self.node.problems_in(self.namespace)
-                        if not any(text in each for text in self.tolerated)]
-            assert not problems, "; ".join(problems)
-            return condition()
-
-        wait_until(holds, DEADLINE_S, what, 0.2)
-
     def create(self, name: str = "muster", **spec: Any) -> None:
         self.call("POST", "musterclusters", body=resource(name, SPEC | spec))
+
+    def start(self, **spec: Any) -> None:
+        self.create(**spec)
+        self.await_ready()
 
     def change(self, **spec: Any) -> None:
         self.call("PATCH", "musterclusters", "muster", {"spec": spec})

@@ -91,8 +91,7 @@ def test_upgrade_through_failures(control: ControlPlane, node: Node) -> None:
 def test_scaling(control: ControlPlane, node: Node) -> None:
     """Also: nothing is removed while a member is down, and a stopped operator hands over."""
     with Managed(control, node, "scaling") as cluster:
-        cluster.create()
-        cluster.await_ready()
+        cluster.start()
         first = cluster.uids()
         with Load(cluster) as load, cluster.one_at_a_time():
             with cluster.changing("3 to 5", load, 5):
@@ -128,8 +127,7 @@ def test_scaling(control: ControlPlane, node: Node) -> None:
 @pytest.mark.long
 def test_lost_volumes(control: ControlPlane, node: Node) -> None:
     with Managed(control, node, "volumes") as cluster:
-        cluster.create()
-        cluster.await_ready()
+        cluster.start()
         before = cluster.claims()
 
         def await_new_claim(claim: str) -> None:
@@ -192,8 +190,7 @@ def test_broken_spec(control: ControlPlane, node: Node) -> None:
 def test_backup_and_restore(control: ControlPlane, node: Node) -> None:
     """The steps of the manual, with an archive that the schedule has made."""
     with Managed(control, node, "restore") as cluster:
-        cluster.create(storage={"whenDeleted": "Delete"})
-        cluster.await_ready()
+        cluster.start(storage={"whenDeleted": "Delete"})
         with Load(cluster) as load:
             load.progress()
         cluster.change(backup={"schedule": "* * * * *"})
@@ -205,8 +202,7 @@ def test_backup_and_restore(control: ControlPlane, node: Node) -> None:
         cluster.await_condition("Degraded", "True", "RestoreFailed")
         assert not cluster.pods()
         cluster.delete()
-        cluster.create(restore={"archive": archive})
-        cluster.await_ready()
+        cluster.start(restore={"archive": archive})
         cluster.await_condition("Restored", "True")
         cluster.settle(3)
         load.verify()
@@ -239,8 +235,7 @@ def create_tls_secret(cluster: Managed, folder: Path) -> None:
 def test_single_member_with_tls(control: ControlPlane, node: Node) -> None:
     """TLS is turned on later, so the operator manages pods with and without it."""
     with Managed(control, node, "tls") as cluster, tempfile.TemporaryDirectory() as scratch:
-        cluster.create(size=1, backup={})
-        cluster.await_ready()
+        cluster.start(size=1, backup={})
         assert request(cluster.addresses()[0], 8848, "GET", "/health/ready", {})[0] == 200
         create_tls_secret(cluster, Path(scratch))
         cluster.change(tls={"secretName": "tls"})
@@ -259,16 +254,14 @@ def test_single_member_with_tls(control: ControlPlane, node: Node) -> None:
 def test_deletion(control: ControlPlane, node: Node) -> None:
     """A new resource continues with the retained data, even if its size differs."""
     with Managed(control, node, "deletion") as cluster:
-        cluster.create(storage={"whenDeleted": "Delete"}, securityMode="compatible")
-        cluster.await_ready()
+        cluster.start(storage={"whenDeleted": "Delete"}, securityMode="compatible")
         write = request(cluster.addresses()[0], 8848, "POST", "/nacos/v1/cs/configs", {},
                         "dataId=a&group=b&content=kept")
         assert write == (200, "true"), write
         cluster.change(storage={"whenDeleted": "Retain"})
         cluster.delete()
         assert sorted(cluster.claims()) == CLAIMS
-        cluster.create(size=2, storage={"whenDeleted": "Delete"}, securityMode="compatible")
-        cluster.await_ready()
+        cluster.start(size=2, storage={"whenDeleted": "Delete"}, securityMode="compatible")
         assert sorted(cluster.pods()) == ["muster-0", "muster-1"]
         read = request(cluster.addresses()[0], 8848, "GET", "/nacos/v1/cs/configs?dataId=a&group=b",
                        {})
@@ -288,9 +281,8 @@ def test_larger_volumes(control: ControlPlane, node: Node) -> None:
                     for each in cluster.get("persistentvolumeclaims")["items"]
                     if each["metadata"]["name"] in CLAIMS]
 
-        cluster.create(size=1, storage={"storageClassName": "disk"},
-                       backup={"schedule": "0 0 29 2 *"})
-        cluster.await_ready()
+        cluster.start(size=1, storage={"storageClassName": "disk"},
+                      backup={"schedule": "0 0 29 2 *"})
         cluster.wait(lambda: cluster.get("persistentvolumeclaims", "muster-backup")["status"]
                      ["phase"] == "Bound" and not cluster.get("jobs")["items"],
                      "the backup claim is bound, and its Job is gone")
@@ -315,8 +307,7 @@ def test_larger_volumes(control: ControlPlane, node: Node) -> None:
 def test_five_replicas(control: ControlPlane, node: Node) -> None:
     """The setting is added to a running cluster, which then tolerates two failures."""
     with Managed(control, node, "five") as cluster:
-        cluster.create(size=5)
-        cluster.await_ready()
+        cluster.start(size=5)
         with Load(cluster) as load:
             with cluster.one_at_a_time(), cluster.changing("five replicas", load, 5):
                 cluster.change(settings={"cluster.replicas": "5"})
@@ -346,8 +337,7 @@ def test_one_cluster_syncs(control: ControlPlane, node: Node) -> None:
 def test_api_server_failures(control: ControlPlane, node: Node) -> None:
     """In mid-step, the API server restarts, the watches expire and the token is revoked."""
     with Managed(control, node, "outage") as cluster:
-        cluster.create()
-        cluster.await_ready()
+        cluster.start()
         operators = cluster.operators()
 
         def all_have_logged(text: str, times: int = 1) -> None:
