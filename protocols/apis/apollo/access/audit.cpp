@@ -12,7 +12,6 @@ namespace muster::apollo {
 namespace {
 namespace audit_api {
 
-using http::method;
 using model::apollo::lower;
 using record = pb::AuditRecord;
 /// Runs on the thread that is allowed to read the audit log's files.
@@ -145,18 +144,18 @@ step list_field_changes(call& /*in*/) {
 
 #define AUDIT APOLLO_V1 "/apollo/audit"
 
-constexpr auto people = audience::people;
+using enum audience;
+using enum http::method;
 
 constexpr std::array rows{
-    row<properties, any_caller, people>(method::get, AUDIT "/properties"),
-    row<list_entries, right::super_admin, people>(method::get, AUDIT "/logs"),
-    row<list_by_name, right::super_admin, people>(method::get,
-                                                  AUDIT "/logs/opName"),
+    row<properties, any_caller, people>(get, AUDIT "/properties"),
+    row<list_entries, right::super_admin, people>(get, AUDIT "/logs"),
+    row<list_by_name, right::super_admin, people>(get, AUDIT "/logs/opName"),
     row<search_entries, right::super_admin, people>(
-        method::get, AUDIT "/logs/by-name-or-type-or-operator"),
-    row<show_trace, right::super_admin, people>(method::get, AUDIT "/trace"),
+        get, AUDIT "/logs/by-name-or-type-or-operator"),
+    row<show_trace, right::super_admin, people>(get, AUDIT "/trace"),
     row<list_field_changes, right::super_admin, people>(
-        method::get, AUDIT "/logs/dataInfluences/field"),
+        get, AUDIT "/logs/dataInfluences/field"),
 };
 
 } // namespace audit_api

@@ -21,7 +21,6 @@ namespace caller_api {
 
 using changed = access_domain::changed;
 using found = access_domain::found;
-using http::method;
 using model::apollo::built_in_user;
 using roles::kind;
 
@@ -136,22 +135,16 @@ step show_consumer_token(call& in) {
 
 std::vector<roles::role> roles_asked(call& in) {
   const auto type = in.required("type");
-  const auto name_in = [&](std::string_view member, std::string_view or_else) {
-    auto name = needed(in, member, or_else);
-    in.require(
-        model::apollo::is_name(name),
-        "'" + name
-            + "' is not a valid name: use only digits, letters and - _ .");
-    return name;
-  };
   ap::Place place;
-  place.set_app(name_in("appId", "Params(AppId) can not be empty."));
+  place.set_app(
+      valid_name(in, needed(in, "appId", "Params(AppId) can not be empty.")));
   if (common::same_letters(type, "AppRole"))
     return {{kind::master, place}};
   in.require(common::same_letters(type, "NamespaceRole"),
              "type must be AppRole or NamespaceRole");
   place.set_name(
-      name_in("namespaceName", "Params(NamespaceName) can not be empty."));
+      valid_name(in, needed(in, "namespaceName",
+                            "Params(NamespaceName) can not be empty.")));
   auto envs = split_comma_list(in.query("envs"));
   for (auto& one : envs)
     one = in.env(one);
@@ -360,24 +353,25 @@ step enable_user(call& in) {
   return put_user_step(std::move(what), {});
 }
 
-constexpr auto people = audience::people;
+using enum audience;
+using enum http::method;
 
 constexpr std::array rows{
-    row<create_consumer, right::super_admin, people>(method::post,
+    row<create_consumer, right::super_admin, people>(post,
                                                      APOLLO_V1 "/consumers"),
-    row<list_consumers, right::super_admin, people>(method::get,
+    row<list_consumers, right::super_admin, people>(get,
                                                     APOLLO_V1 "/consumers"),
-    row<delete_consumer, right::super_admin, people>(method::del, APOLLO_V1
+    row<delete_consumer, right::super_admin, people>(del, APOLLO_V1
                                                      "/consumers/by-appId"),
     row<show_consumer_token, right::super_admin, people>(
-        method::get, APOLLO_V1 "/consumer-tokens/by-appId"),
+        get, APOLLO_V1 "/consumer-tokens/by-appId"),
     row<assign_consumer_roles, right::super_admin, people>(
-        method::post, APOLLO_V1 "/consumers/{token}/assign-role"),
-    row<current_user, any_caller, people>(method::get, APOLLO_V1 "/user"),
-    row<search_users, need_to_see_users>(method::get, APOLLO_V1 "/users"),
-    row<save_user, in_operation>(method::post, APOLLO_V1 "/users"),
-    row<enable_user, in_operation>(method::put, APOLLO_V1 "/users/enabled"),
-    row<show_user, need_to_see_users>(method::get, APOLLO_V1 "/users/{userId}"),
+        post, APOLLO_V1 "/consumers/{token}/assign-role"),
+    row<current_user, any_caller, people>(get, APOLLO_V1 "/user"),
+    row<search_users, need_to_see_users>(get, APOLLO_V1 "/users"),
+    row<save_user, in_operation>(post, APOLLO_V1 "/users"),
+    row<enable_user, in_operation>(put, APOLLO_V1 "/users/enabled"),
+    row<show_user, need_to_see_users>(get, APOLLO_V1 "/users/{userId}"),
 };
 
 /// Normalizes a time to RFC 3339.

@@ -12,7 +12,6 @@ namespace {
 namespace permission_api {
 
 using found = access_domain::found;
-using http::method;
 using roles::kind;
 
 /// Any consumer and any user can view roles.
@@ -46,10 +45,8 @@ access_domain::read holders_of(std::initializer_list<kind> kinds,
 void check_names(call& in) {
   for (const auto* part :
        {&in.place.app(), &in.place.cluster(), &in.place.name()})
-    in.require(
-        part->empty() || model::apollo::is_name(*part),
-        "'" + *part
-            + "' is not a valid name: use only digits, letters and - _ .");
+    if (!part->empty())
+      valid_name(in, *part);
 }
 
 step list_masters(call& in) {
@@ -103,7 +100,7 @@ step change_role(call& in, kind is, std::vector<std::string> users,
   *what.mutable_by() = in.author();
   auto& roles_of = *what.mutable_user_roles();
   roles_of.set_role(roles::name_of({is, in.place}));
-  roles_of.set_takes_away(in.request.verb == method::del);
+  roles_of.set_takes_away(in.request.verb == http::method::del);
   roles_of.set_may_repeat(again == twice::is_fine);
   for (auto& one : users)
     roles_of.add_users(std::move(one));
@@ -246,64 +243,59 @@ step masters_need_role(call& in) {
 #define IN_ONE_ENV APOLLO_APP "/envs/{env}/namespaces/{namespaceName}"
 #define CREATORS APOLLO_V1 "/system/roles/create-application"
 
-constexpr auto people = audience::people;
-constexpr auto anybody = audience::anybody;
+using enum audience;
 /// Older portals send the user name as the body, which is not JSON.
 constexpr auto unread = body_is::anything;
 
+using enum http::method;
+
 constexpr std::array rows{
-    row<init_roles, right::app_admin>(method::post,
-                                      IN_ALL_ENVS "/permission-init"),
-    row<init_roles, right::app_admin>(method::post, APOLLO_APP_CLUSTER
+    row<init_roles, right::app_admin>(post, IN_ALL_ENVS "/permission-init"),
+    row<init_roles, right::app_admin>(post, APOLLO_APP_CLUSTER
                                       "/namespaces/permission-init"),
     row<has_permission, tokens_need<right::app_admin>>(
-        method::get, APOLLO_APP "/permissions/{permissionType}"),
+        get, APOLLO_APP "/permissions/{permissionType}"),
     row<has_permission, tokens_need<right::app_admin>>(
-        method::get, IN_ALL_ENVS "/permissions/{permissionType}"),
+        get, IN_ALL_ENVS "/permissions/{permissionType}"),
     row<has_permission, tokens_need<right::app_admin>>(
-        method::get, IN_ONE_ENV "/permissions/{permissionType}"),
+        get, IN_ONE_ENV "/permissions/{permissionType}"),
     row<has_permission, tokens_need<right::app_admin>>(
-        method::get,
-        APOLLO_APP_CLUSTER "/namespaces/permissions/{permissionType}"),
-    row<has_root, tokens_need<right::super_admin>>(method::get, APOLLO_V1
+        get, APOLLO_APP_CLUSTER "/namespaces/permissions/{permissionType}"),
+    row<has_root, tokens_need<right::super_admin>>(get, APOLLO_V1
                                                    "/permissions/root"),
-    row<list_masters, tokens_need<right::app_admin>>(method::get,
+    row<list_masters, tokens_need<right::app_admin>>(get,
                                                      APOLLO_APP "/role-users"),
-    row<list_editors, tokens_need<right::app_admin>>(method::get,
+    row<list_editors, tokens_need<right::app_admin>>(get,
                                                      IN_ALL_ENVS "/role-users"),
-    row<list_editors, tokens_need<right::app_admin>>(method::get,
+    row<list_editors, tokens_need<right::app_admin>>(get,
                                                      IN_ONE_ENV "/role-users"),
-    row<list_editors, tokens_need<right::app_admin>>(
-        method::get, APOLLO_APP_CLUSTER "/namespaces/role-users"),
+    row<list_editors, tokens_need<right::app_admin>>(get, APOLLO_APP_CLUSTER
+                                                     "/namespaces/role-users"),
+    row<change_editor, right::app_admin, anybody, unread>(post, IN_ALL_ENVS
+                                                          "/roles/{roleType}"),
+    row<change_editor, right::app_admin>(del, IN_ALL_ENVS "/roles/{roleType}"),
+    row<change_editor, right::app_admin, anybody, unread>(post, IN_ONE_ENV
+                                                          "/roles/{roleType}"),
+    row<change_editor, right::app_admin>(del, IN_ONE_ENV "/roles/{roleType}"),
     row<change_editor, right::app_admin, anybody, unread>(
-        method::post, IN_ALL_ENVS "/roles/{roleType}"),
-    row<change_editor, right::app_admin>(method::del,
-                                         IN_ALL_ENVS "/roles/{roleType}"),
-    row<change_editor, right::app_admin, anybody, unread>(
-        method::post, IN_ONE_ENV "/roles/{roleType}"),
-    row<change_editor, right::app_admin>(method::del,
-                                         IN_ONE_ENV "/roles/{roleType}"),
-    row<change_editor, right::app_admin, anybody, unread>(
-        method::post, APOLLO_APP_CLUSTER "/roles/{roleType}"),
-    row<change_editor, right::app_admin>(method::del, APOLLO_APP_CLUSTER
+        post, APOLLO_APP_CLUSTER "/roles/{roleType}"),
+    row<change_editor, right::app_admin>(del, APOLLO_APP_CLUSTER
                                          "/roles/{roleType}"),
     // The lower-case `master` is a different role from `Master`.
-    row<change_master_manager, right::super_admin, people>(
-        method::post, APOLLO_APP "/roles/master"),
-    row<change_master_manager, right::super_admin, people>(
-        method::del, APOLLO_APP "/roles/master"),
+    row<change_master_manager, right::super_admin, people>(post, APOLLO_APP
+                                                           "/roles/master"),
+    row<change_master_manager, right::super_admin, people>(del, APOLLO_APP
+                                                           "/roles/master"),
     row<change_master, right::manage_masters, people, unread>(
-        method::post, APOLLO_APP "/roles/{roleType}"),
-    row<change_master, right::manage_masters, people>(method::del, APOLLO_APP
+        post, APOLLO_APP "/roles/{roleType}"),
+    row<change_master, right::manage_masters, people>(del, APOLLO_APP
                                                       "/roles/{roleType}"),
-    row<add_creators, right::super_admin, people>(method::post, CREATORS),
-    row<remove_creator, right::super_admin, people>(method::del, CREATORS),
-    row<may_create_apps, tokens_need<right::super_admin>>(method::get,
-                                                          CREATORS),
-    row<list_creators, right::super_admin, people>(method::get,
-                                                   CREATORS "/role-users"),
+    row<add_creators, right::super_admin, people>(post, CREATORS),
+    row<remove_creator, right::super_admin, people>(del, CREATORS),
+    row<may_create_apps, tokens_need<right::super_admin>>(get, CREATORS),
+    row<list_creators, right::super_admin, people>(get, CREATORS "/role-users"),
     row<masters_need_role, tokens_need<right::super_admin>>(
-        method::get, APOLLO_V1 "/system/role/manage-app-master"),
+        get, APOLLO_V1 "/system/role/manage-app-master"),
 };
 
 } // namespace permission_api

@@ -24,6 +24,14 @@ using access_domain = model::apollo_access_domain;
 
 json::object person_view(const acc::Person& row);
 
+/// Fails with 400 unless `name` is valid for an application or its parts.
+inline std::string valid_name(call& in, std::string name) {
+  in.require(model::apollo::is_name(name),
+             "'" + name
+                 + "' is not a valid name: use only digits, letters and - _ .");
+  return name;
+}
+
 /// Returns a required query parameter, trimmed.
 std::string name_in_query(call& in, std::string_view name);
 

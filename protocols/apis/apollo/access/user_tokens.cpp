@@ -17,7 +17,6 @@ namespace user_token_api {
 
 using changed = access_domain::changed;
 using found = access_domain::found;
-using http::method;
 
 // -- views --------------------------------------------------------------------
 
@@ -120,11 +119,7 @@ bool is_available(const call& in, right one) {
 }
 
 std::string name_in(call& in, std::string_view written) {
-  const auto name = common::trim(written);
-  in.require(model::apollo::is_name(name),
-             "'" + std::string(name)
-                 + "' is not a valid name: use only digits, letters and - _ .");
-  return std::string(name);
+  return valid_name(in, std::string(common::trim(written)));
 }
 
 ap::Place namespace_scope_in(call& in, const json_value& one) {
@@ -234,7 +229,7 @@ access_domain::change ending(call& in, whose token) {
     end.set_owner(owner_of(in));
   *what.mutable_by() = in.author();
   end.set_id(in.id("id"));
-  end.set_erases(in.request.verb == method::del);
+  end.set_erases(in.request.verb == http::method::del);
   return what;
 }
 
@@ -312,25 +307,24 @@ step current_token(call& in) {
 
 #define TOKENS APOLLO_V1 "/user-tokens"
 
-constexpr auto people = audience::people;
+using enum audience;
+using enum http::method;
 
 constexpr std::array rows{
-    row<list_own_tokens, need_user, people>(method::get, TOKENS),
-    row<create_token, need_user, people>(method::post, TOKENS),
-    row<capabilities, need_user, people>(method::get, TOKENS "/capabilities"),
-    row<current_token, need_user_token>(method::get, TOKENS "/current"),
-    row<current_token, need_user_token>(method::get,
-                                        TOKENS "/current/capabilities"),
-    row<current_token, need_user_token>(method::get, TOKENS "/whoami"),
-    row<list_all_tokens, need_admin_user, people>(method::get, TOKENS "/admin"),
+    row<list_own_tokens, need_user, people>(get, TOKENS),
+    row<create_token, need_user, people>(post, TOKENS),
+    row<capabilities, need_user, people>(get, TOKENS "/capabilities"),
+    row<current_token, need_user_token>(get, TOKENS "/current"),
+    row<current_token, need_user_token>(get, TOKENS "/current/capabilities"),
+    row<current_token, need_user_token>(get, TOKENS "/whoami"),
+    row<list_all_tokens, need_admin_user, people>(get, TOKENS "/admin"),
     row<end_token<whose::anybodys>, need_admin_user, people>(
-        method::post, TOKENS "/admin/{id}/revoke"),
-    row<end_token<whose::anybodys>, need_admin_user, people>(method::del, TOKENS
+        post, TOKENS "/admin/{id}/revoke"),
+    row<end_token<whose::anybodys>, need_admin_user, people>(del, TOKENS
                                                              "/admin/{id}"),
-    row<end_token<whose::own>, need_user, people>(method::post,
-                                                  TOKENS "/{id}/revoke"),
-    row<end_token<whose::own>, need_user, people>(method::del, TOKENS "/{id}"),
-    row<rotate_token, need_user, people>(method::post, TOKENS "/{id}/rotate"),
+    row<end_token<whose::own>, need_user, people>(post, TOKENS "/{id}/revoke"),
+    row<end_token<whose::own>, need_user, people>(del, TOKENS "/{id}"),
+    row<rotate_token, need_user, people>(post, TOKENS "/{id}/rotate"),
 };
 
 } // namespace user_token_api

@@ -69,10 +69,6 @@ call::window take_page(call& in, cl::Read::Instances& into) {
   return shown;
 }
 
-right right_to_look(const call& in) {
-  return in.who.is == api_caller::kind::consumer ? right::release : right::read;
-}
-
 cl::Read of_named_namespace(call& in) {
   cl::Read what;
   auto& place = *what.mutable_instances()->mutable_place();
@@ -80,16 +76,12 @@ cl::Read of_named_namespace(call& in) {
   place.set_app(in.required("appId"));
   place.set_cluster(in.required("clusterName"));
   place.set_name(in.required("namespaceName"));
-  in.need(right_to_look(in), place);
+  in.need(right_to_read_releases(in), place);
   return what;
 }
 
 std::unexpected<error> no_release(const std::string& ids) {
   return fail(errc::not_found, "release not found for releaseId:" + ids);
-}
-
-void need_to_look(call& in) {
-  in.need(right_to_look(in));
 }
 
 step count(call& in) {
@@ -119,7 +111,7 @@ step by_release(call& in) {
       what, [id, shown](call& now, const cl::Found& found) -> step {
         if (found.lacks_release())
           return no_release(std::to_string(id));
-        now.need(right_to_look(now), found.releases(0).place());
+        now.need(right_to_read_releases(now), found.releases(0).place());
         return page_of(found, shown);
       });
 }
@@ -230,7 +222,7 @@ json::array clients_view(const call& in, const cl::Found& found) {
   for (const auto& row : found.visits()) {
     const auto [allowed, is_new] = is_allowed.try_emplace(row.namespace_id());
     if (is_new)
-      allowed->second = in.who.may(right_to_look(in), row.place());
+      allowed->second = in.who.may(right_to_read_releases(in), row.place());
     if (!allowed->second)
       continue;
     auto& one = by_client[id_of(row.client())];
@@ -264,7 +256,7 @@ step app_clients(call& in) {
 
 constexpr auto get = http::method::get;
 constexpr common::route rows[] = {
-    row<count, need_to_look>(get, APOLLO_NAMESPACE "/instances"),
+    row<count, need_to_read_releases>(get, APOLLO_NAMESPACE "/instances"),
     row<by_release, in_operation>(get,
                                   APOLLO_V1 "/envs/{env}/instances/by-release"),
     row<by_namespace, in_operation>(get, APOLLO_V1

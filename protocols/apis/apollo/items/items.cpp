@@ -48,12 +48,6 @@ std::string key_in_path(call& in) {
   return to_utf8(key.value_or(""));
 }
 
-Read read_of(const call& in) {
-  Read what;
-  *what.mutable_place() = in.place;
-  return what;
-}
-
 Change change_of(const call& in) {
   Change what;
   *what.mutable_place() = in.place;
@@ -135,10 +129,9 @@ step put_item(call& in, Change& what, std::string_view named) {
 step create_item(call& in) {
   auto what = change_of(in);
   const auto creator = in.text(in.body(), "dataChangeCreatedBy");
-  in.require(
-      !blank(in.text(in.body(), "key"))
-          && (in.who.is != api_caller::kind::consumer || !blank(creator)),
-      "key and dataChangeCreatedBy should not be null or empty");
+  in.require(!blank(in.text(in.body(), "key"))
+                 && (!in.is_by_consumer() || !blank(creator)),
+             "key and dataChangeCreatedBy should not be null or empty");
   what.mutable_put()->set_may_create(true);
   return put_item(in, what, creator);
 }
@@ -393,38 +386,34 @@ step list_commits(call& in) {
   });
 }
 
-using http::method;
+using enum http::method;
 
 constexpr std::array rows{
-    row<list_items, right::read>(method::get, APOLLO_NAMESPACE "/items"),
-    row<conditional<create_item>, right::modify>(method::post,
+    row<list_items, right::read>(get, APOLLO_NAMESPACE "/items"),
+    row<conditional<create_item>, right::modify>(post,
                                                  APOLLO_NAMESPACE "/items"),
-    row<conditional<set_text>, right::modify>(method::put,
-                                              APOLLO_NAMESPACE "/items"),
-    row<get_item, right::read>(method::get, APOLLO_NAMESPACE "/items/{key}"),
-    row<conditional<update_item>, right::modify>(method::put, APOLLO_NAMESPACE
+    row<conditional<set_text>, right::modify>(put, APOLLO_NAMESPACE "/items"),
+    row<get_item, right::read>(get, APOLLO_NAMESPACE "/items/{key}"),
+    row<conditional<update_item>, right::modify>(put, APOLLO_NAMESPACE
                                                  "/items/{key}"),
-    row<conditional<delete_item>, right::modify>(method::del, APOLLO_NAMESPACE
+    row<conditional<delete_item>, right::modify>(del, APOLLO_NAMESPACE
                                                  "/items/{key}"),
-    row<act_on_items, in_operation>(method::post,
-                                    APOLLO_NAMESPACE "/items/{action}"),
-    row<get_item, right::read>(method::get,
+    row<act_on_items, in_operation>(post, APOLLO_NAMESPACE "/items/{action}"),
+    row<get_item, right::read>(get,
                                APOLLO_NAMESPACE "/encodedItems/{encodedKey}"),
-    row<conditional<update_item>, right::modify>(method::put, APOLLO_NAMESPACE
+    row<conditional<update_item>, right::modify>(put, APOLLO_NAMESPACE
                                                  "/encodedItems/{encodedKey}"),
-    row<conditional<delete_item>, right::modify>(method::del, APOLLO_NAMESPACE
+    row<conditional<delete_item>, right::modify>(del, APOLLO_NAMESPACE
                                                  "/encodedItems/{encodedKey}"),
-    row<list_branch_items, right::read>(method::get, APOLLO_NAMESPACE
+    row<list_branch_items, right::read>(get, APOLLO_NAMESPACE
                                         "/branches/{branchName}/items"),
-    row<namespace_locks::show, right::read>(method::get,
-                                            APOLLO_NAMESPACE "/lock"),
-    row<namespace_locks::acquire, right::modify>(method::post,
+    row<namespace_locks::show, right::read>(get, APOLLO_NAMESPACE "/lock"),
+    row<namespace_locks::acquire, right::modify>(post,
                                                  APOLLO_NAMESPACE "/lock"),
-    row<namespace_locks::release, right::modify>(method::del,
-                                                 APOLLO_NAMESPACE "/lock"),
-    row<list_commits, right::read, audience::people>(
-        method::get, APOLLO_APP_NAMESPACE "/commits"),
-    row<search_by_text, any_caller, audience::people>(method::get, APOLLO_V1
+    row<namespace_locks::release, right::modify>(del, APOLLO_NAMESPACE "/lock"),
+    row<list_commits, right::read, audience::people>(get, APOLLO_APP_NAMESPACE
+                                                     "/commits"),
+    row<search_by_text, any_caller, audience::people>(get, APOLLO_V1
                                                       "/apps/search/by-text"),
 };
 

@@ -28,8 +28,7 @@ std::string lock_key(const ap::Place& place) {
 }
 
 itemwork::Read lock_query(const call& in) {
-  itemwork::Read what;
-  *what.mutable_place() = in.place;
+  auto what = itemwork::read_of(in);
   what.mutable_lock();
   return what;
 }
@@ -39,7 +38,7 @@ std::string holder_name(call& in, std::string_view written) {
   const auto name = std::string(common::trim(written));
   if (name.empty())
     return in.author().user();
-  in.require(in.who.is == api_caller::kind::consumer || name == in.who.name
+  in.require(in.is_by_consumer() || name == in.who.name
                  || in.who.may(right::super_admin, in.place),
              "cannot use the lock as '" + name + "'; use your own name, '"
                  + in.who.name + "'");

@@ -15,6 +15,12 @@ using ap::items::Change;
 using ap::items::Found;
 using ap::items::Read;
 
+inline Read read_of(const call& in) {
+  Read query;
+  *query.mutable_place() = in.place;
+  return query;
+}
+
 template <class Value>
 awaitable<step> await_worker(call& in, std::function<result<Value>()> job,
                              std::function<step(call&, Value&)> then) {

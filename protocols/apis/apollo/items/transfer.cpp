@@ -52,8 +52,7 @@ step download(std::string name, const char* type,
 }
 
 step export_items(call& in) {
-  Read what;
-  *what.mutable_place() = in.place;
+  auto what = read_of(in);
   what.mutable_items()->set_size(~0U);
   return lookup<domain>(what, [](call&, const Found& found) {
     ap::items::Filled filled;
@@ -260,8 +259,7 @@ step import_items(call& in) {
         return out;
       });
   // Permission to modify a namespace does not allow creating it.
-  Read exists;
-  *exists.mutable_place() = in.place;
+  auto exists = read_of(in);
   exists.mutable_lock();
   return lookup<domain>(
       exists, [then = std::move(next)](call&, const Found&) { return then; });

@@ -190,13 +190,13 @@ std::string call::trimmed(const json_value& of, std::string_view name) {
 }
 
 bool call::can_name_author(std::string_view named) const {
-  return who.is != api_caller::kind::consumer || !common::blank(named)
+  return !is_by_consumer() || !common::blank(named)
          || !common::blank(query("operator"));
 }
 
 ap::Author call::author(std::string_view named) {
   author_ = who.name;
-  if (who.is == api_caller::kind::consumer) {
+  if (is_by_consumer()) {
     const auto asked = common::trim(query_.get("operator"));
     author_ = asked.empty() ? common::trim(named) : asked;
     require(!author_.empty(), "operator should not be null or empty");

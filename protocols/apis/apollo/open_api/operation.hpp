@@ -39,6 +39,8 @@ public:
   /// Taken from the path's {env}, {appId}, {clusterName} and {namespaceName}.
   ap::Place place;
 
+  bool is_by_consumer() const { return who.is == api_caller::kind::consumer; }
+
   /// Returns a JSON null if the request has no body.
   const json_value& body() const noexcept { return *body_; }
   std::string path(std::string_view name) const;
@@ -181,6 +183,12 @@ using caller_check = void(call&);
 template <right Wanted>
 void need_at_path(call& in) {
   in.need(Wanted);
+}
+inline right right_to_read_releases(const call& in) {
+  return in.is_by_consumer() ? right::release : right::read;
+}
+inline void need_to_read_releases(call& in) {
+  in.need(right_to_read_releases(in));
 }
 /// For data that every caller may see, and for lists that are filtered.
 inline void any_caller(call& /*in*/) {}

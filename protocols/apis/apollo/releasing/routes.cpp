@@ -23,18 +23,6 @@ namespace rp = pb::apollo::releasing;
 using domain = model::apollo_releases_domain;
 using common::json_kind;
 
-bool is_consumer(const call& in) {
-  return in.who.is == api_caller::kind::consumer;
-}
-
-right right_to_read_releases(const call& in) {
-  return is_consumer(in) ? right::release : right::read;
-}
-
-void need_to_read_releases(call& in) {
-  in.need(right_to_read_releases(in));
-}
-
 template <class Then>
 step find(const call& in, rp::Read what, Then then) {
   *what.mutable_place() = in.place;
@@ -62,7 +50,7 @@ std::pair<rp::Change, rp::Note> release_of(call& in) {
   note.set_title(in.text(body, "releaseTitle"));
   note.set_comment(in.text(body, "releaseComment"));
   note.set_is_emergency(in.flag(body, "isEmergencyPublish"));
-  note.set_is_by_person(!is_consumer(in));
+  note.set_is_by_person(!in.is_by_consumer());
   const auto by = in.text(body, "releasedBy");
   in.require(in.can_name_author(by) && !common::blank(note.title()),
              "Params(releaseTitle and releasedBy) can not be empty");
@@ -272,7 +260,7 @@ step show_branch(call& in) {
 }
 
 void need_to_make_branch(call& in) {
-  in.need(is_consumer(in) ? right::create_namespace : right::modify);
+  in.need(in.is_by_consumer() ? right::create_namespace : right::modify);
 }
 
 step make_branch(call& in) {
@@ -467,7 +455,7 @@ step merge_gray(call& in) {
   auto what = change_of(in);
   auto& note = *what.mutable_merge()->mutable_note();
   note.set_title("Merge gray release");
-  note.set_is_by_person(!is_consumer(in));
+  note.set_is_by_person(!in.is_by_consumer());
   return end_gray(in, what);
 }
 

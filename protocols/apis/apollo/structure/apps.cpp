@@ -81,7 +81,7 @@ st::Change new_app(call& in, const json_value& from,
   *wanted.mutable_app() = app;
   wanted.set_is_owner_known(is_owner_known);
   wanted.add_masters(app.owner_name());
-  if (in.who.is != api_caller::kind::consumer)
+  if (!in.is_by_consumer())
     wanted.add_masters(in.who.name);
   for (const auto& env : envs) {
     asked.add_envs(env);
@@ -100,8 +100,7 @@ step create_app(call& in) {
                "user not exists for userName:" + admin);
     wanted.add_masters(admin);
   }
-  if (in.flag(in.body(), "assignAppRoleToSelf")
-      && in.who.is == api_caller::kind::consumer)
+  if (in.flag(in.body(), "assignAppRoleToSelf") && in.is_by_consumer())
     wanted.set_consumer(in.who.name);
   return propose<domain>(asked);
 }
@@ -120,12 +119,6 @@ step update_app(call& in) {
   in.require(is_user(in.node, app.owner_name()),
              "App's owner not exists. owner = " + app.owner_name());
   *asked.mutable_update_app() = app;
-  return propose<domain>(asked);
-}
-
-step delete_app(call& in) {
-  auto asked = change_by(in);
-  *asked.mutable_delete_app() = in.place;
   return propose<domain>(asked);
 }
 
@@ -285,14 +278,7 @@ step create_cluster(call& in) {
 }
 
 void need_to_delete_cluster(call& in) {
-  in.need(in.who.is == api_caller::kind::consumer ? right::app_admin
-                                                  : right::super_admin);
-}
-
-step delete_cluster(call& in) {
-  auto asked = change_by(in);
-  *asked.mutable_delete_cluster() = in.place;
-  return propose<domain>(asked);
+  in.need(in.is_by_consumer() ? right::app_admin : right::super_admin);
 }
 
 step create_key(call& in) {
@@ -304,10 +290,11 @@ step create_key(call& in) {
   });
 }
 
-step find_keys(call& in) {
+template <auto View>
+step list_keys(call& in) {
   return lookup<domain>(question(in, st::Read::KEYS),
                         [](call&, const st::Found& found) {
-                          return ok(views_of(found.keys(), key_view));
+                          return ok(views_of(found.keys(), View));
                         });
 }
 
@@ -405,13 +392,6 @@ step create_app_key(call& in) {
   });
 }
 
-step list_app_keys(call& in) {
-  return lookup<domain>(question(in, st::Read::KEYS),
-                        [](call&, const st::Found& found) {
-                          return ok(views_of(found.keys(), batata_key_view));
-                        });
-}
-
 http::response key_response(call& /*in*/, const ap::AccessKey& key) {
   return ok(batata_key_view(key));
 }
@@ -458,7 +438,8 @@ constexpr std::array app_rows{
         get, APOLLO_V1 "/apps/search/by-appid-or-name"),
     row<get_app, right::read>(get, APOLLO_APP),
     row<update_app, right::app_admin>(put, APOLLO_APP),
-    row<delete_app, right::super_admin>(del, APOLLO_APP),
+    row<change_at_path<&st::Change::mutable_delete_app>, right::super_admin>(
+        del, APOLLO_APP),
     row<env_clusters, right::read>(get, APOLLO_APP "/envclusters"),
     row<env_cluster_info, right::read>(get, APOLLO_APP "/env-cluster-info"),
     row<miss_envs, right::read>(get, APOLLO_APP "/miss-envs"),
@@ -467,16 +448,18 @@ constexpr std::array app_rows{
     row<create_cluster, in_operation>(post, APOLLO_V1
                                       "/envs/{env}/apps/{appId}/clusters"),
     row<get_cluster, right::read>(get, APOLLO_CLUSTER),
-    row<delete_cluster, need_to_delete_cluster>(del, APOLLO_CLUSTER),
+    row<change_at_path<&st::Change::mutable_delete_cluster>,
+        need_to_delete_cluster>(del, APOLLO_CLUSTER),
     row<create_key, right::app_admin>(post, APOLLO_KEYS),
-    row<find_keys, right::app_admin>(get, APOLLO_KEYS),
+    row<list_keys<key_view>, right::app_admin>(get, APOLLO_KEYS),
     row<delete_key, right::app_admin>(del, APOLLO_KEYS "/{accessKeyId}"),
     row<enable_key, right::app_admin>(put,
                                       APOLLO_KEYS "/{accessKeyId}/activation"),
     row<disable_key, right::app_admin>(put, APOLLO_KEYS
                                        "/{accessKeyId}/deactivation"),
     row<create_app_key, right::app_admin>(post, APOLLO_APP "/accesskeys"),
-    row<list_app_keys, right::app_admin>(get, APOLLO_APP "/accesskeys"),
+    row<list_keys<batata_key_view>, right::app_admin>(get,
+                                                      APOLLO_APP "/accesskeys"),
     row<get_app_key, right::app_admin>(get,
                                        APOLLO_APP "/accesskeys/{accessKeyId}"),
     row<delete_app_key, right::app_admin>(del, APOLLO_APP

@@ -161,12 +161,6 @@ step create_namespaces(call& in) {
   return propose<domain>(asked, &tell_failures);
 }
 
-step delete_namespace(call& in) {
-  auto asked = change_by(in);
-  *asked.mutable_delete_namespace() = in.place;
-  return propose<domain>(asked);
-}
-
 step find_missing(call& in) {
   return lookup<domain>(question(in, st::Read::MISSING),
                         [](call&, const st::Found& found) {
@@ -175,12 +169,6 @@ step find_missing(call& in) {
                             out.emplace_back(row.name());
                           return ok(out);
                         });
-}
-
-step create_missing(call& in) {
-  auto asked = change_by(in);
-  *asked.mutable_create_missing() = in.place;
-  return propose<domain>(asked);
 }
 
 step tell_statuses(call& /*in*/, const st::Found& found) {
@@ -266,7 +254,7 @@ step create_definition(call& in) {
   auto& making = *asked.mutable_create_definition();
   *making.mutable_definition() = std::move(wanted);
   making.set_takes_prefix(in.flag(body, "appendNamespacePrefix", true));
-  making.set_may_be_barred(in.who.is != api_caller::kind::consumer
+  making.set_may_be_barred(!in.is_by_consumer()
                            && !in.who.may(right::super_admin, in.place));
   return propose<domain>(asked, [](call&, const st::Changed& done) {
     return ok(definition_view(done.definition()));
@@ -294,12 +282,6 @@ step find_definition(call& in) {
                         });
 }
 
-step delete_definition(call& in) {
-  auto asked = change_by(in);
-  *asked.mutable_delete_definition() = in.place;
-  return propose<domain>(asked);
-}
-
 using enum http::method;
 
 #define APOLLO_DEFINITION APOLLO_APP "/appnamespaces/{namespaceName}"
@@ -312,20 +294,23 @@ constexpr std::array namespace_rows{
                                                      "/details"),
     row<find_public_one, right::read>(get, APOLLO_NAMESPACE
                                       "/associated-public-namespace"),
-    row<delete_namespace, right::delete_namespace>(del, APOLLO_APP_NAMESPACE),
+    row<change_at_path<&st::Change::mutable_delete_namespace>,
+        right::delete_namespace>(del, APOLLO_APP_NAMESPACE),
     row<find_usage, right::read>(get, APOLLO_APP_NAMESPACE "/usage"),
     row<release_status, right::read>(get,
                                      APOLLO_APP "/namespaces/releases/status"),
     row<find_missing, right::read>(get,
                                    APOLLO_APP_CLUSTER "/missing-namespaces"),
-    row<create_missing, right::create_namespace>(post, APOLLO_APP_CLUSTER
-                                                 "/missing-namespaces"),
+    row<change_at_path<&st::Change::mutable_create_missing>,
+        right::create_namespace>(post,
+                                 APOLLO_APP_CLUSTER "/missing-namespaces"),
     row<find_definitions, any_caller>(get, APOLLO_V1 "/appnamespaces"),
     row<find_definitions, right::read>(get, APOLLO_APP "/appnamespaces"),
     row<create_definition, right::create_namespace>(post, APOLLO_APP
                                                     "/appnamespaces"),
     row<find_definition, right::read>(get, APOLLO_DEFINITION),
-    row<delete_definition, right::delete_namespace>(del, APOLLO_DEFINITION),
+    row<change_at_path<&st::Change::mutable_delete_definition>,
+        right::delete_namespace>(del, APOLLO_DEFINITION),
     row<find_usage, right::read>(get, APOLLO_DEFINITION "/usage"),
     row<find_namesakes, any_caller>(
         get, APOLLO_V1 "/envs/{env}/appnamespaces/{namespaceName}/instances")};

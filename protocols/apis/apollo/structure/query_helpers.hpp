@@ -35,6 +35,14 @@ inline st::Change change_by(call& in, std::string_view named = {}) {
   return out;
 }
 
+/// An operation whose change consists only of the place that the path names.
+template <ap::Place* (st::Change::*Field)()>
+step change_at_path(call& in) {
+  auto change = change_by(in);
+  *(change.*Field)() = in.place;
+  return propose<domain>(change);
+}
+
 inline void require_same_app(call& in) {
   const auto named = in.text(in.body(), "appId");
   in.require(common::same_letters(named, in.place.app()),
