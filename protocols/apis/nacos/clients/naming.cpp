@@ -11,6 +11,8 @@
 #include "protocols/apis/nacos/http/paged.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
 #include "protocols/apis/nacos/http/resources.hpp"
+#include "protocols/apis/nacos/http/respond.hpp"
+#include "protocols/apis/nacos/http/route_builders.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/base/text/json_out.hpp"
 
@@ -20,8 +22,6 @@ namespace {
 namespace naming_api {
 
 using common::json_out;
-/// The JSON of a response, without its envelope.
-using data = awaitable<or_error<std::string>>;
 
 naming_names version_of(const context& c) {
   if (c.row->pattern.starts_with("/v1/"))
@@ -63,8 +63,7 @@ std::string_view or_unknown(const std::string& text) {
 
 awaitable<or_error<pb::Watchers>> subscribers_of(context& c) {
   const auto key = read_service_view(c, version_of(c));
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   pb::WatchersAsked asked;
   *asked.mutable_service() = name_of(*key);
   co_return co_await survey(c, std::move(asked));
@@ -90,13 +89,11 @@ void write_subscriber(json_out& out, const pb::Watcher& one, bool v3) {
   out.end();
 }
 
-data subscribers(context& c) {
+handled_json subscribers(context& c) {
   const auto wanted = read_page(c.request.params(), is_v3(c) ? 100 : 1000);
-  if (!wanted)
-    co_return refuse(wanted.error());
+  MUSTER_CO_TRY(wanted);
   const auto found = co_await subscribers_of(c);
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   const auto total = static_cast<std::size_t>(found->all_size());
   const auto range = common::range_of(*wanted, total);
   std::string rows;
@@ -124,10 +121,9 @@ bool is_asked_for(const context& c, std::string_view ip, std::uint32_t port) {
   return fits("ip", ip) && fits("port", std::to_string(port));
 }
 
-data subscribing_clients(context& c) {
+handled_json subscribing_clients(context& c) {
   const auto found = co_await subscribers_of(c);
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   std::string body;
   json_out out(body);
   out.array();
@@ -147,10 +143,9 @@ data subscribing_clients(context& c) {
   co_return body;
 }
 
-data publishing_clients(context& c) {
+handled_json publishing_clients(context& c) {
   const auto key = read_service_view(c, version_of(c));
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   const auto view = view_of(c, *key);
   if (!view)
     co_return "[]";
@@ -188,8 +183,7 @@ awaitable<or_error<known_client>> find_client(context& c) {
   asked.set_clients(true);
   asked.set_client_id(id);
   const auto found = co_await survey(c, std::move(asked));
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   known_client out;
   if (!found->all().empty())
     out.about = found->all(0);
@@ -210,12 +204,11 @@ awaitable<or_error<known_client>> find_client(context& c) {
   co_return out;
 }
 
-data client_ids(context& c) {
+handled_json client_ids(context& c) {
   pb::WatchersAsked asked;
   asked.set_clients(true);
   const auto found = co_await survey(c, std::move(asked));
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   std::set<std::string> ids;
   for (const auto& one : found->all())
     ids.insert(one.client_id());
@@ -242,10 +235,9 @@ void write_stream(json_out& out, const pb::Watcher& one) {
   out.member("clientPort", one.has_stream() ? one.port() : 0U);
 }
 
-data client_detail(context& c) {
+handled_json client_detail(context& c) {
   const auto found = co_await find_client(c);
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   const auto& id = found->about.client_id();
   std::string body;
   json_out out(body);
@@ -267,10 +259,9 @@ void begin_service(json_out& out, const key_view& key, bool v3) {
       .member("serviceName", key.name);
 }
 
-data published_services(context& c) {
+handled_json published_services(context& c) {
   const auto found = co_await find_client(c);
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   std::string body;
   json_out out(body);
   out.array();
@@ -290,16 +281,14 @@ data published_services(context& c) {
   co_return body;
 }
 
-data subscribed_services(context& c) {
+handled_json subscribed_services(context& c) {
   const auto known = co_await find_client(c);
-  if (!known)
-    co_return refuse(known.error());
+  MUSTER_CO_TRY(known);
   pb::WatchersAsked asked;
   asked.mutable_service();
   asked.set_client_id(known->about.client_id());
   const auto found = co_await survey(c, std::move(asked));
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   const bool v3 = is_v3(c);
   std::string body;
   json_out out(body);
@@ -321,90 +310,56 @@ data subscribed_services(context& c) {
   co_return body;
 }
 
-data responsible_server(context& c) {
+handled_json responsible_server(context& c) {
   const auto place = read_place(c.request, version_of(c));
-  if (!place)
-    co_return refuse(place.error());
+  MUSTER_CO_TRY(place);
   const auto ring = distro::ring_of(*c.node.members());
   const auto* who = ring->find(
       ring->responsible(http_client_id(place->ip, place->port, true)));
   if (!who)
-    co_return refuse(
-        to_api_error({errc::unavailable,
-                      "no member is accepting clients; try again later"}));
+    co_return fail(errc::unavailable,
+                   "no member is accepting clients; try again later");
   std::string body;
   json_out(body).object().member("responsibleServer", who->address).end();
   co_return body;
 }
 
-template <data (*Make)(context&)>
-awaitable<http::response> served(context& c) {
-  const bool v1 = version_of(c) == naming_names::v1;
-  auto made = co_await Make(c);
-  if (!made)
-    co_return error_reply(v1 ? family::naming_v1 : family::envelope, c.request,
-                          made.error());
-  co_return v1 ? json_reply(std::move(*made)) : envelope(*made);
-}
-
-using common::action;
-using common::compat_switch;
-using common::permission;
-using common::resource;
-using common::scope;
-using http::method;
-
-constexpr permission service_in(scope where) {
-  return {where, action::read, resource::naming};
-}
-/// Each caller sees only the services that it can read.
-constexpr permission lists(scope where) {
-  return {where, action::read, resource::identity, "naming/services"};
-}
-constexpr permission administrator{scope::admin, action::read, resource::fixed,
-                                   "nacos/admin"};
-
 constexpr common::route table[] = {
-    {method::get, "/v1/ns/service/subscribers", service_in(scope::open),
-     compat_switch::admin, &served<&subscribers>},
-    {method::get, "/v3/admin/ns/service/subscribers", service_in(scope::admin),
-     compat_switch::none, &served<&subscribers>},
-    {method::get, "/v3/console/ns/service/subscribers",
-     service_in(scope::console), compat_switch::none, &served<&subscribers>},
-    {method::get, "/v3/admin/ns/service/subscriptions", lists(scope::admin),
-     compat_switch::none, &served<&subscriptions>},
-    {method::get, "/v3/console/ns/service/subscriptions", lists(scope::console),
-     compat_switch::none, &served<&subscriptions>},
-    {method::get, "/v2/ns/client", administrator, compat_switch::admin,
-     &served<&client_detail>},
-    {method::get, "/v2/ns/client/list", administrator, compat_switch::admin,
-     &served<&client_ids>},
-    {method::get, "/v2/ns/client/publish/list", administrator,
-     compat_switch::admin, &served<&published_services>},
-    {method::get, "/v2/ns/client/subscribe/list", administrator,
-     compat_switch::admin, &served<&subscribed_services>},
-    {method::get, "/v2/ns/client/service/publisher/list", administrator,
-     compat_switch::admin, &served<&publishing_clients>},
-    {method::get, "/v2/ns/client/service/subscriber/list", administrator,
-     compat_switch::admin, &served<&subscribing_clients>},
-    {method::get, "/v3/admin/ns/client", administrator, compat_switch::none,
-     &served<&client_detail>},
-    {method::get, "/v3/admin/ns/client/list", administrator,
-     compat_switch::none, &served<&client_ids>},
-    {method::get, "/v3/admin/ns/client/publish/list", administrator,
-     compat_switch::none, &served<&published_services>},
-    {method::get, "/v3/admin/ns/client/subscribe/list", administrator,
-     compat_switch::none, &served<&subscribed_services>},
-    {method::get, "/v3/admin/ns/client/service/publisher/list", administrator,
-     compat_switch::none, &served<&publishing_clients>},
-    {method::get, "/v3/admin/ns/client/service/subscriber/list", administrator,
-     compat_switch::none, &served<&subscribing_clients>},
-    {method::get, "/v1/ns/operator/distro/client", administrator,
-     compat_switch::admin, &served<&responsible_server>},
-    {method::get, "/v1/ns/ops/distro/client", administrator,
-     compat_switch::admin, &served<&responsible_server>},
-    {method::get, "/v3/admin/ns/client/distro", administrator,
-     compat_switch::none, &served<&responsible_server>},
+    on_get("/v1/ns/service/subscribers", ns_open.read, &serve<subscribers>),
+    on_get("/v3/admin/ns/service/subscribers", ns_admin.read,
+           &serve<subscribers>),
+    on_get("/v3/console/ns/service/subscribers", ns_console.read,
+           &serve<subscribers>),
+    on_get("/v3/admin/ns/service/subscriptions", ns_admin.list,
+           &serve<subscriptions>),
+    on_get("/v3/console/ns/service/subscriptions", ns_console.list,
+           &serve<subscriptions>),
+    on_get("/v2/ns/client", reads_server, &serve<client_detail>),
+    on_get("/v2/ns/client/list", reads_server, &serve<client_ids>),
+    on_get("/v2/ns/client/publish/list", reads_server,
+           &serve<published_services>),
+    on_get("/v2/ns/client/subscribe/list", reads_server,
+           &serve<subscribed_services>),
+    on_get("/v2/ns/client/service/publisher/list", reads_server,
+           &serve<publishing_clients>),
+    on_get("/v2/ns/client/service/subscriber/list", reads_server,
+           &serve<subscribing_clients>),
+    on_get("/v3/admin/ns/client", reads_server, &serve<client_detail>),
+    on_get("/v3/admin/ns/client/list", reads_server, &serve<client_ids>),
+    on_get("/v3/admin/ns/client/publish/list", reads_server,
+           &serve<published_services>),
+    on_get("/v3/admin/ns/client/subscribe/list", reads_server,
+           &serve<subscribed_services>),
+    on_get("/v3/admin/ns/client/service/publisher/list", reads_server,
+           &serve<publishing_clients>),
+    on_get("/v3/admin/ns/client/service/subscriber/list", reads_server,
+           &serve<subscribing_clients>),
+    on_get("/v1/ns/operator/distro/client", reads_server,
+           &serve<responsible_server>),
+    on_get("/v1/ns/ops/distro/client", reads_server,
+           &serve<responsible_server>),
+    on_get("/v3/admin/ns/client/distro", reads_server,
+           &serve<responsible_server>),
 };
 
 } // namespace naming_api

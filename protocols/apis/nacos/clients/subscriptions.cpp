@@ -189,12 +189,10 @@ awaitable<or_error<std::string>> subscriptions(context& c) {
   pb::WatchersAsked asked;
   asked.mutable_service();
   const auto watchers = co_await survey(c, std::move(asked));
-  if (!watchers)
-    co_return refuse(watchers.error());
+  MUSTER_CO_TRY(watchers);
   const common::call_scope by{c.node, c.request.meta};
   auto views = co_await common::service_views(by, space);
-  if (!views)
-    co_return refuse(to_api_error(views.error()));
+  MUSTER_CO_TRY(views);
   std::erase_if(*views, [&c](const auto& view) {
     return !graph::can_read(c, view->key.view());
   });

@@ -278,12 +278,10 @@ awaitable<void> answer(std::shared_ptr<const http_parts> parts,
 
 awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked asked) {
   auto found = co_await survey_here(parts_of(c), c.request.meta, asked);
-  if (!found)
-    co_return refuse(to_api_error(found.error()));
+  MUSTER_CO_TRY(found);
   if (!same_letters(c.request.params().get("aggregation"), "false")) {
     const auto added = co_await add_others(c, asked, *found);
-    if (!added)
-      co_return refuse(to_api_error(added.error()));
+    MUSTER_CO_TRY(added);
   }
   auto& all = *found->mutable_all();
   std::sort(all.pointer_begin(), all.pointer_end(),

@@ -75,8 +75,7 @@ awaitable<result<findings>> inquire_all(common::call_scope by, questions open) {
     const auto answers = co_await common::ask_each(std::move(tables), make);
     for (std::size_t i = 0; i < answers.size(); ++i) {
       auto found = findings_in(answers[i]);
-      if (!found)
-        co_return found;
+      MUSTER_CO_TRY(found);
       bytes += answers[i]->what->packed().body().size();
       if (bytes > answer_bytes_max)
         co_return fail(errc::out_of_range,
@@ -269,8 +268,7 @@ awaitable<result<findings>> history_page(common::call_scope by, key_view key,
   what.set_offset(offset);
   what.set_limit(limit);
   auto listed = co_await run_config_query(by, what);
-  if (!listed)
-    co_return listed;
+  MUSTER_CO_TRY(listed);
   what.set_kind(question::CHANGES);
   what.set_with_content(false);
   *what.mutable_ids() = listed->ids();

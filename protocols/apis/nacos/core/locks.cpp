@@ -46,8 +46,7 @@ or_error<std::int64_t> read_within(std::string_view name, std::string_view text,
 or_error<lock_request> read_request(const http::request& request) {
   const auto sent = read_operands(request, {"namespaceId", "key", "owner",
                                             "ttlMs", "waitMs", "fenceToken"});
-  if (!sent)
-    return refuse(sent.error());
+  MUSTER_TRY(sent);
   lock_request out;
   out.change.set_space(std::string{space_or_public(sent->at(0))});
   out.change.set_key(sent->at(1));
@@ -56,8 +55,7 @@ or_error<lock_request> read_request(const http::request& request) {
   const auto wait = read_within("waitMs", sent->at(4), 0, wait_ms_max);
   const auto fence = read_within("fenceToken", sent->at(5), 1, unbounded);
   for (const auto* each : {&ttl, &wait, &fence})
-    if (!*each)
-      return refuse(each->error());
+    MUSTER_TRY(*each);
   if (blank(out.change.key()))
     return refuse(missing_form("key"));
   // Check regardless of the settings: a colon would name another resource.
@@ -87,24 +85,19 @@ void write(json_out& out, const pb::LockRecord& row) {
       .end();
 }
 
-response refused(context& c, const api_error& why) {
-  return error_reply(family::envelope, c.request, why);
-}
-
-response answer_of(context& c, const result<frontend::lock_outcome>& done) {
-  if (!done)
-    return refused(c, to_api_error(done.error()));
+or_error<std::string> outcome_json(const result<frontend::lock_outcome>& done) {
+  MUSTER_TRY(done);
   const auto& holder = done->holder;
   if (!done->is_done)
-    return refused(c, {409, wire_code::resource_conflict,
-                       holder ? "the lock is held by '" + holder->owner() + "'"
-                              : "the lock is not held"});
+    return refuse({409, wire_code::resource_conflict,
+                   holder ? "the lock is held by '" + holder->owner() + "'"
+                          : "the lock is not held"});
   if (!holder)
-    return envelope("true");
+    return "true";
   std::string body;
   json_out out(body);
   write(out, *holder);
-  return envelope(body);
+  return body;
 }
 
 pb::LocksRead question_of(const LockChange& change) {
@@ -132,13 +125,12 @@ awaitable<bool> wait_until_free(context& c, const LockChange& wanted,
   co_return false;
 }
 
-awaitable<response> change_held(context& c, LockChange::Kind kind) {
+handled_json change_held(context& c, LockChange::Kind kind) {
   auto asked = read_request(c.request);
-  if (!asked)
-    co_return refused(c, asked.error());
+  MUSTER_CO_TRY(asked);
   asked->change.set_kind(kind);
   const auto done = co_await frontend::change_lock(asker_of(c), asked->change);
-  co_return answer_of(c, done);
+  co_return outcome_json(done);
 }
 
 } // namespace
@@ -150,10 +142,9 @@ std::vector<std::string> lock_resource(const common::route& /*row*/,
   return {resource_name("lock", {sent.at(0), default_group, sent.at(1)})};
 }
 
-awaitable<response> lock_acquire(context& c) {
+handled_json lock_acquire(context& c) {
   auto asked = read_request(c.request);
-  if (!asked)
-    co_return refused(c, asked.error());
+  MUSTER_CO_TRY(asked);
   auto& change = asked->change;
   if (change.ttl_ms() == 0)
     change.set_ttl_ms(model::lock_domain::ttl_ms_default);
@@ -162,30 +153,28 @@ awaitable<response> lock_acquire(context& c) {
     c.request.meta.deadline = c.node.time().steady() + lock_step_timeout;
     const auto done = co_await frontend::change_lock(asker_of(c), change);
     if (!done || done->is_done)
-      co_return answer_of(c, done);
+      co_return outcome_json(done);
     const bool is_free = co_await wait_until_free(c, change, until);
     if (!is_free)
-      co_return answer_of(c, done);
+      co_return outcome_json(done);
   }
 }
 
-awaitable<response> lock_renew(context& c) {
+handled_json lock_renew(context& c) {
   return change_held(c, LockChange::RENEW);
 }
 
-awaitable<response> lock_release(context& c) {
+handled_json lock_release(context& c) {
   return change_held(c, LockChange::RELEASE);
 }
 
-awaitable<response> lock_get(context& c) {
+handled_json lock_get(context& c) {
   const auto asked = read_request(c.request);
-  if (!asked)
-    co_return refused(c, asked.error());
+  MUSTER_CO_TRY(asked);
   const auto found =
       co_await frontend::read_locks(asker_of(c), question_of(asked->change),
                                     frontend::consistency::linearizable);
-  if (!found)
-    co_return refused(c, to_api_error(found.error()));
+  MUSTER_CO_TRY(found);
   std::string body;
   json_out out(body);
   if (found->rows().empty())
@@ -196,10 +185,10 @@ awaitable<response> lock_get(context& c) {
         .end();
   else
     write(out, found->rows(0));
-  co_return envelope(body);
+  co_return body;
 }
 
-awaitable<response> lock_list(context& c) {
+handled_json lock_list(context& c) {
   const auto& params = c.request.params();
   pb::LocksRead what;
   what.set_space(std::string{space_or_public(params.get("namespaceId"))});
@@ -208,15 +197,14 @@ awaitable<response> lock_list(context& c) {
   what.set_limit(model::lock_domain::rows_max);
   const auto found = co_await frontend::read_locks(
       asker_of(c), what, frontend::consistency::linearizable);
-  if (!found)
-    co_return refused(c, to_api_error(found.error()));
+  MUSTER_CO_TRY(found);
   std::string body;
   json_out out(body);
   out.array();
   for (const auto& row : found->rows())
     write(out, row);
   out.end();
-  co_return envelope(body);
+  co_return body;
 }
 
 } // namespace muster::nacos

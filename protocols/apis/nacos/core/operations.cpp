@@ -24,10 +24,6 @@ constexpr std::array<std::string_view, 7> first_group_names{
     "naming_instance_metadata",
     "lock_acquire_service_v2"};
 
-bool is_of(const context& c, std::string_view version) {
-  return c.row->pattern.starts_with(version);
-}
-
 /// Finds a member by its main port or its `raftPort`.
 or_error<api::member> find_member(const context& c,
                                   const std::string& address) {
@@ -65,17 +61,14 @@ or_error<member_change> read_kind(const std::string& command,
 
 or_error<api::change_member> read_order(const context& c) {
   const auto sent = read_operands(c.request, {"command", "groupId", "value"});
-  if (!sent)
-    return refuse(sent.error());
+  MUSTER_TRY(sent);
   const auto kind = read_kind(sent->at(0), sent->at(1));
-  if (!kind)
-    return refuse(kind.error());
+  MUSTER_TRY(kind);
   if (c.node.facts().standalone)
     return refuse(
         invalid("this command needs a cluster, but the node is standalone"));
   auto who = find_member(c, sent->at(2));
-  if (!who)
-    return refuse(who.error());
+  MUSTER_TRY(who);
   return api::change_member{c.request.meta, *kind, std::move(*who)};
 }
 
@@ -118,20 +111,17 @@ void for_each_source(const context& c, Take take) {
 
 } // namespace
 
-awaitable<response> raft_operate(context& c) {
+handled raft_operate(context& c) {
   const auto order = read_order(c);
-  if (!order)
-    co_return error_reply(family::envelope, c.request, order.error());
+  MUSTER_CO_TRY(order);
   auto& details = c.request.change_details;
   details.add(order->kind == member_change::lead     ? "leader"
               : order->kind == member_change::remove ? "removed"
                                                      : "member",
               order->who.address());
   const auto done = co_await carry_out(c, *order);
-  if (!done)
-    co_return error_reply(family::envelope, c.request,
-                          to_api_error(done.error()));
-  co_return is_of(c, "/v1/") ? rest_result(200, {}, "null") : envelope("null");
+  MUSTER_CO_TRY(done);
+  co_return is_of_v1(c) ? rest_result(200, {}, "null") : envelope("null");
 }
 
 awaitable<response> id_map_v1(context& c) {
@@ -153,19 +143,19 @@ awaitable<response> id_list(context& c) {
     out.object().member("resource", name).member_raw("info", info).end();
   });
   out.end();
-  co_return is_of(c, "/v2/") ? rest_result(200, {}, body) : envelope(body);
+  co_return c.row->pattern.starts_with("/v2/") ? rest_result(200, {}, body)
+                                               : envelope(body);
 }
 
 awaitable<response> log_level_core(context& c) {
   auto answer = co_await log_level_admin(c);
-  if (answer.status == 200 && is_of(c, "/v1/"))
+  if (answer.status == 200 && is_of_v1(c))
     co_return rest_result(200, {}, "null");
   co_return answer;
 }
 
-awaitable<response> member_update(context& c) {
-  co_return error_reply(
-      family::envelope, c.request,
+handled member_update(context& c) {
+  co_return refuse(
       invalid("member information cannot be updated through this API; to add "
               "or remove a member, use musterctl member"));
 }

@@ -7,6 +7,7 @@
 #include "actors/api/node.hpp"
 #include "protocols/apis/nacos/core/handlers.hpp"
 #include "protocols/apis/nacos/http/answers.hpp"
+#include "protocols/apis/nacos/http/route_builders.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/base/text/json_out.hpp"
 
@@ -21,10 +22,6 @@ using common::resource;
 using common::scope;
 using http::method;
 
-constexpr permission as_admin(action what, std::string_view name) {
-  return {scope::admin, what, resource::fixed, name};
-}
-
 constexpr permission in_console(permission like) {
   like.where = scope::console;
   return like;
@@ -32,12 +29,11 @@ constexpr permission in_console(permission like) {
 
 constexpr permission nobody_asked = common::always_public;
 constexpr permission somebody{scope::open, action::read, resource::identity};
-constexpr auto spaces_read = as_admin(action::read, "console/namespaces");
-constexpr auto spaces_write = as_admin(action::write, "console/namespaces");
-constexpr auto server_read = as_admin(action::read, "nacos/admin");
-constexpr auto server_write = as_admin(action::write, "nacos/admin");
+constexpr auto spaces_read = admin_reads("console/namespaces");
+constexpr auto spaces_write = admin_writes("console/namespaces");
+constexpr auto server_write = admin_writes("nacos/admin");
 /// The permission that Muster's own API requires for the same changes.
-constexpr auto members_write = as_admin(action::write, "muster/cluster");
+constexpr auto members_write = admin_writes("muster/cluster");
 /// Locks are named like services, by `lock_resource`.
 constexpr permission lock_read{.where = scope::open,
                                .what = action::read,
@@ -77,112 +73,86 @@ awaitable<response> cluster_health(context& c) {
 
 constexpr common::route table[] = {
     // namespaces
-    {method::get, "/v3/admin/core/namespace/list", spaces_read,
-     compat_switch::none, &namespace_list_v2},
-    {method::get, "/v3/admin/core/namespace", spaces_read, compat_switch::none,
-     &namespace_get_v2},
-    {method::post, "/v3/admin/core/namespace", spaces_write,
-     compat_switch::none, &namespace_create_admin},
-    {method::put, "/v3/admin/core/namespace", spaces_write, compat_switch::none,
-     &namespace_update_v2},
-    {method::del, "/v3/admin/core/namespace", spaces_write, compat_switch::none,
-     &namespace_remove_v2},
-    {method::get, "/v3/admin/core/namespace/check", spaces_read,
-     compat_switch::none, &namespace_count_admin},
-    {method::get, "/v3/admin/core/namespace/exist", spaces_read,
-     compat_switch::none, &namespace_exists_admin},
-    {method::get, "/v3/console/core/namespace/list", in_console(somebody),
-     compat_switch::none, &namespace_list_v2},
-    {method::get, "/v3/console/core/namespace", in_console(spaces_read),
-     compat_switch::none, &namespace_get_v2},
-    {method::post, "/v3/console/core/namespace", in_console(spaces_write),
-     compat_switch::none, &namespace_create_console},
-    {method::put, "/v3/console/core/namespace", in_console(spaces_write),
-     compat_switch::none, &namespace_update_v2},
-    {method::del, "/v3/console/core/namespace", in_console(spaces_write),
-     compat_switch::none, &namespace_remove_v2},
-    {method::get, "/v3/console/core/namespace/exist", in_console(somebody),
-     compat_switch::none, &namespace_exists_console},
+    on_get("/v3/admin/core/namespace/list", spaces_read, &namespace_list_v2),
+    on_get("/v3/admin/core/namespace", spaces_read, &namespace_get_v2),
+    on_post("/v3/admin/core/namespace", spaces_write, &namespace_create_admin),
+    on_put("/v3/admin/core/namespace", spaces_write, &namespace_update_v2),
+    on_delete("/v3/admin/core/namespace", spaces_write, &namespace_remove_v2),
+    on_get("/v3/admin/core/namespace/check", spaces_read,
+           &namespace_count_admin),
+    on_get("/v3/admin/core/namespace/exist", spaces_read,
+           &namespace_exists_admin),
+    on_get("/v3/console/core/namespace/list", in_console(somebody),
+           &namespace_list_v2),
+    on_get("/v3/console/core/namespace", in_console(spaces_read),
+           &namespace_get_v2),
+    on_post("/v3/console/core/namespace", in_console(spaces_write),
+            &namespace_create_console),
+    on_put("/v3/console/core/namespace", in_console(spaces_write),
+           &namespace_update_v2),
+    on_delete("/v3/console/core/namespace", in_console(spaces_write),
+              &namespace_remove_v2),
+    on_get("/v3/console/core/namespace/exist", in_console(somebody),
+           &namespace_exists_console),
     // Batata's additions
-    {method::get, "/v3/console/namespace/list", in_console(somebody),
-     compat_switch::none, &namespace_list_v2},
-    {method::post, "/v3/console/namespace", in_console(spaces_write),
-     compat_switch::none, &namespace_create_console},
-    common::route{method::get, "/v3/console/core/cluster/health", server_read,
-                  compat_switch::none, &cluster_health}
+    on_get("/v3/console/namespace/list", in_console(somebody),
+           &namespace_list_v2),
+    on_post("/v3/console/namespace", in_console(spaces_write),
+            &namespace_create_console),
+    on_get("/v3/console/core/cluster/health", reads_server, &cluster_health)
         .with(common::route_trait::probe),
     // the cluster
-    {method::post, "/v1/core/cluster/server/leave", server_write,
-     compat_switch::admin, &member_leave},
-    {method::del, "/v2/core/cluster/nodes", server_write, compat_switch::admin,
-     &member_leave},
-    {method::post, "/v3/console/core/cluster/server/leave",
-     in_console(server_write), compat_switch::none, &member_leave},
-    {method::put, "/v2/core/cluster/node/list", server_write,
-     compat_switch::admin, &member_update},
-    {method::put, "/v3/admin/core/cluster/node/list", server_write,
-     compat_switch::none, &member_update},
-    {method::get, "/serverlist", somebody, compat_switch::none, &member_lines},
-    {method::post, "/v1/core/ops/raft", members_write, compat_switch::admin,
-     &raft_operate},
-    {method::post, "/v2/core/ops/raft", members_write, compat_switch::admin,
-     &raft_operate},
-    {method::post, "/v3/admin/core/ops/raft", members_write,
-     compat_switch::none, &raft_operate},
-    {method::get, "/v1/core/ops/idInfo", server_read, compat_switch::admin,
-     &id_map_v1},
-    {method::get, "/v2/core/ops/ids", server_read, compat_switch::admin,
-     &id_list},
-    {method::get, "/v3/admin/core/ops/ids", server_read, compat_switch::none,
-     &id_list},
-    {method::put, "/v1/core/ops/log", server_write, compat_switch::admin,
-     &log_level_core},
-    {method::put, "/v2/core/ops/log", server_write, compat_switch::admin,
-     &log_level_core},
+    on_post("/v1/core/cluster/server/leave", server_write, &member_leave),
+    on_delete("/v2/core/cluster/nodes", server_write, &member_leave),
+    on_post("/v3/console/core/cluster/server/leave", in_console(server_write),
+            &member_leave),
+    on_put("/v2/core/cluster/node/list", server_write, &serve<member_update>),
+    on_put("/v3/admin/core/cluster/node/list", server_write,
+           &serve<member_update>),
+    on_get("/serverlist", somebody, &member_lines),
+    on_post("/v1/core/ops/raft", members_write, &serve<raft_operate>),
+    on_post("/v2/core/ops/raft", members_write, &serve<raft_operate>),
+    on_post("/v3/admin/core/ops/raft", members_write, &serve<raft_operate>),
+    on_get("/v1/core/ops/idInfo", reads_server, &id_map_v1),
+    on_get("/v2/core/ops/ids", reads_server, &id_list),
+    on_get("/v3/admin/core/ops/ids", reads_server, &id_list),
+    on_put("/v1/core/ops/log", server_write, &log_level_core),
+    on_put("/v2/core/ops/log", server_write, &log_level_core),
     // what a console shows before login
-    {method::get, "/v1/console/server/announcement", nobody_asked,
-     compat_switch::console, &server_announcement},
-    {method::get, "/v3/console/server/announcement", nobody_asked,
-     compat_switch::none, &server_announcement},
-    {method::get, "/v1/console/server/guide", nobody_asked,
-     compat_switch::console, &server_guide},
-    {method::get, "/v3/console/server/guide", nobody_asked, compat_switch::none,
-     &server_guide},
+    legacy_console(on_get("/v1/console/server/announcement", nobody_asked,
+                          &server_announcement)),
+    on_get("/v3/console/server/announcement", nobody_asked,
+           &server_announcement),
+    legacy_console(
+        on_get("/v1/console/server/guide", nobody_asked, &server_guide)),
+    on_get("/v3/console/server/guide", nobody_asked, &server_guide),
     // plugins
-    {method::get, "/v3/admin/core/plugin/list", server_read,
-     compat_switch::none, &plugin_list},
-    {method::get, "/v3/admin/core/plugin/detail", server_read,
-     compat_switch::none, &plugin_detail},
-    {method::get, "/v3/admin/core/plugin/availability", server_read,
-     compat_switch::none, &plugin_availability},
-    {method::put, "/v3/admin/core/plugin/status", server_write,
-     compat_switch::none, &plugin_change},
-    {method::put, "/v3/admin/core/plugin/config", server_write,
-     compat_switch::none, &plugin_change},
-    {method::get, "/v3/console/plugin/list", in_console(server_read),
-     compat_switch::none, &plugin_list},
-    {method::get, "/v3/console/plugin", in_console(server_read),
-     compat_switch::none, &plugin_detail},
-    {method::get, "/v3/console/plugin/availability", in_console(server_read),
-     compat_switch::none, &plugin_availability},
-    {method::put, "/v3/console/plugin/status", in_console(server_write),
-     compat_switch::none, &plugin_change},
-    {method::put, "/v3/console/plugin/config", in_console(server_write),
-     compat_switch::none, &plugin_change},
+    on_get("/v3/admin/core/plugin/list", reads_server, &plugin_list),
+    on_get("/v3/admin/core/plugin/detail", reads_server, &plugin_detail),
+    on_get("/v3/admin/core/plugin/availability", reads_server,
+           &plugin_availability),
+    on_put("/v3/admin/core/plugin/status", server_write, &plugin_change),
+    on_put("/v3/admin/core/plugin/config", server_write, &plugin_change),
+    on_get("/v3/console/plugin/list", in_console(reads_server), &plugin_list),
+    on_get("/v3/console/plugin", in_console(reads_server), &plugin_detail),
+    on_get("/v3/console/plugin/availability", in_console(reads_server),
+           &plugin_availability),
+    on_put("/v3/console/plugin/status", in_console(server_write),
+           &plugin_change),
+    on_put("/v3/console/plugin/config", in_console(server_write),
+           &plugin_change),
     // locks
     {method::post, "/v3/client/lock", lock_write, compat_switch::none,
-     &lock_acquire, lock_bytes_max, true},
-    common::route{method::put, "/v3/client/lock", lock_write,
-                  compat_switch::none, &lock_renew, lock_bytes_max}
+     &serve<lock_acquire>, lock_bytes_max, true},
+    on_put("/v3/client/lock", lock_write, &serve<lock_renew>, {},
+           lock_bytes_max)
         .with(common::route_trait::io_thread),
-    common::route{method::del, "/v3/client/lock", lock_write,
-                  compat_switch::none, &lock_release, lock_bytes_max}
+    on_delete("/v3/client/lock", lock_write, &serve<lock_release>, {},
+              lock_bytes_max)
         .with(common::route_trait::io_thread),
-    common::route{method::get, "/v3/client/lock", lock_read,
-                  compat_switch::none, &lock_get, lock_bytes_max}
+    on_get("/v3/client/lock", lock_read, &serve<lock_get>, {}, lock_bytes_max)
         .with(common::route_trait::io_thread),
-    {method::get, "/v3/admin/core/lock/list", server_read, compat_switch::none,
-     &lock_list},
+    on_get("/v3/admin/core/lock/list", reads_server, &serve<lock_list>),
 };
 
 awaitable<response> to_front_page(context& /*c*/) {
@@ -197,8 +167,8 @@ awaitable<response> front_page(context& /*c*/) {
 
 /// Many container health checks request these paths.
 constexpr common::route front_rows[] = {
-    {method::get, "/nacos", nobody_asked, compat_switch::none, &to_front_page},
-    {method::get, "/nacos/", nobody_asked, compat_switch::none, &front_page},
+    on_get("/nacos", nobody_asked, &to_front_page),
+    on_get("/nacos/", nobody_asked, &front_page),
 };
 
 /// Only the lock routes name a resource. The others have a fixed one.

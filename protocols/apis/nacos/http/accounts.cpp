@@ -9,15 +9,12 @@
 #include "protocols/apis/nacos/codec/names.hpp"
 #include "protocols/apis/nacos/http/paged.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/apis/nacos/http/respond.hpp"
 #include "protocols/frontend/auth/authenticator.hpp"
 
 namespace muster::nacos {
 
 namespace {
-
-bool is_v1(const http::request& request) noexcept {
-  return request.path_below_context().starts_with("/v1/");
-}
 
 /// These rejections by the accounts are all client errors.
 api_error refusal_of(const error& why) {
@@ -57,16 +54,14 @@ awaitable<or_error<void>> change_accounts(context& c, pb::Command command) {
 or_error<api::account_snapshot_ptr> accounts_now(const context& c) {
   if (auto table_snapshot = c.node.account_snapshot())
     return table_snapshot;
-  return refuse(to_api_error(
-      {errc::unavailable, "the accounts are still loading; try again"}));
+  return fail(errc::unavailable, "the accounts are still loading; try again");
 }
 
 awaitable<or_error<std::string>> hash_password(context& c,
                                                std::string_view password) {
   const auto authn = parts_of(c).authn;
   if (!authn)
-    co_return refuse(
-        to_api_error({errc::unavailable, "this server has no accounts"}));
+    co_return fail(errc::unavailable, "this server has no accounts");
   auto hash = co_await authn->hash(std::string(password));
   if (!hash)
     co_return refuse(refusal_of(hash.error()));
@@ -78,19 +73,23 @@ or_error<std::string_view> need_account(const context& c,
   return need(c.request.params(), name, &missing_servlet);
 }
 
-http::response done_reply(const context& c, std::string_view text) {
+awaitable<http::response> change_and_reply(context& c, pb::Command command,
+                                           std::string_view text) {
+  const auto done = co_await change_accounts(c, std::move(command));
+  if (!done)
+    co_return accounts_error(c, done.error());
   std::string data;
   common::append_json_string(data, text);
-  return is_v1(c.request) ? rest_result(200, {}, data) : envelope(data);
+  co_return is_of_v1(c) ? rest_result(200, {}, data) : envelope(data);
 }
 
 http::response data_reply(const context& c, std::string data) {
-  return is_v1(c.request) ? json_reply(std::move(data)) : envelope(data);
+  return is_of_v1(c) ? json_reply(std::move(data)) : envelope(data);
 }
 
 http::response accounts_error(const context& c, const api_error& why) {
   // The `caused: …;` format is sent as plain text, so it is not HTML-escaped.
-  return error_reply(is_v1(c.request) ? family::config_v1 : family::envelope,
+  return error_reply(is_of_v1(c) ? family::config_v1 : family::envelope,
                      c.request, why);
 }
 
@@ -110,8 +109,7 @@ or_error<page_writer> page_writer::of(const context& c) {
   for (const auto& [name, into] :
        {std::pair{"pageNo", &wanted.number}, {"pageSize", &wanted.size}}) {
     const auto text = need_account(c, name);
-    if (!text)
-      return refuse(text.error());
+    MUSTER_TRY(text);
     const auto value = parse_number<std::int64_t>(trim(*text));
     if (!value)
       return refuse(not_a_number(*text));

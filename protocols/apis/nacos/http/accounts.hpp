@@ -36,8 +36,9 @@ awaitable<or_error<std::string>> hash_password(context& c,
 or_error<std::string_view> need_account(const context& c,
                                         std::string_view name);
 
-/// Builds a success response with a text such as "create user ok!".
-http::response done_reply(const context& c, std::string_view text);
+/// Responds to a successful change with a text such as "create user ok!".
+awaitable<http::response> change_and_reply(context& c, pb::Command command,
+                                           std::string_view text);
 /// `data` is JSON. v1 sends it without an envelope.
 http::response data_reply(const context& c, std::string data);
 http::response accounts_error(const context& c, const api_error& why);

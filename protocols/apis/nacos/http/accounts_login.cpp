@@ -8,6 +8,7 @@
 #include "protocols/apis/nacos/http/credentials.hpp"
 #include "protocols/apis/nacos/http/handlers.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/apis/nacos/http/respond.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/auth/authenticator.hpp"
 
@@ -60,10 +61,7 @@ response login_refused(const context& c, const error& why) {
 /// Fails if the `username` or `password` parameter is missing.
 or_error<void> need_both(const context& c) {
   for (const auto* name : {"username", "password"})
-    if (const auto value =
-            need(c.request.params(), name, &missing_servlet, blanks::count);
-        !value)
-      return refuse(value.error());
+    MUSTER_TRY(need(c.request.params(), name, &missing_servlet, blanks::count));
   return {};
 }
 
@@ -131,16 +129,10 @@ response first_admin_reply(const context& c, std::string_view password) {
 response admin_is_there(const context& c) {
   constexpr std::string_view text = "have admin user cannot use it";
   constexpr int code = 409;
-  if (c.request.path_below_context().starts_with("/v1/"))
+  if (is_of_v1(c))
     return rest_result(code, text, "null");
-  std::string body;
-  common::json_out(body)
-      .object()
-      .member("code", code)
-      .member("message", std::string(text) + '.')
-      .member("data", nullptr)
-      .end();
-  return json_reply(std::move(body));
+  return json_reply(envelope_body(static_cast<wire_code>(code),
+                                  std::string(text) + '.', "null"));
 }
 
 } // namespace

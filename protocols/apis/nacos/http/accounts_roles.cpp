@@ -14,11 +14,9 @@ namespace {
 /// Reads a permission from the request's parameters.
 or_error<accounts::permission> read_permission(const context& c) {
   const auto resource = need_account(c, "resource");
-  if (!resource)
-    return refuse(resource.error());
+  MUSTER_TRY(resource);
   const auto action = need_account(c, "action");
-  if (!action)
-    return refuse(action.error());
+  MUSTER_TRY(action);
   return accounts::permission{std::string(*resource), std::string(*action)};
 }
 
@@ -37,8 +35,7 @@ awaitable<response> change_permission(context& c, Fill fill,
   body.set_role(std::string(*role));
   body.set_resource(what->resource);
   body.set_action(what->action);
-  const auto done = co_await change_accounts(c, std::move(command));
-  co_return done ? done_reply(c, done_text) : accounts_error(c, done.error());
+  co_return co_await change_and_reply(c, std::move(command), done_text);
 }
 
 } // namespace
@@ -53,9 +50,7 @@ awaitable<response> role_add(context& c) {
   auto command = stamped(c);
   command.mutable_role_bind()->set_role(std::string(*role));
   command.mutable_role_bind()->set_user(std::string(*user));
-  const auto done = co_await change_accounts(c, std::move(command));
-  co_return done ? done_reply(c, "add role ok!")
-                 : accounts_error(c, done.error());
+  co_return co_await change_and_reply(c, std::move(command), "add role ok!");
 }
 
 awaitable<response> role_remove(context& c) {
@@ -66,9 +61,8 @@ awaitable<response> role_remove(context& c) {
   auto command = stamped(c);
   command.mutable_role_unbind()->set_role(std::string(*role));
   command.mutable_role_unbind()->set_user(user);
-  const auto done = co_await change_accounts(c, std::move(command));
-  co_return done ? done_reply(c, "delete role of user " + user + " ok!")
-                 : accounts_error(c, done.error());
+  const auto done_text = "delete role of user " + user + " ok!";
+  co_return co_await change_and_reply(c, std::move(command), done_text);
 }
 
 awaitable<response> role_list(context& c) {

@@ -9,51 +9,42 @@ namespace muster::nacos {
 
 namespace {
 
-/// Creates a user or changes a user's password.
-awaitable<response> put_user(context& c, std::string_view name,
-                             std::string_view password, pb::UserPut::Mode mode,
-                             std::string_view done_text) {
-  const auto hash = co_await hash_password(c, password);
-  if (!hash)
-    co_return accounts_error(c, hash.error());
-  auto command = stamped(c);
-  auto& put = *command.mutable_user_put();
-  put.set_name(std::string(name));
-  put.set_mode(mode);
-  put.set_password_hash(*hash);
-  const auto done = co_await change_accounts(c, std::move(command));
-  co_return done ? done_reply(c, done_text) : accounts_error(c, done.error());
-}
-
 /// Users can change their own password.
 bool may_change(const access::caller& who, std::string_view user) noexcept {
   return access::may_everything(who) || (who.who && who.who->name == user);
 }
 
+/// Creates a user or changes a user's password.
+awaitable<response> put_user(context& c, std::string_view password_param,
+                             pb::UserPut::Mode mode,
+                             std::string_view done_text) {
+  const auto name = need_account(c, "username");
+  if (!name)
+    co_return accounts_error(c, name.error());
+  const auto password = need_account(c, password_param);
+  if (!password)
+    co_return accounts_error(c, password.error());
+  if (mode == pb::UserPut::UPDATE && !may_change(c.request.caller, *name))
+    co_return spring_error(c.request, 403, "authorization failed!");
+  const auto hash = co_await hash_password(c, *password);
+  if (!hash)
+    co_return accounts_error(c, hash.error());
+  auto command = stamped(c);
+  auto& put = *command.mutable_user_put();
+  put.set_name(std::string(*name));
+  put.set_mode(mode);
+  put.set_password_hash(*hash);
+  co_return co_await change_and_reply(c, std::move(command), done_text);
+}
+
 } // namespace
 
 awaitable<response> user_create(context& c) {
-  const auto name = need_account(c, "username");
-  if (!name)
-    co_return accounts_error(c, name.error());
-  const auto password = need_account(c, "password");
-  if (!password)
-    co_return accounts_error(c, password.error());
-  co_return co_await put_user(c, *name, *password, pb::UserPut::CREATE,
-                              "create user ok!");
+  return put_user(c, "password", pb::UserPut::CREATE, "create user ok!");
 }
 
 awaitable<response> user_update(context& c) {
-  const auto name = need_account(c, "username");
-  if (!name)
-    co_return accounts_error(c, name.error());
-  const auto password = need_account(c, "newPassword");
-  if (!password)
-    co_return accounts_error(c, password.error());
-  if (!may_change(c.request.caller, *name))
-    co_return spring_error(c.request, 403, "authorization failed!");
-  co_return co_await put_user(c, *name, *password, pb::UserPut::UPDATE,
-                              "update user ok!");
+  return put_user(c, "newPassword", pb::UserPut::UPDATE, "update user ok!");
 }
 
 awaitable<response> user_remove(context& c) {
@@ -62,9 +53,7 @@ awaitable<response> user_remove(context& c) {
     co_return accounts_error(c, name.error());
   auto command = stamped(c);
   command.mutable_user_remove()->set_name(std::string(*name));
-  const auto done = co_await change_accounts(c, std::move(command));
-  co_return done ? done_reply(c, "delete user ok!")
-                 : accounts_error(c, done.error());
+  co_return co_await change_and_reply(c, std::move(command), "delete user ok!");
 }
 
 awaitable<response> user_list(context& c) {

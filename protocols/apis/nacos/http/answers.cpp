@@ -45,18 +45,6 @@ std::string caused(std::string_view text) {
   return "caused: " + std::string{text} + ';';
 }
 
-std::string envelope_body(wire_code code, std::string_view message,
-                          std::string_view data) {
-  std::string body;
-  common::json_out(body)
-      .object()
-      .member("code", static_cast<int>(code))
-      .member("message", message)
-      .member_raw("data", data)
-      .end();
-  return body;
-}
-
 http::response usual_error(family of, const api_error& error) {
   switch (of) {
   case family::config_v1:
@@ -184,6 +172,8 @@ api_error to_api_error(const error& e) {
   return {status, code, e.message};
 }
 
+api_error::api_error(const error& cause) : api_error(to_api_error(cause)) {}
+
 api_error missing_servlet(std::string_view name) {
   return {400, wire_code::parameter_missing,
           "Required parameter '" + std::string{name} + "' is not present.",
@@ -224,6 +214,18 @@ api_error not_a_number(std::string_view value) {
 api_error illegal_name(std::string text) {
   return {400, wire_code::parameter_validate_error, std::move(text),
           api_error::form::refusal};
+}
+
+std::string envelope_body(wire_code code, std::string_view message,
+                          std::string_view data) {
+  std::string body;
+  common::json_out(body)
+      .object()
+      .member("code", static_cast<int>(code))
+      .member("message", message)
+      .member_raw("data", data)
+      .end();
+  return body;
 }
 
 http::response json_reply(std::string body) {

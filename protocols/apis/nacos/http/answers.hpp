@@ -57,6 +57,15 @@ struct api_error {
   /// whole body, a JSON word.
   enum class form { usual, spring, refusal, fixed };
 
+  api_error() = default;
+  api_error(unsigned http_status, wire_code envelope_code, std::string message,
+            form format = form::usual)
+      : status(http_status), code(envelope_code), text(std::move(message)),
+        as(format) {}
+  /// Applies `to_api_error`. It is implicit, so that `MUSTER_TRY` can return the
+  /// error of a `result` as an `or_error`.
+  api_error(const error& cause);
+
   unsigned status = 400;
   wire_code code = wire_code::server_error;
   std::string text;
@@ -99,6 +108,10 @@ inline constexpr std::string_view json_type = "application/json";
 inline constexpr std::string_view json_utf8_type =
     "application/json;charset=UTF-8";
 inline constexpr std::string_view text_type = "text/plain;charset=UTF-8";
+
+/// `{"code","message","data"}`; `data` is JSON.
+std::string envelope_body(wire_code code, std::string_view message,
+                          std::string_view data);
 
 http::response json_reply(std::string body);
 http::response text_reply(unsigned status, std::string body);

@@ -13,6 +13,8 @@
 #include "protocols/apis/nacos/http/audit_members.hpp"
 #include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/apis/nacos/http/respond.hpp"
+#include "protocols/apis/nacos/http/route_builders.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/base/async/wait_for.hpp"
 #include "protocols/base/text/json_out.hpp"
@@ -186,12 +188,10 @@ or_error<asked_page> read_question(const common::params& params) {
   asked_page out;
   auto& what = out.what;
   const auto number = read_count(params, "pageNo", 1, what.seen_max);
-  if (!number)
-    return refuse(number.error());
+  MUSTER_TRY(number);
   const auto size =
       read_count(params, "pageSize", page_size_default, page_size_max);
-  if (!size)
-    return refuse(size.error());
+  MUSTER_TRY(size);
   const auto aggregation = trim(params.get("aggregation"));
   out.of_all_members = http::equal_ignoring_case(aggregation, "true");
   if (!out.of_all_members && !aggregation.empty()
@@ -203,14 +203,10 @@ or_error<asked_page> read_question(const common::params& params) {
   what.skipped = (*number - 1) * *size;
   what.user = trim(params.get("operator"));
   what.resource = trim(params.get("resource"));
-  if (auto fine = read_operation(params, what); !fine)
-    return refuse(fine.error());
-  if (auto fine = read_time(params, "startTime", what.first); !fine)
-    return refuse(fine.error());
+  MUSTER_TRY(read_operation(params, what));
+  MUSTER_TRY(read_time(params, "startTime", what.first));
   // The range includes the whole last second.
-  if (auto fine = read_time(params, "endTime", what.last, milliseconds{999});
-      !fine)
-    return refuse(fine.error());
+  MUSTER_TRY(read_time(params, "endTime", what.last, milliseconds{999}));
   return out;
 }
 
@@ -250,10 +246,6 @@ response page_reply(const asked_page& asked, const Page& found) {
   return envelope(data);
 }
 
-response refusal_of(const context& c, const api_error& why) {
-  return error_reply(family::envelope, c.request, why);
-}
-
 /// Runs `look` on the audit table, on the thread that is allowed to read files.
 template <class T, class Look>
 awaitable<result<T>> look_up(const context& c, Look look) {
@@ -270,10 +262,9 @@ awaitable<result<T>> look_up(const context& c, Look look) {
   co_return co_await common::wait_for<T>(std::move(start));
 }
 
-awaitable<response> audit_list(context& c) {
+handled audit_list(context& c) {
   const auto asked = read_question(c.request.params());
-  if (!asked)
-    co_return refusal_of(c, asked.error());
+  MUSTER_CO_TRY(asked);
   if (asked->of_all_members) {
     const auto merged = co_await search_all_members(
         c, c.dependencies<audit_dependencies>(), asked->what);
@@ -283,31 +274,30 @@ awaitable<response> audit_list(context& c) {
     return audit::search(in, what);
   };
   const auto found = co_await look_up<audit::page>(c, std::move(look));
-  co_return found ? page_reply(*asked, *found)
-                  : refusal_of(c, to_api_error(found.error()));
+  MUSTER_CO_TRY(found);
+  co_return page_reply(*asked, *found);
 }
 
-awaitable<response> audit_get(context& c) {
+handled audit_get(context& c) {
   const auto text = c.request.path_value("id");
   const auto id = parse_number<std::uint64_t>(text);
   if (!id)
-    co_return refusal_of(
-        c, invalid("id: '" + std::string(text) + "' is not a number"));
+    co_return refuse(
+        invalid("id: '" + std::string(text) + "' is not a number"));
   auto look = [id = *id](audit::table& in) { return in.find(id); };
   const auto found =
       co_await look_up<std::optional<record>>(c, std::move(look));
-  if (!found)
-    co_return refusal_of(c, to_api_error(found.error()));
+  MUSTER_CO_TRY(found);
   if (!*found)
-    co_return refusal_of(c, {404, wire_code::resource_not_found,
-                             "this node has no record " + std::string(text)});
+    co_return refuse({404, wire_code::resource_not_found,
+                      "this node has no record " + std::string(text)});
   std::string data;
   json_out out(data);
   write(out, **found);
   co_return envelope(data);
 }
 
-awaitable<response> audit_stats(context& c) {
+handled audit_stats(context& c) {
   using counts = std::pair<pb::AuditCounts, pb::AuditCounts>;
   const auto today =
       std::chrono::floor<std::chrono::days>(c.node.time().wall());
@@ -319,8 +309,7 @@ awaitable<response> audit_stats(context& c) {
     return counts{std::move(*all), std::move(*since)};
   };
   const auto found = co_await look_up<counts>(c, std::move(look));
-  if (!found)
-    co_return refusal_of(c, to_api_error(found.error()));
+  MUSTER_CO_TRY(found);
   std::string data;
   json_out(data)
       .object()
@@ -337,12 +326,9 @@ constexpr common::permission may_read{common::scope::accounts,
                                       common::resource::fixed, "console/audit"};
 
 constexpr common::route table[] = {
-    {http::method::get, "/v3/console/audit/logs", may_read,
-     common::compat_switch::none, &audit_list},
-    {http::method::get, "/v3/console/audit/logs/{id}", may_read,
-     common::compat_switch::none, &audit_get},
-    {http::method::get, "/v3/console/audit/stats", may_read,
-     common::compat_switch::none, &audit_stats},
+    on_get("/v3/console/audit/logs", may_read, &serve<audit_list>),
+    on_get("/v3/console/audit/logs/{id}", may_read, &serve<audit_get>),
+    on_get("/v3/console/audit/stats", may_read, &serve<audit_stats>),
 };
 
 } // namespace audit_api

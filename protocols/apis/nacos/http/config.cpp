@@ -252,10 +252,10 @@ awaitable<response> config_get_v1(context& c) {
   if (const auto other = transfer::handler_v1(c.request))
     co_return co_await other(c);
   if (request.params().get("show") == "all")
-    co_return co_await configs::respond(c, configs::get_detail(c));
+    co_return co_await respond(c, configs::get_detail(c));
   if (const auto word = request.params().get("search");
       word == "accurate" || word == "blur")
-    co_return co_await configs::respond(c, configs::search_configs(c));
+    co_return co_await respond(c, configs::search_configs(c));
   const auto key = read_config_key(c, config_names_v1);
   if (!key)
     co_return error_reply(family::config_v1, request, key.error());
@@ -285,7 +285,7 @@ awaitable<response> config_publish_v1(context& c) {
 awaitable<response> config_remove_v1(context& c) {
   const auto& request = c.request;
   if (request.params().get("delType") == "ids")
-    co_return co_await configs::respond(c, configs::remove_by_ids(c));
+    co_return co_await respond(c, configs::remove_by_ids(c));
   const auto key = read_config_key(c, config_names_v1);
   if (!key)
     co_return error_reply(family::config_v1, request, key.error());

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "protocols/apis/nacos/http/answers.hpp"
+#include "protocols/apis/nacos/http/route_builders.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/base/http/cookies.hpp"
 #include "protocols/base/text/json_out.hpp"
@@ -28,14 +29,8 @@ const oauth_dependencies& oauth_of(const context& c) noexcept {
 }
 
 response refuse_log_in(unsigned status, std::string_view why) {
-  std::string body;
-  common::json_out(body)
-      .object()
-      .member("code", status)
-      .member("message", why)
-      .member("data", nullptr)
-      .end();
-  auto answer = json_reply(std::move(body));
+  auto answer =
+      json_reply(envelope_body(static_cast<wire_code>(status), why, "null"));
   answer.status = status;
   return answer;
 }
@@ -139,12 +134,9 @@ awaitable<response> oauth_callback(context& c) {
 constexpr auto nobody_asked = common::always_public;
 constexpr auto logging_in = common::public_login("console/users");
 constexpr common::route table[] = {
-    {http::method::get, "/v3/auth/oauth/providers", nobody_asked,
-     common::compat_switch::none, &oauth_providers},
-    {http::method::get, "/v3/auth/oauth/login/{provider}", nobody_asked,
-     common::compat_switch::none, &oauth_login},
-    {http::method::get, "/v3/auth/oauth/callback/{provider}", logging_in,
-     common::compat_switch::none, &oauth_callback},
+    on_get("/v3/auth/oauth/providers", nobody_asked, &oauth_providers),
+    on_get("/v3/auth/oauth/login/{provider}", nobody_asked, &oauth_login),
+    on_get("/v3/auth/oauth/callback/{provider}", logging_in, &oauth_callback),
 };
 
 } // namespace oauth_api

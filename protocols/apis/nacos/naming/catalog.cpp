@@ -68,8 +68,7 @@ or_error<void> check_filters(const context& c) {
 awaitable<or_error<slot_list>> services_in(context& c, std::string_view space) {
   api::list_services all{c.request.meta, std::string{space}, {}};
   auto found = co_await common::ask(c.node.namespaces(), std::move(all));
-  if (!found)
-    co_return refuse(to_api_error(found.error()));
+  MUSTER_CO_TRY(found);
   co_return std::move(found->services);
 }
 
@@ -198,8 +197,7 @@ or_error<naming::service_view_ptr> named_service(context& c) {
   const auto key =
       is_of_v1(c) ? read_service_view(c, naming_names::v1, &missing_framework)
                   : read_service_view(c, version_of(c));
-  if (!key)
-    return refuse(key.error());
+  MUSTER_TRY(key);
   auto view = view_of(c, *key);
   if (!exists(view.get()))
     return refuse(
@@ -264,8 +262,7 @@ void keep_wanted(host_list& all, const common::params& params,
 /// Without a page, returns all instances as a plain array.
 or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
   const auto found = named_service(c);
-  if (!found)
-    return refuse(found.error());
+  MUSTER_TRY(found);
   const auto& view = **found;
   const auto& params = c.request.params();
   const auto name = trim(params.get("clusterName"));
@@ -295,49 +292,32 @@ or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
   return paged(c, *wanted, hosts.size(), "list", items);
 }
 
-or_error<std::string> page_of_instances(context& c) {
-  if (is_of_v1(c))
-    if (const auto given =
-            need_all(c, {"serviceName", "clusterName", "pageNo", "pageSize"},
-                     &missing_framework);
-        !given)
-      return refuse(given.error());
-  const auto wanted = read_page(c.request.params(), usual_page_size);
-  if (!wanted)
-    return refuse(wanted.error());
-  return instances_json(c, *wanted);
-}
-
 } // namespace
 
-awaitable<response> service_page(context& c) {
-  if (const auto fine = check_filters(c); !fine)
-    co_return refusal(c, fine.error());
+handled_json service_page(context& c) {
+  MUSTER_CO_TRY(check_filters(c));
   const auto wanted = read_page(c.request.params(), usual_page_size);
-  if (!wanted)
-    co_return refusal(c, wanted.error());
+  MUSTER_CO_TRY(wanted);
   const auto space = space_or_public(c.request.params().get("namespaceId"));
   auto all = co_await services_in(c, space);
-  if (!all)
-    co_return refusal(c, all.error());
+  MUSTER_CO_TRY(all);
   // There may be 100,000 services, so the cheapest filter runs first and unused
   // filters cost nothing.
   keep_named(*all, c.request.params());
   keep_readable(*all, c.request.caller);
   keep_by_hosts(*all, c);
-  co_return shown(c, services_json(c, *all, *wanted));
+  co_return services_json(c, *all, *wanted);
 }
 
-awaitable<response> service_names_v1(context& c) {
-  if (const auto fine = check_filters(c); !fine)
-    co_return refusal(c, fine.error());
+handled_json service_names_v1(context& c) {
+  MUSTER_CO_TRY(check_filters(c));
   const auto& params = c.request.params();
   // With the default memory limit, a dozen bytes can take 250 ms to compile.
   RE2::Options options(RE2::Quiet);
   options.set_max_mem(std::int64_t{256} << 10U);
   const RE2 wanted(std::string{params.get("expr")}, options);
   if (!wanted.ok())
-    co_return refusal(c, invalid("expr: " + wanted.error()));
+    co_return refuse(invalid("expr: " + wanted.error()));
   std::vector<std::string> spaces(1);
   spaces.front() = trim(params.get("namespaceId"));
   if (spaces.front().empty())
@@ -348,8 +328,7 @@ awaitable<response> service_names_v1(context& c) {
   out.object();
   for (const auto& space : spaces) {
     auto all = co_await services_in(c, space);
-    if (!all)
-      co_return refusal(c, all.error());
+    MUSTER_CO_TRY(all);
     keep_readable(*all, c.request.caller);
     if (all->empty())
       continue;
@@ -370,25 +349,30 @@ awaitable<response> service_names_v1(context& c) {
       .member_raw("META-INF/services", names) // Nacos 3 uses this name
       .member("count", count)
       .end();
-  co_return json_reply(std::move(body));
+  co_return body;
 }
 
-awaitable<response> catalog_service(context& c) {
+handled_json catalog_service(context& c) {
   const auto view = named_service(c);
-  if (!view)
-    co_return refusal(c, view.error());
+  MUSTER_CO_TRY(view);
   if (wants_overview(c))
-    co_return shown(c, service_overview(c, **view));
+    co_return service_overview(c, **view);
   const auto detail = is_of_v1(c) ? &catalog_detail_v1 : &service_detail_v3;
-  co_return shown(c, detail(c, **view));
+  co_return detail(c, **view);
 }
 
-awaitable<response> instance_page(context& c) {
-  co_return shown(c, page_of_instances(c));
+handled_json instance_page(context& c) {
+  if (is_of_v1(c))
+    MUSTER_CO_TRY(need_all(c,
+                           {"serviceName", "clusterName", "pageNo", "pageSize"},
+                           &missing_framework));
+  const auto requested = read_page(c.request.params(), usual_page_size);
+  MUSTER_CO_TRY(requested);
+  co_return instances_json(c, *requested);
 }
 
-awaitable<response> instance_list_admin(context& c) {
-  co_return shown(c, instances_json(c, std::nullopt));
+handled_json instance_list_admin(context& c) {
+  co_return instances_json(c, std::nullopt);
 }
 
 key_view statuses_key(const http::request& request) {
@@ -405,10 +389,10 @@ key_view statuses_key(const http::request& request) {
           parts.group.empty() ? default_group : parts.group, parts.service};
 }
 
-awaitable<response> instance_statuses(context& c) {
+handled_json instance_statuses(context& c) {
   const auto key = statuses_key(c.request);
   if (key.name.empty())
-    co_return refusal(c, missing_framework("key"));
+    co_return refuse(missing_framework("key"));
   std::string body;
   json_out out(body);
   out.object().key("ips").array();
@@ -417,7 +401,7 @@ awaitable<response> instance_statuses(context& c) {
       out.value(host->shown->ip + ':' + std::to_string(host->shown->port)
                 + (host->shown->healthy ? "_true" : "_false"));
   out.end().end();
-  co_return shown(c, std::move(body));
+  co_return body;
 }
 
 awaitable<response> selector_types(context& c) {

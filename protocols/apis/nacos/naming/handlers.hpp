@@ -2,6 +2,7 @@
 
 #include "protocols/apis/nacos/http/naming_forms.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/apis/nacos/http/respond.hpp"
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/base/text/words.hpp"
 
@@ -10,21 +11,21 @@ namespace muster::nacos::naming_admin {
 
 using http::response;
 
-awaitable<response> service_page(context& c);
-awaitable<response> service_names_v1(context& c);
-awaitable<response> catalog_service(context& c);
-awaitable<response> instance_page(context& c);
-awaitable<response> instance_list_admin(context& c);
-awaitable<response> instance_statuses(context& c);
+handled_json service_page(context& c);
+handled_json service_names_v1(context& c);
+handled_json catalog_service(context& c);
+handled_json instance_page(context& c);
+handled_json instance_list_admin(context& c);
+handled_json instance_statuses(context& c);
 awaitable<response> selector_types(context& c);
 
-awaitable<response> cluster_update(context& c);
-awaitable<response> health_update(context& c);
-awaitable<response> checker_types(context& c);
+handled cluster_update(context& c);
+handled health_update(context& c);
+handled_json checker_types(context& c);
 
-awaitable<response> switches_get(context& c);
-awaitable<response> switch_update(context& c);
-awaitable<response> push_state_v1(context& c);
+handled_json switches_get(context& c);
+handled switch_update(context& c);
+handled_json push_state_v1(context& c);
 awaitable<response> log_update(context& c);
 
 /// Parses `key`, which has the form `[namespace##][group@@]service`.
@@ -37,26 +38,7 @@ inline naming_names version_of(const context& c) {
                                             : naming_names::v3;
 }
 
-inline bool is_of_v1(const context& c) {
-  return version_of(c) == naming_names::v1;
-}
-
-inline response refusal(const context& c, const api_error& why) {
-  return error_reply(is_of_v1(c) ? family::naming_v1 : family::envelope,
-                     c.request, why);
-}
-
-/// Responds with the JSON, in an envelope except in v1.
-inline response shown(const context& c, or_error<std::string> data) {
-  if (!data)
-    return refusal(c, data.error());
-  return is_of_v1(c) ? json_reply(std::move(*data)) : envelope(*data);
-}
-
-template <class T>
-response ok_if(const context& c, const result<T>& done) {
-  if (!done)
-    return refusal(c, to_api_error(done.error()));
+inline response ok_response(const context& c) {
   return is_of_v1(c) ? text_reply(200, "ok") : envelope(R"("ok")");
 }
 

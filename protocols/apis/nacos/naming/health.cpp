@@ -19,17 +19,13 @@ constexpr std::size_t clusters_max = 1'000;
 constexpr std::size_t cluster_metadata_bytes_max = 16'384;
 
 or_error<pb::ClusterRecord> read_settings(const context& c) {
-  if (const auto given = need_all(c,
-                                  {"clusterName", "checkPort",
-                                   "useInstancePort4Check", "healthChecker"},
-                                  &missing_required);
-      !given)
-    return refuse(given.error());
+  MUSTER_TRY(need_all(
+      c, {"clusterName", "checkPort", "useInstancePort4Check", "healthChecker"},
+      &missing_required));
   const auto& params = c.request.params();
   const auto at_own_port =
       strict_flag("useInstancePort4Check", params.get("useInstancePort4Check"));
-  if (!at_own_port)
-    return refuse(at_own_port.error());
+  MUSTER_TRY(at_own_port);
   const auto port = parse_number<std::uint16_t>(trim(params.get("checkPort")));
   if (!port)
     return refuse(invalid("checkPort must be a number from 0 to 65535"));
@@ -37,8 +33,7 @@ or_error<pb::ClusterRecord> read_settings(const context& c) {
     return refuse(invalid("healthChecker is longer than "
                           + std::to_string(checker_bytes_max) + " bytes"));
   const auto checker = parse_checker(params.get("healthChecker"));
-  if (!checker)
-    return refuse(to_api_error(checker.error()));
+  MUSTER_TRY(checker);
   if (*port == 0 && !*at_own_port && checker->kind != naming::check_kind::none)
     return refuse(invalid("checkPort 0 cannot be probed"));
   if (auto fault = check_lengths(
@@ -46,8 +41,7 @@ or_error<pb::ClusterRecord> read_settings(const context& c) {
     return refuse(invalid(std::move(*fault)));
   const auto metadata =
       read_metadata(params.get("metadata"), wire_code::service_metadata_error);
-  if (!metadata)
-    return refuse(metadata.error());
+  MUSTER_TRY(metadata);
   if (auto fault = check_metadata(*metadata, parts_of(c).rules))
     return refuse(illegal_name(std::move(*fault)));
   pb::ClusterRecord out;
@@ -61,8 +55,7 @@ or_error<pb::ClusterRecord> read_settings(const context& c) {
 
 or_error<command_ptr> cluster_command(context& c, const service_key& key) {
   auto record = read_settings(c);
-  if (!record)
-    return refuse(record.error());
+  MUSTER_TRY(record);
   const auto view = view_of(c, key.view());
   if (!exists(view.get()))
     return refuse({400, wire_code::service_not_exist,
@@ -92,16 +85,13 @@ or_error<bool> read_health(const context& c) {
 
 or_error<command_ptr> health_command(context& c, const service_key& key) {
   const auto healthy = read_health(c);
-  if (!healthy)
-    return refuse(healthy.error());
+  MUSTER_TRY(healthy);
   const auto place = read_place(c.request, version_of(c));
-  if (!place)
-    return refuse(place.error());
+  MUSTER_TRY(place);
   const auto view = view_of(c, key.view());
   const auto host =
       find_host(view.get(), key, place->ip, place->port, place->cluster);
-  if (!host)
-    return refuse(host.error());
+  MUSTER_TRY(host);
   if (!(*host)->is_own())
     return refuse(belongs_to_other_api(**host));
   const auto& one = *(*host)->registered;
@@ -126,33 +116,31 @@ or_error<command_ptr> health_command(context& c, const service_key& key) {
   return command_of(c.node, change);
 }
 
-awaitable<response> carry_out(context& c, decltype(&health_command) make) {
+handled carry_out(context& c, decltype(&health_command) make) {
   const auto key = read_service_key(c, version_of(c));
-  if (!key)
-    co_return refusal(c, key.error());
+  MUSTER_CO_TRY(key);
   const auto command = make(c, *key);
-  if (!command)
-    co_return refusal(c, command.error());
+  MUSTER_CO_TRY(command);
   const auto done =
       co_await common::change_service(asker_of(c), *key, *command);
-  co_return ok_if(c, done);
+  MUSTER_CO_TRY(done);
+  co_return ok_response(c);
 }
 
 } // namespace
 
-awaitable<response> cluster_update(context& c) {
+handled cluster_update(context& c) {
   return carry_out(c, &cluster_command);
 }
 
-awaitable<response> health_update(context& c) {
+handled health_update(context& c) {
   return carry_out(c, &health_command);
 }
 
-awaitable<response> checker_types(context& c) {
-  co_return shown(
-      c, R"({"TCP":{},)"
-         R"("HTTP":{"path":"","headers":"","expectedResponseCode":200},)"
-         R"("MYSQL":{"user":null,"pwd":null,"cmd":null},"NONE":{}})");
+handled_json checker_types(context& c) {
+  co_return R"({"TCP":{},)"
+            R"("HTTP":{"path":"","headers":"","expectedResponseCode":200},)"
+            R"("MYSQL":{"user":null,"pwd":null,"cmd":null},"NONE":{}})";
 }
 
 } // namespace muster::nacos::naming_admin

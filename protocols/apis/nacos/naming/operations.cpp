@@ -164,8 +164,7 @@ or_error<void> read_switch(const context& c, record& into) {
   const auto entry = trim(params.get("entry"));
   const auto value = trim(params.get("value"));
   const auto put = [&into](auto store, const auto& read) -> or_error<void> {
-    if (!read)
-      return refuse(read.error());
+    MUSTER_TRY(read);
     (into.*store)(*read);
     return {};
   };
@@ -197,39 +196,36 @@ awaitable<result<pb::ChecksFound>> read_stored(common::call_scope by,
   const frontend::store client(by.node, by.meta, naming_partition);
   auto found = co_await client.read<model::checks_domain>(
       what, frontend::consistency::local, "the switches cannot be read");
-  if (!found)
-    co_return found;
+  MUSTER_CO_TRY(found);
   switches.follow(values_of(found->switches()));
   co_return found;
 }
 
-awaitable<response> switches_get(context& c) {
+handled_json switches_get(context& c) {
   if (!parts_of(c).switches)
-    co_return shown(c, switches_json({}));
+    co_return switches_json({});
   const auto found = co_await catch_up(c);
-  if (!found)
-    co_return refusal(c, to_api_error(found.error()));
-  co_return shown(c, switches_json(values_of(found->switches())));
+  MUSTER_CO_TRY(found);
+  co_return switches_json(values_of(found->switches()));
 }
 
-awaitable<response> switch_update(context& c) {
+handled switch_update(context& c) {
   pb::ChecksChange change;
-  if (const auto fine = read_switch(c, *change.mutable_switches()); !fine)
-    co_return refusal(c, fine.error());
+  MUSTER_CO_TRY(read_switch(c, *change.mutable_switches()));
   if (!parts_of(c).switches)
-    co_return refusal(c, invalid("this server does not support switches"));
+    co_return refuse(invalid("this server does not support switches"));
   const frontend::store client(c.node, c.request.meta, naming_partition);
   const auto done = co_await client.write<model::checks_domain>(change);
-  if (done)
-    co_await catch_up(c);
-  co_return ok_if(c, done);
+  MUSTER_CO_TRY(done);
+  co_await catch_up(c);
+  co_return ok_response(c);
 }
 
-awaitable<response> push_state_v1(context& c) {
+handled_json push_state_v1(context& c) {
   if (truth(c.request.params().get("reset")))
-    co_return refusal(
-        c, invalid("reset is not supported: these counts are metrics, which "
-                   "reset only when the node restarts"));
+    co_return refuse(
+        invalid("reset is not supported: these counts are metrics, which "
+                "reset only when the node restarts"));
   auto& pushes = api::tallies().service_pushes;
   const auto answered = pushes.acknowledged.read().count;
   const auto total = pushes.sent.get();
@@ -241,14 +237,14 @@ awaitable<response> push_state_v1(context& c) {
       .member("ratio", total > 0 ? answered / total : 0)
       .member("reset", false)
       .end();
-  co_return json_reply(std::move(body));
+  co_return body;
 }
 
 /// All of Nacos' logs map to Muster's one log.
 awaitable<response> log_update(context& c) {
   auto answer = co_await log_level_admin(c);
   if (answer.status == 200)
-    answer = ok_if(c, result<void>{});
+    answer = ok_response(c);
   co_return answer;
 }
 

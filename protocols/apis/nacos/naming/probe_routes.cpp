@@ -3,6 +3,7 @@
 #include "protocols/apis/nacos/codec/health_checker.hpp"
 #include "protocols/apis/nacos/codec/limit_points.hpp"
 #include "protocols/apis/nacos/http/resources.hpp"
+#include "protocols/apis/nacos/http/route_builders.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/apis/nacos/http/topology.hpp"
 #include "protocols/apis/nacos/http/watchers.hpp"
@@ -88,51 +89,39 @@ std::string probe_json(naming::check_kind checker, std::string last,
   return body;
 }
 
-awaitable<or_error<std::string>> find_probe(context& c,
-                                            instance_checks& known) {
+handled_json find_probe(context& c, instance_checks& known) {
   const auto key = read_service_key(c, naming_names::v3);
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   const auto place = read_place(c.request, naming_names::v3);
-  if (!place)
-    co_return refuse(place.error());
+  MUSTER_CO_TRY(place);
   const auto view = view_of(c, key->view());
   const auto host =
       find_host(view.get(), *key, place->ip, place->port, place->cluster);
-  if (!host)
-    co_return refuse(host.error());
+  MUSTER_CO_TRY(host);
   const auto checker = checker_of(c, *view, **host);
   if (checker == naming::check_kind::none)
     co_return probe_json(checker, "null", {});
   const naming::instance_address at{*key, std::string(place->ip), place->port};
   const auto others =
       co_await common::ask_members(c.node, c.request.meta, question_of(at));
-  if (!others)
-    co_return refuse(to_api_error(others.error()));
+  MUSTER_CO_TRY(others);
   const auto own = co_await known.find_last_probe(at);
   co_return probe_json(checker, note_json(own), *others);
 }
 
-awaitable<http::response> instance_probe(context& c) {
+handled_json instance_probe(context& c) {
   const auto& parts = c.dependencies<probe_parts>();
   // The code that parses Nacos names expects the Nacos dependencies.
   auto as_nacos = c;
   as_nacos.parts = parts.nacos.get();
-  auto found = co_await find_probe(as_nacos, *parts.known);
-  co_return naming_admin::shown(as_nacos, std::move(found));
-}
-
-constexpr common::route row(std::string_view pattern, common::scope where) {
-  return {.verb = http::method::get,
-          .pattern = pattern,
-          .needs = {where, common::action::read, common::resource::naming},
-          .call = &instance_probe,
-          .point = points::instance_query};
+  co_return co_await find_probe(as_nacos, *parts.known);
 }
 
 constexpr common::route rows[] = {
-    row("/v3/admin/ns/instance/probe", common::scope::admin),
-    row("/v3/console/ns/instance/probe", common::scope::console)};
+    on_get("/v3/admin/ns/instance/probe", ns_admin.read, &serve<instance_probe>,
+           points::instance_query),
+    on_get("/v3/console/ns/instance/probe", ns_console.read,
+           &serve<instance_probe>, points::instance_query)};
 
 } // namespace
 

@@ -23,8 +23,7 @@ pb::ConfigChange change_of(const context& c, const key_view& key) {
 or_error<void> read_part(const context& c, pb::ConfigChange::Part& into) {
   const auto& params = c.request.params();
   const auto name = need(params, "datumId", &missing_servlet);
-  if (!name)
-    return refuse(name.error());
+  MUSTER_TRY(name);
   if (!valid_config_name(*name) || name->size() > part_name_bytes_max)
     return refuse(invalid("invalid datumId : " + std::string(*name)));
   into.set_name(std::string(*name));
@@ -34,8 +33,7 @@ or_error<void> read_part(const context& c, pb::ConfigChange::Part& into) {
   if (word != "addDatum")
     return refuse(invalid("method must be addDatum or deleteDatum"));
   const auto content = need(params, "content", &missing_servlet);
-  if (!content)
-    return refuse(content.error());
+  MUSTER_TRY(content);
   if (const auto fault = check_lengths({{"appName", params.get("appName")}}))
     return refuse(invalid(*fault));
   into.set_content(std::string(*content));
@@ -62,11 +60,9 @@ or_error<std::vector<std::uint64_t>> read_ids(const context& c) {
 
 handled remove_by_ids(context& c) {
   const auto ids = read_ids(c);
-  if (!ids)
-    co_return refuse(ids.error());
+  MUSTER_CO_TRY(ids);
   const auto found = co_await find_by_ids(asker_of(c), *ids, false);
-  if (!found)
-    co_return refused(found.error());
+  MUSTER_CO_TRY(found);
   for (const auto& one : *found)
     if (!c.request.caller.may(common::action::write,
                               resource_name(config_type, one.key.view())))
@@ -77,15 +73,13 @@ handled remove_by_ids(context& c) {
     c.request.changed_resources.add(resource_name(config_type, one.key.view()));
   const auto done = co_await remove_all(asker_of(c), *found, author_of(c),
                                         c.request.source_ip());
-  if (!done)
-    co_return refused(done.error());
+  MUSTER_CO_TRY(done);
   co_return wrapped_response(c, "true");
 }
 
 handled put_metadata(context& c) {
   const auto key = read_key(c);
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   const auto description = c.request.params().find("desc");
   // Apply the same limits as for a publish.
   config_form form;
@@ -102,20 +96,17 @@ handled put_metadata(context& c) {
   if (form.tags)
     metadata.set_tags(std::string(*form.tags));
   const auto done = co_await change(asker_of(c), what);
-  if (!done)
-    co_return refused(done.error());
+  MUSTER_CO_TRY(done);
   co_return envelope("true");
 }
 
 handled get_parts(context& c) {
   const auto key = read_key(c);
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   auto what = question_about(question::PARTS, *key);
   what.set_name(std::string(c.request.params().get("datumId")));
   const auto found = co_await run_config_query(asker_of(c), what);
-  if (!found)
-    co_return refused(found.error());
+  MUSTER_CO_TRY(found);
   std::string out;
   common::json_out json(out);
   json.array();
@@ -130,16 +121,13 @@ handled get_parts(context& c) {
 
 handled change_part(context& c) {
   const auto key = read_key(c);
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   auto what = change_of(c, *key);
   auto& part = *what.mutable_part();
-  if (const auto fine = read_part(c, part); !fine)
-    co_return refuse(fine.error());
+  MUSTER_CO_TRY(read_part(c, part));
   const auto done = co_await change_part_within_capacity(
       asker_of(c), *key, std::move(what), parts_of(c).rules.capacity);
-  if (!done)
-    co_return refused(done.error());
+  MUSTER_CO_TRY(done);
   co_return data_response(c, "true");
 }
 

@@ -23,8 +23,7 @@ api_error bad_number(const context& c, std::string_view name,
 or_error<std::size_t> read_positive(const context& c, std::string_view name,
                                     std::int32_t if_blank) {
   const auto number = read_int(c, name, if_blank);
-  if (!number)
-    return refuse(number.error());
+  MUSTER_TRY(number);
   if (*number > 0)
     return static_cast<std::size_t>(*number);
   if (!is_in(c, dialect::v1))
@@ -95,8 +94,8 @@ or_error<std::int32_t> read_int(const context& c, std::string_view name,
 or_error<page> read_page(const context& c) {
   const auto number = read_positive(c, "pageNo", 1);
   const auto size = read_positive(c, "pageSize", default_page_rows);
-  if (!number || !size)
-    return refuse(number ? size.error() : number.error());
+  MUSTER_TRY(number);
+  MUSTER_TRY(size);
   return page{*number, *size};
 }
 
@@ -123,26 +122,10 @@ std::string_view author_of(const context& c) {
   return params.get("username");
 }
 
-awaitable<response> respond(context& c, handled work) {
-  auto done = co_await std::move(work);
-  if (done)
-    co_return std::move(*done);
-  auto answer = error_reply(names_of(c.request).of, c.request, done.error());
-  if (done.error().as == api_error::form::fixed && !is_in(c, dialect::v1))
-    answer.content_type = json_type;
-  co_return answer;
-}
-
 api_error coded_error(unsigned status, int code, std::string_view message,
                       std::string_view data) {
-  std::string body;
-  common::json_out(body)
-      .object()
-      .member("code", code)
-      .member("message", message)
-      .member_raw("data", data)
-      .end();
-  return {status, static_cast<wire_code>(code), std::move(body),
+  return {status, static_cast<wire_code>(code),
+          envelope_body(static_cast<wire_code>(code), message, data),
           api_error::form::fixed};
 }
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "protocols/apis/nacos/configs/questions.hpp"
-#include "protocols/apis/nacos/http/calls.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/apis/nacos/http/respond.hpp"
 #include "protocols/base/text/json_out.hpp"
 
 /// Each config handler serves all API versions. This file has the differences
@@ -15,7 +15,6 @@
 namespace muster::nacos::configs {
 
 using http::response;
-using handled = awaitable<or_error<response>>;
 
 enum class dialect : std::uint8_t { v1, v2, admin, console };
 dialect dialect_of(const http::request& request) noexcept;
@@ -51,12 +50,6 @@ std::string_view author_of(const context& c);
 
 // -- responses ----------------------------------------------------------------
 
-/// Awaits `work` and formats an error as the API version requires.
-awaitable<response> respond(context& c, handled work);
-
-inline std::unexpected<api_error> refused(const error& why) {
-  return refuse(to_api_error(why));
-}
 /// Builds an envelope with a message that `text_of` lacks. `data` is JSON.
 api_error coded_error(unsigned status, int code, std::string_view message,
                       std::string_view data);

@@ -90,14 +90,12 @@ or_error<gray_rule> read_rule(const context& c) {
     return std::string(text.empty() ? otherwise : text);
   };
   const auto gray = read_name(c);
-  if (!gray)
-    return refuse(gray.error());
+  MUSTER_TRY(gray);
   auto expression = given("grayMatchRuleExp", given("grayRuleExp", {}));
   if (expression.empty())
     return refuse(missing_form("grayRuleExp"));
   const auto priority = read_int(c, "grayPriority", 0);
-  if (!priority)
-    return refuse(priority.error());
+  MUSTER_TRY(priority);
   return checked({std::string(*gray), given("grayType", config::label_rule),
                   given("grayVersion", "1.1.0"), std::move(expression),
                   *priority});
@@ -123,16 +121,13 @@ void write_gray(common::json_out& json, const context& c, const key_view& key,
 
 handled put_gray(context& c) {
   const auto form = read_publish(c, family::envelope);
-  if (!form)
-    co_return refuse(form.error());
+  MUSTER_CO_TRY(form);
   const auto validates = truth(c.request.params().get("validate"));
   const auto formed =
       co_await check_content(*form, parts_of(c).rules, validates);
-  if (!formed)
-    co_return refuse(to_api_error(formed.error()));
+  MUSTER_CO_TRY(formed);
   const auto rule = read_rule(c);
-  if (!rule)
-    co_return refuse(rule.error());
+  MUSTER_CO_TRY(rule);
   const auto done =
       co_await publish_gray(asker_of(c), *form, *rule, parts_of(c).rules);
   if (done && done->existed)
@@ -145,13 +140,12 @@ handled put_gray(context& c) {
 handled get_gray(context& c) {
   const auto key = read_key(c);
   const auto name = read_name(c);
-  if (!key || !name)
-    co_return refuse(key ? name.error() : key.error());
+  MUSTER_CO_TRY(key);
+  MUSTER_CO_TRY(name);
   auto what = question_about(question::GRAYS, *key);
   what.set_name(std::string(*name));
   const auto found = co_await run_config_query(asker_of(c), what);
-  if (!found)
-    co_return refused(found.error());
+  MUSTER_CO_TRY(found);
   if (found->rows().empty() && is_in(c, dialect::console))
     co_return envelope("null");
   if (found->rows().empty())
@@ -164,13 +158,11 @@ handled get_gray(context& c) {
 
 handled list_grays(context& c) {
   const auto key = read_key(c);
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   auto what = question_about(question::GRAYS, *key);
   what.set_with_content(false);
   auto found = co_await run_config_query(asker_of(c), what);
-  if (!found)
-    co_return refused(found.error());
+  MUSTER_CO_TRY(found);
   auto& rows = *found->mutable_rows();
   std::stable_sort(rows.pointer_begin(), rows.pointer_end(),
                    [](const auto* a, const auto* b) {
@@ -188,14 +180,13 @@ handled list_grays(context& c) {
 handled stop_gray(context& c) {
   const auto key = read_key(c);
   const auto name = read_name(c);
-  if (!key || !name)
-    co_return refuse(key ? name.error() : key.error());
+  MUSTER_CO_TRY(key);
+  MUSTER_CO_TRY(name);
   auto command = remove_command(*key, *name, author_of(c),
                                 c.request.source_ip(), c.node.time().wall());
   const auto done =
       co_await common::change_config(asker_of(c), *key, std::move(command));
-  if (!done)
-    co_return refused(done.error());
+  MUSTER_CO_TRY(done);
   if (done->existed)
     co_return envelope("true");
   if (!is_about_beta(c))

@@ -308,8 +308,7 @@ awaitable<result<bool>> write_deletion(context& c, const absent_config& one,
 
 handled list_deleted(context& c) {
   const auto given = c.request.params().get(names_of(c.request).space);
-  if (const auto fine = check_key(c, {given, {}, {}}); !fine)
-    co_return refuse(fine.error());
+  MUSTER_CO_TRY(check_key(c, {given, {}, {}}));
   const std::string space{space_or_public(given)};
   const auto limit = read_int(c, "limit", deleted_by_default);
   if (!limit || *limit < 1 || *limit > deleted_max)
@@ -324,18 +323,15 @@ handled list_deleted(context& c) {
   for (std::uint32_t i = 1; i <= c.node.facts().partitions; ++i) {
     const auto done =
         co_await scan_history(asker_of(c), partition_id{i}, prefix, scan);
-    if (!done)
-      co_return refused(done.error());
+    MUSTER_CO_TRY(done);
   }
   const auto now = co_await census_of(asker_of(c), space);
-  if (!now)
-    co_return refused(now.error());
+  MUSTER_CO_TRY(now);
   std::function<result<std::vector<absent_config>>()> job = [&] {
     return absent_ones(scan, **now, c.request);
   };
   const auto absent = co_await common::run_on_worker(std::move(job));
-  if (!absent)
-    co_return refused(absent.error());
+  MUSTER_CO_TRY(absent);
   std::string out;
   common::json_out json(out);
   json.object().key("items").array();
@@ -343,8 +339,7 @@ handled list_deleted(context& c) {
   for (std::int32_t count = 0; next != absent->end() && count < *limit;
        ++next) {
     const auto is_written = co_await write_deletion(c, *next, json);
-    if (!is_written)
-      co_return refused(is_written.error());
+    MUSTER_CO_TRY(is_written);
     count += *is_written ? 1 : 0;
   }
   json.end()
@@ -355,19 +350,16 @@ handled list_deleted(context& c) {
 
 handled list_groups(context& c) {
   const auto given = c.request.params().get(names_of(c.request).space);
-  if (const auto fine = check_key(c, {given, {}, {}}); !fine)
-    co_return refuse(fine.error());
+  MUSTER_CO_TRY(check_key(c, {given, {}, {}}));
   const std::string space{space_or_public(given)};
   const auto all = co_await census_of(asker_of(c), space);
-  if (!all)
-    co_return refused(all.error());
+  MUSTER_CO_TRY(all);
   // With narrow permissions every name is checked, so use the worker pool.
   std::function<result<std::string>()> job = [&] {
     return groups_json(**all, c.request.caller);
   };
   auto body = co_await common::run_on_worker(std::move(job));
-  if (!body)
-    co_return refused(body.error());
+  MUSTER_CO_TRY(body);
   co_return data_response(c, std::move(*body));
 }
 

@@ -110,11 +110,9 @@ struct named_change {
 
 awaitable<or_error<named_change>> find_change(context& c, question::Kind kind) {
   const auto key = read_key(c);
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   const auto id = read_id(c, kind == question::CHANGES ? "nid" : "id");
-  if (!id)
-    co_return refuse(id.error());
+  MUSTER_CO_TRY(id);
   named_change out{*key, *id};
   if (origin_of(c.node, *id)
       != model::config_partition(key->space, key->group,
@@ -126,8 +124,7 @@ awaitable<or_error<named_change>> find_change(context& c, question::Kind kind) {
   else
     what.set_id(*id);
   auto found = co_await run_config_query(asker_of(c), what);
-  if (!found)
-    co_return refused(found.error());
+  MUSTER_CO_TRY(found);
   if (!found->rows().empty()) {
     out.author = found->rows(0).name();
     out.row = std::move(*found->mutable_rows(0)->mutable_history());
@@ -148,8 +145,7 @@ or_error<response> no_such_change(const context& c, std::uint64_t id) {
 
 handled show_change(context& c, question::Kind kind) {
   const auto found = co_await find_change(c, kind);
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   // If a config's history has expired, its id does not imply another config.
   if (!found->row)
     co_return no_such_change(c, kind == question::CHANGES ? found->id : 0);
@@ -222,16 +218,13 @@ config_form form_of(const context& c, const key_view& key,
 
 handled list_history(context& c) {
   const auto key = read_key(c);
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   auto which = read_page(c);
-  if (!which)
-    co_return refuse(which.error());
+  MUSTER_CO_TRY(which);
   which->size = std::min(which->size, page_rows_max);
   const auto found = co_await history_page(
       asker_of(c), *key, (which->number - 1) * which->size, which->size);
-  if (!found)
-    co_return refused(found.error());
+  MUSTER_CO_TRY(found);
   std::string out;
   json_out json(out);
   begin_page(json, *which, found->total());
@@ -264,16 +257,14 @@ handled get_previous(context& c) {
 
 handled compare_history(context& c) {
   const auto found = co_await find_change(c, question::CHANGES);
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   if (!found->row)
     co_return no_such_change(c, found->id);
   const auto& row = *found->row;
   result<change_row> other;
   if (row.op() == "U")
     other = co_await version_after(c, found->key, row);
-  if (!other)
-    co_return refused(other.error());
+  MUSTER_CO_TRY(other);
   const bool is_insert = row.op() == "I";
   std::string out;
   json_out json(out);
@@ -287,8 +278,7 @@ handled compare_history(context& c) {
 /// History rows are immutable, so a rollback is one publish of the row.
 handled roll_back(context& c) {
   const auto found = co_await find_change(c, question::CHANGES);
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   if (!found->row)
     co_return refuse(
         {404, wire_code::resource_not_found,

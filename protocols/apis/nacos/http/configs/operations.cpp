@@ -37,10 +37,7 @@ or_error<pb::CapacityName> read_owner(const context& c) {
                             : "The parameter group and tenant cannot be empty "
                               "at the same time");
   }
-  if (const auto fine =
-          check_key(c, {space.value_or(""), group.value_or(""), {}});
-      !fine)
-    return refuse(fine.error());
+  MUSTER_TRY(check_key(c, {space.value_or(""), group.value_or(""), {}}));
   out.set_name(std::string(trim(out.is_namespace() ? *space : *group)));
   return out;
 }
@@ -55,8 +52,7 @@ or_error<capacity_change> read_limits(const context& c) {
     if (blank(c.request.params().get(name)))
       continue;
     const auto number = read_int(c, name, 0);
-    if (!number)
-      return refuse(number.error());
+    MUSTER_TRY(number);
     if (*number < 0)
       return refuse(invalid(std::string(name) + " is negative"));
     (out.*set)(static_cast<std::uint64_t>(*number));
@@ -75,12 +71,10 @@ response done_answer(const context& c, std::string_view text) {
 
 handled get_capacity(context& c) {
   const auto of = read_owner(c);
-  if (!of)
-    co_return refuse(of.error());
+  MUSTER_CO_TRY(of);
   const auto found =
       co_await capacity_of(asker_of(c), *of, parts_of(c).rules.capacity);
-  if (!found)
-    co_return refused(found.error());
+  MUSTER_CO_TRY(found);
   std::string out;
   common::json_out(out)
       .object()
@@ -100,14 +94,13 @@ handled get_capacity(context& c) {
 handled put_capacity(context& c) {
   const auto of = read_owner(c);
   const auto limits = read_limits(c);
-  if (!of || !limits)
-    co_return refuse(of ? limits.error() : of.error());
+  MUSTER_CO_TRY(of);
+  MUSTER_CO_TRY(limits);
   pb::ConfigChange what;
   *what.mutable_capacity() = *limits;
   *what.mutable_capacity()->mutable_of() = *of;
   const auto done = co_await change(asker_of(c), what);
-  if (!done)
-    co_return refused(done.error());
+  MUSTER_CO_TRY(done);
   const std::string kind = of->is_namespace() ? "tenant" : "group";
   co_return wrapped_response(
       c, "true",
@@ -126,8 +119,7 @@ handled catch_up(context& c) {
   for (std::uint64_t p = 1; p <= c.node.facts().partitions; ++p) {
     const frontend::store partition(c.node, c.request.meta, partition_id{p});
     const auto done = co_await partition.barrier();
-    if (!done)
-      co_return refused(done.error());
+    MUSTER_CO_TRY(done);
   }
   co_return done_answer(c, "Local cache updated from store successfully!");
 }
@@ -139,8 +131,7 @@ handled put_log_level(context& c) {
   if (name.empty() || level.empty())
     co_return refuse(
         missing_typed(c, name.empty() ? "logName" : "logLevel", "String"));
-  if (const auto done = c.node.set_log_level(ascii::lower(level)); !done)
-    co_return refused(done.error());
+  MUSTER_CO_TRY(c.node.set_log_level(ascii::lower(level)));
   co_return done_answer(c, "Log level updated successfully! Module: " + name
                                + ", Log Level: " + level);
 }

@@ -1,11 +1,10 @@
 #include "protocols/apis/nacos/http/configs/routes.hpp"
 
-#include <limits>
-
 #include "protocols/apis/nacos/codec/limit_points.hpp"
 #include "protocols/apis/nacos/codec/resource_name.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
 #include "protocols/apis/nacos/http/handlers.hpp"
+#include "protocols/apis/nacos/http/route_builders.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
 
 namespace muster::nacos::configs {
@@ -13,11 +12,9 @@ namespace muster::nacos::configs {
 namespace {
 
 using common::action;
-using common::compat_switch;
 using common::permission;
 using common::resource;
 using common::scope;
-using http::method;
 
 struct permissions {
   scope where;
@@ -36,175 +33,126 @@ struct permissions {
 constexpr permissions in_open{scope::open};
 constexpr permissions in_admin{scope::admin};
 constexpr permissions in_console{scope::console};
-constexpr permission capacity_read{scope::admin, action::read, resource::fixed,
-                                   "/v3/admin/cs/capacity"};
-constexpr permission capacity_write{scope::admin, action::write,
-                                    resource::fixed, "/v3/admin/cs/capacity"};
-constexpr permission operating{scope::admin, action::write, resource::fixed,
-                               "/v3/admin/cs/ops"};
-
-/// Selects the listener's maximum body size.
-constexpr auto any_size = std::numeric_limits<std::size_t>::max();
+constexpr auto capacity_read = admin_reads("/v3/admin/cs/capacity");
+constexpr auto capacity_write = admin_writes("/v3/admin/cs/capacity");
+constexpr auto operating = admin_writes("/v3/admin/cs/ops");
 
 constexpr std::string_view audited_params[] = {
     "ids",     "tenant",       "namespaceId", "group",   "groupName", "quota",
     "maxSize", "maxAggrCount", "maxAggrSize", "logName", "logLevel"};
 
-template <handled (*Handler)(context&)>
-awaitable<response> serve(context& c) {
-  return respond(c, Handler(c));
-}
-
 constexpr common::route rows[] = {
-    {method::get, "/v1/cs/configs/catalog", in_open.read, compat_switch::admin,
-     &serve<get_catalog>},
-    {method::get, "/v1/cs/history", in_open.read, compat_switch::console,
-     &serve<get_history>},
-    {method::get, "/v1/cs/history/previous", in_open.read,
-     compat_switch::console, &serve<get_previous>},
-    {method::get, "/v1/cs/history/configs", in_open.read_all,
-     compat_switch::console, &serve<list_namespace>},
-    {method::get, "/v1/cs/datum", in_open.read, compat_switch::admin,
-     &serve<get_parts>},
-    common::route{method::post, "/v1/cs/datum", in_open.write,
-                  compat_switch::admin, &serve<change_part>, 0, false,
-                  points::config_publish}
+    on_get("/v1/cs/configs/catalog", in_open.read, &serve<get_catalog>),
+    legacy_console(on_get("/v1/cs/history", in_open.read, &serve<get_history>)),
+    legacy_console(
+        on_get("/v1/cs/history/previous", in_open.read, &serve<get_previous>)),
+    legacy_console(on_get("/v1/cs/history/configs", in_open.read_all,
+                          &serve<list_namespace>)),
+    on_get("/v1/cs/datum", in_open.read, &serve<get_parts>),
+    on_post("/v1/cs/datum", in_open.write, &serve<change_part>,
+            points::config_publish)
         .with(common::route_trait::io_thread),
-    common::route{method::del, "/v1/cs/datum", in_open.write,
-                  compat_switch::admin, &serve<change_part>, 0, false,
-                  points::config_publish}
+    on_delete("/v1/cs/datum", in_open.write, &serve<change_part>,
+              points::config_publish)
         .with(common::route_trait::io_thread),
-    common::route{method::get, "/v1/cs/health", common::always_public,
-                  compat_switch::admin, &serve<get_health>}
+    on_get("/v1/cs/health", common::always_public, &serve<get_health>)
         .with(common::route_trait::probe),
 
-    {method::get, "/v2/cs/config/searchDetail", in_open.read,
-     compat_switch::console, &serve<search_configs>},
-    {method::get, "/v2/cs/history", in_open.read, compat_switch::admin,
-     &serve<get_history>},
-    {method::get, "/v2/cs/history/list", in_open.read, compat_switch::admin,
-     &serve<list_history>},
-    {method::get, "/v2/cs/history/previous", in_open.read, compat_switch::admin,
-     &serve<get_previous>},
-    {method::get, "/v2/cs/history/configs", in_open.read_all,
-     compat_switch::admin, &serve<list_namespace>},
-    {method::get, "/v2/cs/history/detail", in_open.read, compat_switch::admin,
-     &serve<compare_history>},
+    legacy_console(on_get("/v2/cs/config/searchDetail", in_open.read,
+                          &serve<search_configs>)),
+    on_get("/v2/cs/history", in_open.read, &serve<get_history>),
+    on_get("/v2/cs/history/list", in_open.read, &serve<list_history>),
+    on_get("/v2/cs/history/previous", in_open.read, &serve<get_previous>),
+    on_get("/v2/cs/history/configs", in_open.read_all, &serve<list_namespace>),
+    on_get("/v2/cs/history/detail", in_open.read, &serve<compare_history>),
 
-    {method::get, "/v3/admin/cs/config", in_admin.read, compat_switch::none,
-     &serve<get_detail>, 0, false, points::config_query},
-    {method::post, "/v3/admin/cs/config", in_admin.write, compat_switch::none,
-     &config_publish_v2, any_size, false, points::config_publish},
-    {method::del, "/v3/admin/cs/config", in_admin.write, compat_switch::none,
-     &config_remove_v2, 0, false, points::config_remove},
-    {method::del, "/v3/admin/cs/config/batch", in_admin.by_ids,
-     compat_switch::none, &serve<remove_by_ids>},
-    {method::del, "/v3/admin/cs/config/batchDelete", in_admin.by_ids,
-     compat_switch::none, &serve<remove_by_ids>},
-    {method::get, "/v3/admin/cs/config/list", in_admin.read,
-     compat_switch::none, &serve<search_configs>},
-    {method::get, "/v3/admin/cs/config/groups", in_admin.somebody,
-     compat_switch::none, &serve<list_groups>},
-    {method::put, "/v3/admin/cs/config/metadata", in_admin.write,
-     compat_switch::none, &serve<put_metadata>},
-    {method::get, "/v3/admin/cs/config/beta", in_admin.read,
-     compat_switch::none, &serve<get_gray>},
-    {method::del, "/v3/admin/cs/config/beta", in_admin.write,
-     compat_switch::none, &serve<stop_gray>},
-    {method::post, "/v3/admin/cs/config/gray", in_admin.write,
-     compat_switch::none, &serve<put_gray>, any_size, false,
-     points::config_publish},
-    {method::get, "/v3/admin/cs/config/gray", in_admin.read,
-     compat_switch::none, &serve<get_gray>},
-    {method::del, "/v3/admin/cs/config/gray", in_admin.write,
-     compat_switch::none, &serve<stop_gray>},
-    {method::get, "/v3/admin/cs/config/gray/info", in_admin.read,
-     compat_switch::none, &serve<get_gray>},
-    {method::get, "/v3/admin/cs/config/gray/list", in_admin.read,
-     compat_switch::none, &serve<list_grays>},
-    {method::get, "/v3/admin/cs/history", in_admin.read, compat_switch::none,
-     &serve<get_history>},
-    {method::get, "/v3/admin/cs/history/list", in_admin.read,
-     compat_switch::none, &serve<list_history>},
-    {method::get, "/v3/admin/cs/history/previous", in_admin.read,
-     compat_switch::none, &serve<get_previous>},
-    {method::get, "/v3/admin/cs/history/configs", in_admin.read_all,
-     compat_switch::none, &serve<list_namespace>},
-    {method::get, "/v3/admin/cs/history/deleted", in_admin.somebody,
-     compat_switch::none, &serve<list_deleted>},
-    {method::post, "/v3/admin/cs/history/rollback", in_admin.write,
-     compat_switch::none, &serve<roll_back>, 0, false, points::config_publish},
+    on_get("/v3/admin/cs/config", in_admin.read, &serve<get_detail>,
+           points::config_query),
+    on_post("/v3/admin/cs/config", in_admin.write, &config_publish_v2,
+            points::config_publish, any_size),
+    on_delete("/v3/admin/cs/config", in_admin.write, &config_remove_v2,
+              points::config_remove),
+    on_delete("/v3/admin/cs/config/batch", in_admin.by_ids,
+              &serve<remove_by_ids>),
+    on_delete("/v3/admin/cs/config/batchDelete", in_admin.by_ids,
+              &serve<remove_by_ids>),
+    on_get("/v3/admin/cs/config/list", in_admin.read, &serve<search_configs>),
+    on_get("/v3/admin/cs/config/groups", in_admin.somebody,
+           &serve<list_groups>),
+    on_put("/v3/admin/cs/config/metadata", in_admin.write,
+           &serve<put_metadata>),
+    on_get("/v3/admin/cs/config/beta", in_admin.read, &serve<get_gray>),
+    on_delete("/v3/admin/cs/config/beta", in_admin.write, &serve<stop_gray>),
+    on_post("/v3/admin/cs/config/gray", in_admin.write, &serve<put_gray>,
+            points::config_publish, any_size),
+    on_get("/v3/admin/cs/config/gray", in_admin.read, &serve<get_gray>),
+    on_delete("/v3/admin/cs/config/gray", in_admin.write, &serve<stop_gray>),
+    on_get("/v3/admin/cs/config/gray/info", in_admin.read, &serve<get_gray>),
+    on_get("/v3/admin/cs/config/gray/list", in_admin.read, &serve<list_grays>),
+    on_get("/v3/admin/cs/history", in_admin.read, &serve<get_history>),
+    on_get("/v3/admin/cs/history/list", in_admin.read, &serve<list_history>),
+    on_get("/v3/admin/cs/history/previous", in_admin.read,
+           &serve<get_previous>),
+    on_get("/v3/admin/cs/history/configs", in_admin.read_all,
+           &serve<list_namespace>),
+    on_get("/v3/admin/cs/history/deleted", in_admin.somebody,
+           &serve<list_deleted>),
+    on_post("/v3/admin/cs/history/rollback", in_admin.write, &serve<roll_back>,
+            points::config_publish),
 
-    {method::get, "/v3/console/cs/config", in_console.read, compat_switch::none,
-     &serve<get_detail>, 0, false, points::config_query},
-    {method::post, "/v3/console/cs/config", in_console.write,
-     compat_switch::none, &config_publish_v2, any_size, false,
-     points::config_publish},
-    {method::del, "/v3/console/cs/config", in_console.write,
-     compat_switch::none, &config_remove_v2, 0, false, points::config_remove},
-    {method::del, "/v3/console/cs/config/batchDelete", in_console.by_ids,
-     compat_switch::none, &serve<remove_by_ids>},
-    {method::get, "/v3/console/cs/config/list", in_console.read,
-     compat_switch::none, &serve<search_configs>},
-    {method::get, "/v3/console/cs/config/searchDetail", in_console.read,
-     compat_switch::none, &serve<search_configs>},
-    {method::get, "/v3/console/search", in_console.somebody,
-     compat_switch::none, &serve<search_everywhere>},
-    {method::get, "/v3/console/cs/config/groups", in_console.somebody,
-     compat_switch::none, &serve<list_groups>},
-    {method::put, "/v3/console/cs/config/metadata", in_console.write,
-     compat_switch::none, &serve<put_metadata>},
-    {method::get, "/v3/console/cs/config/beta", in_console.read,
-     compat_switch::none, &serve<get_gray>},
-    {method::del, "/v3/console/cs/config/beta", in_console.write,
-     compat_switch::none, &serve<stop_gray>},
-    {method::post, "/v3/console/cs/config/gray", in_console.write,
-     compat_switch::none, &serve<put_gray>, any_size, false,
-     points::config_publish},
-    {method::get, "/v3/console/cs/config/gray", in_console.read,
-     compat_switch::none, &serve<get_gray>},
-    {method::del, "/v3/console/cs/config/gray", in_console.write,
-     compat_switch::none, &serve<stop_gray>},
-    {method::get, "/v3/console/cs/config/gray/list", in_console.read,
-     compat_switch::none, &serve<list_grays>},
-    {method::get, "/v3/console/cs/history", in_console.read,
-     compat_switch::none, &serve<get_history>},
-    {method::get, "/v3/console/cs/history/list", in_console.read,
-     compat_switch::none, &serve<list_history>},
-    {method::get, "/v3/console/cs/history/previous", in_console.read,
-     compat_switch::none, &serve<get_previous>},
-    {method::get, "/v3/console/cs/history/configs", in_console.read_all,
-     compat_switch::none, &serve<list_namespace>},
-    {method::get, "/v3/console/cs/history/deleted", in_console.somebody,
-     compat_switch::none, &serve<list_deleted>},
-    {method::post, "/v3/console/cs/history/rollback", in_console.write,
-     compat_switch::none, &serve<roll_back>, 0, false, points::config_publish},
+    on_get("/v3/console/cs/config", in_console.read, &serve<get_detail>,
+           points::config_query),
+    on_post("/v3/console/cs/config", in_console.write, &config_publish_v2,
+            points::config_publish, any_size),
+    on_delete("/v3/console/cs/config", in_console.write, &config_remove_v2,
+              points::config_remove),
+    on_delete("/v3/console/cs/config/batchDelete", in_console.by_ids,
+              &serve<remove_by_ids>),
+    on_get("/v3/console/cs/config/list", in_console.read,
+           &serve<search_configs>),
+    on_get("/v3/console/cs/config/searchDetail", in_console.read,
+           &serve<search_configs>),
+    on_get("/v3/console/search", in_console.somebody,
+           &serve<search_everywhere>),
+    on_get("/v3/console/cs/config/groups", in_console.somebody,
+           &serve<list_groups>),
+    on_put("/v3/console/cs/config/metadata", in_console.write,
+           &serve<put_metadata>),
+    on_get("/v3/console/cs/config/beta", in_console.read, &serve<get_gray>),
+    on_delete("/v3/console/cs/config/beta", in_console.write,
+              &serve<stop_gray>),
+    on_post("/v3/console/cs/config/gray", in_console.write, &serve<put_gray>,
+            points::config_publish, any_size),
+    on_get("/v3/console/cs/config/gray", in_console.read, &serve<get_gray>),
+    on_delete("/v3/console/cs/config/gray", in_console.write,
+              &serve<stop_gray>),
+    on_get("/v3/console/cs/config/gray/list", in_console.read,
+           &serve<list_grays>),
+    on_get("/v3/console/cs/history", in_console.read, &serve<get_history>),
+    on_get("/v3/console/cs/history/list", in_console.read,
+           &serve<list_history>),
+    on_get("/v3/console/cs/history/previous", in_console.read,
+           &serve<get_previous>),
+    on_get("/v3/console/cs/history/configs", in_console.read_all,
+           &serve<list_namespace>),
+    on_get("/v3/console/cs/history/deleted", in_console.somebody,
+           &serve<list_deleted>),
+    on_post("/v3/console/cs/history/rollback", in_console.write,
+            &serve<roll_back>, points::config_publish),
 
-    {method::get, "/v1/cs/capacity", capacity_read, compat_switch::admin,
-     &serve<get_capacity>},
-    {method::post, "/v1/cs/capacity", capacity_write, compat_switch::admin,
-     &serve<put_capacity>},
-    {method::post, "/v1/cs/ops/localCache", operating, compat_switch::admin,
-     &serve<catch_up>},
-    {method::put, "/v1/cs/ops/log", operating, compat_switch::admin,
-     &serve<put_log_level>},
-    {method::get, "/v1/cs/ops/derby", operating, compat_switch::admin,
-     &serve<refuse_derby>},
-    {method::post, "/v1/cs/ops/data/removal", operating, compat_switch::admin,
-     &serve<refuse_derby>},
+    on_get("/v1/cs/capacity", capacity_read, &serve<get_capacity>),
+    on_post("/v1/cs/capacity", capacity_write, &serve<put_capacity>),
+    on_post("/v1/cs/ops/localCache", operating, &serve<catch_up>),
+    on_put("/v1/cs/ops/log", operating, &serve<put_log_level>),
+    on_get("/v1/cs/ops/derby", operating, &serve<refuse_derby>),
+    on_post("/v1/cs/ops/data/removal", operating, &serve<refuse_derby>),
 
-    {method::get, "/v3/admin/cs/capacity", capacity_read, compat_switch::none,
-     &serve<get_capacity>},
-    {method::post, "/v3/admin/cs/capacity", capacity_write, compat_switch::none,
-     &serve<put_capacity>},
-    {method::post, "/v3/admin/cs/ops/localCache", operating,
-     compat_switch::none, &serve<catch_up>},
-    {method::put, "/v3/admin/cs/ops/log", operating, compat_switch::none,
-     &serve<put_log_level>},
-    {method::get, "/v3/admin/cs/ops/derby", operating, compat_switch::none,
-     &serve<refuse_derby>},
-    {method::post, "/v3/admin/cs/ops/derby/import", operating,
-     compat_switch::none, &serve<refuse_derby>},
+    on_get("/v3/admin/cs/capacity", capacity_read, &serve<get_capacity>),
+    on_post("/v3/admin/cs/capacity", capacity_write, &serve<put_capacity>),
+    on_post("/v3/admin/cs/ops/localCache", operating, &serve<catch_up>),
+    on_put("/v3/admin/cs/ops/log", operating, &serve<put_log_level>),
+    on_get("/v3/admin/cs/ops/derby", operating, &serve<refuse_derby>),
+    on_post("/v3/admin/cs/ops/derby/import", operating, &serve<refuse_derby>),
 };
 
 /// A star in a search is matched only by a star in a permission, so a caller

@@ -59,8 +59,7 @@ or_error<void> check_presence(const context& c) {
 }
 
 or_error<search_request> read_search(const context& c) {
-  if (const auto fine = check_presence(c); !fine)
-    return refuse(fine.error());
+  MUSTER_TRY(check_presence(c));
   const auto names = names_of(c.request);
   const auto given = [&c](std::string_view name) {
     const auto text = c.request.params().get(name);
@@ -80,18 +79,15 @@ or_error<search_request> read_search(const context& c) {
   read_ignore_case(c, out);
   const auto exact = out.is_blur ? key_view{out.space, {}, {}}
                                  : key_view{out.space, out.group, out.data_id};
-  if (const auto fine = check_key(c, exact); !fine)
-    return refuse(fine.error());
+  MUSTER_TRY(check_key(c, exact));
   return out;
 }
 
 awaitable<or_error<std::optional<stored_config>>> find_named(context& c) {
   const auto key = read_key(c);
-  if (!key)
-    co_return refuse(key.error());
+  MUSTER_CO_TRY(key);
   auto found = co_await find(asker_of(c), *key);
-  if (!found)
-    co_return refused(found.error());
+  MUSTER_CO_TRY(found);
   co_return std::move(*found);
 }
 
@@ -134,8 +130,7 @@ void read_ignore_case(const context& c, search_request& wanted) {
 
 handled get_detail(context& c) {
   const auto found = co_await find_named(c);
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   if (!*found && is_in(c, dialect::admin))
     co_return refuse({404, wire_code::resource_not_found,
                       "Config not exist, please publish Config first."});
@@ -152,8 +147,7 @@ handled get_detail(context& c) {
     json.member("revision", std::to_string(record.revision()));
   if (with_revision || is_in(c, dialect::console)) {
     const auto reason = co_await read_only_reason(c, (*found)->key.view());
-    if (!reason)
-      co_return refused(reason.error());
+    MUSTER_CO_TRY(reason);
     if (!reason->empty())
       json.member("readOnlyReason", *reason);
   }
@@ -165,8 +159,7 @@ handled get_detail(context& c) {
 
 handled get_catalog(context& c) {
   const auto found = co_await find_named(c);
-  if (!found)
-    co_return refuse(found.error());
+  MUSTER_CO_TRY(found);
   if (!*found)
     co_return wrapped_response(c, "null");
   const auto& record = (*found)->record;
@@ -182,11 +175,9 @@ handled get_catalog(context& c) {
 
 handled search_configs(context& c) {
   auto wanted = read_search(c);
-  if (!wanted)
-    co_return refuse(wanted.error());
+  MUSTER_CO_TRY(wanted);
   const auto which = read_page(c);
-  if (!which)
-    co_return refuse(which.error());
+  MUSTER_CO_TRY(which);
   if (wanted->is_blur)
     blur_searches().add();
   // Scripts request a huge page to get everything. That is allowed as long as
@@ -194,8 +185,7 @@ handled search_configs(context& c) {
   wanted->offset = (which->number - 1) * which->size;
   wanted->limit = std::min(which->size, rows_max);
   const auto found = co_await search(asker_of(c), *wanted);
-  if (!found)
-    co_return refused(found.error());
+  MUSTER_CO_TRY(found);
   if (which->size > rows_max && found->total > wanted->offset + rows_max)
     co_return refuse(
         invalid("pageSize must be at most " + std::to_string(rows_max)));
@@ -217,8 +207,7 @@ handled list_namespace(context& c) {
   const auto space = c.request.params().find(name);
   if (!space)
     co_return refuse(missing_typed(c, name, "String"));
-  if (const auto fine = check_key(c, {*space, {}, {}}); !fine)
-    co_return refuse(fine.error());
+  MUSTER_CO_TRY(check_key(c, {*space, {}, {}}));
   search_request all;
   all.space = space_or_public(*space);
   all.limit = listed_at_once;
@@ -227,8 +216,7 @@ handled list_namespace(context& c) {
   json.array();
   for (std::uint64_t total = 1; all.offset < total; all.offset += all.limit) {
     const auto found = co_await search(asker_of(c), all);
-    if (!found)
-      co_return refused(found.error());
+    MUSTER_CO_TRY(found);
     total = found->total;
     if (total > listed_rows_max)
       co_return refuse(invalid("the namespace has over "

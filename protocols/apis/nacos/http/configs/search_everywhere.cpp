@@ -187,8 +187,7 @@ awaitable<result<void>> find_services(context& c, bool by_address,
           comparisons += match_service(c, *slot, pattern, by_address, found);
     };
     const auto ran = co_await common::offload(std::move(scan));
-    if (!ran)
-      co_return ran;
+    MUSTER_CO_TRY(ran);
     if (comparisons >= comparisons_max) {
       found.is_complete = false;
       break;
@@ -216,8 +215,7 @@ handled search_everywhere(context& c) {
   else
     co_return refuse(
         invalid("kind must be config, application, service or instance"));
-  if (!done)
-    co_return refused(done.error());
+  MUSTER_CO_TRY(done);
   co_return data_response(c, found.to_json());
 }
 

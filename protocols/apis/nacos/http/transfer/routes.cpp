@@ -1,6 +1,5 @@
 #include "protocols/apis/nacos/http/transfer/routes.hpp"
 
-#include <limits>
 #include <map>
 
 #include "actors/core/base/utc_text.hpp"
@@ -9,6 +8,8 @@
 #include "protocols/apis/nacos/configs/content_check.hpp"
 #include "protocols/apis/nacos/http/configs/handlers.hpp"
 #include "protocols/apis/nacos/http/read.hpp"
+#include "protocols/apis/nacos/http/respond.hpp"
+#include "protocols/apis/nacos/http/route_builders.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/apis/nacos/http/transfer/bulk.hpp"
 #include "protocols/apis/nacos/http/transfer/preview.hpp"
@@ -84,24 +85,8 @@ response say(const context& c, const verdict& what, std::string_view cause = {},
     answer.content_type = json_utf8_type;
     return answer;
   }
-  std::string body;
-  json_out(body)
-      .object()
-      .member("code", what.code)
-      .member("message", message)
-      .member_raw("data", data)
-      .end();
-  return json_reply(std::move(body));
-}
-
-response refused(const context& c, const api_error& why) {
-  const auto is_v1 = dialect_of(c.request).is_v1;
-  return error_reply(is_v1 ? family::config_v1 : family::envelope, c.request,
-                     why);
-}
-
-response refused(const context& c, const error& why) {
-  return refused(c, to_api_error(why));
+  return json_reply(
+      envelope_body(static_cast<wire_code>(what.code), message, data));
 }
 
 void write_names(json_out& out, std::string_view name,
@@ -171,21 +156,18 @@ or_error<destination> read_destination(const context& c,
   return to;
 }
 
-awaitable<response> preview(context& c, const transfer_batch& sent,
-                            const destination& to) {
+handled preview(context& c, const transfer_batch& sent, const destination& to) {
   const auto content_from = configs::read_int(c, "contentFrom", 0);
   if (!content_from || *content_from < 0)
-    co_return refused(c, invalid("contentFrom must be a number from 0 up"));
+    co_return refuse(invalid("contentFrom must be a number from 0 up"));
   const auto targets = co_await read_targets(c, sent.configs, to);
-  if (!targets)
-    co_return refused(c, targets.error());
+  MUSTER_CO_TRY(targets);
   std::function<result<std::string>()> job = [&] {
     return preview_json(sent, *targets, to,
                         static_cast<std::size_t>(*content_from));
   };
   const auto data = co_await common::run_on_worker(std::move(job));
-  if (!data)
-    co_return refused(c, data.error());
+  MUSTER_CO_TRY(data);
   co_return envelope(*data);
 }
 
@@ -195,14 +177,12 @@ awaitable<or_error<void>> hold_to_preview(context& c, transfer_batch& sent,
                                           const destination& to,
                                           std::string_view expected) {
   const auto targets = co_await read_targets(c, sent.configs, to);
-  if (!targets)
-    co_return refuse(to_api_error(targets.error()));
+  MUSTER_CO_TRY(targets);
   std::function<result<std::string>()> job = [&] {
     return preview_digest(sent.configs, *targets, to);
   };
   const auto digest = co_await common::run_on_worker(std::move(job));
-  if (!digest)
-    co_return refuse(to_api_error(digest.error()));
+  MUSTER_CO_TRY(digest);
   if (*digest != expected)
     co_return refuse(
         {409, wire_code::resource_conflict,
@@ -213,20 +193,18 @@ awaitable<or_error<void>> hold_to_preview(context& c, transfer_batch& sent,
 }
 
 /// Nothing is written until all configs have been checked.
-awaitable<response> ship(context& c, transfer_batch& sent,
-                         const destination& to, const verdict& success) {
+handled ship(context& c, transfer_batch& sent, const destination& to,
+             const verdict& success) {
   std::function<result<void>()> check = [&] {
     return check_all(sent.configs, to);
   };
   const auto fine = co_await common::run_on_worker(std::move(check));
-  if (!fine)
-    co_return refused(c, fine.error());
+  MUSTER_CO_TRY(fine);
   if (c.row->pattern.ends_with("/preview"))
     co_return co_await preview(c, sent, to);
   if (const auto digest = c.request.params().find("previewDigest")) {
     const auto held = co_await hold_to_preview(c, sent, to, *digest);
-    if (!held)
-      co_return refused(c, held.error());
+    MUSTER_CO_TRY(held);
   }
   const auto done = co_await deliver(c, sent.configs, to);
   c.request.change_details.add("written", std::to_string(done.written));
@@ -248,16 +226,14 @@ std::string why_empty(const transfer_batch& sent) {
          + " is not a <group>/<dataId> file that matches the metadata";
 }
 
-awaitable<response> import_configs(context& c) {
+handled import_configs(context& c) {
   const auto to = read_destination(c, dialect_of(c.request).import_space);
-  if (!to)
-    co_return refused(c, to.error());
+  MUSTER_CO_TRY(to);
   const auto file = uploaded(c.request);
   if (file.empty())
     co_return say(c, no_data, {}, "{}");
   const auto is_known = co_await space_exists(c, to->space);
-  if (!is_known)
-    co_return refused(c, is_known.error());
+  MUSTER_CO_TRY(is_known);
   if (!*is_known)
     co_return say(c, no_space);
   const auto* fault = &bad_archive;
@@ -271,8 +247,7 @@ awaitable<response> import_configs(context& c) {
   auto sent = co_await common::run_on_worker(std::move(job));
   if (!sent && sent.error().code == errc::invalid_argument)
     co_return say(c, *fault, sent.error().message);
-  if (!sent)
-    co_return refused(c, sent.error());
+  MUSTER_CO_TRY(sent);
   if (sent->configs.empty())
     co_return say(c, no_data, why_empty(*sent));
   co_return co_await ship(c, *sent, *to, imported);
@@ -290,8 +265,7 @@ or_error<std::vector<clone_order>> read_orders(const http::request& request) {
   const auto& names = dialect_of(request);
   const auto body =
       common::parse_json(request.body, {.text_bytes_max = clone_bytes_max});
-  if (!body)
-    return refuse(to_api_error(body.error()));
+  MUSTER_TRY(body);
   if (!(*body)->is(common::json_kind::array)
       || (*body)->items().size() > configs::rows_max)
     return refuse(invalid("the body must be a list of at most "
@@ -337,31 +311,27 @@ copies_of(const std::vector<configs::stored_config>& originals,
   return out;
 }
 
-awaitable<response> clone_configs(context& c) {
+handled clone_configs(context& c) {
   const auto& names = dialect_of(c.request);
   if (!c.request.params().find(names.clone_space)) {
     const auto why = names.is_v1 ? missing_servlet(names.clone_space)
                                  : missing_argument(names.clone_space);
-    co_return refused(c, why);
+    co_return refuse(why);
   }
   const auto to = read_destination(c, names.clone_space);
-  if (!to)
-    co_return refused(c, to.error());
+  MUSTER_CO_TRY(to);
   const auto orders = read_orders(c.request);
-  if (!orders)
-    co_return refused(c, orders.error());
+  MUSTER_CO_TRY(orders);
   if (orders->empty())
     co_return say(c, none_chosen);
   const auto is_known = co_await space_exists(c, to->space);
-  if (!is_known)
-    co_return refused(c, is_known.error());
+  MUSTER_CO_TRY(is_known);
   if (!*is_known)
     co_return say(c, no_space);
   std::vector<std::uint64_t> ids(orders->size());
   std::ranges::transform(*orders, ids.begin(), &clone_order::id);
   const auto originals = co_await collect(c, ids);
-  if (!originals)
-    co_return refused(c, originals.error());
+  MUSTER_CO_TRY(originals);
   if (originals->empty())
     co_return say(c, no_data);
   for (const auto& one : *originals)
@@ -371,8 +341,7 @@ awaitable<response> clone_configs(context& c) {
     return copies_of(*originals, *orders);
   };
   auto sent = co_await common::run_on_worker(std::move(job));
-  if (!sent)
-    co_return refused(c, sent.error());
+  MUSTER_CO_TRY(sent);
   co_return co_await ship(c, *sent, *to, cloned);
 }
 
@@ -394,8 +363,7 @@ awaitable<or_error<std::vector<std::uint64_t>>> chosen_ids(context& c) {
   wanted.content = params.get("configDetail");
   configs::read_ignore_case(c, wanted);
   auto found = co_await find_ids(c, std::move(wanted));
-  if (!found)
-    co_return refuse(to_api_error(found.error()));
+  MUSTER_CO_TRY(found);
   co_return std::move(*found);
 }
 
@@ -425,13 +393,11 @@ response attachment(const context& c, std::string bytes) {
   return answer;
 }
 
-awaitable<response> export_configs(context& c) {
+handled export_configs(context& c) {
   const auto ids = co_await chosen_ids(c);
-  if (!ids)
-    co_return refused(c, ids.error());
+  MUSTER_CO_TRY(ids);
   auto stored = co_await collect(c, *ids);
-  if (!stored)
-    co_return refused(c, stored.error());
+  MUSTER_CO_TRY(stored);
   const auto is_older = dialect_of(c.request).is_v1
                         && c.request.params().get("exportV2") != "true";
   std::function<result<std::string>()> job = [&] {
@@ -439,8 +405,7 @@ awaitable<response> export_configs(context& c) {
                       is_older ? metadata_form::lines : metadata_form::yaml);
   };
   auto bytes = co_await common::run_on_worker(std::move(job));
-  if (!bytes)
-    co_return refused(c, bytes.error());
+  MUSTER_CO_TRY(bytes);
   co_return attachment(c, std::move(*bytes));
 }
 
@@ -460,7 +425,7 @@ std::optional<response> publish_refusal(context& c) {
   return envelope(data);
 }
 
-awaitable<response> validate(context& c) {
+handled validate(context& c) {
   const auto& params = c.request.params();
   const bool as_publish = params.get("asPublish") == "true";
   if (auto refusal = as_publish ? publish_refusal(c) : std::nullopt)
@@ -471,18 +436,16 @@ awaitable<response> validate(context& c) {
   form.type = params.get("type");
   form.content = params.get("content");
   if (blank(form.content))
-    co_return refused(c, missing_form("content"));
+    co_return refuse(missing_form("content"));
   if (java_length(form.content) > rules.content_length_max)
-    co_return refused(
-        c, invalid("the content exceeds the size limit of a config"));
+    co_return refuse(invalid("the content exceeds the size limit of a config"));
   const auto of = configs::syntax_to_check(form, rules, true);
   if (as_publish && !common::syntax_named(form.type))
     co_return envelope(R"({"valid":true})");
   if (!of)
-    co_return refused(c, invalid(std::string{configs::nothing_to_check}));
+    co_return refuse(invalid(std::string{configs::nothing_to_check}));
   const auto fault = co_await configs::find_fault(*of, form.content);
-  if (!fault)
-    co_return refused(c, fault.error());
+  MUSTER_CO_TRY(fault);
   std::string data;
   json_out out(data);
   out.object().member("valid", !fault->has_value());
@@ -495,22 +458,20 @@ awaitable<response> validate(context& c) {
 // -- routes -------------------------------------------------------------------
 
 /// Each transfer holds its configs in memory, so only a few run at once.
-awaitable<response> if_there_is_room(context& c, common::handler call) {
+handled if_there_is_room(context& c, handled (*call)(context&)) {
   constexpr std::size_t at_once_max = 4;
   static common::permits running(at_once_max);
   const common::held_permit turn(running);
-  if (!turn) {
-    const error busy{
+  if (!turn)
+    co_return fail(
         errc::resource_exhausted,
-        "too many imports, exports and clones are running; try again later"};
-    co_return refused(c, busy);
-  }
+        "too many imports, exports and clones are running; try again later");
   co_return co_await call(c);
 }
 
-template <common::handler Call>
+template <auto Call>
 awaitable<response> bounded(context& c) {
-  return if_there_is_room(c, Call);
+  return respond(c, if_there_is_room(c, Call));
 }
 
 /// Returns the resource that admits the request. The permission for each config
@@ -551,9 +512,6 @@ constexpr common::route preview_row(std::string_view path, common::handler call,
   return row;
 }
 
-/// Only the listener's body limit applies.
-constexpr auto any_size = std::numeric_limits<std::size_t>::max();
-
 constexpr common::route table[] = {
     row_of(method::get, "/v3/admin/cs/config/export", action::read,
            &bounded<&export_configs>),
@@ -562,7 +520,7 @@ constexpr common::route table[] = {
     row_of(method::post, "/v3/admin/cs/config/clone", action::write,
            &bounded<&clone_configs>, clone_bytes_max),
     row_of(method::post, "/v3/admin/cs/config/validate", action::read,
-           &validate, any_size),
+           &serve<validate>, any_size),
     row_of(method::get, "/v3/console/cs/config/export2", action::read,
            &bounded<&export_configs>),
     // This is Batata's name for the same route.
@@ -577,7 +535,7 @@ constexpr common::route table[] = {
     preview_row("/v3/console/cs/config/clone/preview", &bounded<&clone_configs>,
                 clone_bytes_max),
     row_of(method::post, "/v3/console/cs/config/validate", action::read,
-           &validate, any_size),
+           &serve<validate>, any_size),
 };
 
 } // namespace
