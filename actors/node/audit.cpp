@@ -7,58 +7,12 @@
 #include <utility>
 #include <vector>
 
-#include <prometheus/metric_family.h>
-
 #include "actors/node/accounts.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 #include "storage/journal/line_file.hpp"
 #include "storage/rocksdb/audit_table.hpp"
 
 namespace muster {
-
-namespace {
-
-using prometheus::ClientMetric;
-using prometheus::MetricFamily;
-using prometheus::MetricType;
-
-class audit_collector final : public prometheus::Collectable {
-public:
-  explicit audit_collector(std::shared_ptr<const audit::journal> of)
-      : of_(std::move(of)) {}
-
-  std::vector<MetricFamily> Collect() const override {
-    const auto& now = of_->figures();
-    MetricFamily records{"muster_audit_records_total",
-                         "Audit records created",
-                         MetricType::Counter,
-                         {counter(now.records)}};
-    MetricFamily lost{"muster_audit_lost_total",
-                      "Audit records lost because the queue was full or a "
-                      "write to the table or file failed",
-                      MetricType::Counter,
-                      {}};
-    for (const auto& [where, count] : {std::pair{"queue", &now.lost_full},
-                                       {"table", &now.lost_table},
-                                       {"file", &now.lost_file}}) {
-      auto one = counter(*count);
-      one.label = {{"where", where}};
-      lost.metric.push_back(std::move(one));
-    }
-    return {std::move(records), std::move(lost)};
-  }
-
-private:
-  static ClientMetric counter(const std::atomic<std::uint64_t>& value) {
-    ClientMetric out;
-    out.counter.value =
-        static_cast<double>(value.load(std::memory_order_relaxed));
-    return out;
-  }
-
-  const std::shared_ptr<const audit::journal> of_;
-};
-
-} // namespace
 
 std::shared_ptr<audit::journal> open_audit(const settings& s) {
   if (!s.audit.enabled.value_or(switches_of(s).any()))
@@ -80,7 +34,18 @@ std::shared_ptr<audit::journal> open_audit(const settings& s) {
 
 std::shared_ptr<prometheus::Collectable>
 audit_metrics(std::shared_ptr<const audit::journal> of) {
-  return std::make_shared<audit_collector>(std::move(of));
+  return common::make_collector([of](common::metric_list& out) {
+    const auto& now = of->figures();
+    out.counter("muster_audit_records_total", "Audit records created",
+                static_cast<double>(now.records));
+    for (const auto& [where, count] : {std::pair{"queue", &now.lost_full},
+                                       {"table", &now.lost_table},
+                                       {"file", &now.lost_file}})
+      out.counter("muster_audit_lost_total",
+                  "Audit records lost because the queue was full or a "
+                  "write to the table or file failed",
+                  static_cast<double>(*count), {{"where", where}});
+  });
 }
 
 } // namespace muster

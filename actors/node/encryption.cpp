@@ -4,19 +4,15 @@
 #include <utility>
 #include <vector>
 
-#include <prometheus/metric_family.h>
 #include <spdlog/spdlog.h>
 
 #include "actors/node/settings/text_file.hpp"
+#include "protocols/base/metrics/metric_list.hpp"
 #include "storage/rocksdb/sealing/resealer.hpp"
 
 namespace muster {
 
 namespace {
-
-using prometheus::ClientMetric;
-using prometheus::MetricFamily;
-using prometheus::MetricType;
 
 result<storage::key_ring> read_ring(const std::string& path) {
   const std::string setting = "config.encryption.key-file: ";
@@ -40,40 +36,6 @@ void report_outcome(const result<std::string>& only_key) {
                   "key file while this is retried: {}",
                   only_key.error().message);
 }
-
-class encryption_collector final : public prometheus::Collectable {
-public:
-  explicit encryption_collector(const storage::seals& of) : of_(of) {}
-
-  std::vector<MetricFamily> Collect() const override {
-    const auto in_use = of_.now();
-    std::vector<ClientMetric> needed;
-    for (const auto& key : in_use->keys) {
-      auto& one = needed.emplace_back();
-      one.label = {{"key", key.name()}};
-      one.gauge.value = 1;
-    }
-    ClientMetric pending;
-    pending.gauge.value = in_use->is_settled() ? 0 : 1;
-    ClientMetric resealed;
-    resealed.counter.value = static_cast<double>(of_.resealed.load());
-    return {{"muster_encryption_key_needed",
-             "1 for each encryption key that this node needs in order to start",
-             MetricType::Gauge, std::move(needed)},
-            {"muster_encryption_pending",
-             "1 while values that are unencrypted or use an older key may be "
-             "on disk",
-             MetricType::Gauge,
-             {pending}},
-            {"muster_encryption_rewrapped_total",
-             "Stored values that were re-encrypted",
-             MetricType::Counter,
-             {resealed}}};
-  }
-
-private:
-  const storage::seals& of_;
-};
 
 } // namespace
 
@@ -110,7 +72,21 @@ void renew_keys(const settings& s, storage::resealer& of) {
 
 std::shared_ptr<prometheus::Collectable>
 encryption_metrics(const storage::resealer& of) {
-  return std::make_shared<encryption_collector>(of.keys());
+  return common::make_collector([&seals = of.keys()](common::metric_list& out) {
+    const auto in_use = seals.now();
+    for (const auto& key : in_use->keys)
+      out.gauge(
+          "muster_encryption_key_needed",
+          "1 for each encryption key that this node needs in order to start", 1,
+          {{"key", key.name()}});
+    out.gauge("muster_encryption_pending",
+              "1 while values that are unencrypted or use an older key may be "
+              "on disk",
+              in_use->is_settled() ? 0 : 1);
+    out.counter("muster_encryption_rewrapped_total",
+                "Stored values that were re-encrypted",
+                static_cast<double>(seals.resealed.load()));
+  });
 }
 
 } // namespace muster

@@ -23,20 +23,6 @@ namespace muster::memquorum {
 
 namespace {
 
-class raft_collector final : public prometheus::Collectable {
-public:
-  explicit raft_collector(const api::node& node) : node_(node) {}
-
-  std::vector<prometheus::MetricFamily> Collect() const override {
-    common::metric_list out;
-    add_raft_metrics(node_, out);
-    return out.take();
-  }
-
-private:
-  const api::node& node_;
-};
-
 process_calls process_calls_of(const frontend::module_context& context) {
   const auto process = context.process;
   const auto shut_down = [process] {
@@ -96,7 +82,10 @@ public:
     shared_->tables = context.tables;
     shared_->first_log_level = context.configured_log_level;
     shared_->process = process_calls_of(context);
-    metrics_ = std::make_shared<raft_collector>(context.jobs.node);
+    metrics_ = common::make_collector(
+        [&node = context.jobs.node](common::metric_list& out) {
+          add_raft_metrics(node, out);
+        });
     context.metrics->add(metrics_);
 
     const auto& own = context.settings.of<api_settings>();
@@ -170,7 +159,7 @@ public:
 
 private:
   std::shared_ptr<api_context> shared_;
-  std::shared_ptr<raft_collector> metrics_;
+  std::shared_ptr<prometheus::Collectable> metrics_;
   std::shared_ptr<const void> kafka_;
   std::optional<presence> presence_;
 };

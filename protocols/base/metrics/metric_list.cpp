@@ -22,7 +22,24 @@ bool has_all(const metric_list::series& one, const metric_labels& wanted) {
   });
 }
 
+struct function_collector final : prometheus::Collectable {
+  metric_list::families Collect() const override {
+    metric_list out;
+    collect(out);
+    return out.take();
+  }
+
+  std::function<void(metric_list&)> collect;
+};
+
 } // namespace
+
+std::shared_ptr<prometheus::Collectable>
+make_collector(std::function<void(metric_list&)> collect) {
+  auto out = std::make_shared<function_collector>();
+  out->collect = std::move(collect);
+  return out;
+}
 
 std::string_view label_of(const prometheus::ClientMetric& series,
                           std::string_view name) noexcept {

@@ -1,10 +1,13 @@
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include <prometheus/collectable.h>
 #include <prometheus/metric_family.h>
 
 #include "actors/api/tallies.hpp"
@@ -53,5 +56,9 @@ public:
 private:
   families all_;
 };
+
+/// A metric source that calls `collect` at each scrape, on any thread.
+std::shared_ptr<prometheus::Collectable>
+make_collector(std::function<void(metric_list&)> collect);
 
 } // namespace muster::common

@@ -1,5 +1,6 @@
 #include "protocols/apis/k8s/sync/status.hpp"
 
+#include <functional>
 #include <utility>
 
 #include "actors/api/node.hpp"
@@ -122,42 +123,33 @@ constexpr common::route rows[] = {
     {http::method::post, "/v1/k8s/prune", may(common::action::write),
      common::compat_switch::none, &frontend::json_handler<prune>}};
 
-class collector final : public prometheus::Collectable {
-public:
-  explicit collector(std::shared_ptr<const clusters> of) : of_(std::move(of)) {}
-
-  std::vector<prometheus::MetricFamily> Collect() const override {
-    common::metric_list out;
-    of_->visit_counters([&out](const task_dependencies& task) {
-      const common::metric_labels labels{{"cluster", task.rules->cluster},
-                                         {"task", std::string(task.name)}};
-      const auto number = [](std::uint64_t value) {
-        return static_cast<double>(value);
-      };
-      const auto& has = *task.counters;
-      out.gauge("muster_k8s_synced", "Instances or configs that are synced",
-                number(has.synced), labels);
-      out.gauge("muster_k8s_held_removals",
-                "Instances or configs that are kept although a list lacks them",
-                number(has.held), labels);
-      out.gauge("muster_k8s_problems", "Objects that cannot be fully synced",
-                number(has.problems), labels);
-      out.gauge("muster_k8s_lag_seconds",
-                "How long the sync has been behind; 0 if it is up to date",
-                number(has.lag_ms) / 1000, labels);
-      out.counter("muster_k8s_writes_total", "Writes that the sync has made",
-                  number(has.writes), labels);
-      out.counter("muster_k8s_lists_total", "Complete lists of objects",
-                  number(has.lists), labels);
-      out.counter("muster_k8s_errors_total", "Failed attempts to read or write",
-                  number(has.errors), labels);
-    });
-    return out.take();
-  }
-
-private:
-  const std::shared_ptr<const clusters> of_;
-};
+void collect_metrics(const std::shared_ptr<const clusters>& sync,
+                     common::metric_list& out) {
+  sync->visit_counters([&out](const task_dependencies& task) {
+    const common::metric_labels labels{{"cluster", task.rules->cluster},
+                                       {"task", std::string(task.name)}};
+    const auto number = [](std::uint64_t value) {
+      return static_cast<double>(value);
+    };
+    const auto& has = *task.counters;
+    out.gauge("muster_k8s_synced", "Instances or configs that are synced",
+              number(has.synced), labels);
+    out.gauge("muster_k8s_held_removals",
+              "Instances or configs that are kept although a list lacks them",
+              number(has.held), labels);
+    out.gauge("muster_k8s_problems", "Objects that cannot be fully synced",
+              number(has.problems), labels);
+    out.gauge("muster_k8s_lag_seconds",
+              "How long the sync has been behind; 0 if it is up to date",
+              number(has.lag_ms) / 1000, labels);
+    out.counter("muster_k8s_writes_total", "Writes that the sync has made",
+                number(has.writes), labels);
+    out.counter("muster_k8s_lists_total", "Complete lists of objects",
+                number(has.lists), labels);
+    out.counter("muster_k8s_errors_total", "Failed attempts to read or write",
+                number(has.errors), labels);
+  });
+}
 
 } // namespace status_api
 } // namespace
@@ -185,7 +177,8 @@ leader_topic_handlers(const std::shared_ptr<clusters>& sync) {
 
 std::shared_ptr<prometheus::Collectable>
 make_metrics(std::shared_ptr<const clusters> sync) {
-  return std::make_shared<status_api::collector>(std::move(sync));
+  return common::make_collector(
+      std::bind_front(&status_api::collect_metrics, std::move(sync)));
 }
 
 } // namespace muster::k8s
