@@ -40,10 +40,7 @@ constexpr row account(std::string_view names) {
       member_at<Path...>(into) = std::string(value);
     return true;
   };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .shape = "a string"};
+  return with_setter(names, set, "a string");
 }
 
 /// As a browser sends it in `Origin`, or `*`.

@@ -34,6 +34,12 @@ void put(Member& member, std::uint64_t value) {
     member = Member{static_cast<typename Member::rep>(value)};
 }
 
+constexpr row with_setter(std::string_view names, row::setter set,
+                          std::string_view shape) {
+  return {
+      .names = names, .does = effect::effective, .set = set, .shape = shape};
+}
+
 /// A value from `low` to `high` as `Parse` reads it, stored times `Unit`.
 template <auto Parse, std::uint64_t Unit, auto... Path>
 constexpr row ranged(std::string_view names, std::uint64_t low,
@@ -112,53 +118,44 @@ constexpr row choice(std::string_view names, std::string_view choices) {
           .choices = choices};
 }
 
-template <auto... Path>
-constexpr row address(std::string_view names) {
+/// A text that `Parse` accepts. If the result is a text, that is kept instead.
+template <auto Parse, auto... Path>
+constexpr row parsed(std::string_view names, std::string_view shape) {
   constexpr auto set = [](setting_groups& into, std::string_view text,
                           const row&) {
-    auto value = values::ip_address(text);
-    if (value)
-      member_at<Path...>(into) = std::move(*value);
-    return value.has_value();
+    const auto value = Parse(text);
+    if (!value)
+      return false;
+    if constexpr (std::convertible_to<decltype(*value), std::string_view>)
+      text = *value;
+    member_at<Path...>(into) = std::string(text);
+    return true;
   };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .shape = "an IP address"};
+  return with_setter(names, set, shape);
+}
+
+template <auto... Path>
+constexpr row address(std::string_view names) {
+  return parsed<&values::ip_address, Path...>(names, "an IP address");
 }
 
 template <auto... Path>
 constexpr row host(std::string_view names) {
-  constexpr auto set = [](setting_groups& into, std::string_view text,
-                          const row&) {
-    auto value = parse_host(text);
-    if (value)
-      member_at<Path...>(into) = std::move(*value);
-    return value.has_value();
-  };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .shape = "a host name or an IP address"};
+  return parsed<&parse_host, Path...>(names, "a host name or an IP address");
 }
 
-/// Unlike `host`, this refuses a mistyped IP address or one with a port.
+/// Unlike `parse_host`, this refuses a mistyped IP address or one with a port.
+inline std::optional<std::string> parse_address_or_name(std::string_view text) {
+  const bool is_name =
+      !text.contains(':') && text.find_first_not_of("0123456789.") != text.npos;
+  auto ip = values::ip_address(text);
+  return !ip && is_name ? parse_host(text) : ip;
+}
+
 template <auto... Path>
 constexpr row address_or_name(std::string_view names) {
-  constexpr auto set = [](setting_groups& into, std::string_view text,
-                          const row&) {
-    auto value = values::ip_address(text);
-    if (!value && !text.contains(':')
-        && text.find_first_not_of("0123456789.") != std::string_view::npos)
-      value = parse_host(text);
-    if (value)
-      member_at<Path...>(into) = std::move(*value);
-    return value.has_value();
-  };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .shape = "an IP address or a host name, without a port"};
+  return parsed<&parse_address_or_name, Path...>(
+      names, "an IP address or a host name, without a port");
 }
 
 /// Names between commas; true is kept as `*`, and false as none. Other words
@@ -173,25 +170,13 @@ constexpr row some_or_all(std::string_view names) {
                                                  : text;
     return true;
   };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .shape = "comma-separated names, true or false"};
+  return with_setter(names, set, "comma-separated names, true or false");
 }
 
 template <auto... Path>
 constexpr row prefix(std::string_view names) {
-  constexpr auto set = [](setting_groups& into, std::string_view text,
-                          const row&) {
-    auto value = values::path_prefix(text);
-    if (value)
-      member_at<Path...>(into) = std::move(*value);
-    return value.has_value();
-  };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .shape = "a path of letters, digits and / _ - ."};
+  return parsed<&values::path_prefix, Path...>(
+      names, "a path of letters, digits and / _ - .");
 }
 
 template <auto... Path>
@@ -201,27 +186,7 @@ constexpr row text(std::string_view names) {
     member_at<Path...>(into) = std::string(value);
     return true;
   };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .shape = "a string"};
-}
-
-/// A text that `Parse` accepts. If the result is a text, that is kept instead.
-template <auto Parse, auto... Path>
-constexpr row parsed(std::string_view names, std::string_view shape) {
-  constexpr auto set = [](setting_groups& into, std::string_view text,
-                          const row&) {
-    const auto value = Parse(text);
-    if (!value)
-      return false;
-    if constexpr (std::convertible_to<decltype(*value), std::string_view>)
-      text = *value;
-    member_at<Path...>(into) = std::string(text);
-    return true;
-  };
-  return {
-      .names = names, .does = effect::effective, .set = set, .shape = shape};
+  return with_setter(names, set, "a string");
 }
 
 /// A file, maybe as Spring writes it: "file:/path".
@@ -237,10 +202,7 @@ constexpr row file(std::string_view names) {
     member_at<Path...>(into) = std::string(value);
     return !value.starts_with("classpath:");
   };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .shape = "a file path"};
+  return with_setter(names, set, "a file path");
 }
 
 template <auto... Path>
@@ -268,8 +230,7 @@ constexpr row list(std::string_view names, std::string_view shape) {
         return false;
     return true;
   };
-  return {
-      .names = names, .does = effect::effective, .set = set, .shape = shape};
+  return with_setter(names, set, shape);
 }
 
 inline bool is_domain(std::string_view text) {
