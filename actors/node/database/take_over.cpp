@@ -24,10 +24,7 @@ constexpr std::string_view has_own_data = "own-";
 constexpr milliseconds serving_poll_interval{100};
 
 std::string new_mirror_name(std::string_view prefix) {
-  std::array<unsigned char, 12> chance{};
-  accounts::fill_random(chance);
-  return std::string(prefix)
-         + encode(base64::url, std::string(chance.begin(), chance.end()));
+  return std::string(prefix) + encode(base64::url, accounts::random_bytes(12));
 }
 
 result<void> decide(const take_over_dependencies& with,

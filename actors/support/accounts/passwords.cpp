@@ -20,8 +20,6 @@ namespace {
 /// `$2a$10$`, 22 characters of salt, 31 of the hash itself.
 constexpr std::size_t hash_size = 60;
 constexpr std::size_t digest_size = 31;
-constexpr std::string_view letters =
-    "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
 /// Omits characters that look alike: 0 O o, 1 I l.
 constexpr std::string_view drawn_letters =
@@ -38,8 +36,7 @@ bool is_bcrypt(std::string_view hash) {
     return false;
   const int cost = (hash[4] - '0') * 10 + (hash[5] - '0');
   return (hash[2] == 'a' || hash[2] == 'b' || hash[2] == 'y') && cost >= 4
-         && cost <= bcrypt_cost_max
-         && hash.find_first_not_of(letters, 7) == hash.npos;
+         && cost <= bcrypt_cost_max && ascii::is_made_of(hash.substr(7), "./");
 }
 
 /// Hashes a password with the salt and cost at the start of `like`.
@@ -75,28 +72,16 @@ std::bitset<4> classes(std::string_view password) {
   return found;
 }
 
-char draw_letter() {
-  // Rejection sampling: a plain remainder would favor the first letters.
-  constexpr auto fair = 256 / drawn_letters.size() * drawn_letters.size();
-  std::array<unsigned char, 1> drawn{};
-  do
-    fill_random(drawn);
-  while (drawn[0] >= fair);
-  return drawn_letters[drawn[0] % drawn_letters.size()];
-}
-
 } // namespace
 
 result<std::string> hash_password(const std::string& password, int cost) {
   MUSTER_INVARIANT(cost >= 4 && cost <= bcrypt_cost_max, "bcrypt has the cost");
   MUSTER_TRY(check_bytes(password));
-  std::array<unsigned char, 16> chance{};
-  fill_random(chance);
+  const auto entropy = random_bytes(16);
   std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> salt{};
   const char* made =
-      crypt_gensalt_rn("$2a$", static_cast<unsigned long>(cost),
-                       reinterpret_cast<const char*>(chance.data()),
-                       static_cast<int>(chance.size()), salt.data(),
+      crypt_gensalt_rn("$2a$", static_cast<unsigned long>(cost), entropy.data(),
+                       static_cast<int>(entropy.size()), salt.data(),
                        static_cast<int>(salt.size()));
   MUSTER_INVARIANT(made != nullptr, "libcrypt knows bcrypt");
   auto hash = hash_as(password, made);
@@ -141,9 +126,9 @@ result<void> check_password(std::string_view password,
 }
 
 std::string generate_password(std::size_t length) {
-  std::string out(std::max<std::size_t>(length, 8), ' ');
+  std::string out;
   do
-    std::ranges::generate(out, draw_letter);
+    out = random_letters(drawn_letters, std::max<std::size_t>(length, 8));
   while (!classes(out).all());
   return out;
 }

@@ -5,13 +5,13 @@
 #include <utility>
 
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
 #include <openssl/kdf.h>
-#include <openssl/sha.h>
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/invariant.hpp"
 #include "actors/support/accounts/random.hpp"
+#include "actors/support/accounts/sha256.hpp"
+#include "actors/support/crypto/primitives.hpp"
 
 namespace muster::accounts {
 
@@ -35,14 +35,7 @@ constexpr std::array<std::string_view, 6> known{
 };
 
 bool is_known(std::string_view key) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-  SHA256(reinterpret_cast<const unsigned char*>(key.data()), key.size(),
-         digest.data());
-  return std::ranges::find(known,
-                           encode(base64::plain,
-                                  {reinterpret_cast<const char*>(digest.data()),
-                                   digest.size()}))
-         != known.end();
+  return std::ranges::count(known, encode(base64::plain, sha256(key))) != 0;
 }
 
 /// Strips the characters that Nacos ignores at both ends. Returns "" if the
@@ -101,10 +94,7 @@ result<signing_key> signing_key::read(std::string_view setting,
 }
 
 std::string signing_key::draw() {
-  std::array<unsigned char, bytes_min> bytes{};
-  fill_random(bytes);
-  return encode(base64::plain,
-                {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+  return encode(base64::plain, random_bytes(bytes_min));
 }
 
 signature signing_key::usual() const noexcept {
@@ -118,21 +108,11 @@ bool signing_key::allows(signature how) const noexcept {
 }
 
 std::string signing_key::sign(signature how, std::string_view text) const {
-  std::array<unsigned char, EVP_MAX_MD_SIZE> out{};
-  unsigned size = 0;
-  const auto* made =
-      HMAC(digest_of(how), bytes_.data(), static_cast<int>(bytes_.size()),
-           reinterpret_cast<const unsigned char*>(text.data()), text.size(),
-           out.data(), &size);
-  MUSTER_INVARIANT(made != nullptr, "OpenSSL has SHA-2");
-  return encode(base64::url, {reinterpret_cast<const char*>(out.data()), size});
+  return encode(base64::url, crypto::hmac(digest_of(how), bytes_, text));
 }
 
 std::string signing_key::derive(std::string_view purpose) const {
   using context = std::unique_ptr<EVP_PKEY_CTX, decltype(&EVP_PKEY_CTX_free)>;
-  const auto bytes = [](std::string_view text) {
-    return reinterpret_cast<const unsigned char*>(text.data());
-  };
   const context with{EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, nullptr),
                      &EVP_PKEY_CTX_free};
   std::string out(bytes_min, '\0');
@@ -140,10 +120,10 @@ std::string signing_key::derive(std::string_view purpose) const {
   MUSTER_INVARIANT(
       with && EVP_PKEY_derive_init(with.get()) == 1
           && EVP_PKEY_CTX_set_hkdf_md(with.get(), EVP_sha256()) == 1
-          && EVP_PKEY_CTX_set1_hkdf_key(with.get(), bytes(bytes_),
+          && EVP_PKEY_CTX_set1_hkdf_key(with.get(), crypto::bytes_of(bytes_),
                                         static_cast<int>(bytes_.size()))
                  == 1
-          && EVP_PKEY_CTX_add1_hkdf_info(with.get(), bytes(purpose),
+          && EVP_PKEY_CTX_add1_hkdf_info(with.get(), crypto::bytes_of(purpose),
                                          static_cast<int>(purpose.size()))
                  == 1
           && EVP_PKEY_derive(with.get(),

@@ -7,10 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include <openssl/crypto.h>
-
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/hash.hpp"
+#include "actors/support/crypto/primitives.hpp"
 
 namespace muster::accounts {
 
@@ -24,12 +23,6 @@ std::unexpected<error> refuse(std::string why) {
   return fail(errc::unauthenticated, std::move(why));
 }
 
-/// Compares in constant time.
-bool is_same(std::string_view a, std::string_view b) {
-  return a.size() == b.size()
-         && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
-}
-
 /// A per-thread cache of verified tokens, indexed by signature. It needs no
 /// lock, and a new token overwrites the old one in its slot.
 class seen_tokens {
@@ -41,7 +34,9 @@ public:
 
   claims_ptr find(std::uint64_t by, std::string_view token) const {
     const auto& at = all_[place(token)];
-    return at.by == by && is_same(at.token, token) ? at.says : nullptr;
+    return at.by == by && crypto::constant_time_equal(at.token, token)
+               ? at.says
+               : nullptr;
   }
   void keep(std::uint64_t by, std::string_view token, claims_ptr says) {
     all_[place(token)] = {by, std::string(token), std::move(says)};
@@ -117,7 +112,8 @@ result<claims_ptr> tokens::verify(std::string_view token) const {
   const auto how = static_cast<signature>(head - heads.begin());
   const auto made_by = [&](const signing_key& key) {
     return key.allows(how)
-           && is_same(key.sign(how, front), token.substr(last + 1));
+           && crypto::constant_time_equal(key.sign(how, front),
+                                          token.substr(last + 1));
   };
   if (!made_by(key_) && !(previous_ && made_by(*previous_)))
     return refuse("Invalid signature");

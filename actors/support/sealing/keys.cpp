@@ -2,25 +2,27 @@
 
 #include <algorithm>
 #include <array>
-#include <memory>
 #include <sstream>
 #include <utility>
 
 #include <unistd.h>
 
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/invariant.hpp"
 #include "actors/core/base/lines.hpp"
+#include "actors/support/crypto/aes_gcm.hpp"
 
 namespace muster::sealing {
 namespace {
 
-constexpr std::size_t key_bytes = 32;
+using crypto::aes_gcm;
+
+constexpr auto key_bytes = aes_gcm::key_bytes;
 constexpr std::size_t salt_bytes = 16;
-constexpr std::size_t tag_bytes = 16;
+constexpr auto tag_bytes = aes_gcm::tag_bytes;
 constexpr std::size_t head_bytes = sealing_key::id_bytes + salt_bytes;
 constexpr std::size_t keys_max = 64;
 /// Names are logged, so they must be too short to hold a key.
@@ -28,9 +30,7 @@ constexpr std::size_t name_bytes_max = 32;
 
 bool is_name(std::string_view text) {
   return !text.empty() && text.size() <= name_bytes_max
-         && std::ranges::all_of(text, [](char c) {
-              return c == '.' || is_letter(base64::url, c);
-            });
+         && ascii::is_made_of(text, "-_.");
 }
 
 result<named_key> parse_key(std::string line, const key_ring& before) {
@@ -60,84 +60,28 @@ result<named_key> parse_key(std::string line, const key_ring& before) {
   return named_key{std::move(name), std::move(*bytes)};
 }
 
-const unsigned char* raw(const char* bytes) {
-  return reinterpret_cast<const unsigned char*>(bytes);
-}
-
-unsigned char* raw(char* bytes) {
-  return reinterpret_cast<unsigned char*>(bytes);
-}
-
 std::string derive(const named_key& from, std::string purpose,
                    std::string_view salt) {
-  purpose += salt;
-  std::string out(key_bytes, '\0');
-  const auto* done =
-      HMAC(EVP_sha256(), from.bytes.data(), static_cast<int>(from.bytes.size()),
-           raw(purpose.data()), purpose.size(), raw(out.data()), nullptr);
-  MUSTER_INVARIANT(done != nullptr, "OpenSSL has HMAC");
-  return out;
+  return crypto::hmac(EVP_sha256(), from.bytes, purpose.append(salt));
 }
 
-/// AES-256-GCM for one value.
-class value_cipher {
-public:
-  enum direction { opening = 0, sealing = 1 };
-
-  value_cipher(direction way, std::string_view key, std::string_view salt) {
-    // Looking them up takes longer than sealing a row.
-    static const auto* const sha = EVP_MD_fetch(nullptr, "SHA256", nullptr);
-    static const auto* const aes =
-        EVP_CIPHER_fetch(nullptr, "AES-256-GCM", nullptr);
-    std::array<char, key_bytes + salt_bytes> both{};
-    key.copy(both.data(), key_bytes);
-    salt.copy(both.data() + key_bytes, salt_bytes);
-    std::array<unsigned char, key_bytes> own{};
-    require(context_ && sha && aes ? 1 : 0);
-    require(EVP_Digest(both.data(), both.size(), own.data(), nullptr, sha,
-                       nullptr));
-    // The nonce is the beginning of the salt.
-    require(EVP_CipherInit_ex2(context_.get(), aes, own.data(),
-                               raw(salt.data()), way, nullptr));
-  }
-
-  void bind_to(std::string_view place) { convert(place, nullptr); }
-
-  void convert(std::string_view from, char* to) {
-    int written = 0;
-    if (!from.empty())
-      require(EVP_CipherUpdate(context_.get(), raw(to), &written,
-                               raw(from.data()),
-                               static_cast<int>(from.size())));
-  }
-
-  void write_tag(char* to) {
-    require(finish());
-    require(EVP_CIPHER_CTX_ctrl(context_.get(), EVP_CTRL_GCM_GET_TAG, tag_bytes,
-                                to));
-  }
-
-  bool has_tag(std::string_view stored) {
-    std::array<char, tag_bytes> tag{};
-    stored.copy(tag.data(), tag.size());
-    require(EVP_CIPHER_CTX_ctrl(context_.get(), EVP_CTRL_GCM_SET_TAG, tag_bytes,
-                                tag.data()));
-    return finish() == 1;
-  }
-
-private:
-  static void require(int status) {
-    MUSTER_INVARIANT(status == 1, "OpenSSL has SHA-256 and AES-256-GCM");
-  }
-
-  int finish() {
-    int written = 0;
-    return EVP_CipherFinal_ex(context_.get(), nullptr, &written);
-  }
-
-  std::unique_ptr<EVP_CIPHER_CTX, void (*)(EVP_CIPHER_CTX*)> context_{
-      EVP_CIPHER_CTX_new(), &EVP_CIPHER_CTX_free};
-};
+/// The cipher for one value, with a key of its own.
+aes_gcm value_cipher(aes_gcm::direction way, std::string_view key,
+                     std::string_view salt, std::string_view place) {
+  // Looking it up takes longer than sealing a row.
+  static const auto* const sha = EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  std::array<char, key_bytes + salt_bytes> both{};
+  key.copy(both.data(), key_bytes);
+  salt.copy(both.data() + key_bytes, salt_bytes);
+  std::array<char, key_bytes> value_key{};
+  const int status =
+      EVP_Digest(both.data(), both.size(),
+                 reinterpret_cast<unsigned char*>(value_key.data()), nullptr,
+                 sha, nullptr);
+  MUSTER_INVARIANT(status == 1, "OpenSSL has SHA-256");
+  const auto nonce = salt.substr(0, aes_gcm::nonce_bytes);
+  return {way, {value_key.data(), key_bytes}, nonce, place};
+}
 
 } // namespace
 
@@ -177,10 +121,8 @@ void sealing_key::seal(std::string& out, std::string_view place,
                        std::string_view value) const {
   const auto salt = generate_salt();
   out.assign(id_).append(salt).resize(head_bytes + value.size() + tag_bytes);
-  value_cipher cipher(value_cipher::sealing, secret_, salt);
-  cipher.bind_to(place);
-  cipher.convert(value, out.data() + head_bytes);
-  cipher.write_tag(out.data() + head_bytes + value.size());
+  value_cipher(aes_gcm::encryption, secret_, salt, place)
+      .encrypt(value, out.data() + head_bytes);
 }
 
 bool sealing_key::open(std::string& out, std::string_view place,
@@ -188,11 +130,9 @@ bool sealing_key::open(std::string& out, std::string_view place,
   if (sealed.size() < head_bytes + tag_bytes || !sealed.starts_with(id_))
     return false;
   out.resize(sealed.size() - head_bytes - tag_bytes);
-  value_cipher cipher(value_cipher::opening, secret_,
-                      sealed.substr(id_bytes, salt_bytes));
-  cipher.bind_to(place);
-  cipher.convert(sealed.substr(head_bytes, out.size()), out.data());
-  return cipher.has_tag(sealed.substr(head_bytes + out.size()));
+  const auto salt = sealed.substr(id_bytes, salt_bytes);
+  return value_cipher(aes_gcm::decryption, secret_, salt, place)
+      .decrypt(sealed.substr(head_bytes), out.data());
 }
 
 } // namespace muster::sealing

@@ -1,15 +1,11 @@
 #include "actors/support/tls/join_token.hpp"
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 
-#include <openssl/evp.h>
-#include <openssl/hmac.h>
-
 #include "actors/core/base/hex.hpp"
-#include "actors/core/base/invariant.hpp"
 #include "actors/core/base/text.hpp"
+#include "actors/support/crypto/primitives.hpp"
 
 namespace muster::tls {
 
@@ -21,25 +17,15 @@ constexpr std::string_view shared_identity = "muster-shared";
 constexpr std::size_t token_chars_min = 20;
 constexpr std::size_t signature_bytes = 16;
 
-std::string hmac_sha256(std::string_view key, std::string_view text) {
-  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-  unsigned size = 0;
-  const auto* done =
-      HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-           reinterpret_cast<const unsigned char*>(text.data()), text.size(),
-           digest.data(), &size);
-  MUSTER_INVARIANT(done != nullptr, "OpenSSL can compute HMAC-SHA256");
-  return {digest.begin(), digest.begin() + size};
-}
-
 std::string secret_of_token(std::string_view token) {
-  return hmac_sha256(token, "muster join key");
+  return crypto::hmac(EVP_sha256(), token, "muster join key");
 }
 
 std::string signed_token(std::string_view authority,
                          std::string_view identity) {
   return std::string(identity) + '.'
-         + to_hex(hmac_sha256(authority, identity).substr(0, signature_bytes));
+         + to_hex(crypto::hmac(EVP_sha256(), authority, identity)
+                      .substr(0, signature_bytes));
 }
 
 std::optional<wall_time> expiry_of(std::string_view identity) {

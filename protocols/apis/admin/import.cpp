@@ -38,8 +38,7 @@ awaitable<result<void>> propose_all(common::call_scope by, const parcels& all) {
   };
   const auto outcomes = co_await common::ask_each(std::move(replicas), make);
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (!outcomes[i])
-      co_return std::unexpected(outcomes[i].error());
+    MUSTER_CO_TRY(outcomes[i]);
     if (outcomes[i]->code != errc::ok)
       co_return fail(outcomes[i]->code, outcomes[i]->message);
     if (!all[i].verdict->ParseFromString(outcomes[i]->data))
@@ -60,8 +59,7 @@ awaitable<result<void>> compare_all(common::call_scope by, const parcels& all) {
   };
   const auto answers = co_await common::ask_each(std::move(tables), make);
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (!answers[i])
-      co_return std::unexpected(answers[i].error());
+    MUSTER_CO_TRY(answers[i]);
     if (!all[i].verdict->ParseFromString(answers[i]->what->imported()))
       co_return fail(errc::internal, unreadable);
   }

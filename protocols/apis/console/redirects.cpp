@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/api/node.hpp"
+#include "actors/core/base/ascii.hpp"
 #include "protocols/apis/console/files.hpp"
 #include "protocols/frontend/routing/router.hpp"
 
@@ -32,9 +33,7 @@ std::string host_of(const context& c) {
   auto host = c.request.header("Host");
   if (!host.ends_with(']'))
     host = host.substr(0, host.rfind(':'));
-  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz0123456789"
-                                       "ABCDEFGHIJKLMNOPQRSTUVWXYZ-_.:[]";
-  if (!host.empty() && host.find_first_not_of(allowed) == host.npos)
+  if (!host.empty() && ascii::is_made_of(host, "-_.:[]"))
     return std::string(host);
   return in_url(c.node.facts().advertised_ip);
 }

@@ -18,13 +18,6 @@ namespace muster::dns {
 
 namespace {
 
-template <class Number>
-Number random_number() {
-  std::array<unsigned char, sizeof(Number)> bytes{};
-  accounts::fill_random(bytes);
-  return std::bit_cast<Number>(bytes);
-}
-
 server_settings server_settings_of(const frontend::module_context& context) {
   const auto& own = context.settings.of<api_settings>();
   server_settings out;
@@ -32,7 +25,7 @@ server_settings server_settings_of(const frontend::module_context& context) {
                                              : own.listener.address;
   out.port = own.listener.port;
   out.requests_per_address = own.requests_per_address;
-  out.seed = random_number<std::uint64_t>();
+  out.seed = accounts::random_number<std::uint64_t>();
   for (const auto& each : values::items(own.upstream))
     if (const auto where = parse_host_port(each, default_upstream_port))
       out.others.servers.push_back(
@@ -40,7 +33,7 @@ server_settings server_settings_of(const frontend::module_context& context) {
                values::ip_address(where->host).value()),
            where->port});
   out.others.timeout = own.upstream_timeout;
-  out.others.draw = &random_number<std::uint16_t>;
+  out.others.draw = &accounts::random_number<std::uint16_t>;
   return out;
 }
 

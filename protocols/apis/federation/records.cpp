@@ -23,9 +23,7 @@ result<void> require_identity(const wire::State& state, std::string_view what) {
 }
 
 std::uint64_t random_id() {
-  std::array<unsigned char, sizeof(std::uint64_t)> bytes{};
-  accounts::fill_random(bytes);
-  return std::max(std::bit_cast<std::uint64_t>(bytes), std::uint64_t{1});
+  return std::max(accounts::random_number<std::uint64_t>(), std::uint64_t{1});
 }
 
 frontend::store records::at(std::uint64_t partition) const {

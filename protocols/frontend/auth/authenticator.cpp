@@ -3,11 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include <openssl/crypto.h>
-
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/support/accounts/ldap/text.hpp"
+#include "actors/support/crypto/primitives.hpp"
 #include "muster/command.pb.h"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/base/async/wait_for.hpp"
@@ -108,9 +107,8 @@ void authenticator::stop() {
 
 /// Compares in constant time, to hide the position of a difference.
 bool authenticator::is_server(std::string_view shown) const noexcept {
-  return !server_header_.empty() && shown.size() == server_secret_.size()
-         && CRYPTO_memcmp(shown.data(), server_secret_.data(), shown.size())
-                == 0;
+  return !server_header_.empty()
+         && crypto::constant_time_equal(shown, server_secret_);
 }
 
 awaitable<result<std::string>> authenticator::hash(std::string password) {

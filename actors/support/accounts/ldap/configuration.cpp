@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/support/accounts/ldap/text.hpp"
@@ -80,9 +81,7 @@ result<void> read_roles(configuration& into) {
 
 /// Whether the name can be used in a filter without escaping.
 bool is_attribute(std::string_view name) {
-  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz"
-                                       "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.";
-  return !name.empty() && name.find_first_not_of(allowed) == name.npos;
+  return !name.empty() && ascii::is_made_of(name, "-.");
 }
 
 bool has_certificate(const std::string& path) {

@@ -24,10 +24,8 @@ std::unexpected<error> invalid_setting(std::string_view setting,
 /// The name appears unescaped in paths, cookies and user names.
 bool is_name(std::string_view text) {
   constexpr std::size_t chars_max = 32;
-  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz"
-                                       "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-";
   return !text.empty() && text.size() <= chars_max
-         && text.find_first_not_of(allowed) == text.npos;
+         && ascii::is_made_of(text, "-");
 }
 
 result<void> read_issuer(configuration& into) {

@@ -39,9 +39,7 @@ std::optional<bool> takes_basic(const json::object& in) {
   if (!methods || !methods->is_array())
     return true;
   const auto has = [&](std::string_view method) {
-    return std::ranges::any_of(methods->get_array(), [&](const auto& each) {
-      return each.is_string() && each.get_string() == method;
-    });
+    return std::ranges::count(methods->get_array(), json::value(method)) != 0;
   };
   if (has("client_secret_basic"))
     return true;

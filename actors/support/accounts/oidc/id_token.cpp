@@ -10,6 +10,7 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/support/accounts/oidc/member_text.hpp"
+#include "actors/support/crypto/primitives.hpp"
 
 namespace muster::oidc {
 
@@ -64,11 +65,7 @@ result<void> check_audience(const json::object& claims,
   const auto* whom = claims.if_contains("aud");
   const auto* several = whom ? whom->if_array() : nullptr;
   const bool is_ours =
-      several ? std::ranges::any_of(*several,
-                                    [&](const json::value& each) {
-                                      return each.is_string()
-                                             && each.get_string() == client;
-                                    })
+      several ? std::ranges::count(*several, json::value(client)) != 0
               : member_text(claims, "aud") == client;
   if (!is_ours)
     return refuse("is for another client (aud)");
@@ -131,7 +128,7 @@ result<json::object> check_id_token(std::string_view token, const key_set& keys,
     return refuse("is from another issuer (iss)");
   MUSTER_TRY(check_audience(*claims, of.values.client_id));
   MUSTER_TRY(check_times(*claims, what, now));
-  if (!is_same(member_text(*claims, "nonce"), what.nonce))
+  if (!crypto::constant_time_equal(member_text(*claims, "nonce"), what.nonce))
     return refuse("is for another login (nonce)");
   return std::move(*claims);
 }

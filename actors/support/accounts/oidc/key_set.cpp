@@ -15,6 +15,8 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/support/accounts/oidc/member_text.hpp"
+#include "actors/support/crypto/primitives.hpp"
+#include "actors/support/tls/certificates.hpp"
 
 namespace muster::oidc {
 
@@ -32,13 +34,8 @@ constexpr std::array<std::pair<std::string_view, algorithm>, 4> names{
      {"EdDSA", algorithm::eddsa},
      {"Ed25519", algorithm::eddsa}}}; // RFC 9864
 
-template <auto Free>
-struct freed_by {
-  template <class T>
-  void operator()(T* what) const {
-    Free(what);
-  }
-};
+using crypto::bytes_of;
+using tls::freed_by;
 using big_number = std::unique_ptr<BIGNUM, freed_by<BN_free>>;
 using parameter_builder =
     std::unique_ptr<OSSL_PARAM_BLD, freed_by<OSSL_PARAM_BLD_free>>;
@@ -47,13 +44,9 @@ using key_context = std::unique_ptr<EVP_PKEY_CTX, freed_by<EVP_PKEY_CTX_free>>;
 using digest_context = std::unique_ptr<EVP_MD_CTX, freed_by<EVP_MD_CTX_free>>;
 using key_ptr = std::shared_ptr<EVP_PKEY>;
 
-const unsigned char* as_bytes(std::string_view text) {
-  return reinterpret_cast<const unsigned char*>(text.data());
-}
-
 big_number number_of(std::string_view bytes) {
   return big_number{
-      BN_bin2bn(as_bytes(bytes), static_cast<int>(bytes.size()), nullptr)};
+      BN_bin2bn(bytes_of(bytes), static_cast<int>(bytes.size()), nullptr)};
 }
 
 /// Decodes a field of a key. Returns "" if it is missing.
@@ -110,7 +103,7 @@ key_ptr ed25519_key(const json::object& in) {
   const auto x = decoded_member(in, "x");
   if (member_text(in, "crv") != "Ed25519")
     return nullptr;
-  return {EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, as_bytes(x),
+  return {EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, bytes_of(x),
                                       x.size()),
           EVP_PKEY_free};
 }
@@ -180,8 +173,8 @@ bool public_key::has_signed(std::string_view text,
       with && !shown.empty()
       && EVP_DigestVerifyInit(with.get(), nullptr, digest, nullptr, key.get())
              == 1
-      && EVP_DigestVerify(with.get(), as_bytes(shown), shown.size(),
-                          as_bytes(text), text.size())
+      && EVP_DigestVerify(with.get(), bytes_of(shown), shown.size(),
+                          bytes_of(text), text.size())
              == 1;
   ERR_clear_error();
   return is_right;

@@ -38,7 +38,4 @@ result<pending_log_in> unseal(std::string_view text,
                               std::span<const std::string> keys,
                               std::string_view provider, wall_time now);
 
-/// Compares in constant time.
-bool is_same(std::string_view a, std::string_view b) noexcept;
-
 } // namespace muster::oidc

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "actors/support/crypto/primitives.hpp"
+
 namespace muster::oidc {
 
 namespace {
@@ -29,7 +31,7 @@ std::optional<result<identity>> login_step::finish(const pending_log_in& what,
   const auto& settings = at_.from_;
   if (failure_)
     return std::unexpected(*failure_);
-  if (!is_same(with.state, what.state))
+  if (!crypto::constant_time_equal(with.state, what.state))
     return fail(errc::unauthenticated, "the callback does not belong to the "
                                        "browser's most recent login (state)");
   if (!with.error.empty() || with.code.empty())

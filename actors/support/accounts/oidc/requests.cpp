@@ -5,6 +5,7 @@
 #include <boost/json/parse.hpp>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/support/accounts/oidc/member_text.hpp"
 #include "actors/support/accounts/sha256.hpp"
@@ -20,13 +21,9 @@ constexpr unsigned status_ok = 200;
 using fields = std::vector<std::pair<std::string_view, std::string_view>>;
 
 std::string form_of(const fields& all) {
-  std::string out;
-  for (const auto& [name, value] : all) {
-    if (!out.empty())
-      out += '&';
-    out += std::string(name) + '=' + percent_encode(value);
-  }
-  return out;
+  return join(all, "&", [](const auto& field) {
+    return std::string(field.first) + '=' + percent_encode(field.second);
+  });
 }
 
 /// RFC 7636, section 4.2.

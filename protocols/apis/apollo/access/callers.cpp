@@ -7,6 +7,7 @@
 
 #include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/base/text.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/apis/apollo/access/routes.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
 #include "protocols/apis/apollo/lists.hpp"
@@ -90,7 +91,7 @@ step create_consumer(call& in) {
   in.require(one.expires_ms() > now_of(in), "expires must be in the future");
   one.set_token(in.trimmed(body, "token"));
   if (one.token().empty())
-    one.set_token(random_letters("0123456789abcdef", token_letters));
+    one.set_token(accounts::random_letters("0123456789abcdef", token_letters));
   in.require(!is_same_secret(one.token(), in.shared.admin_token),
              "token must differ from apollo.admin-token");
   if (in.flag(body, "allowCreateApplication"))

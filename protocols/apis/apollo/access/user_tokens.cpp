@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/core/base/utc_text.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "actors/support/accounts/sha256.hpp"
 #include "protocols/apis/apollo/access/actions.hpp"
 #include "protocols/apis/apollo/access/routes.hpp"
@@ -191,9 +192,10 @@ std::uint64_t end_in(call& in) {
 step propose_with_secret(access_domain::change& what, acc::UserToken& token) {
   constexpr std::string_view letters =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
-  token.set_prefix(random_letters(letters, 8));
+  token.set_prefix(accounts::random_letters(letters, 8));
   const auto value = std::string(model::apollo::user_token_prefix)
-                     + token.prefix() + "_" + random_letters(letters, 43);
+                     + token.prefix() + "_"
+                     + accounts::random_letters(letters, 43);
   token.set_hash(accounts::sha256(value));
   return propose<access_domain>(what, [value](call& in, const changed& done) {
     in.who.more->subject = "tokenPrefix=" + done.token().prefix();

@@ -5,7 +5,6 @@
 #include <atomic>
 #include <utility>
 
-#include <openssl/crypto.h>
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
 #include <spdlog/spdlog.h>
@@ -14,6 +13,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/support/crypto/primitives.hpp"
 #include "protocols/base/text/words.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 
@@ -26,14 +26,12 @@ bool signs(std::string_view shown, const std::string& secret,
   std::array<unsigned char, SHA_DIGEST_LENGTH> sum{};
   const auto* done =
       HMAC(EVP_sha1(), secret.data(), static_cast<int>(secret.size()),
-           reinterpret_cast<const unsigned char*>(text.data()), text.size(),
-           sum.data(), nullptr);
+           crypto::bytes_of(text), text.size(), sum.data(), nullptr);
   if (done == nullptr)
     return false;
   const auto right = encode(
       base64::plain, {reinterpret_cast<const char*>(sum.data()), sum.size()});
-  return shown.size() == right.size()
-         && CRYPTO_memcmp(shown.data(), right.data(), right.size()) == 0;
+  return crypto::constant_time_equal(shown, right);
 }
 
 /// Returns Apollo's message for an invalid signature; empty if it is valid.

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/support/accounts/random.hpp"
 #include "protocols/apis/apollo/access/secrets.hpp"
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
@@ -15,7 +16,7 @@ namespace {
 using model::apollo::place_of;
 
 std::string new_secret() {
-  return random_letters("0123456789abcdef", 32);
+  return accounts::random_letters("0123456789abcdef", 32);
 }
 
 json::object app_view(const ap::App& row) {

@@ -1,15 +1,13 @@
 #include "protocols/apis/conflux/webhooks/messages.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include <boost/json/serialize.hpp>
-#include <openssl/crypto.h>
-#include <openssl/hmac.h>
-#include <openssl/sha.h>
 
 #include "actors/core/base/ascii.hpp"
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/invariant.hpp"
+#include "actors/support/crypto/primitives.hpp"
 #include "protocols/base/text/digest.hpp"
 #include "protocols/base/text/words.hpp"
 
@@ -23,15 +21,8 @@ constexpr std::uint64_t pause_ms_max = 3'600'000;
 } // namespace
 
 std::string signature_of(std::string_view secret, std::string_view body) {
-  std::array<std::uint8_t, SHA256_DIGEST_LENGTH> sum{};
-  const auto* done =
-      HMAC(EVP_sha256(), secret.data(), static_cast<int>(secret.size()),
-           reinterpret_cast<const unsigned char*>(body.data()), body.size(),
-           sum.data(), nullptr);
-  MUSTER_INVARIANT(done != nullptr, "OpenSSL has HMAC");
-  std::string out(signature_front);
-  common::append_hex(out, sum.data(), sum.size());
-  return out;
+  return std::string(signature_front)
+         + to_hex(crypto::hmac(EVP_sha256(), secret, body));
 }
 
 bool is_signed(std::string_view secret, std::string_view body,
@@ -40,8 +31,7 @@ bool is_signed(std::string_view secret, std::string_view body,
   if (!said.starts_with(signature_front))
     said.insert(0, signature_front);
   const auto right = signature_of(secret, body);
-  return !secret.empty() && said.size() == right.size()
-         && CRYPTO_memcmp(said.data(), right.data(), right.size()) == 0;
+  return !secret.empty() && crypto::constant_time_equal(said, right);
 }
 
 std::string body_of(const pb::Delivery& pending_delivery) {

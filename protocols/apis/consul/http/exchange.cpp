@@ -7,6 +7,7 @@
 #include "actors/api/memory_rows.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/apis/consul/http/audit_details.hpp"
 #include "protocols/apis/consul/http/config_keys.hpp"
 #include "protocols/apis/consul/http/effects.hpp"
@@ -506,7 +507,8 @@ awaitable<void> exchange::hold(reply& said) {
       static_cast<std::uint64_t>(options_.wait.count()) / jitter_part;
   const auto until =
       now() + options_.wait
-      + milliseconds(1 + v1::generate_random_number() % (spread + 1));
+      + milliseconds(1
+                     + accounts::random_number<std::uint64_t>() % (spread + 1));
   const auto news = common::actor_bridge::here().open_inbox();
   if (call_.remote)
     of_copy_ = std::make_unique<frontend::watcher>(by_.parts.watchers);

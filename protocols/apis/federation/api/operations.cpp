@@ -181,10 +181,8 @@ async<std::string> make_token(site& here) {
   const records stored(here.node());
   const auto state = co_await operating::state_with_site(here, stored);
   MUSTER_CO_TRY(state);
-  std::array<unsigned char, 32> secret{};
-  accounts::fill_random(secret);
   wire::Token token;
-  token.mutable_secret()->assign(secret.begin(), secret.end());
+  token.set_secret(accounts::random_bytes(32));
   token.mutable_link()->set_name(here.name);
   token.mutable_link()->set_certificate(state->site().certificate());
   token.mutable_link()->set_identity(state->identity());

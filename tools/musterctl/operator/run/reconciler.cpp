@@ -26,12 +26,6 @@ constexpr std::size_t member_list_bytes_max = std::size_t{1} << 20U;
 constexpr std::size_t nodes_tried_max = 3;
 constexpr std::uint16_t node_port = 8848;
 
-std::string new_entropy() {
-  std::array<unsigned char, entropy_bytes> bytes{};
-  accounts::fill_random(bytes);
-  return {bytes.begin(), bytes.end()};
-}
-
 /// musterd ignores the whitespace around a secret in a file.
 std::string without_padding(const std::string& text) {
   return std::string(ascii::trim(text, " \t\r\n"));
@@ -94,7 +88,7 @@ result<bool> reconciler::reconcile() {
 result<observation> reconciler::observe(const cluster_resource& cluster) {
   observation seen{.last_failure = write_failure_,
                    .now = system_clock().wall(),
-                   .entropy = new_entropy()};
+                   .entropy = accounts::random_bytes(entropy_bytes)};
   for (const auto& path : paths_to_observe(cluster)) {
     auto object = kube_.find(path);
     MUSTER_TRY(object);

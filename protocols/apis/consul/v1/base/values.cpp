@@ -61,15 +61,7 @@ std::optional<std::uint64_t> read_time(std::string_view text) {
 }
 
 std::string generate_uuid() {
-  std::array<unsigned char, 16> bytes{};
-  accounts::fill_random(bytes);
-  return as_uuid(std::string(bytes.begin(), bytes.end()));
-}
-
-std::uint64_t generate_random_number() {
-  std::array<unsigned char, sizeof(std::uint64_t)> bytes{};
-  accounts::fill_random(bytes);
-  return std::bit_cast<std::uint64_t>(bytes);
+  return as_uuid(accounts::random_bytes(16));
 }
 
 std::string uuid_of(std::string_view text) {

@@ -28,7 +28,6 @@ std::optional<std::uint64_t> read_time(std::string_view text);
 
 /// Generates an unguessable UUID.
 std::string generate_uuid();
-std::uint64_t generate_random_number();
 /// Derives a UUID deterministically from the text.
 std::string uuid_of(std::string_view text);
 /// Returns why the text is not a UUID, or "" if it is one.

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "actors/core/catalog/names.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/apis/consul/v1/base/documents.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
@@ -85,7 +86,8 @@ void erase_unused(const call& c, edit& change) {
   constexpr std::size_t read_on_average = 64;
   const auto count =
       c.stored->documents().count_below(groups::document_key(coordinates));
-  if (count == 0 || generate_random_number() % count >= read_on_average)
+  if (count == 0
+      || accounts::random_number<std::uint64_t>() % count >= read_on_average)
     return;
   for (const auto* each : c.stored->documents_of(coordinates))
     if (!c.stored->find_host(each->own_name()))

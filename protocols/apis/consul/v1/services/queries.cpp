@@ -6,6 +6,7 @@
 #include <re2/re2.h>
 
 #include "actors/core/base/text.hpp"
+#include "actors/support/accounts/random.hpp"
 #include "protocols/apis/consul/v1/acl/resolution.hpp"
 #include "protocols/apis/consul/v1/base/documents.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
@@ -396,7 +397,8 @@ query_result run_query(call& c, const json::object& query,
   c.selected = std::move(by.selected);
   c.is_filtered = by.is_filtered;
   c.count_as_checked(); // with the query's token
-  std::ranges::shuffle(out.found, std::minstd_rand(generate_random_number()));
+  std::ranges::shuffle(
+      out.found, std::minstd_rand(accounts::random_number<std::uint64_t>()));
   sort_near(c, near.empty() ? string_at(wanted, "Near") : std::string(near),
             out.found);
   return out;
