@@ -1,7 +1,6 @@
 // musterctl login, logout.
 #include <algorithm>
 #include <cstdio>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -9,9 +8,8 @@
 
 #include "tools/musterctl/accounts/account_client.hpp"
 #include "tools/musterctl/accounts/cluster_login.hpp"
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/login_files.hpp"
-#include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/environment.hpp"
 #include "tools/musterctl/io/password_input.hpp"
@@ -84,20 +82,19 @@ result<std::string> leave(const std::string& from) {
 } // namespace
 
 void add_login(CLI::App& app, action& chosen) {
-  const auto wanted = std::make_shared<login_request>();
-  auto* login = app.add_subcommand(
-      "login", "Log in to a cluster and save the token for later commands");
-  add_node_options(*login, wanted->at);
-  login->add_option("--user", wanted->user, "User name (default: nacos)");
-  login->add_flag("--print-token", wanted->prints_token,
+  const command_group<login_request> commands(app, chosen);
+  auto& options = commands.options();
+  auto* login = commands.add(
+      "login", "Log in to a cluster and save the token for later commands",
+      &enter);
+  add_node_options(*login, options.at);
+  login->add_option("--user", options.user, "User name (default: nacos)");
+  login->add_flag("--print-token", options.prints_token,
                   "Print the token for MUSTER_TOKEN instead of saving it");
-  login->callback(
-      [wanted, &chosen] { chosen = [wanted] { return enter(*wanted); }; });
-  auto* logout = app.add_subcommand("logout", "Delete the saved token");
-  add_node_options(*logout, wanted->at);
-  logout->callback([wanted, &chosen] {
-    chosen = [wanted] { return leave(wanted->at.node); };
-  });
+  auto* logout = commands.add(
+      "logout", "Delete the saved token",
+      [](const login_request& parsed) { return leave(parsed.at.node); });
+  add_node_options(*logout, options.at);
 }
 
 } // namespace muster::ctl

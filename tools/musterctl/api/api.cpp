@@ -1,41 +1,39 @@
 // musterctl api …
-#include <memory>
 
 #include <CLI/CLI.hpp>
 
 #include "tools/musterctl/api/api_client.hpp"
-#include "tools/musterctl/cli/options.hpp"
-#include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 
 namespace muster::ctl {
 
 void add_api(CLI::App& app, action& chosen) {
-  auto* api = app.add_subcommand(
-      "api", "Send any HTTP request with your login and print the response");
-  const auto wanted = std::make_shared<api_request>();
-  add_node_options(*api, wanted->at);
-  api->add_option("method", wanted->method, "GET, POST, PUT, PATCH or DELETE")
+  const command_group<api_request> commands(app, chosen);
+  auto& options = commands.options();
+  auto* api = commands.add(
+      "api", "Send any HTTP request with your login and print the response",
+      &ask_api);
+  add_node_options(*api, options.at);
+  api->add_option("method", options.method, "GET, POST, PUT, PATCH or DELETE")
       ->required()
       ->option_text("METHOD")
       ->check(CLI::IsMember({"GET", "POST", "PUT", "PATCH", "DELETE"}));
-  api->add_option("target", wanted->target,
+  api->add_option("target", options.target,
                   "Path and query string, already percent-encoded")
       ->required();
   auto* fields =
-      api->add_option("-d,--data", wanted->fields,
+      api->add_option("-d,--data", options.fields,
                       "Form field: NAME=VALUE or NAME@FILE. Can be repeated")
           ->allow_extra_args(false);
-  api->add_option("-H,--header", wanted->headers,
+  api->add_option("-H,--header", options.headers,
                   "Request header: 'Name: value'. Can be repeated")
       ->allow_extra_args(false);
-  auto* body = api->add_option("--body", wanted->body,
+  auto* body = api->add_option("--body", options.body,
                                "Request body, instead of form fields")
                    ->excludes(fields);
-  api->add_option("--body-file", wanted->body_file,
+  api->add_option("--body-file", options.body_file,
                   "Read the request body from this file; - is standard input")
       ->excludes(fields, body);
-  api->callback(
-      [wanted, &chosen] { chosen = [wanted] { return ask_api(*wanted); }; });
 }
 
 } // namespace muster::ctl

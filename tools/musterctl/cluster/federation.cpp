@@ -1,5 +1,4 @@
 // musterctl federation
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -8,9 +7,8 @@
 
 #include "actors/core/base/utc_text.hpp"
 #include "tools/musterctl/backup/backup_client.hpp"
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
-#include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
@@ -261,65 +259,60 @@ void add_conflict_options(CLI::App& to, command_options& wanted) {
 
 void add_federation(CLI::App& app, action& chosen) {
   namespace run = federation_commands;
-  const auto wanted = std::make_shared<run::command_options>();
-  auto* group =
-      app.add_subcommand("federation", "Link clusters in several datacenters");
-  group->require_subcommand(1);
-  add_node_options(*group, wanted->at);
-  const auto command =
-      [&](const char* name, const char* help,
-          run::output (*work)(const run::command_options&)) -> CLI::App& {
-    auto* made = group->add_subcommand(name, help);
-    made->callback([wanted, work, &chosen] {
-      chosen = [wanted, work] { return work(*wanted); };
-    });
-    return *made;
-  };
+  const command_group<run::command_options> commands(
+      app, chosen, "federation", "Link clusters in several datacenters");
+  auto& options = commands.options();
 
-  add_output_option(command("status", "Show the links, exports and warnings",
-                            &run::print_status),
-                    wanted->format);
-  command("token", "Print a token with which another cluster links itself",
-          &run::print_token);
-  command("add", "Link this cluster to the one that made a token",
-          &run::add_link)
-      .add_option("token", wanted->subject,
-                  "The token, or its file; the default is standard input");
-  command("remove", "Remove a link and the copies of its services",
-          &run::remove_link)
-      .add_option("datacenter", wanted->subject, "The other datacenter")
+  add_output_option(*commands.add("status",
+                                  "Show the links, exports and warnings",
+                                  &run::print_status),
+                    options.format);
+  commands.add("token", "Print a token with which another cluster links itself",
+               &run::print_token);
+  commands
+      .add("add", "Link this cluster to the one that made a token",
+           &run::add_link)
+      ->add_option("token", options.subject,
+                   "The token, or its file; the default is standard input");
+  commands
+      .add("remove", "Remove a link and the copies of its services",
+           &run::remove_link)
+      ->add_option("datacenter", options.subject, "The other datacenter")
       ->required();
-  command("confirm", "Accept a linked cluster after its restore or recovery",
-          &run::confirm_peer)
-      .add_option("datacenter", wanted->subject, "The other datacenter")
+  commands
+      .add("confirm", "Accept a linked cluster after its restore or recovery",
+           &run::confirm_peer)
+      ->add_option("datacenter", options.subject, "The other datacenter")
       ->required();
-  run::add_export_options(command("export",
-                                  "Share data with all linked clusters",
-                                  &run::change_exports<true>),
-                          *wanted);
-  run::add_export_options(
-      command("unexport", "Stop sharing data", &run::change_exports<false>),
-      *wanted);
-  auto& promoting = command(
+  run::add_export_options(*commands.add("export",
+                                        "Share data with all linked clusters",
+                                        &run::change_exports<true>),
+                          options);
+  run::add_export_options(*commands.add("unexport", "Stop sharing data",
+                                        &run::change_exports<false>),
+                          options);
+  auto& promoting = *commands.add(
       "promote", "Make this cluster the home of a namespace", &run::promote);
-  promoting.add_option("namespace", wanted->subject, "Its ID")->required();
-  promoting.add_flag("--force", wanted->is_forced,
+  promoting.add_option("namespace", options.subject, "Its ID")->required();
+  promoting.add_flag("--force", options.is_forced,
                      "Do not wait for the current home and its last writes");
-  auto& following =
-      command("follow", "Replace a namespace's configs with another cluster's",
-              &run::follow);
-  following.add_option("namespace", wanted->subject, "Its ID")->required();
+  auto& following = *commands.add(
+      "follow", "Replace a namespace's configs with another cluster's",
+      &run::follow);
+  following.add_option("namespace", options.subject, "Its ID")->required();
   following
-      .add_option("--home", wanted->home, "The datacenter that exports it")
+      .add_option("--home", options.home, "The datacenter that exports it")
       ->required();
-  command("unfollow", "Turn the copy of a namespace into local configs",
-          &run::unfollow)
-      .add_option("namespace", wanted->subject, "Its ID")
+  commands
+      .add("unfollow", "Turn the copy of a namespace into local configs",
+           &run::unfollow)
+      ->add_option("namespace", options.subject, "Its ID")
       ->required();
   run::add_conflict_options(
-      command("conflicts", "List versions that a namespace's home replaced",
-              &run::conflicts),
-      *wanted);
+      *commands.add("conflicts",
+                    "List versions that a namespace's home replaced",
+                    &run::conflicts),
+      options);
 }
 
 } // namespace muster::ctl

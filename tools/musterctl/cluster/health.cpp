@@ -1,5 +1,4 @@
 // musterctl health
-#include <memory>
 #include <string>
 
 #include <CLI/CLI.hpp>
@@ -7,10 +6,9 @@
 
 #include "protocols/base/fields/lenient_fields.hpp"
 #include "protocols/outbound/trust_store.hpp"
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/cluster/local_node.hpp"
-#include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
 namespace muster::ctl {
@@ -61,17 +59,16 @@ result<std::string> check_health(const health_request& wanted) {
 } // namespace
 
 void add_health(CLI::App& app, action& chosen) {
-  const auto wanted = std::make_shared<health_request>();
-  auto* health = app.add_subcommand(
-      "health", "Exit with 0 if the local node, or --node, is ready");
-  add_node_options(*health, wanted->at);
+  const command_group<health_request> commands(app, chosen);
+  auto& options = commands.options();
+  auto* health = commands.add(
+      "health", "Exit with 0 if the local node, or --node, is ready",
+      &check_health);
+  add_node_options(*health, options.at);
   health
-      ->add_option("--timeout", wanted->timeout_seconds,
+      ->add_option("--timeout", options.timeout_seconds,
                    "Seconds to wait for the response (default: 3)")
       ->check(CLI::Range(1U, 3600U));
-  health->callback([wanted, &chosen] {
-    chosen = [wanted] { return check_health(*wanted); };
-  });
 }
 
 } // namespace muster::ctl

@@ -1,7 +1,6 @@
 // musterctl member …, which uses a node's cluster API (protocols/apis/admin).
 #include <chrono>
 #include <cstdio>
-#include <memory>
 #include <string>
 #include <thread>
 #include <utility>
@@ -12,11 +11,10 @@
 
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/cluster/members.hpp"
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/cluster/cluster_client.hpp"
 #include "tools/musterctl/cluster/member_text.hpp"
-#include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl {
@@ -52,18 +50,17 @@ std::string plain(const std::string& address) {
   return at ? cluster::address_text(at->host, at->port) : address;
 }
 
-result<std::string> list_members(const member_request& wanted) {
-  const auto node = node_client::of_user(wanted.at);
-  MUSTER_TRY(node);
-  const auto members = cluster_client(*node).members();
+result<std::string> list_members(const node_client& node,
+                                 const member_request& options) {
+  const auto members = cluster_client(node).members();
   MUSTER_TRY(members);
-  if (const auto trouble = trouble_text(*members, node->name());
+  if (const auto trouble = trouble_text(*members, node.name());
       !trouble.empty())
     std::fprintf(stderr, "%s", trouble.c_str());
-  if (wanted.format == "table")
+  if (options.format == "table")
     return isatty(STDOUT_FILENO) != 0 ? titled_table_text(*members)
                                       : table_text(*members);
-  return shown(typed_table(*members), wanted.format);
+  return shown(typed_table(*members), options.format);
 }
 
 /// Waits for the desired state and prints the progress whenever it changes.
@@ -124,21 +121,20 @@ void stop_sending_logins_to(const std::string& address) {
       warn(done.error().message);
 }
 
-result<std::string> change_member(const member_request& wanted,
+result<std::string> change_member(const node_client& node,
+                                  const member_request& options,
                                   const command& what) {
-  const auto node = node_client::of_user(wanted.at);
-  MUSTER_TRY(node);
-  cluster_client cluster(*node);
+  cluster_client cluster(node);
   // This also finds other members to poll, in case that node is removed.
   const auto before = cluster.confirmed_members();
-  auto changed = cluster.change(what.change, wanted.address);
+  auto changed = cluster.change(what.change, options.address);
   if (!changed && what.wish == desired_member_state::added)
-    changed = add_once_gone(wanted, what, cluster, std::move(changed));
-  const auto address = plain(wanted.address);
+    changed = add_once_gone(options, what, cluster, std::move(changed));
+  const auto address = plain(options.address);
   if (!changed && before && what.wish == desired_member_state::removed
       && has_left_since(*before, address, cluster)) {
     stop_sending_logins_to(address);
-    return wanted.address + ": done\n";
+    return options.address + ": done\n";
   }
   MUSTER_TRY(changed);
   if (before && what.wish != desired_member_state::added) {
@@ -147,43 +143,40 @@ result<std::string> change_member(const member_request& wanted,
     else if (const auto risk = quorum_warning(*before, address); !risk.empty())
       warn(risk);
     // With --wait, the progress says the same.
-    if (const auto* row = before->find(address); row != nullptr && !wanted.wait)
+    if (const auto* row = before->find(address);
+        row != nullptr && !options.wait)
       if (const auto needed = needed_data_text(*before, *row); !needed.empty())
         warn(address + " " + needed);
   }
   if (what.wish == desired_member_state::removed)
     stop_sending_logins_to(address);
   if (!*changed && before && state_of(what.wish, address, *before).done)
-    return wanted.address + ": no change needed\n";
-  if (!wanted.wait) {
+    return options.address + ": no change needed\n";
+  if (!options.wait) {
     // Once a removal has ended, its repetition looks like a mistyped address.
     tell(std::string("This continues in the background. Follow it with "
                      "'musterctl member list', ")
          + (what.wish == desired_member_state::removed
                 ? "until the member is no longer listed."
                 : "or repeat the command with --wait."));
-    return wanted.address + ": " + what.process
+    return options.address + ": " + what.process
            + (*changed ? " started\n" : " in progress\n");
   }
-  MUSTER_TRY(wait_for(what.wish, wanted, cluster));
-  return wanted.address + ": done\n";
+  MUSTER_TRY(wait_for(what.wish, options, cluster));
+  return options.address + ": done\n";
 }
 
 } // namespace
 
 void add_member(CLI::App& app, action& chosen) {
-  auto* member = app.add_subcommand(
-      "member", "List, add, drain and remove cluster members");
-  member->require_subcommand(1);
-  const auto wanted = std::make_shared<member_request>();
-  add_node_options(*member, wanted->at);
-  auto* all = member->add_subcommand(
+  const command_group<member_request> commands(
+      app, chosen, "member", "List, add, drain and remove cluster members");
+  auto& options = commands.options();
+  auto* all = commands.add(
       "list",
-      "List members with the number of partitions they hold, vote in and lead");
-  add_output_option(*all, wanted->format);
-  all->callback([wanted, &chosen] {
-    chosen = [wanted] { return list_members(*wanted); };
-  });
+      "List members with the number of partitions they hold, vote in and lead",
+      &list_members);
+  add_output_option(*all, options.format);
   const std::vector<command> changes{
       {"add",
        "Add a node, or reactivate a drained member",
@@ -201,17 +194,18 @@ void add_member(CLI::App& app, action& chosen) {
        desired_member_state::removed,
        "removal"}};
   for (const auto& each : changes) {
-    auto* command = member->add_subcommand(each.name, each.about);
-    command->add_option("address", wanted->address, "HOST:PORT of the member")
+    auto* command = commands.add(
+        each.name, each.about,
+        [each](const node_client& node, const member_request& parsed) {
+          return change_member(node, parsed, each);
+        });
+    command->add_option("address", options.address, "HOST:PORT of the member")
         ->required();
     command->add_flag(
-        "--wait", wanted->wait,
+        "--wait", options.wait,
         "Wait until the change is complete, and show its progress");
-    command->add_option("--timeout", wanted->timeout_s,
+    command->add_option("--timeout", options.timeout_s,
                         "Time limit for --wait (default: 300)");
-    command->callback([wanted, each, &chosen] {
-      chosen = [wanted, each] { return change_member(*wanted, each); };
-    });
   }
 }
 

@@ -1,15 +1,13 @@
 // musterctl status
 #include <cstdio>
-#include <memory>
 #include <string>
 
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
 
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/cluster/status_report.hpp"
-#include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 
@@ -22,55 +20,53 @@ struct status_request {
   std::string format = "table";
 };
 
-result<std::string> show_status(const status_request& wanted) {
-  const auto node = node_client::of_user(wanted.at);
-  MUSTER_TRY(node);
+result<std::string> show_status(const node_client& node,
+                                const status_request& options) {
   // A node that is not ready gives the reason with status 503.
-  const auto probe = node->send({.path = "/health/ready"});
+  const auto probe = node.send({.path = "/health/ready"});
   MUSTER_TRY(probe);
   const auto health = object_in(probe->body);
   if (!health || !health->contains("status"))
     return fail(errc::data_loss,
-                node->name() + " is not the main port of a Muster node");
-  const auto status = ask_json(*node, "/muster/v1/cluster/status");
+                node.name() + " is not the main port of a Muster node");
+  const auto status = ask_json(node, "/muster/v1/cluster/status");
   if (!status && probe->status == 200)
     return std::unexpected(status.error());
   status_sources from;
-  from.node = node->name();
+  from.node = node.name();
   from.health = *health;
   if (status) {
     from.status = *status;
-    if (const auto exposure = ask_json(*node, exposure_path))
+    if (const auto exposure = ask_json(node, exposure_path))
       from.exposure = *exposure;
     else
       warn("cannot list the enabled APIs: " + exposure.error().message);
-    if (const auto links = ask_json(*node, "/muster/v1/federation/status"))
+    if (const auto links = ask_json(node, "/muster/v1/federation/status"))
       from.federation = *links;
   } else {
     warn("cannot list the members: " + status.error().message);
   }
   const boost::json::value report(status_report(from));
-  auto text = wanted.format == "table"
+  auto text = options.format == "table"
                   ? status_text(report)
-                  : conflux::shown_as(wanted.format, report, {});
+                  : conflux::shown_as(options.format, report, {});
   if (probe->status == 200)
     return text;
   std::fputs(text.c_str(), stdout);
   std::fflush(stdout);
-  return fail(errc::unavailable, node->name() + " is not ready");
+  return fail(errc::unavailable, node.name() + " is not ready");
 }
 
 } // namespace
 
 void add_status(CLI::App& app, action& chosen) {
-  const auto wanted = std::make_shared<status_request>();
-  auto* status = app.add_subcommand(
-      "status", "Show health, members, enabled APIs and warnings");
-  add_node_options(*status, wanted->at);
-  add_output_option(*status, wanted->format);
-  status->callback([wanted, &chosen] {
-    chosen = [wanted] { return show_status(*wanted); };
-  });
+  const command_group<status_request> commands(app, chosen);
+  auto& options = commands.options();
+  auto* status =
+      commands.add("status", "Show health, members, enabled APIs and warnings",
+                   &show_status);
+  add_node_options(*status, options.at);
+  add_output_option(*status, options.format);
 }
 
 } // namespace muster::ctl

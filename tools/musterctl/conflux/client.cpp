@@ -6,12 +6,12 @@
 #include <ctime>
 #include <thread>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/join.hpp"
 #include "actors/core/base/percent.hpp"
+#include "protocols/base/fields/lenient_fields.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
@@ -24,12 +24,6 @@ constexpr std::int64_t renewed_within_s = 600;
 constexpr int waits_max = 35; // 2 s each, so longer than a quota's minute
 constexpr int pages_max = 10'000;
 constexpr std::size_t response_bytes_max = std::size_t{128} << 20U;
-
-json::value parsed(std::string_view text) {
-  boost::system::error_code broken;
-  auto out = json::parse(text, broken);
-  return broken ? json::value() : std::move(out);
-}
 
 void add_defaults(command_options& to) {
   const auto defaults = read_defaults();
@@ -198,7 +192,7 @@ std::string client::url() const {
 }
 
 void client::refused(unsigned status, const std::string& body) const {
-  const auto fields = parsed(body);
+  const auto fields = parse_or_null(body);
   const auto kind = stringify(fields, "error");
   const auto reason = refusal_in(status, body).message;
   if (status == 401) {
@@ -245,7 +239,7 @@ json::value client::send(const std::string& method, const std::string& target,
       throw stop{method == "GET" ? why : with_unknown_outcome(why)};
     }
     if (response->status / 100 == 2) {
-      auto out = parsed(response->body);
+      auto out = parse_or_null(response->body);
       if (!out.is_structured())
         refuse(
             node_.name()

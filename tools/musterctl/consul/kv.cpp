@@ -1,14 +1,12 @@
 // musterctl kv …
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 
 #include <CLI/CLI.hpp>
 
 #include "actors/core/base/text.hpp"
-#include "tools/musterctl/cli/options.hpp"
-#include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/consul/kv_client.hpp"
 
 namespace muster::ctl {
@@ -38,48 +36,46 @@ CLI::Option* add_kv_number(CLI::App& command, const char* flag,
 } // namespace
 
 void add_kv(CLI::App& app, action& chosen) {
-  auto* group = app.add_subcommand("kv", "Read and write Consul keys");
-  group->require_subcommand(1);
-  const auto wanted = std::make_shared<kv_request>();
-  add_node_options(*group, wanted->at);
-  group->add_option("--consul-port", wanted->consul_port,
-                    "Port of the node's Consul API (default: ask the node). "
-                    "The ACL token is read from CONSUL_HTTP_TOKEN");
+  const command_group<kv_request> commands(app, chosen, "kv",
+                                           "Read and write Consul keys");
+  auto& options = commands.options();
+  commands.parent().add_option(
+      "--consul-port", options.consul_port,
+      "Port of the node's Consul API (default: ask the node). "
+      "The ACL token is read from CONSUL_HTTP_TOKEN");
   const auto add = [&](const char* name, const char* about, kv_command* does) {
-    const action work = [wanted, does]() -> result<std::string> {
-      const auto consul = open_consul(*wanted);
-      MUSTER_TRY(consul);
-      return does(*consul, *wanted);
-    };
-    return group->add_subcommand(name, about)->callback([work, &chosen] {
-      chosen = work;
-    });
+    return commands.add(
+        name, about, [does](const kv_request& parsed) -> result<std::string> {
+          const auto consul = open_consul(parsed);
+          MUSTER_TRY(consul);
+          return does(*consul, parsed);
+        });
   };
   auto* all = add("list", "List keys", &list_keys);
-  all->add_option("prefix", wanted->key, "Only keys that start with this");
-  add_output_option(*all, wanted->format);
+  all->add_option("prefix", options.key, "Only keys that start with this");
+  add_output_option(*all, options.format);
   auto* get = add("get", "Print the value of a key", &get_key);
-  add_raw_output_option(*get, wanted->format);
+  add_raw_output_option(*get, options.format);
   auto* put = add("put", "Set the value of a key", &put_key);
   auto* removal = add("remove", "Delete a key", &remove_key)->alias("delete");
   for (auto* each : {get, put, removal})
-    each->add_option("key", wanted->key, "Name of the key")
+    each->add_option("key", options.key, "Name of the key")
         ->required()
         ->check(check_kv_key);
   auto* value = put->add_option_function<std::string>(
-      "value", [&to = *wanted](const std::string& text) { to.value = text; },
+      "value", [&to = options](const std::string& text) { to.value = text; },
       "New value (default: standard input)");
-  put->add_option("-f,--file", wanted->file, "Read the value from this file")
+  put->add_option("-f,--file", options.file, "Read the value from this file")
       ->excludes(value);
-  add_kv_number(*put, "--flags", wanted->flags,
+  add_kv_number(*put, "--flags", options.flags,
                 "Number to store with the key (default: 0)");
-  add_kv_number(*put, "--cas", wanted->cas,
+  add_kv_number(*put, "--cas", options.cas,
                 "Write only if the key has this modifyIndex; 0 means that it "
                 "must not exist");
-  auto* cas = add_kv_number(*removal, "--cas", wanted->cas,
+  auto* cas = add_kv_number(*removal, "--cas", options.cas,
                             "Delete only if the key has this modifyIndex");
   removal
-      ->add_flag("--recurse", wanted->recurses,
+      ->add_flag("--recurse", options.recurses,
                  "Delete all keys that start with KEY")
       ->excludes(cas);
 }

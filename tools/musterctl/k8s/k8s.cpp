@@ -1,5 +1,4 @@
 // musterctl k8s
-#include <memory>
 #include <string>
 
 #include <CLI/CLI.hpp>
@@ -7,9 +6,8 @@
 
 #include "actors/core/base/utc_text.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
-#include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
@@ -119,28 +117,23 @@ result<std::string> prune(const k8s_request& wanted) {
 } // namespace
 
 void add_k8s(CLI::App& app, action& chosen) {
-  const auto wanted = std::make_shared<k8s_commands::k8s_request>();
-  auto* group = app.add_subcommand("k8s", "Inspect the sync with Kubernetes");
-  group->require_subcommand(1);
-  add_node_options(*group, wanted->at);
+  const command_group<k8s_commands::k8s_request> commands(
+      app, chosen, "k8s", "Inspect the sync with Kubernetes");
+  auto& options = commands.options();
 
-  auto* status = group->add_subcommand(
-      "status", "Show what is synced, the lag, problems and the last error");
-  status->add_flag("--items", wanted->lists_items, "List the synced objects");
-  status->add_option("--filter", wanted->filter,
+  auto* status = commands.add(
+      "status", "Show what is synced, the lag, problems and the last error",
+      &k8s_commands::print_status);
+  status->add_flag("--items", options.lists_items, "List the synced objects");
+  status->add_option("--filter", options.filter,
                      "List the objects whose names contain this text");
-  add_output_option(*status, wanted->format);
-  status->callback([wanted, &chosen] {
-    chosen = [wanted] { return k8s_commands::print_status(*wanted); };
-  });
+  add_output_option(*status, options.format);
 
-  auto* pruning = group->add_subcommand(
-      "prune", "Remove the imports that a Kubernetes cluster no longer lists");
-  pruning->add_option("cluster", wanted->cluster, "The cluster's name")
+  auto* pruning = commands.add(
+      "prune", "Remove the imports that a Kubernetes cluster no longer lists",
+      &k8s_commands::prune);
+  pruning->add_option("cluster", options.cluster, "The cluster's name")
       ->required();
-  pruning->callback([wanted, &chosen] {
-    chosen = [wanted] { return k8s_commands::prune(*wanted); };
-  });
 }
 
 } // namespace muster::ctl

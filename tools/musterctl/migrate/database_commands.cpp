@@ -3,7 +3,6 @@
 #include <chrono>
 #include <cstdio>
 #include <map>
-#include <memory>
 #include <string>
 #include <thread>
 
@@ -13,9 +12,8 @@
 #include "actors/core/base/hex.hpp"
 #include "actors/support/accounts/random.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
-#include "tools/musterctl/commands.hpp"
 
 namespace muster::ctl {
 
@@ -179,19 +177,18 @@ constexpr const char* conflict_advice =
     "them "
     "with `musterctl database verify --repair`";
 
-result<std::string> verify(const database_request& wanted) {
-  const auto node = node_client::of_user(wanted.at);
-  MUSTER_TRY(node);
-  const auto results = compare(*node, wanted.repairs ? "all" : "none");
+result<std::string> verify(const node_client& node,
+                           const database_request& options) {
+  const auto results = compare(node, options.repairs ? "all" : "none");
   MUSTER_TRY(results);
-  const auto found = summarize(*results, wanted.format);
+  const auto found = summarize(*results, options.format);
   if (found.differences == 0)
     return found.text;
   std::fputs(found.text.c_str(), stdout);
   std::fflush(stdout);
   return fail(errc::failed_precondition,
               std::string("the database differs from the cluster. ")
-                  + (wanted.repairs
+                  + (options.repairs
                          ? "Change the values that it refuses, or "
                            "alter its tables to fit them"
                          : conflict_advice
@@ -218,11 +215,10 @@ result<void> claim_database(const node_client& node) {
   }
 }
 
-result<std::string> claim(const database_request& wanted) {
-  const auto node = node_client::of_user(wanted.at);
-  MUSTER_TRY(node);
-  MUSTER_TRY(claim_database(*node));
-  const auto results = compare(*node, "safe");
+result<std::string> claim(const node_client& node,
+                          const database_request& /*options*/) {
+  MUSTER_TRY(claim_database(node));
+  const auto results = compare(node, "safe");
   if (!results)
     return fail(results.error().code,
                 "claimed the database, but " + results.error().message);
@@ -235,28 +231,22 @@ result<std::string> claim(const database_request& wanted) {
 } // namespace
 
 void add_database(CLI::App& app, action& chosen) {
-  const auto wanted = std::make_shared<database_commands::database_request>();
-  auto* group =
-      app.add_subcommand("database", "Verify, repair or claim the SQL mirror");
-  group->require_subcommand(1);
-  add_node_options(*group, wanted->at);
+  const command_group<database_commands::database_request> commands(
+      app, chosen, "database", "Verify, repair or claim the SQL mirror");
+  auto& options = commands.options();
 
-  auto* verify = group->add_subcommand(
-      "verify", "Compare the database with the cluster; fails if they differ");
-  verify->add_flag("--repair", wanted->repairs,
+  auto* verify = commands.add(
+      "verify", "Compare the database with the cluster; fails if they differ",
+      &database_commands::verify);
+  verify->add_flag("--repair", options.repairs,
                    "Make the database match the cluster. Rows of other writers "
                    "are copied to the table muster_replaced first");
-  add_output_option(*verify, wanted->format);
-  verify->callback([wanted, &chosen] {
-    chosen = [wanted] { return database_commands::verify(*wanted); };
-  });
+  add_output_option(*verify, options.format);
 
-  auto* claim = group->add_subcommand(
-      "claim", "Make this cluster the writer of the database, and keep the "
-               "rows that differ");
-  claim->callback([wanted, &chosen] {
-    chosen = [wanted] { return database_commands::claim(*wanted); };
-  });
+  commands.add("claim",
+               "Make this cluster the writer of the database, and keep the "
+               "rows that differ",
+               &database_commands::claim);
 }
 
 } // namespace muster::ctl

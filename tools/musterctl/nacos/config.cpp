@@ -1,10 +1,8 @@
 // musterctl config …
-#include <memory>
 
 #include <CLI/CLI.hpp>
 
-#include "tools/musterctl/cli/options.hpp"
-#include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/nacos/config_client.hpp"
 #include "tools/musterctl/nacos/namespace_check.hpp"
 
@@ -14,29 +12,25 @@ namespace {
 
 /// Declares commands that all fill one request.
 struct config_commands {
-  CLI::App& parent;
-  action& chosen;
-  std::shared_ptr<config_request> wanted = std::make_shared<config_request>();
+  command_group<config_request> group;
 
   CLI::App& add(const char* name, const char* about, config_command* does) {
-    const action work = [does, given = wanted]() -> result<std::string> {
-      const auto node = node_client::of_user(given->at);
-      MUSTER_TRY(node);
-      warn_of_unknown_namespace(*node, given->space);
-      warn_of_unknown_namespace(*node, given->other_space);
-      return does(*node, *given);
-    };
-    return *parent.add_subcommand(name, about)->callback([work, &to = chosen] {
-      to = work;
-    });
+    return *group.add(
+        name, about,
+        [does](const node_client& node, const config_request& parsed) {
+          warn_of_unknown_namespace(node, parsed.space);
+          warn_of_unknown_namespace(node, parsed.other_space);
+          return does(node, parsed);
+        });
   }
 
   CLI::App& add_for_one(const char* name, const char* about,
                         config_command* does) {
     auto& command = add(name, about, does);
-    command.add_option("data-id", wanted->data_id, "Name of the config")
+    command
+        .add_option("data-id", group.options().data_id, "Name of the config")
         ->required();
-    command.add_option("-g,--group", wanted->group,
+    command.add_option("-g,--group", group.options().group,
                        "Group of the config (default: DEFAULT_GROUP)");
     return command;
   }
@@ -44,13 +38,13 @@ struct config_commands {
   CLI::App& add_for_many(const char* name, const char* about,
                          config_command* does) {
     auto& command = add(name, about, does);
-    command.add_option("-g,--group", wanted->group,
+    command.add_option("-g,--group", group.options().group,
                        "Only configs in this group; * is a wildcard");
-    command.add_option("--data-id", wanted->data_id,
+    command.add_option("--data-id", group.options().data_id,
                        "Only configs with this name; * is a wildcard");
-    command.add_option("--app", wanted->app_name,
+    command.add_option("--app", group.options().app_name,
                        "Only configs of this application");
-    command.add_option("--tags", wanted->tags,
+    command.add_option("--tags", group.options().tags,
                        "Only configs with one of these comma-separated tags");
     return command;
   }
@@ -79,7 +73,7 @@ void add_version_options(CLI::App& command, config_request& wanted,
 }
 
 void add_reading(config_commands& to) {
-  auto& wanted = *to.wanted;
+  auto& wanted = to.group.options();
   add_output_option(to.add_for_many("list", "List configs", &list_configs),
                     wanted.format);
   auto& get =
@@ -111,7 +105,7 @@ void add_reading(config_commands& to) {
 }
 
 void add_writing(config_commands& to) {
-  auto& wanted = *to.wanted;
+  auto& wanted = to.group.options();
   auto& put = to.add_for_one(
       "put", "Create or update a config, keeping metadata that is not given",
       &put_config);
@@ -156,13 +150,11 @@ void add_writing(config_commands& to) {
 } // namespace
 
 void add_config(CLI::App& app, action& chosen) {
-  auto* config = app.add_subcommand(
-      "config", "Read, publish, compare and roll back configs");
-  config->require_subcommand(1);
-  config_commands commands{*config, chosen};
-  add_node_options(*config, commands.wanted->at);
-  config->add_option("-n,--namespace", commands.wanted->space,
-                     "Namespace ID (default: public)");
+  config_commands commands{
+      {app, chosen, "config", "Read, publish, compare and roll back configs"}};
+  commands.group.parent().add_option("-n,--namespace",
+                                     commands.group.options().space,
+                                     "Namespace ID (default: public)");
   add_reading(commands);
   add_writing(commands);
 }

@@ -358,9 +358,8 @@ result<std::string> roll_back(const node_client& node,
     }
     stored.version = string_at(*version, "id");
   }
-  const auto done = change(
-      node, "POST", std::string{history_path} + "/rollback", key_of(stored));
-  MUSTER_TRY(done);
+  MUSTER_TRY(change(node, "POST", std::string{history_path} + "/rollback",
+                    key_of(stored)));
   if (!gray.empty())
     warn("this republished the gray release '" + gray
          + "'; the main version is unchanged");

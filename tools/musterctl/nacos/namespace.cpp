@@ -1,14 +1,12 @@
 // musterctl namespace …
 #include <algorithm>
-#include <memory>
 
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
 
 #include "protocols/base/fields/lenient_fields.hpp"
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
-#include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl {
@@ -26,8 +24,11 @@ struct space_request {
   bool lists_all = false;
 };
 
-bool is_word(const std::string& id) {
-  return !id.empty() && id.find_first_of(" \t\r\n") == std::string::npos;
+result<void> check_namespace_id(const std::string& id) {
+  if (id.empty() || id.find_first_of(" \t\r\n") != std::string::npos)
+    return fail(errc::invalid_argument, "invalid namespace ID '" + printable(id)
+                                            + "': it must be one word");
+  return {};
 }
 
 /// Scripts take a row as proof that they need not create the namespace.
@@ -76,24 +77,17 @@ result<std::string> list_spaces(const node_client& node,
 result<std::string> add_space(const node_client& node,
                               const space_request& wanted) {
   // The API would generate an ID without returning it.
-  if (!is_word(wanted.id))
-    return fail(errc::invalid_argument, "invalid namespace ID '"
-                                            + printable(wanted.id)
-                                            + "': it must be one word");
-  const auto done = change(node, "POST", spaces_path,
-                           {{"namespaceId", wanted.id},
-                            {"namespaceName", wanted.name},
-                            {"namespaceDesc", wanted.description}});
-  MUSTER_TRY(done);
+  MUSTER_TRY(check_namespace_id(wanted.id));
+  MUSTER_TRY(change(node, "POST", spaces_path,
+                    {{"namespaceId", wanted.id},
+                     {"namespaceName", wanted.name},
+                     {"namespaceDesc", wanted.description}}));
   return printable(wanted.id) + ": done\n";
 }
 
 result<std::string> remove_space(const node_client& node,
                                  const space_request& wanted) {
-  if (!is_word(wanted.id))
-    return fail(errc::invalid_argument, "invalid namespace ID '"
-                                            + printable(wanted.id)
-                                            + "': it must be one word");
+  MUSTER_TRY(check_namespace_id(wanted.id));
   // The API reports success for `public` and for unknown namespaces.
   if (wanted.id == "public")
     return fail(errc::invalid_argument,
@@ -114,34 +108,23 @@ result<std::string> remove_space(const node_client& node,
 } // namespace
 
 void add_namespace(CLI::App& app, action& chosen) {
-  auto* group = app.add_subcommand("namespace", "Manage namespaces");
-  group->require_subcommand(1);
-  const auto wanted = std::make_shared<space_request>();
-  add_node_options(*group, wanted->at);
-  const auto add = [&](const char* name, const char* about,
-                       decltype(&add_space) does) {
-    const action work = [wanted, does]() -> result<std::string> {
-      const auto node = node_client::of_user(wanted->at);
-      MUSTER_TRY(node);
-      return does(*node, *wanted);
-    };
-    return group->add_subcommand(name, about)->callback([work, &chosen] {
-      chosen = work;
-    });
-  };
-  auto* listing = add("list", "List namespaces", &list_spaces);
+  const command_group<space_request> commands(app, chosen, "namespace",
+                                              "Manage namespaces");
+  auto& options = commands.options();
+  auto* listing = commands.add("list", "List namespaces", &list_spaces);
   listing->add_flag(
-      "--all", wanted->lists_all,
+      "--all", options.lists_all,
       "Include namespaces that hold data but were deleted or never created");
-  add_output_option(*listing, wanted->format);
-  auto* making = add("add", "Create a namespace", &add_space);
-  making->add_option("id", wanted->id, "ID that clients use")->required();
-  making->add_option("--name", wanted->name, "Display name")->required();
-  making->add_option("--description", wanted->description,
+  add_output_option(*listing, options.format);
+  auto* making = commands.add("add", "Create a namespace", &add_space);
+  making->add_option("id", options.id, "ID that clients use")->required();
+  making->add_option("--name", options.name, "Display name")->required();
+  making->add_option("--description", options.description,
                      "Description of the namespace");
-  add("remove", "Delete a namespace, but not its configs and services",
-      &remove_space)
-      ->add_option("id", wanted->id, "Namespace ID")
+  commands
+      .add("remove", "Delete a namespace, but not its configs and services",
+           &remove_space)
+      ->add_option("id", options.id, "Namespace ID")
       ->required();
 }
 

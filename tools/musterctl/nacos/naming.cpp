@@ -1,12 +1,10 @@
 // musterctl service …, musterctl instance …
-#include <memory>
 
 #include <CLI/CLI.hpp>
 #include <boost/json/value.hpp>
 
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
-#include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/io/progress.hpp"
 #include "tools/musterctl/nacos/namespace_check.hpp"
 
@@ -60,26 +58,23 @@ result<text_table> instances(const node_client& node,
   return rows_in(*items, kind);
 }
 
-CLI::App& add_list(CLI::App& parent,
-                   const std::shared_ptr<naming_request>& wanted,
-                   decltype(&services) rows_of, action& chosen) {
-  parent.require_subcommand(1);
-  add_node_options(parent, wanted->at);
-  parent.add_option("-n,--namespace", wanted->space,
+CLI::App& add_list(const command_group<naming_request>& commands,
+                   decltype(&services) rows_of) {
+  auto& parent = commands.parent();
+  parent.add_option("-n,--namespace", commands.options().space,
                     "Namespace ID (default: public)");
-  auto* command =
-      parent.add_subcommand("list", "List " + parent.get_name() + "s");
-  add_output_option(*command, wanted->format);
-  const action work = [wanted, rows_of]() -> result<std::string> {
-    const auto node = node_client::of_user(wanted->at);
-    MUSTER_TRY(node);
-    warn_of_unknown_namespace(*node, wanted->space);
-    const auto all = with_progress([] { return "listing"; },
-                                   [&] { return rows_of(*node, *wanted); });
-    MUSTER_TRY(all);
-    return shown(sorted(*all), wanted->format);
-  };
-  return *command->callback([work, &chosen] { chosen = work; });
+  auto* command = commands.add(
+      "list", "List " + parent.get_name() + "s",
+      [rows_of](const node_client& node,
+                const naming_request& parsed) -> result<std::string> {
+        warn_of_unknown_namespace(node, parsed.space);
+        const auto all = with_progress([] { return "listing"; },
+                                       [&] { return rows_of(node, parsed); });
+        MUSTER_TRY(all);
+        return shown(sorted(*all), parsed.format);
+      });
+  add_output_option(*command, commands.options().format);
+  return *command;
 }
 
 result<std::string> set_instance(const naming_request& wanted) {
@@ -94,60 +89,60 @@ result<std::string> set_instance(const naming_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
   MUSTER_TRY(node);
   warn_of_unknown_namespace(*node, wanted.space);
-  const auto done = change(*node, "PUT", "/v3/admin/ns/instance/partial",
-                           {{"namespaceId", wanted.space},
-                            {"groupName", wanted.group},
-                            {"serviceName", wanted.service},
-                            {"clusterName", wanted.cluster},
-                            {"ip", ip},
-                            {"port", wanted.address.substr(colon + 1)},
-                            {"weight", wanted.weight},
-                            {"enabled", wanted.enabled},
-                            {"metadata", wanted.metadata}});
-  MUSTER_TRY(done);
+  MUSTER_TRY(change(*node, "PUT", "/v3/admin/ns/instance/partial",
+                    {{"namespaceId", wanted.space},
+                     {"groupName", wanted.group},
+                     {"serviceName", wanted.service},
+                     {"clusterName", wanted.cluster},
+                     {"ip", ip},
+                     {"port", wanted.address.substr(colon + 1)},
+                     {"weight", wanted.weight},
+                     {"enabled", wanted.enabled},
+                     {"metadata", wanted.metadata}}));
   return printable(wanted.service + ' ' + wanted.address) + ": done\n";
 }
 
-void add_set(CLI::App& parent, const std::shared_ptr<naming_request>& wanted,
-             action& chosen) {
-  auto* command = parent.add_subcommand(
-      "set", "Change the weight, state or metadata of an instance");
-  command->add_option("name", wanted->service, "Service name")->required();
-  command->add_option("address", wanted->address, "IP:PORT of the instance")
+void add_set(const command_group<naming_request>& commands) {
+  auto& options = commands.options();
+  auto* command = commands.add(
+      "set", "Change the weight, state or metadata of an instance",
+      &set_instance, [](naming_request& parsed) {
+        if ((parsed.weight + parsed.enabled + parsed.metadata).empty())
+          throw CLI::RequiredError("--weight, --enabled or --metadata");
+      });
+  command->add_option("name", options.service, "Service name")->required();
+  command->add_option("address", options.address, "IP:PORT of the instance")
       ->required();
-  command->add_option("-g,--group", wanted->group,
+  command->add_option("-g,--group", options.group,
                       "Group of the service (default: DEFAULT_GROUP)");
-  command->add_option("--cluster", wanted->cluster,
+  command->add_option("--cluster", options.cluster,
                       "Cluster of the instance (default: DEFAULT)");
-  command->add_option("--weight", wanted->weight,
+  command->add_option("--weight", options.weight,
                       "Relative share of the traffic");
   command
-      ->add_option("--enabled", wanted->enabled,
+      ->add_option("--enabled", options.enabled,
                    "Whether clients can discover the instance")
       ->check(CLI::IsMember({"true", "false"}));
-  command->add_option("--metadata", wanted->metadata,
+  command->add_option("--metadata", options.metadata,
                       "JSON object that replaces the metadata set earlier");
-  command->callback([wanted, &chosen] {
-    if ((wanted->weight + wanted->enabled + wanted->metadata).empty())
-      throw CLI::RequiredError("--weight, --enabled or --metadata");
-    chosen = [wanted] { return set_instance(*wanted); };
-  });
 }
 
 } // namespace
 
 void add_naming(CLI::App& app, action& chosen) {
-  const auto wanted = std::make_shared<naming_request>();
-  add_list(*app.add_subcommand("service", "List services"), wanted, &services,
-           chosen)
-      .add_option("-g,--group", wanted->group, "Only services in this group");
-  auto* instance = app.add_subcommand(
-      "instance", "List and change the instances of a service");
-  auto& of_one = add_list(*instance, wanted, &instances, chosen);
-  of_one.add_option("name", wanted->service, "Service name")->required();
-  of_one.add_option("-g,--group", wanted->group,
+  const command_group<naming_request> service(app, chosen, "service",
+                                              "List services");
+  add_list(service, &services)
+      .add_option("-g,--group", service.options().group,
+                  "Only services in this group");
+  const command_group<naming_request> commands(
+      app, chosen, "instance", "List and change the instances of a service");
+  auto& options = commands.options();
+  auto& of_one = add_list(commands, &instances);
+  of_one.add_option("name", options.service, "Service name")->required();
+  of_one.add_option("-g,--group", options.group,
                     "Group of the service (default: DEFAULT_GROUP)");
-  add_set(*instance, wanted, chosen);
+  add_set(commands);
 }
 
 } // namespace muster::ctl

@@ -1,6 +1,5 @@
 // musterctl xds
 #include <filesystem>
-#include <memory>
 #include <string>
 #include <utility>
 
@@ -8,9 +7,8 @@
 #include <boost/json/value.hpp>
 
 #include "actors/core/base/base64.hpp"
-#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/cli/command_group.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
-#include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/password_input.hpp"
@@ -126,15 +124,14 @@ std::string status_as_text(const boost::json::value& status) {
          + (notes.empty() ? "" : "\n" + notes);
 }
 
-result<std::string> print_status(const xds_request& wanted) {
-  const auto node = node_client::of_user(wanted.at);
-  MUSTER_TRY(node);
-  const auto status = call_xds(*node, {.path = "/muster/v1/xds/status",
-                                       .query = {{"id", wanted.id_part}}});
+result<std::string> print_status(const node_client& node,
+                                 const xds_request& options) {
+  const auto status = call_xds(node, {.path = "/muster/v1/xds/status",
+                                      .query = {{"id", options.id_part}}});
   MUSTER_TRY(status);
-  return wanted.format == "table"
+  return options.format == "table"
              ? status_as_text(*status)
-             : conflux::shown_as(wanted.format, *status, {});
+             : conflux::shown_as(options.format, *status, {});
 }
 
 result<std::string> print_check(const xds_request& wanted) {
@@ -155,15 +152,14 @@ result<std::string> print_check(const xds_request& wanted) {
          + "\n";
 }
 
-result<std::string> print_explanation(const xds_request& wanted) {
-  const auto node = node_client::of_user(wanted.at);
-  MUSTER_TRY(node);
+result<std::string> print_explanation(const node_client& node,
+                                      const xds_request& options) {
   const auto found =
-      explain(*node, wanted.explained, wanted.file.space, wanted.file.labels);
+      explain(node, options.explained, options.file.space, options.file.labels);
   MUSTER_TRY(found);
-  return wanted.format == "table"
+  return options.format == "table"
              ? explanation_as_text(*found)
-             : conflux::shown_as(wanted.format, *found, {});
+             : conflux::shown_as(options.format, *found, {});
 }
 
 void add_label_option(CLI::App& command, xds_request& wanted) {
@@ -179,25 +175,22 @@ void add_label_option(CLI::App& command, xds_request& wanted) {
       });
 }
 
-void add_rule_commands(CLI::App& group,
-                       const std::shared_ptr<xds_request>& wanted,
-                       action& chosen) {
-  auto* check = group.add_subcommand(
-      "check", "Check a routing rule against the node, without publishing it");
-  check->add_option("file", wanted->rule_file, "The rule; - is standard input")
+void add_rule_commands(const command_group<xds_request>& commands) {
+  auto& options = commands.options();
+  auto* check = commands.add(
+      "check", "Check a routing rule against the node, without publishing it",
+      &print_check);
+  check->add_option("file", options.rule_file, "The rule; - is standard input")
       ->required();
-  check->add_option("-n,--namespace", wanted->file.space,
+  check->add_option("-n,--namespace", options.file.space,
                     "Namespace ID (default: public)");
   check->add_option(
-      "--data-id", wanted->data_id,
+      "--data-id", options.data_id,
       "The config that it would replace (default: the file name)");
-  check->callback([wanted, &chosen] {
-    chosen = [wanted] { return print_check(*wanted); };
-  });
 
-  auto& request = wanted->explained;
-  auto* explain =
-      group.add_subcommand("explain", "Show where a request would go, and why");
+  auto& request = options.explained;
+  auto* explain = commands.add(
+      "explain", "Show where a request would go, and why", &print_explanation);
   explain
       ->add_option("url", request.url,
                    "http://HOST/PATH for Envoy, or xds:///TARGET for gRPC")
@@ -209,13 +202,10 @@ void add_rule_commands(CLI::App& group,
       ->add_option("-H,--header", request.headers,
                    "A header as 'NAME: VALUE'; can be repeated")
       ->allow_extra_args(false);
-  explain->add_option("-n,--namespace", wanted->file.space,
+  explain->add_option("-n,--namespace", options.file.space,
                       "The client's namespace");
-  add_label_option(*explain, *wanted);
-  add_output_option(*explain, wanted->format);
-  explain->callback([wanted, &chosen] {
-    chosen = [wanted] { return print_explanation(*wanted); };
-  });
+  add_label_option(*explain, options);
+  add_output_option(*explain, options.format);
 }
 
 void add_bootstrap_options(CLI::App& command, xds_request& wanted) {
@@ -247,28 +237,23 @@ void add_bootstrap_options(CLI::App& command, xds_request& wanted) {
 } // namespace
 
 void add_xds(CLI::App& app, action& chosen) {
-  const auto wanted = std::make_shared<xds_commands::xds_request>();
-  auto* group = app.add_subcommand(
-      "xds", "Connect Envoy and gRPC clients, and check routing rules");
-  group->require_subcommand(1);
-  add_node_options(*group, wanted->at);
+  const command_group<xds_commands::xds_request> commands(
+      app, chosen, "xds",
+      "Connect Envoy and gRPC clients, and check routing rules");
+  auto& options = commands.options();
 
-  auto* bootstrap = group->add_subcommand(
-      "bootstrap", "Print a bootstrap file for Envoy or for gRPC");
-  xds_commands::add_bootstrap_options(*bootstrap, *wanted);
-  bootstrap->callback([wanted, &chosen] {
-    chosen = [wanted] { return xds_commands::print_bootstrap(*wanted); };
-  });
+  auto* bootstrap =
+      commands.add("bootstrap", "Print a bootstrap file for Envoy or for gRPC",
+                   &xds_commands::print_bootstrap);
+  xds_commands::add_bootstrap_options(*bootstrap, options);
 
-  auto* status = group->add_subcommand(
-      "status", "Show the connected clients, and rules that are not in force");
-  status->add_option("--id", wanted->id_part,
+  auto* status = commands.add(
+      "status", "Show the connected clients, and rules that are not in force",
+      &xds_commands::print_status);
+  status->add_option("--id", options.id_part,
                      "Show only clients whose ID contains this text");
-  add_output_option(*status, wanted->format);
-  status->callback([wanted, &chosen] {
-    chosen = [wanted] { return xds_commands::print_status(*wanted); };
-  });
-  xds_commands::add_rule_commands(*group, wanted, chosen);
+  add_output_option(*status, options.format);
+  xds_commands::add_rule_commands(commands);
 }
 
 } // namespace muster::ctl
