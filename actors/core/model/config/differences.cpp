@@ -11,15 +11,6 @@ namespace muster::model {
 
 namespace {
 
-/// The keys of a config's rows start with the config's own key.
-config_key config_of(std::string_view row) {
-  config_key key;
-  if (!key_codec::take(row, key.space) || !key_codec::take(row, key.group)
-      || !key_codec::take(row, key.data_id))
-    corrupt("a config's key does not parse");
-  return key;
-}
-
 bool same_formal(const std::string& was, const std::string& is) {
   return config_table::parse(was).content()
          == config_table::parse(is).content();
@@ -39,7 +30,7 @@ void config_domain::differences(const state_reader& before,
   visit_row_differences(
       before, after, table_id::config,
       [&](std::string_view key, const auto* was, const auto* is) {
-        auto change = config_event(after, config_of(key), !was, !is);
+        auto change = config_event(after, take_config_key(key), !was, !is);
         // Caches on other nodes also need to know of a new type or time.
         change.content_changed = !was || !is || !same_formal(*was, *is);
         tell(std::move(change));
@@ -48,7 +39,7 @@ void config_domain::differences(const state_reader& before,
   visit_row_differences(
       before, after, table_id::gray,
       [&](std::string_view key, const auto* was, const auto* is) {
-        const auto config = config_of(key);
+        const auto config = take_config_key(key);
         if (told == config)
           return;
         auto change = config_event(after, config);

@@ -47,6 +47,14 @@ config_key to_config_key(const pb::ConfigKey& key) {
   return {key.namespace_id(), key.group(), key.data_id()};
 }
 
+config_key take_config_key(std::string_view& row) {
+  config_key key;
+  if (!key_codec::take(row, key.space) || !key_codec::take(row, key.group)
+      || !key_codec::take(row, key.data_id))
+    corrupt("a config's key does not parse");
+  return key;
+}
+
 config_key parse_config_key(std::string_view bytes) {
   config_key key;
   if (!key_codec::decode(bytes, key.space, key.group, key.data_id))

@@ -45,5 +45,7 @@ std::string history_key(std::string_view config, std::uint64_t nid);
 config_key to_config_key(const pb::ConfigKey& key);
 /// Throws `state_error` (data_loss) if the bytes are not such a key.
 config_key parse_config_key(std::string_view bytes);
+/// Removes the config's key from the front of the key of one of its rows.
+config_key take_config_key(std::string_view& row);
 
 } // namespace muster::model

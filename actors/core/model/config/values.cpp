@@ -49,10 +49,7 @@ pb::ConfigPublish publication_of(const pb::ConfigValueWrite& command,
 /// whether the query matches that config.
 bool is_asked(const pb::ConfigValuesRead& what, std::string_view& row,
               config_key& key) {
-  key = {};
-  if (!key_codec::take(row, key.space) || !key_codec::take(row, key.group)
-      || !key_codec::take(row, key.data_id))
-    corrupt("a config's key does not parse");
+  key = take_config_key(row);
   const auto& name = what.name();
   return key.space == name.space() && key.group == name.group()
          && (what.is_prefix() ? key.data_id.starts_with(name.data_id())

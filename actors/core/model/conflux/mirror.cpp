@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/join.hpp"
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/percent.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -46,13 +47,9 @@ std::vector<const cx::Rule*> rules_in_force(const cx::Config& row) {
 }
 
 std::string expression_of(const cx::Rule& rule) {
-  std::string out;
-  for (const auto& label : rule.labels())
-    out.append(out.empty() ? "" : "&&")
-        .append(label.name())
-        .append("=")
-        .append(percent_encode(label.value()));
-  return out;
+  return join(rule.labels(), "&&", [](const auto& label) {
+    return label.name() + "=" + percent_encode(label.value());
+  });
 }
 
 const char* why_withheld(const cx::Version& row, std::size_t room) {

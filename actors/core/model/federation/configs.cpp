@@ -224,10 +224,7 @@ void keep(const apply_step& step, const wire::ConfigCopy& copy,
 
 std::string_view config_in_row(std::string_view row) {
   auto rest = row;
-  config_key parts;
-  if (!key_codec::take(rest, parts.space) || !key_codec::take(rest, parts.group)
-      || !key_codec::take(rest, parts.data_id))
-    corrupt("a config's key does not parse");
+  take_config_key(rest);
   return row.substr(0, row.size() - rest.size());
 }
 

@@ -8,6 +8,7 @@
 #include "actors/core/model/apollo/settings.hpp"
 #include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/model/apollo/structure/rows.hpp"
+#include "actors/core/model/rows.hpp"
 
 namespace muster::model::apollo::structure {
 
@@ -83,12 +84,10 @@ result<void> find_definitions(const state_reader& state, const ap::Place& place,
   } else if (!place.app().empty()) {
     add_all(oldest_first<definitions>(state, app_key(place.app())), rows);
   } else {
-    scan_prefix(state, definitions_by_name::id, encode("public"),
-                [&](std::string_view, std::string_view key) {
-                  if (auto row = definitions::get(state, key))
-                    rows.Add(std::move(*row));
-                  return true;
-                });
+    for (const auto& key :
+         values_below(state, definitions_by_name::id, encode("public")))
+      if (auto row = definitions::get(state, key))
+        rows.Add(std::move(*row));
   }
   return {};
 }
