@@ -42,8 +42,10 @@ awaitable<result<json::object>> create_user_with_role(const call& by,
 json::array roles_of(const api::node& node, std::string_view user,
                      std::string_view front);
 
-awaitable<http::response> log_in(common::context& request);
-awaitable<http::response> refresh(common::context& request);
+awaitable<result<http::response>> log_in(common::context& request);
+awaitable<result<http::response>> refresh(common::context& request);
+/// Renders their errors without revealing which credential was wrong.
+http::response login_error(const error& why);
 
 operation create_tenant, list_tenants, get_tenant, put_quotas, suspend_tenant,
     resume_tenant, tenant_status, add_application, list_applications,

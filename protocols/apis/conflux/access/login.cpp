@@ -76,13 +76,6 @@ http::response nobody_is_asked(const common::context& c,
   return token_answer(c, "AUTH_DISABLED", "AUTH_DISABLED", user);
 }
 
-http::response login_error(const error& why) {
-  return why.code == errc::unauthenticated
-             ? respond(error{why.code, "Authentication failed: invalid "
-                                       "username, password or refresh token"})
-             : respond(why);
-}
-
 /// Returns a principal without permissions, for the audit log.
 access::principal_ptr claimed(std::string_view user) {
   auto out = std::make_shared<access::principal>();
@@ -115,32 +108,34 @@ result<identity> owner_of(const common::context& c,
 
 } // namespace
 
-awaitable<http::response> log_in(common::context& request) {
+http::response login_error(const error& why) {
+  return why.code == errc::unauthenticated
+             ? respond(error{why.code, "Authentication failed: invalid "
+                                       "username, password or refresh token"})
+             : respond(why);
+}
+
+awaitable<result<http::response>> log_in(common::context& request) {
   const auto& shared = api_context_of(request);
   const auto given = body_of(request.request);
-  if (!given)
-    co_return respond(given.error());
+  MUSTER_CO_TRY(given);
   auto user = string_at(*given, "username");
   auto password = string_at(*given, "password");
   if (user.empty() || password.empty())
-    co_return respond(
-        error{errc::invalid_argument,
-              "the body must contain the strings username and password"});
+    co_return fail(errc::invalid_argument,
+                   "the body must contain the strings username and password");
   if (!asks_who(shared))
     co_return nobody_is_asked(request, user);
   request.request.caller.who = claimed(user);
   std::string from(request.request.peer_ip);
   const auto known = co_await shared.authn->log_in(
       std::move(user), std::move(password), std::move(from));
-  if (!known)
-    co_return login_error(known.error());
+  MUSTER_CO_TRY(known);
   request.request.caller.who = known->who;
   const auto token = co_await shared.authn->make_token(*known);
-  if (!token)
-    co_return login_error(token.error());
+  MUSTER_CO_TRY(token);
   const auto with = co_await refresh_tokens(shared);
-  if (!with)
-    co_return login_error(with.error());
+  MUSTER_CO_TRY(with);
   const auto& name = known->who->name;
   const auto lasting =
       is_local(request.node, *known)
@@ -149,29 +144,25 @@ awaitable<http::response> log_in(common::context& request) {
   co_return token_answer(request, *token, lasting, name);
 }
 
-awaitable<http::response> refresh(common::context& request) {
+awaitable<result<http::response>> refresh(common::context& request) {
   const auto& shared = api_context_of(request);
   const auto given = body_of(request.request);
-  if (!given)
-    co_return respond(given.error());
+  MUSTER_CO_TRY(given);
   auto shown = string_at(*given, "refresh_token");
   if (shown.empty())
     shown = common::read_bearer(request.request).token;
   if (shown.empty())
-    co_return respond(error{errc::invalid_argument,
-                            "the body must contain the string refresh_token"});
+    co_return fail(errc::invalid_argument,
+                   "the body must contain the string refresh_token");
   if (!asks_who(shared))
     co_return nobody_is_asked(request, {});
   const auto with = co_await refresh_tokens(shared);
-  if (!with)
-    co_return login_error(with.error());
+  MUSTER_CO_TRY(with);
   const auto known = owner_of(request, *with, shown);
-  if (!known)
-    co_return login_error(known.error());
+  MUSTER_CO_TRY(known);
   request.request.caller.who = known->who;
   const auto token = co_await shared.authn->make_token(*known);
-  if (!token)
-    co_return login_error(token.error());
+  MUSTER_CO_TRY(token);
   co_return token_answer(request, *token, shown, known->who->name);
 }
 

@@ -193,8 +193,8 @@ awaitable<result<grant>> grant_of(const call& by, json::object given) {
                        + " cannot be changed");
   auto role = role_name(tenant->name(), word);
   const auto does = act_in(given);
-  if (!role || !does)
-    co_return std::unexpected(role ? does.error() : role.error());
+  MUSTER_CO_TRY(role);
+  MUSTER_CO_TRY(does);
   auto what =
       permission_of(tenant->name(), string_at(given, "resource"), *does);
   MUSTER_CO_TRY(what);
@@ -233,9 +233,7 @@ awaitable<result<void>> may_ask_about(const call& by, std::string user,
     by.mark_checked();
     co_return result<void>{};
   }
-  const auto found =
-      co_await authorize_tenant(by, act::admin, std::move(tenant));
-  MUSTER_CO_TRY(found);
+  MUSTER_CO_TRY(co_await authorize_tenant(by, act::admin, std::move(tenant)));
   co_return result<void>{};
 }
 
@@ -253,8 +251,8 @@ result<bool> is_allowed(const access::caller& who, const std::string& tenant,
   }
   const auto wants = act_in(given);
   const auto what = name_of_object(resource);
-  if (!wants || !what)
-    return std::unexpected(wants ? what.error() : wants.error());
+  MUSTER_TRY(wants);
+  MUSTER_TRY(what);
   // A tenant's administrator must not learn permissions in other tenants.
   return what->tenant() == tenant && may(who, *wants, *what);
 }
@@ -312,12 +310,10 @@ awaitable<result<json::object>> create_user_with_role(const call& by,
     put.set_name(who.name);
     put.set_mode(muster::pb::UserPut::CREATE);
     put.set_password_hash(who.hash);
-    const auto made =
-        co_await propose(by, std::move(command), tenant, "make " + who.name);
-    MUSTER_CO_TRY(made);
+    MUSTER_CO_TRY(
+        co_await propose(by, std::move(command), tenant, "make " + who.name));
   }
-  const auto bound = co_await bind(by, tenant, who.name, std::move(*full_name));
-  MUSTER_CO_TRY(bound);
+  MUSTER_CO_TRY(co_await bind(by, tenant, who.name, std::move(*full_name)));
   json::object view;
   view["username"] = who.name;
   view["created"] = !who.hash.empty();
@@ -350,8 +346,8 @@ awaitable<result<api_response>> list_users(const call& by, json::object given) {
   const auto tenant =
       co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
   const auto table_snapshot = snapshot_for(by);
-  if (!tenant || !table_snapshot)
-    co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
+  MUSTER_CO_TRY(tenant);
+  MUSTER_CO_TRY(table_snapshot);
   const auto front = roles_prefix(tenant->name());
   json::array all;
   (*table_snapshot)
@@ -370,8 +366,8 @@ awaitable<result<api_response>> list_roles(const call& by, json::object given) {
   const auto tenant =
       co_await authorize_tenant(by, act::list, string_at(given, "tenant"));
   const auto table_snapshot = snapshot_for(by);
-  if (!tenant || !table_snapshot)
-    co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
+  MUSTER_CO_TRY(tenant);
+  MUSTER_CO_TRY(table_snapshot);
   const auto front = roles_prefix(tenant->name());
   std::set<std::string_view> names(built_in_roles.begin(),
                                    built_in_roles.end());
@@ -433,8 +429,8 @@ awaitable<result<api_response>> list_permissions(const call& by,
   const auto tenant =
       co_await authorize_tenant(by, act::admin, string_at(given, "tenant"));
   const auto table_snapshot = snapshot_for(by);
-  if (!tenant || !table_snapshot)
-    co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
+  MUSTER_CO_TRY(tenant);
+  MUSTER_CO_TRY(table_snapshot);
   const auto name = role_name(tenant->name(), string_at(given, "role"));
   MUSTER_CO_TRY(name);
   json::array all;
@@ -454,8 +450,7 @@ awaitable<result<api_response>> add_permission(const call& by,
   const auto wanted = co_await grant_of(by, std::move(given));
   MUSTER_CO_TRY(wanted);
   MUSTER_CO_TRY(check_room(by, wanted->tenant));
-  const auto held = co_await propose(by, hold(wanted->role));
-  MUSTER_CO_TRY(held);
+  MUSTER_CO_TRY(co_await propose(by, hold(wanted->role)));
   Command command;
   wanted->write(*command.mutable_permission_put());
   const auto existed = co_await propose(by, std::move(command), wanted->tenant,
@@ -487,9 +482,8 @@ awaitable<result<api_response>> check_permission(const call& by,
                    "the body must contain the strings user_id and tenant");
   const auto authorized = co_await may_ask_about(by, user, tenant);
   const auto table_snapshot = snapshot_for(by);
-  if (!authorized || !table_snapshot)
-    co_return std::unexpected(authorized ? table_snapshot.error()
-                                         : authorized.error());
+  MUSTER_CO_TRY(authorized);
+  MUSTER_CO_TRY(table_snapshot);
   access::caller asked;
   asked.who = (*table_snapshot)->directory()->find(user);
   const auto allowed = is_allowed(asked, tenant, given);

@@ -2,6 +2,7 @@
 
 #include "protocols/apis/conflux/access/administration.hpp"
 #include "protocols/apis/conflux/http/responses.hpp"
+#include "protocols/frontend/routing/json_handler.hpp"
 
 namespace muster::conflux {
 
@@ -12,7 +13,6 @@ using common::route;
 using http::method;
 
 constexpr std::size_t body_bytes_max = std::size_t{16} << 10;
-constexpr auto logs_in = common::public_login();
 
 constexpr route row(method verb, std::string_view path,
                     const common::permission& needs, common::handler call) {
@@ -29,10 +29,16 @@ constexpr route sends(method verb, std::string_view path) {
   return row(verb, path, writes_accounts, &serve<What>);
 }
 
+template <auto Handler>
+constexpr route login_route(std::string_view path) {
+  return row(method::post, path, common::public_login(),
+             &frontend::json_handler<Handler, login_error>);
+}
+
 constexpr route rows[] = {
-    row(method::post, "/login", logs_in, &log_in),
-    row(method::post, "/auth/login", logs_in, &log_in),
-    row(method::post, "/auth/refresh", logs_in, &refresh),
+    login_route<log_in>("/login"),
+    login_route<log_in>("/auth/login"),
+    login_route<refresh>("/auth/refresh"),
 
     sends<create_tenant>(method::post, "/sa/tenants"),
     get<list_tenants>("/sa/tenants"),
@@ -63,8 +69,7 @@ constexpr route rows[] = {
     row(method::post, "/_auth/reload", reads, &serve<reload_permissions>),
 };
 
-constexpr route older_rows[] = {
-    row(method::post, "/v1/login", logs_in, &log_in)};
+constexpr route older_rows[] = {login_route<log_in>("/v1/login")};
 
 } // namespace access_api
 } // namespace

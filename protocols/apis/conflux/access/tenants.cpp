@@ -374,8 +374,8 @@ awaitable<result<api_response>> read_audit(const call& by, json::object given) {
         "the audit log is disabled on this node; set audit.enabled=true");
   const auto size = count_or(given, "limit", 100, page_size_max);
   const auto before = count_or(given, "cursor", id_max, id_max);
-  if (!size || !before)
-    co_return std::unexpected(size ? before.error() : size.error());
+  MUSTER_CO_TRY(size);
+  MUSTER_CO_TRY(before);
   audit_question asked{"conflux/tenants/" + tenant->name() + "/", *before,
                        *size};
   auto found = co_await look_up(by.shared.audit, std::move(asked));

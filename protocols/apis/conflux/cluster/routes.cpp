@@ -222,9 +222,8 @@ awaitable<result<api_response>> transfer(const call& by, json::object given) {
       by.node.time().steady() + hand_over_max,
       {errc::unknown,
        "the leadership transfer was requested but has not completed yet"}};
-  const auto led =
-      co_await common::transfer_leadership(caller, std::move(wanted));
-  MUSTER_CO_TRY(led);
+  MUSTER_CO_TRY(
+      co_await common::transfer_leadership(caller, std::move(wanted)));
   co_return leader_answer(by.node);
 }
 

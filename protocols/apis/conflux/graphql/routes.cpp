@@ -32,8 +32,8 @@ awaitable<result<api_response>> fetch_content(const call& by,
                                               json::object all) {
   auto name = given::name_parts(all);
   auto labels = given::labels(all);
-  if (!name || !labels)
-    co_return std::unexpected(name ? labels.error() : name.error());
+  MUSTER_CO_TRY(name);
+  MUSTER_CO_TRY(labels);
   const auto got = co_await fetch(by, std::move(*name), std::move(*labels));
   MUSTER_CO_TRY(got);
   auto out = view_of(got->version, got->config.id());

@@ -61,8 +61,8 @@ result<order> order_of(const json::object& all) {
   MUSTER_TRY(given::page(all, page));
   const auto to = given::text(all, "kek_id");
   const auto from = given::text(all, "from_kek_id");
-  if (!to || !from)
-    return std::unexpected((to ? from : to).error());
+  MUSTER_TRY(to);
+  MUSTER_TRY(from);
   auto at = mark::of(given::text(all, "cursor").value_or(""));
   MUSTER_TRY(at);
   return order{std::move(*below), *to, *from,

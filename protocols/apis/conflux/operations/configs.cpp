@@ -26,22 +26,16 @@ struct whole_config {
 };
 
 result<whole_config> whole_config_of(const json::object& asked) {
-  const auto known = given::check_known_fields(
+  MUSTER_TRY(given::check_known_fields(
       asked, std::string(given::content_field_names)
-                 .append(given::settings_field_names));
-  if (!known)
-    return why(known);
+                 .append(given::settings_field_names)));
   auto name = given::name_parts(asked);
-  if (!name)
-    return why(name);
-  if (const auto whole = given::check_name(*name); !whole)
-    return why(whole);
+  MUSTER_TRY(name);
+  MUSTER_TRY(given::check_name(*name));
   auto first = given::content_of(asked);
-  if (!first)
-    return why(first);
+  MUSTER_TRY(first);
   auto wanted = given::settings(asked);
-  if (!wanted)
-    return why(wanted);
+  MUSTER_TRY(wanted);
   return whole_config{std::move(*name), std::move(*first), std::move(*wanted)};
 }
 
@@ -81,8 +75,7 @@ awaitable<result<bool>> examine_schema(const std::string& schema) {
   if (schema.empty())
     co_return true;
   std::function<result<bool>()> job = [&schema]() -> result<bool> {
-    if (const auto good = check_schema(schema); !good)
-      return why(good);
+    MUSTER_TRY(check_schema(schema));
     return true;
   };
   co_return co_await common::run_on_worker(std::move(job));
@@ -97,8 +90,7 @@ awaitable<result<void>> examine_webhook(const call& by,
   pb::Read query;
   query.set_webhook(id);
   const auto found = co_await read(by.node, by.meta, std::move(query));
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   for (const auto& webhook : found->webhooks())
     if (webhook.tenant().empty() || webhook.tenant() == it.name.tenant())
       co_return result<void>{};
@@ -115,13 +107,9 @@ awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
                              consistency::linearizable);
   if (!found)
     co_return found;
-  if (const auto authorized = admit(by, act::write, it.name, tenant_in(*found));
-      !authorized)
-    co_return why(authorized);
-  if (const auto good = co_await examine_schema(it.wanted.schema()); !good)
-    co_return why(good);
-  if (const auto good = co_await examine_webhook(by, it); !good)
-    co_return why(good);
+  MUSTER_CO_TRY(admit(by, act::write, it.name, tenant_in(*found)));
+  MUSTER_CO_TRY(co_await examine_schema(it.wanted.schema()));
+  MUSTER_CO_TRY(co_await examine_webhook(by, it));
   co_return found;
 }
 
@@ -138,14 +126,12 @@ awaitable<result<api_response>> make(const call& by, whole_config it,
   apply(it.wanted, config);
   const bool is_only_checked = it.first.is_only_checked;
   auto first = co_await prepare(by, config, tenant, std::move(it.first));
-  if (!first)
-    co_return why(first);
+  MUSTER_CO_TRY(first);
   if (is_only_checked)
     co_return valid();
   *what.mutable_create()->mutable_first() = std::move(*first);
   const auto done = co_await change(by, act::write, it.name, std::move(what));
-  if (!done)
-    co_return why(done);
+  MUSTER_CO_TRY(done);
   auto out = view_of(done->config());
   out["version_id"] = done->version();
   co_return api_response{201, std::move(out)};
@@ -163,8 +149,7 @@ awaitable<result<bool>> is_released(const call& by, const pb::Config& config,
   what.set_id(config.id());
   what.set_version(rule->version());
   auto found = co_await read(by.node, by.meta, std::move(what));
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   if (found->versions().empty())
     co_return false;
   auto& stored = *found->mutable_versions(0);
@@ -175,8 +160,7 @@ awaitable<result<bool>> is_released(const call& by, const pb::Config& config,
     co_return false;
   const auto clear =
       co_await unseal(*by.shared.seals, config.name(), std::move(stored));
-  if (!clear)
-    co_return why(clear);
+  MUSTER_CO_TRY(clear);
   co_return clear->content() == wanted.version.content();
 }
 
@@ -195,21 +179,16 @@ awaitable<result<api_response>> replace(const call& by, whole_config it,
                                         pb::Change what) {
   auto config = found.configs(0);
   const bool has_news = keep_news(it.wanted, config);
-  if (const auto authorized = check_rights(by, it.wanted, config); !authorized)
-    co_return why(authorized);
-  if (const auto authorized = admit(by, act::publish, it.name, nullptr);
-      !authorized)
-    co_return why(authorized);
+  MUSTER_CO_TRY(check_rights(by, it.wanted, config));
+  MUSTER_CO_TRY(admit(by, act::publish, it.name, nullptr));
   apply(it.wanted, config);
   const bool is_only_checked = it.first.is_only_checked;
   const auto is_same = co_await is_released(by, config, it.first);
-  if (!is_same)
-    co_return why(is_same);
+  MUSTER_CO_TRY(is_same);
   it.first.is_only_checked = is_only_checked || *is_same;
   auto fresh =
       co_await prepare(by, config, tenant_in(found), std::move(it.first));
-  if (!fresh)
-    co_return why(fresh);
+  MUSTER_CO_TRY(fresh);
   if (is_only_checked)
     co_return valid();
   if (has_news) {
@@ -219,8 +198,7 @@ awaitable<result<api_response>> replace(const call& by, whole_config it,
     it.wanted.set_config(config.id());
     *first.mutable_configure() = std::move(it.wanted);
     const auto set = co_await change(by, act::write, it.name, std::move(first));
-    if (!set)
-      co_return why(set);
+    MUSTER_CO_TRY(set);
     config = set->config();
   }
   if (*is_same)
@@ -229,8 +207,7 @@ awaitable<result<api_response>> replace(const call& by, whole_config it,
   *what.mutable_act()->mutable_plan()->mutable_publish()->mutable_fresh() =
       std::move(*fresh);
   const auto done = co_await change(by, act::publish, it.name, std::move(what));
-  if (!done)
-    co_return why(done);
+  MUSTER_CO_TRY(done);
   co_return done->has_proposal() ? released(*done)
                                  : put_answer(done->config(), true);
 }
@@ -254,8 +231,7 @@ bool sift_configs(const access::caller& who, pb::Found& page) {
 }
 
 result<api_response> validate_deletion(const result<pb::Found>& found) {
-  if (!found)
-    return why(found);
+  MUSTER_TRY(found);
   if (found->configs(0).approval().is_required())
     return fail(errc::failed_precondition,
                 "the config requires approval; disable approval before "
@@ -272,19 +248,17 @@ api_response done_with(unsigned status, std::string_view message) {
 awaitable<result<fetched>> fetch(const call& by, pb::Name name,
                                  std::vector<pb::Label> labels,
                                  consistency how) {
-  if (const auto good = given::check_name(name); !good)
-    co_return why(good);
+  MUSTER_CO_TRY(given::check_name(name));
   pb::Read what;
   *what.mutable_name() = name;
   auto& shown = *what.mutable_resolve();
   for (auto& label : labels)
     *shown.add_labels() = std::move(label);
   auto found = co_await read(by.node, by.meta, std::move(what), how);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   const auto authorized = admit(by, act::read, name, tenant_in(*found));
   if (!authorized && may(by.caller, act::read, name))
-    co_return why(authorized);
+    co_return std::unexpected(authorized.error());
   if (!authorized || found->configs().empty())
     co_return fail(errc::not_found, "there is no config " + path_text(name));
   if (found->versions().empty())
@@ -296,8 +270,7 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
   if (out.version.has_envelope()) {
     auto clear = co_await unseal(*by.shared.seals, std::move(name),
                                  std::move(out.version));
-    if (!clear)
-      co_return why(clear);
+    MUSTER_CO_TRY(clear);
     out.version = std::move(*clear);
   }
   co_return out;
@@ -306,11 +279,9 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
 awaitable<result<api_response>> create_config(const call& by,
                                               json::object asked) {
   auto it = whole_config_of(asked);
-  if (!it)
-    co_return why(it);
+  MUSTER_CO_TRY(it);
   const auto found = co_await look_for(by, *it);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   auto what = change_by(by, "create", asked);
   co_return co_await make(by, std::move(*it), tenant_in(*found),
                           std::move(what));
@@ -318,11 +289,9 @@ awaitable<result<api_response>> create_config(const call& by,
 
 awaitable<result<api_response>> put_config(const call& by, json::object asked) {
   auto it = whole_config_of(asked);
-  if (!it)
-    co_return why(it);
+  MUSTER_CO_TRY(it);
   const auto found = co_await look_for(by, *it);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   auto what = change_by(by, "put", asked);
   if (!found->configs().empty())
     co_return co_await replace(by, std::move(*it), *found, std::move(what));
@@ -336,25 +305,21 @@ awaitable<result<api_response>> put_config(const call& by, json::object asked) {
 awaitable<result<api_response>> list_configs(const call& by,
                                              json::object asked) {
   const auto below = given::name_parts(asked);
-  if (!below)
-    co_return why(below);
+  MUSTER_CO_TRY(below);
   pb::Read what;
   *what.mutable_configs_below() = *below;
-  if (const auto good = given::page(asked, what); !good)
-    co_return why(good);
+  MUSTER_CO_TRY(given::page(asked, what));
   std::function<bool(pb::Found&)> filter_page = [&by](pb::Found& page) {
     return sift_configs(by.caller, page);
   };
   const auto found =
       co_await filtered_page(by, std::move(what), std::move(filter_page));
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   std::vector<const pb::Name*> names;
   for (const auto& one : found->configs())
     names.push_back(&one.name());
   const auto closed = co_await suspended_tenants(by, *found, std::move(names));
-  if (!closed)
-    co_return why(closed);
+  MUSTER_CO_TRY(closed);
   json::array items;
   for (const auto& one : found->configs())
     if (!closed->contains(one.name().tenant()))
@@ -364,48 +329,36 @@ awaitable<result<api_response>> list_configs(const call& by,
 
 awaitable<result<api_response>> get_config(const call& by, json::object asked) {
   const auto found = co_await locate(by, asked, act::read);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   co_return api_response{200, view_of(found->configs(0))};
 }
 
 awaitable<result<api_response>> update_config(const call& by,
                                               json::object asked) {
-  if (const auto known =
-          given::check_change_fields(asked, given::settings_field_names);
-      !known)
-    co_return why(known);
+  MUSTER_CO_TRY(given::check_change_fields(asked, given::settings_field_names));
   auto wanted = given::settings(asked);
-  if (!wanted)
-    co_return why(wanted);
+  MUSTER_CO_TRY(wanted);
   const auto found = co_await locate(by, asked, act::write);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   const auto& config = found->configs(0);
   if (!keep_news(*wanted, config) && by.idempotency_key.empty())
     co_return api_response{200, view_of(config)};
-  if (const auto authorized = check_rights(by, *wanted, config); !authorized)
-    co_return why(authorized);
-  if (const auto good = co_await examine_schema(wanted->schema()); !good)
-    co_return why(good);
+  MUSTER_CO_TRY(check_rights(by, *wanted, config));
+  MUSTER_CO_TRY(co_await examine_schema(wanted->schema()));
   auto what = change_by(by, "update", asked);
   wanted->set_config(config.id());
   *what.mutable_configure() = std::move(*wanted);
   const auto done =
       co_await change(by, act::write, config.name(), std::move(what));
-  if (!done)
-    co_return why(done);
+  MUSTER_CO_TRY(done);
   co_return api_response{200, view_of(done->config())};
 }
 
 awaitable<result<api_response>> delete_config(const call& by,
                                               json::object asked) {
-  if (const auto known = given::check_change_fields(asked, "validate_only");
-      !known)
-    co_return why(known);
+  MUSTER_CO_TRY(given::check_change_fields(asked, "validate_only"));
   const auto is_only_checked = given::flag(asked, "validate_only");
-  if (!is_only_checked)
-    co_return why(is_only_checked);
+  MUSTER_CO_TRY(is_only_checked);
   const auto found = co_await locate(by, asked, act::remove);
   if (*is_only_checked)
     co_return validate_deletion(found);
@@ -413,19 +366,19 @@ awaitable<result<api_response>> delete_config(const call& by,
   if (found) {
     const auto& config = found->configs(0);
     what.set_remove(config.id());
-    const auto done =
-        co_await change(by, act::remove, config.name(), std::move(what));
-    if (!done)
-      co_return why(done);
+    MUSTER_CO_TRY(
+        co_await change(by, act::remove, config.name(), std::move(what)));
   } else {
     if (found.error().code != errc::not_found || by.idempotency_key.empty())
-      co_return why(found);
+      co_return std::unexpected(found.error());
     // No config has ID 0, so this only checks whether a request with this
     // idempotency key has already deleted it.
     what.set_remove(0);
     const auto again = co_await change(by.node, by.meta, std::move(what));
     if (!again)
-      co_return again.error().code == errc::not_found ? why(found) : why(again);
+      co_return std::unexpected(again.error().code == errc::not_found
+                                    ? found.error()
+                                    : again.error());
     // The same user was authorized for the original request.
     by.mark_checked();
   }
@@ -434,22 +387,16 @@ awaitable<result<api_response>> delete_config(const call& by,
 
 awaitable<result<api_response>> create_version(const call& by,
                                                json::object asked) {
-  if (const auto known =
-          given::check_change_fields(asked, given::content_field_names);
-      !known)
-    co_return why(known);
+  MUSTER_CO_TRY(given::check_change_fields(asked, given::content_field_names));
   auto content = given::content_of(asked);
-  if (!content)
-    co_return why(content);
+  MUSTER_CO_TRY(content);
   const auto found = co_await locate(by, asked, act::write);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   const auto& config = found->configs(0);
   const bool is_only_checked = content->is_only_checked;
   auto version =
       co_await prepare(by, config, tenant_in(*found), std::move(*content));
-  if (!version)
-    co_return why(version);
+  MUSTER_CO_TRY(version);
   if (is_only_checked)
     co_return valid();
   auto what = change_by(by, "version", asked);
@@ -457,8 +404,7 @@ awaitable<result<api_response>> create_version(const call& by,
   *what.mutable_add_version()->mutable_version() = std::move(*version);
   const auto done =
       co_await change(by, act::write, config.name(), std::move(what));
-  if (!done)
-    co_return why(done);
+  MUSTER_CO_TRY(done);
   auto out = done_with(201, "stored; nobody gets it until it is released");
   json::object data;
   for (auto* to : {&data, &out.body.get_object()}) {
@@ -475,11 +421,9 @@ awaitable<result<api_response>> list_versions(const call& by,
                                               json::object asked) {
   pb::Read what;
   what.set_versions(true);
-  if (const auto good = given::page(asked, what); !good)
-    co_return why(good);
+  MUSTER_CO_TRY(given::page(asked, what));
   const auto found = co_await locate(by, asked, act::read, std::move(what));
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   json::array items;
   for (const auto& one : found->versions())
     items.emplace_back(view_of(one, found->configs(0).id()));
@@ -489,13 +433,11 @@ awaitable<result<api_response>> list_versions(const call& by,
 awaitable<result<api_response>> get_version(const call& by,
                                             json::object asked) {
   const auto id = given::number(asked, "version_id");
-  if (!id)
-    co_return why(id);
+  MUSTER_CO_TRY(id);
   pb::Read what;
   what.set_version(*id);
   auto found = co_await locate(by, asked, act::read, std::move(what));
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   const auto& config = found->configs(0);
   if (found->versions().empty())
     co_return fail(errc::not_found, path_text(config.name())
@@ -504,8 +446,7 @@ awaitable<result<api_response>> get_version(const call& by,
   auto out = view_of(found->versions(0), config.id());
   const auto clear = co_await unseal(*by.shared.seals, config.name(),
                                      std::move(*found->mutable_versions(0)));
-  if (!clear)
-    co_return why(clear);
+  MUSTER_CO_TRY(clear);
   out["content_hash"] = clear->hash();
   add_content(out, clear->content());
   co_return api_response{200, std::move(out)};

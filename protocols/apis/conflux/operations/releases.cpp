@@ -35,26 +35,22 @@ constexpr way by_publish{
 
 awaitable<result<api_response>> change_rules(const call& by, const way& how,
                                              json::object asked) {
-  if (const auto known = given::check_change_fields(asked, how.words); !known)
-    co_return why(known);
+  MUSTER_CO_TRY(given::check_change_fields(asked, how.words));
   auto plan = how.read_plan(asked);
-  if (!plan)
-    co_return why(plan);
+  MUSTER_CO_TRY(plan);
   const auto found = co_await locate(by, asked, act::publish);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   const auto& config = found->configs(0);
   if (given::has_content(asked)) {
     if (!may(by.caller, act::write, config.name()))
-      co_return why(admit(by, act::write, config.name(), nullptr));
+      co_return std::unexpected(
+          admit(by, act::write, config.name(), nullptr).error());
     auto content = given::content_of(asked);
-    if (!content)
-      co_return why(content);
+    MUSTER_CO_TRY(content);
     const bool is_only_checked = content->is_only_checked;
     auto fresh =
         co_await prepare(by, config, tenant_in(*found), std::move(*content));
-    if (!fresh)
-      co_return why(fresh);
+    MUSTER_CO_TRY(fresh);
     if (is_only_checked)
       co_return valid();
     *plan->mutable_plan()->mutable_publish()->mutable_fresh() =
@@ -65,8 +61,7 @@ awaitable<result<api_response>> change_rules(const call& by, const way& how,
   *what.mutable_act() = std::move(*plan);
   const auto done =
       co_await change(by, act::publish, config.name(), std::move(what));
-  if (!done)
-    co_return why(done);
+  MUSTER_CO_TRY(done);
   co_return released(*done);
 }
 
@@ -79,14 +74,11 @@ struct wanted_proposals {
 
 result<wanted_proposals> wanted_of(const json::object& asked) {
   const auto below = given::name_parts(asked);
-  if (!below)
-    return why(below);
+  MUSTER_TRY(below);
   const auto word = given::text(asked, "status");
-  if (!word)
-    return why(word);
+  MUSTER_TRY(word);
   const auto config = given::number(asked, "config_id");
-  if (!config)
-    return why(config);
+  MUSTER_TRY(config);
   wanted_proposals out{below->tenant(), {}, *config};
   for (int one = 0; one < pb::Proposal::Status_ARRAYSIZE; ++one)
     if (common::same_letters(*word, pb::Proposal::Status_Name(one)))
@@ -114,35 +106,28 @@ bool sift_proposals(const access::caller& who, const wanted_proposals& wanted,
 awaitable<result<pb::Proposal>>
 find_proposal(const call& by, const json::object& asked, act wants) {
   const auto id = given::proposal_id(asked);
-  if (!id)
-    co_return why(id);
+  MUSTER_CO_TRY(id);
   pb::Read what;
   what.set_proposal(*id);
   auto found = co_await read(by.node, by.meta, std::move(what),
                              consistency::linearizable);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   if (found->proposals().empty())
     co_return fail(errc::not_found,
                    "there is no proposal " + proposal_text(*id));
   auto& it = *found->mutable_proposals(0);
-  if (const auto authorized = admit(by, wants, it.name(), tenant_in(*found));
-      !authorized)
-    co_return why(authorized);
+  MUSTER_CO_TRY(admit(by, wants, it.name(), tenant_in(*found)));
   co_return std::move(it);
 }
 
 awaitable<result<api_response>> decide(const call& by, json::object asked,
                                        status to) {
   const auto comment = given::text(asked, "comment");
-  if (!comment)
-    co_return why(comment);
+  MUSTER_CO_TRY(comment);
   const auto approver = given::text(asked, "approver");
-  if (!approver)
-    co_return why(approver);
+  MUSTER_CO_TRY(approver);
   const auto it = co_await find_proposal(by, asked, act::publish);
-  if (!it)
-    co_return why(it);
+  MUSTER_CO_TRY(it);
   auto what = change_by(by, pb::Proposal::Status_Name(to), asked);
   // Callers can name themselves only while authentication is disabled.
   if (what.actor().empty() && to != pb::Proposal::CANCELED)
@@ -152,8 +137,7 @@ awaitable<result<api_response>> decide(const call& by, json::object asked,
   what.mutable_decide()->set_comment(*comment);
   const auto done =
       co_await change(by, act::publish, it->name(), std::move(what));
-  if (!done)
-    co_return why(done);
+  MUSTER_CO_TRY(done);
   co_return api_response{200, view_of(done->proposal())};
 }
 
@@ -162,8 +146,7 @@ awaitable<result<api_response>> decide(const call& by, json::object asked,
 awaitable<result<api_response>> get_releases(const call& by,
                                              json::object asked) {
   const auto found = co_await locate(by, asked, act::read);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   const auto& config = found->configs(0);
   json::object out;
   out["config_id"] = config.id();
@@ -192,11 +175,9 @@ awaitable<result<api_response>> resolve(const call& by, json::object asked) {
                    known.error().message
                        + "; pass labels as label.<name>=<value>");
   const auto labels = given::labels(asked);
-  if (!labels)
-    co_return why(labels);
+  MUSTER_CO_TRY(labels);
   const auto found = co_await locate(by, asked, act::read);
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   const auto& config = found->configs(0);
   const model::releases::label_list shown(labels->begin(), labels->end());
   const auto* rule = model::releases::match(config.rules(), shown);
@@ -217,26 +198,22 @@ awaitable<result<api_response>> resolve(const call& by, json::object asked) {
 awaitable<result<api_response>> list_proposals(const call& by,
                                                json::object asked) {
   const auto wanted = wanted_of(asked);
-  if (!wanted)
-    co_return why(wanted);
+  MUSTER_CO_TRY(wanted);
   pb::Read what;
   what.set_proposals_of(wanted->tenant);
-  if (const auto good = given::page(asked, what); !good)
-    co_return why(good);
+  MUSTER_CO_TRY(given::page(asked, what));
   std::function<bool(pb::Found&)> filter_page = [&by,
                                                  &wanted](pb::Found& page) {
     return sift_proposals(by.caller, *wanted, page);
   };
   const auto found =
       co_await filtered_page(by, std::move(what), std::move(filter_page));
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   std::vector<const pb::Name*> names;
   for (const auto& one : found->proposals())
     names.push_back(&one.name());
   const auto closed = co_await suspended_tenants(by, *found, std::move(names));
-  if (!closed)
-    co_return why(closed);
+  MUSTER_CO_TRY(closed);
   json::array items;
   for (const auto& one : found->proposals())
     if (!closed->contains(one.name().tenant()))
@@ -247,8 +224,7 @@ awaitable<result<api_response>> list_proposals(const call& by,
 awaitable<result<api_response>> get_proposal(const call& by,
                                              json::object asked) {
   const auto it = co_await find_proposal(by, asked, act::read);
-  if (!it)
-    co_return why(it);
+  MUSTER_CO_TRY(it);
   co_return api_response{200, view_of(*it)};
 }
 

@@ -31,8 +31,7 @@ std::string actor_of(const access::caller& caller) {
 /// A config cannot be renamed, so a request must not appear to rename it.
 result<void> check_same_name(const json::object& asked, const pb::Name& is) {
   const auto named = given::name_parts(asked);
-  if (!named)
-    return why(named);
+  MUSTER_TRY(named);
   const auto fits = [](const std::string& part, const std::string& real) {
     return part.empty() || part == real;
   };
@@ -57,8 +56,7 @@ result<void> admit_to(const call& by, const json::object& asked, act wants,
     return fail(errc::not_found, "there is no config " + path_text(name));
   if (!value_at(asked, "if_etag").is_null()) {
     const auto etag = given::text(asked, "if_etag");
-    if (!etag)
-      return why(etag);
+    MUSTER_TRY(etag);
     if (auto holds =
             model::releases_domain::check_etag(found.configs(0), *etag);
         !holds)
@@ -83,9 +81,7 @@ result<void> check_size(std::size_t size, const api_context& shared,
 /// Validates the content and returns its hash.
 result<std::string> examine(const pb::Version& version,
                             std::string_view schema) {
-  const auto good = check_content(version.format(), version.content(), schema);
-  if (!good)
-    return why(good);
+  MUSTER_TRY(check_content(version.format(), version.content(), schema));
   return given::sha256_hex(version.content());
 }
 
@@ -97,8 +93,7 @@ awaitable<result<std::string>> latest_kek(const call& by,
   what.set_versions(true);
   what.set_limit(1);
   const auto found = co_await read(by.node, by.meta, std::move(what));
-  if (!found)
-    co_return why(found);
+  MUSTER_CO_TRY(found);
   if (found->versions().empty())
     co_return std::string();
   co_return found->versions(0).envelope().kek();
@@ -113,15 +108,12 @@ const pb::Tenant* tenant_in(const pb::Found& found) {
 awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
                                     act wants, pb::Read what) {
   const auto named = given::config_named(asked);
-  if (!named)
-    co_return why(named);
+  MUSTER_CO_TRY(named);
   what.MergeFrom(*named);
   auto found = co_await read(by.node, by.meta, std::move(what),
                              consistency::linearizable);
   if (found)
-    if (const auto authorized = admit_to(by, asked, wants, *named, *found);
-        !authorized)
-      co_return why(authorized);
+    MUSTER_CO_TRY(admit_to(by, asked, wants, *named, *found));
   co_return found;
 }
 
@@ -145,9 +137,7 @@ suspended_tenants(const call& by, const pb::Found& page,
                   std::vector<const pb::Name*> shown) {
   std::set<std::string> closed;
   if (const auto* only = tenant_in(page); only != nullptr && !shown.empty()) {
-    if (const auto authorized = admit(by, act::list, *shown.front(), only);
-        !authorized)
-      co_return why(authorized);
+    MUSTER_CO_TRY(admit(by, act::list, *shown.front(), only));
     co_return closed;
   }
   std::set<std::string> seen;
@@ -157,8 +147,7 @@ suspended_tenants(const call& by, const pb::Found& page,
     pb::Read what;
     what.set_tenant(name->tenant());
     const auto found = co_await read(by.node, by.meta, std::move(what));
-    if (!found)
-      co_return why(found);
+    MUSTER_CO_TRY(found);
     if (const auto* it = tenant_in(*found); it != nullptr && it->is_suspended())
       closed.insert(it->name());
   }
@@ -205,8 +194,7 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
   if (!actor_of(by.caller).empty())
     version.clear_creator();
   version.set_size(version.content().size());
-  if (const auto fits = check_size(version.size(), by.shared, tenant); !fits)
-    co_return why(fits);
+  MUSTER_CO_TRY(check_size(version.size(), by.shared, tenant));
 
   std::function<result<std::string>()> job = [&version, &config] {
     return examine(version, config.schema());
@@ -216,8 +204,7 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
     hash = job();
   else
     hash = co_await common::run_on_worker(std::move(job));
-  if (!hash)
-    co_return why(hash);
+  MUSTER_CO_TRY(hash);
   version.set_hash(std::move(*hash));
 
   // Default to the config's setting, so that an omitted flag never stores a
@@ -226,8 +213,7 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
     co_return std::move(version);
   if (what.kek.empty() && !what.is_sealed) {
     auto kek = co_await latest_kek(by, config);
-    if (!kek)
-      co_return why(kek);
+    MUSTER_CO_TRY(kek);
     what.kek = std::move(*kek);
   }
   co_return co_await seal(*by.shared.seals, config.name(), std::move(version),

@@ -14,11 +14,6 @@
 /// coroutine ends.
 namespace muster::conflux::steps {
 
-template <class T>
-std::unexpected<error> why(const result<T>& failed) {
-  return std::unexpected(failed.error());
-}
-
 /// Returns null if the result has no tenant.
 const pb::Tenant* tenant_in(const pb::Found& found);
 

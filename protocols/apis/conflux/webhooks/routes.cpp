@@ -266,8 +266,8 @@ result<pb::Change> signed_decision(std::string_view body, std::uint64_t signer,
                     + R"(" and "decision": ")" + verb + '"');
   const auto approver = given::text(*all, "approver");
   const auto comment = given::text(*all, "comment");
-  if (!approver || !comment)
-    return std::unexpected((approver ? comment : approver).error());
+  MUSTER_TRY(approver);
+  MUSTER_TRY(comment);
   if (approves && !approver->empty() && *approver == about.proposer())
     return fail(
         errc::permission_denied,
