@@ -142,13 +142,6 @@ result<integration_set> parse_names(std::string_view list) {
   return out;
 }
 
-void write_names(common::json_out& out, integration_set features) {
-  out.array();
-  for (const auto name : names_in(features))
-    out.value(name);
-  out.end();
-}
-
 awaitable<result<std::string>> resume(context& c) {
   const auto wanted = parse_names(c.request.params().get("integrations"));
   MUSTER_CO_TRY(wanted);
@@ -167,8 +160,8 @@ awaitable<result<std::string>> resume(context& c) {
   const integration_set suspended{before->integrations()};
   std::string json;
   common::json_out out(json);
-  write_names(out.object().key("resumed"), suspended & *wanted);
-  write_names(out.key("suspended"), suspended & ~*wanted);
+  out.object().key("resumed").values(names_in(suspended & *wanted));
+  out.key("suspended").values(names_in(suspended & ~*wanted));
   out.end();
   co_return json;
 }

@@ -62,21 +62,9 @@ std::optional<common::permission> console_permission(const common::route& row) {
                                                 : row.needs;
 }
 
-/// Whether a port at `address` is reachable wherever the main port is.
-bool covers(std::string_view address, std::string_view main_address) {
-  return address == main_address || address == "0.0.0.0" || address == "::";
-}
-
-/// Without accounts, only its address keeps callers away from the shared port,
-/// and the console must not bypass that.
-bool may_offer_in_console(const frontend::settings_context& node) {
-  const auto port = frontend::shared_http_port.read(node.settings);
-  const auto address = node.address_of(port);
-  return node.has_accounts || covers(address, node.server_address);
-}
-
 bool is_offered_in_console(const frontend::module_context& context) {
-  if (may_offer_in_console(frontend::settings_context_of(context)))
+  if (frontend::console_may_use_shared_port(
+          frontend::settings_context_of(context)))
     return true;
   spdlog::info("the console's Conflux pages are disabled, because they would "
                "bypass shared.address. Set core.auth.console.enabled to use "
@@ -101,7 +89,7 @@ public:
   result<void> start(const frontend::module_context& context) override {
     const auto& own = context.settings.of<api_settings>();
     address_->port = context.http_port;
-    if (!covers(context.address, context.server_address))
+    if (!frontend::covers_address(context.address, context.server_address))
       address_->host = context.address;
     shared_ = std::make_shared<api_context>();
     shared_->auth = context.auth;
@@ -147,7 +135,8 @@ public:
 
   frontend::console_filter
   console_permissions(const frontend::settings_context& node) const override {
-    return may_offer_in_console(node) ? &console_permission : nullptr;
+    return frontend::console_may_use_shared_port(node) ? &console_permission
+                                                       : nullptr;
   }
 
   void describe_access(const frontend::settings_context& node,

@@ -55,17 +55,9 @@ std::optional<common::permission> console_permission(const common::route& row) {
   return row.needs;
 }
 
-/// Without accounts, only its address keeps callers away from the shared port,
-/// and the console must not bypass that.
-bool may_offer_in_console(const frontend::settings_context& node) {
-  const auto port = frontend::shared_http_port.read(node.settings);
-  const auto address = node.address_of(port);
-  return node.has_accounts || address == node.server_address
-         || address == "0.0.0.0" || address == "::";
-}
-
 bool is_offered_in_console(const frontend::module_context& context) {
-  if (may_offer_in_console(frontend::settings_context_of(context)))
+  if (frontend::console_may_use_shared_port(
+          frontend::settings_context_of(context)))
     return true;
   spdlog::info("the console's MemQuorum pages are disabled, because they would "
                "bypass shared.address. Set core.auth.console.enabled to use "
@@ -106,7 +98,8 @@ public:
 
   frontend::console_filter
   console_permissions(const frontend::settings_context& node) const override {
-    return may_offer_in_console(node) ? &console_permission : nullptr;
+    return frontend::console_may_use_shared_port(node) ? &console_permission
+                                                       : nullptr;
   }
 
   void describe_access(const frontend::settings_context& /*node*/,

@@ -3,6 +3,7 @@
 #include <future>
 #include <utility>
 
+#include "actors/core/base/join.hpp"
 #include "protocols/apis/memquorum/engines.hpp"
 #include "protocols/base/async/delay.hpp"
 #include "protocols/base/async/io_pool.hpp"
@@ -20,10 +21,7 @@ constexpr std::size_t hand_over_rounds = 10;
 constexpr milliseconds leave_timeout{4'000};
 
 std::string joined(const std::vector<std::uint32_t>& shards) {
-  std::string out;
-  for (const auto each : shards)
-    out.append(out.empty() ? "" : ",").append(std::to_string(each));
-  return out;
+  return join(shards, ",", [](auto shard) { return std::to_string(shard); });
 }
 
 /// Returns the registry's ID for a client that is kept alive by heartbeats.

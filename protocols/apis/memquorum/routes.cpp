@@ -196,12 +196,7 @@ awaitable<response> list(context& c) {
   const auto keys = co_await list_keys(asker_of(c), sent->user, sent->pattern);
   if (!keys)
     co_return refuse(keys.error());
-  co_return object([&keys](json_out& out) {
-    out.key("keys").array();
-    for (const auto& key : *keys)
-      out.value(key);
-    out.end();
-  });
+  co_return object([&keys](json_out& out) { out.key("keys").values(*keys); });
 }
 
 // -- the cluster --------------------------------------------------------------

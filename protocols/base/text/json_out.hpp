@@ -68,6 +68,15 @@ public:
   json_out& member(std::string_view name, const T& v) {
     return key(name).value(v);
   }
+  /// Writes a complete array with each of `items` as a value.
+  template <class Range>
+  json_out& values(const Range& items) {
+    array();
+    for (const auto& item : items)
+      value(item);
+    return end();
+  }
+
   json_out& member_raw(std::string_view name, std::string_view json) {
     return key(name).raw(json);
   }

@@ -170,6 +170,20 @@ inline settings_context settings_context_of(const module_context& context) {
           .is_strict = context.is_strict};
 }
 
+/// Whether a port at `address` is reachable wherever the main port is.
+inline bool covers_address(std::string_view address,
+                           std::string_view main_address) {
+  return address == main_address || address == "0.0.0.0" || address == "::";
+}
+
+/// Without accounts, only its address keeps callers away from the shared port,
+/// and the console must not bypass that.
+inline bool console_may_use_shared_port(const settings_context& node) {
+  const auto port = shared_http_port.read(node.settings);
+  return node.has_accounts
+         || covers_address(node.address_of(port), node.server_address);
+}
+
 /// What the console's pages call on behalf of the user who is logged in.
 struct console_api {
   std::vector<common::product> routes;

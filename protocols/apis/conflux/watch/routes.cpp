@@ -61,10 +61,7 @@ const std::string& event_of(const notice_ptr& told) {
 std::string event_of(std::string_view type, const key_list& keys) {
   std::string text;
   common::json_out out(text);
-  out.object().member("event_type", type).key("keys").array();
-  for (const auto& key : keys)
-    out.value(key);
-  out.end().end();
+  out.object().member("event_type", type).key("keys").values(keys).end();
   return text;
 }
 

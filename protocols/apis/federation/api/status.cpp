@@ -17,14 +17,6 @@ namespace reporting {
 
 using common::json_out;
 
-template <class Texts>
-void write_texts(json_out& out, std::string_view name, const Texts& all) {
-  out.key(name).array();
-  for (const auto& one : all)
-    out.value(one);
-  out.end();
-}
-
 std::string_view state_of(const site& here, const wire::Link& link) {
   if (link.is_removed())
     return "removing";
@@ -46,8 +38,8 @@ void write_link(json_out& out, const site& here, const wire::Link& link) {
       .member("entries", progress.entries())
       .member("comparisons", progress.comparisons())
       .member("error", progress.error());
-  write_texts(out, "addresses", link.addresses());
-  write_texts(out, "problems", progress.problems());
+  out.key("addresses").values(link.addresses());
+  out.key("problems").values(progress.problems());
   out.end();
 }
 
@@ -160,47 +152,37 @@ warning_list warnings_of(const site& here, const wire::State& state,
   return out;
 }
 
-class collector final : public prometheus::Collectable {
-public:
-  explicit collector(site_ptr here) : here_(std::move(here)) {}
-
-  std::vector<prometheus::MetricFamily> Collect() const override {
-    const auto number = [](auto value) { return static_cast<double>(value); };
-    common::metric_list out;
-    out.gauge("muster_federation_conflicts",
-              "Replaced local writes that are kept for the operator",
-              number(here_->conflicts.load()));
-    const auto state = here_->state.load();
-    for (const auto& link : state->links()) {
-      if (link.is_removed())
-        continue;
-      const common::metric_labels of{{"datacenter", link.name()}};
-      const auto& has = link.progress();
-      out.gauge("muster_federation_connected",
-                "1 while this cluster follows the datacenter",
-                number(here_->is_connected(has)), of);
-      out.gauge("muster_federation_stale",
-                "1 while the datacenter's data is marked as stale",
-                number(has.is_stale()), of);
-      out.gauge("muster_federation_lag_seconds",
-                "Time since the copy was last known to be complete",
-                number(here_->lag_ms(has)) / 1000, of);
-      out.gauge("muster_federation_problems",
-                "Namespaces and entries that cannot be copied",
-                number(has.problems_size()), of);
-      out.counter("muster_federation_entries_total",
-                  "Services and configs that this cluster has received",
-                  number(has.entries()), of);
-      out.counter("muster_federation_comparisons_total",
-                  "Comparisons of the copy with its home",
-                  number(has.comparisons()), of);
-    }
-    return out.take();
+void collect_metrics(const site& here, common::metric_list& out) {
+  const auto number = [](auto value) { return static_cast<double>(value); };
+  out.gauge("muster_federation_conflicts",
+            "Replaced local writes that are kept for the operator",
+            number(here.conflicts.load()));
+  const auto state = here.state.load();
+  for (const auto& link : state->links()) {
+    if (link.is_removed())
+      continue;
+    const common::metric_labels of{{"datacenter", link.name()}};
+    const auto& has = link.progress();
+    out.gauge("muster_federation_connected",
+              "1 while this cluster follows the datacenter",
+              number(here.is_connected(has)), of);
+    out.gauge("muster_federation_stale",
+              "1 while the datacenter's data is marked as stale",
+              number(has.is_stale()), of);
+    out.gauge("muster_federation_lag_seconds",
+              "Time since the copy was last known to be complete",
+              number(here.lag_ms(has)) / 1000, of);
+    out.gauge("muster_federation_problems",
+              "Namespaces and entries that cannot be copied",
+              number(has.problems_size()), of);
+    out.counter("muster_federation_entries_total",
+                "Services and configs that this cluster has received",
+                number(has.entries()), of);
+    out.counter("muster_federation_comparisons_total",
+                "Comparisons of the copy with its home",
+                number(has.comparisons()), of);
   }
-
-private:
-  const site_ptr here_;
-};
+}
 
 } // namespace reporting
 } // namespace
@@ -212,8 +194,8 @@ std::string status_json(const site& here, const wire::State& state,
   json_out out(json);
   out.object().member("datacenter", here.name);
   out.member("suspended", here.is_suspended());
-  write_texts(out, "addresses", here.addresses());
-  write_texts(out, "services", state.site().services());
+  out.key("addresses").values(here.addresses());
+  out.key("services").values(state.site().services());
   out.member("takesRequests", state.site().forwards_requests());
   out.key("links").array();
   for (const auto& link : state.links())
@@ -243,7 +225,10 @@ std::string status_json(const site& here, const wire::State& state,
 }
 
 std::shared_ptr<prometheus::Collectable> make_metrics(site_ptr here) {
-  return std::make_shared<reporting::collector>(std::move(here));
+  return common::make_collector(
+      [source = std::move(here)](common::metric_list& out) {
+        reporting::collect_metrics(*source, out);
+      });
 }
 
 common::warning_source make_warnings(const site_ptr& here) {

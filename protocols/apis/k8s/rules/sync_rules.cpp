@@ -43,8 +43,8 @@ result<config_key> choose_target(std::vector<namespace_rule> rules,
   auto group =
       name_from(annotations, group_annotation,
                 unless_pattern(first.group, default_group), group_bytes_max);
-  if (!space || !group)
-    return std::unexpected((space ? group : space).error());
+  MUSTER_TRY(space);
+  MUSTER_TRY(group);
   if (std::ranges::none_of(rules, [&](const namespace_rule& one) {
         return matches(one.space, *space)
                && (one.group.empty() || matches(one.group, *group));

@@ -264,10 +264,10 @@ private:
     while (outcome && from.records.size() < from.ids.size()) {
       std::string query;
       json_out out(query);
-      out.object().key("ids").array();
-      for (const auto id : std::span(from.ids).subspan(from.records.size()))
-        out.value(id);
-      out.end().end();
+      out.object()
+          .key("ids")
+          .values(std::span(from.ids).subspan(from.records.size()))
+          .end();
       outcome = co_await query_member(from, std::move(query), read);
     }
     co_return outcome;

@@ -36,10 +36,7 @@ void write_apis(common::json_out& out, const naming::service_view& view) {
   std::set<std::string_view, std::greater<>> names;
   for (const auto& host : view.hosts)
     names.insert(api_name_of(*host));
-  out.key("doors").array();
-  for (const auto name : names)
-    out.value(name);
-  out.end();
+  out.key("doors").values(names);
 }
 
 void write_definition(common::json_out& out,

@@ -42,14 +42,6 @@ std::vector<std::string> values_of(const common::context& c,
   return out;
 }
 
-void write_texts(std::string_view name, const std::vector<std::string>& all,
-                 json_out& to) {
-  to.key(name).array();
-  for (const auto& one : all)
-    to.value(one);
-  to.end();
-}
-
 /// Runs `write` on a worker, because its time depends on the registry.
 awaitable<http::response>
 respond(common::context& c,
@@ -71,7 +63,7 @@ respond(common::context& c,
 
 void write_explanation(const explanation& found, json_out& to) {
   to.member("service", found.service);
-  write_texts("steps", found.steps, to);
+  to.key("steps").values(found.steps);
   to.key("destinations").array();
   for (const auto& one : found.destinations)
     to.object()
@@ -105,10 +97,10 @@ awaitable<http::response> check_rule(common::context& c) {
   const auto write = [&](const snapshot_ptr& snapshot, json_out& to) {
     const auto found = check_rule_config(*snapshot, space, data_id, content);
     to.member("valid", found.errors.empty());
-    write_texts("errors", found.errors, to);
-    write_texts("warnings", found.warnings, to);
-    write_texts("notes", found.notes, to);
-    write_texts("services", found.services, to);
+    to.key("errors").values(found.errors);
+    to.key("warnings").values(found.warnings);
+    to.key("notes").values(found.notes);
+    to.key("services").values(found.services);
   };
   co_return co_await respond(c, write);
 }

@@ -146,10 +146,7 @@ awaitable<http::response> show(common::context& c) {
   to.key("nodes").array().raw(own);
   for (const auto& one : others.answers)
     to.raw(one);
-  to.end().key("silentNodes").array();
-  for (const auto& address : others.silent)
-    to.value(address);
-  to.end().end();
+  to.end().key("silentNodes").values(others.silent).end();
   co_return frontend::json_response(std::move(json));
 }
 
@@ -179,51 +176,40 @@ constexpr common::route rows[] = {
     {http::method::post, "/v1/xds/explain", may_inspect,
      common::compat_switch::none, &explain_request}};
 
-class collector final : public prometheus::Collectable {
-public:
-  explicit collector(std::shared_ptr<const hub> of) : of_(std::move(of)) {}
-
-  std::vector<prometheus::MetricFamily> Collect() const override {
-    const auto number = [](std::uint64_t value) {
-      return static_cast<double>(value);
-    };
-    common::metric_list out;
-    out.gauge("muster_xds_streams", "Open xDS streams", number(of_->streams));
-    for (std::size_t i = 0; i < resource_type_count; ++i) {
-      const std::string type(short_name_of(static_cast<resource_type>(i)));
-      out.counter("muster_xds_responses_total", "xDS responses sent",
-                  number(of_->responses[i]), {{"type", type}});
-      out.counter("muster_xds_nack_total",
-                  "xDS responses that a client rejected", number(of_->nacks[i]),
-                  {{"type", type}});
-    }
-    for (const auto& [reason, count] :
-         {std::pair{"limit", &of_->streams_over_limit},
-          {"ack_timeout", &of_->ack_timeouts},
-          {"no_majority", &of_->streams_without_majority}})
-      out.counter("muster_xds_streams_dropped_total",
-                  "xDS streams ended by xds.streams-max, "
-                  "xds.ack-timeout-seconds or a lost majority",
-                  number(*count), {{"reason", reason}});
-    const auto snapshot = of_->latest();
-    const auto& shown = snapshot ? *snapshot : registry_snapshot{};
-    out.gauge("muster_xds_services", "Services that xDS serves",
-              number(shown.services.size()));
-    out.gauge("muster_xds_records",
-              "Stored ages of namesakes, and stored last valid rules",
-              number(shown.record_count));
-    for (const auto& [source, count] :
-         {std::pair{"rule", shown.rule_problem_count},
-          {"service", shown.service_problems.size()}})
-      out.gauge("muster_xds_problems",
-                "Problems in routing rules, and services with ignored values",
-                number(count), {{"source", source}});
-    return out.take();
+void collect_metrics(const hub& streams, common::metric_list& out) {
+  const auto number = [](std::uint64_t value) {
+    return static_cast<double>(value);
+  };
+  out.gauge("muster_xds_streams", "Open xDS streams", number(streams.streams));
+  for (std::size_t i = 0; i < resource_type_count; ++i) {
+    const std::string type(short_name_of(static_cast<resource_type>(i)));
+    out.counter("muster_xds_responses_total", "xDS responses sent",
+                number(streams.responses[i]), {{"type", type}});
+    out.counter("muster_xds_nack_total", "xDS responses that a client rejected",
+                number(streams.nacks[i]), {{"type", type}});
   }
-
-private:
-  const std::shared_ptr<const hub> of_;
-};
+  for (const auto& [reason, count] :
+       {std::pair{"limit", &streams.streams_over_limit},
+        {"ack_timeout", &streams.ack_timeouts},
+        {"no_majority", &streams.streams_without_majority}})
+    out.counter("muster_xds_streams_dropped_total",
+                "xDS streams ended by xds.streams-max, "
+                "xds.ack-timeout-seconds or a lost majority",
+                number(*count), {{"reason", reason}});
+  const auto snapshot = streams.latest();
+  const auto& shown = snapshot ? *snapshot : registry_snapshot{};
+  out.gauge("muster_xds_services", "Services that xDS serves",
+            number(shown.services.size()));
+  out.gauge("muster_xds_records",
+            "Stored ages of namesakes, and stored last valid rules",
+            number(shown.record_count));
+  for (const auto& [source, count] :
+       {std::pair{"rule", shown.rule_problem_count},
+        {"service", shown.service_problems.size()}})
+    out.gauge("muster_xds_problems",
+              "Problems in routing rules, and services with ignored values",
+              number(count), {{"source", source}});
+}
 
 } // namespace status_api
 } // namespace
@@ -249,7 +235,10 @@ api::question_handler status_handler(api::node& node, common::io_pool& pool,
 
 std::shared_ptr<prometheus::Collectable>
 make_metrics(std::shared_ptr<const hub> streams) {
-  return std::make_shared<status_api::collector>(std::move(streams));
+  return common::make_collector(
+      [source = std::move(streams)](common::metric_list& out) {
+        status_api::collect_metrics(*source, out);
+      });
 }
 
 } // namespace muster::xds

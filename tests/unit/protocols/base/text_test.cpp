@@ -112,6 +112,13 @@ TEST_CASE("query and form are merged, the query first") {
   CHECK(r.params().all().empty());
 }
 
+TEST_CASE("json_out writes a range as an array") {
+  std::string out;
+  const std::vector<int> none;
+  json_out(out).array().values(split("a,b", ',')).values(none).end();
+  CHECK(out == R"([["a","b"],[]])");
+}
+
 TEST_CASE("json_out escapes and puts commas") {
   std::string out;
   json_out(out)

@@ -177,12 +177,8 @@ reply services(call& c) {
   const auto tags = tags_of_services(c);
   auto said = json_reply(written([&](json_out& out) {
     out.object();
-    for (const auto& [name, all] : tags) {
-      out.key(name).array();
-      for (const auto& tag : all)
-        out.value(tag);
-      out.end();
-    }
+    for (const auto& [name, all] : tags)
+      out.key(name).values(all);
     out.end();
   }));
   if (c.has("node-meta") || c.has("filter"))

@@ -40,14 +40,6 @@ void write_meta(json_out& out, std::string_view name, const Record& of) {
   write_map(out, name, of.meta(), of.is_meta_empty() ? "{}" : "null");
 }
 
-void write_texts(json_out& out, std::string_view name,
-                 const google::protobuf::RepeatedPtrField<std::string>& all) {
-  out.key(name).array();
-  for (const auto& each : all)
-    out.value(each);
-  out.end();
-}
-
 void write_addresses(json_out& out, std::string_view name,
                      const pb::HostedServiceRecord& of,
                      bool with_virtual = true) {
@@ -117,7 +109,7 @@ void begin_service(json_out& out, const pb::HostedServiceRecord& one) {
   if (!one.kind().empty())
     out.member("Kind", one.kind());
   out.member("ID", one.id()).member("Service", one.name());
-  write_texts(out, "Tags", one.tags());
+  out.key("Tags").values(one.tags());
   out.member("Address", one.address());
   if (!one.socket_path().empty())
     out.member("SocketPath", one.socket_path());
@@ -171,7 +163,7 @@ void write_check(json_out& out, const pb::CheckRecord& one, bool with_indexes) {
       .member("Output", one.output())
       .member("ServiceID", one.service_id())
       .member("ServiceName", one.service_name());
-  write_texts(out, "ServiceTags", one.service_tags());
+  out.key("ServiceTags").values(one.service_tags());
   out.member("Type", one.type())
       .member("Interval", one.interval())
       .member("Timeout", one.timeout())
@@ -199,7 +191,7 @@ void write_flat(json_out& out, const catalog::instance& one,
   out.member("ServiceKind", what.kind())
       .member("ServiceID", what.id())
       .member("ServiceName", what.name());
-  write_texts(out, "ServiceTags", what.tags());
+  out.key("ServiceTags").values(what.tags());
   out.member("ServiceAddress", what.address());
   write_addresses(out, "ServiceTaggedAddresses", what);
   write_weights(out, "ServiceWeights", what);

@@ -75,10 +75,7 @@ std::string preview_json(const transfer_batch& sent,
     }
     json.end();
   }
-  json.end().key("unrecognized").array();
-  for (const auto& name : sent.unrecognized)
-    json.value(name);
-  json.end().end();
+  json.end().key("unrecognized").values(sent.unrecognized).end();
   return out;
 }
 
