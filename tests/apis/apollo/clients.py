@@ -3,13 +3,10 @@
 import base64
 import hashlib
 import hmac
-from collections.abc import Iterator
-from contextlib import contextmanager
 from typing import Any
 from urllib.parse import urlencode
 
 from apis.apollo.shared import USER, Portal
-from harness.support import http_client
 from harness.support.api_nodes import Node
 
 
@@ -25,26 +22,6 @@ def values(node: Node, path: str, **query: object) -> Any:
 
 def status(node: Node, path: str, **query: object) -> int:
     return node.ask("GET", f"{path}?{urlencode(query)}").status
-
-
-def metric(node: Node, name: str) -> float:
-    return http_client.metric(node.server, name)
-
-
-@contextmanager
-def stored_setting(portal: Portal, key: str, value: str) -> Iterator[None]:
-    """Of PRO, in which few checks work."""
-    path = "/server/envs/PRO/config-db/config"
-    portal.do("POST", f"{path}?operator={USER}", {"key": key, "value": value, "cluster": "default"})
-    try:
-        yield
-    finally:
-        portal.do("DELETE", f"{path}?key={key}&cluster=default&operator={USER}")
-
-
-def new_cluster(portal: Portal, app: str, name: str) -> None:
-    portal.do("POST", f"/envs/DEV/apps/{app}/clusters",
-              {"appId": app, "name": name, "dataChangeCreatedBy": USER})
 
 
 def associate(portal: Portal, app: str, name: str) -> None:

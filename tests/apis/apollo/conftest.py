@@ -1,18 +1,10 @@
 """The nodes that the tests of this folder share."""
 
-from collections.abc import Iterator
 
 import pytest
 
 from apis.apollo import shared
 from harness.support.api_nodes import Node
-
-
-@pytest.fixture(scope="session", autouse=True)
-def shared_nodes() -> Iterator[None]:
-    """Each node starts at its first use, and must stop cleanly."""
-    yield
-    shared.RUNNING.close()
 
 
 @pytest.fixture
@@ -30,3 +22,8 @@ def three() -> list[Node]:
 @pytest.fixture
 def portal(node: Node) -> shared.Portal:
     return shared.Portal(node)
+
+
+@pytest.fixture
+def app(portal: shared.Portal) -> str:
+    return portal.new_app()

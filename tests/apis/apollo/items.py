@@ -23,8 +23,3 @@ def values(portal: Portal, namespace: str) -> dict[str, str]:
 
 def write(portal: Portal, namespace: str, text: str) -> None:
     portal.do("PUT", f"{namespace}/items?{BY}", {"configText": text})
-
-
-def new_cluster(portal: Portal, app: str, name: str) -> None:
-    portal.do("POST", f"/envs/DEV/apps/{app}/clusters",
-              {"appId": app, "name": name, "dataChangeCreatedBy": USER})

@@ -5,14 +5,14 @@ import dataclasses
 import hashlib
 import http.client
 import json
-import re
 import urllib.parse
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.assertions import wait_equal
 from harness.support.consul_api import Api
-from harness.support.http_client import Response, fetch, receive
+from harness.support.http_client import Response, fetch, metric, receive
 from harness.support.server import wait_until
 
 CLIENT, ADMIN = "/v1/cs/configs", "/v3/admin/cs/config"
@@ -58,8 +58,7 @@ class Config:
         return answer.text if answer.status == 200 else None
 
     def becomes(self, content: str | None) -> None:
-        wait_until(lambda: self.content() == content, MAX_WAIT_S,
-                   lambda: f"{self.data_id} is {content!r}, not {self.content()!r}")
+        wait_equal(self.content, content)
 
     def history(self) -> int:
         return int(self.ask("GET", "/v3/admin/cs/history/list").json["data"]["totalCount"])
@@ -82,7 +81,7 @@ def spaces(node: Node) -> list[str]:
     return [one["namespace"] for one in listed]
 
 
-def restart(node: Node, settings: Mapping[str, str]) -> None:
+def restart(node: Node, settings: Mapping[str, object]) -> None:
     assert node.server.stop(MAX_WAIT_S) == 0
     node.server.args = [word for word in node.server.args
                         if word.removeprefix("--").partition("=")[0] not in settings]
@@ -91,25 +90,15 @@ def restart(node: Node, settings: Mapping[str, str]) -> None:
 
 
 def leads(node: Node) -> bool:
-    text = Api(node.server.port).call("GET", "/metrics").text
-    return bool(re.search(r'^muster_raft_leader\{partition="0"\} 1', text, re.MULTILINE))
+    return metric(node.server, 'muster_raft_leader{partition="0"}', default=0) == 1
 
 
 @contextlib.contextmanager
 def without_leader(three: list[Node]) -> Iterator[list[Node]]:
     """Kills who leads partition 0, and gives the others at once."""
-    found: list[Node] = []
-
-    def look() -> bool:
-        found.extend(filter(leads, three))
-        return bool(found)
-
-    wait_until(look, MAX_WAIT_S, "one leads")
-    found[0].server.kill9()
-    try:
-        yield [node for node in three if node is not found[0]]
-    finally:
-        found[0].server.start()
+    leader = wait_until(lambda: list(filter(leads, three)), MAX_WAIT_S, "one leads")[0]
+    with leader.server.killed():
+        yield [node for node in three if node is not leader]
 
 
 def apollo_poll(node: Node, app: str, name: str, seen: int) -> http.client.HTTPConnection:

@@ -8,10 +8,9 @@ import itertools
 from collections.abc import Mapping
 from typing import Any
 
-from harness.support.api_nodes import Node, SharedNodes
+from harness.support.api_nodes import RUNNING, Node
 from harness.support.http_client import Response
 
-RUNNING = SharedNodes()
 ADMIN_TOKEN = "a token for the tests"
 SETTINGS = {"apollo.enabled": "true", "apollo.envs": "DEV,PRO",
             "apollo.admin-token": ADMIN_TOKEN, "storage.partitions": 2}
@@ -69,6 +68,10 @@ class Portal:
             "appId": app, "name": app, "orgId": "TEST1", "orgName": "Tests", "ownerName": USER,
             "ownerEmail": "owner@example.com", "dataChangeCreatedBy": USER}})
         return app
+
+    def new_cluster(self, app: str, name: str, env: str = "DEV") -> None:
+        self.do("POST", f"/envs/{env}/apps/{app}/clusters",
+                {"appId": app, "name": name, "dataChangeCreatedBy": USER})
 
     def new_namespace(self, app: str, name: str, form: str = "properties",
                       public: bool = False) -> str:

@@ -1,15 +1,14 @@
 """Export and import of items, clusters and everything; the search through all items."""
 
-import io
 import json
 import re
-import zipfile
 from collections.abc import Mapping
 from typing import Any
 
-from apis.apollo.items import BY, item, lines, new_cluster, values, write
+from apis.apollo.items import BY, item, lines, values, write
 from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, Portal, fresh, path_of
 from harness.support.api_nodes import nodes
+from harness.support.archives import unzipped, zipped
 from harness.support.http_client import Response
 
 Files = Mapping[str, Any]
@@ -23,9 +22,7 @@ def upload(portal: Portal, path: str, content: bytes, part: str = "file") -> Res
 
 
 def imported(portal: Portal, path: str, content: bytes) -> Any:
-    answer = upload(portal, path, content)
-    assert answer.status == 200, answer
-    return answer.json
+    return upload(portal, path, content).ok().json
 
 
 def not_imported(portal: Portal, words: str, path: str, content: bytes) -> None:
@@ -35,17 +32,12 @@ def not_imported(portal: Portal, words: str, path: str, content: bytes) -> None:
 
 def packed(files: Files) -> bytes:
     """What is no bytes goes as JSON."""
-    out = io.BytesIO()
-    with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as archive:
-        for name, content in files.items():
-            archive.writestr(name, content if isinstance(content, bytes) else json.dumps(content))
-    return out.getvalue()
+    return zipped({name: content if isinstance(content, bytes) else json.dumps(content)
+                   for name, content in files.items()})
 
 
 def unpacked(answer: Response) -> dict[str, Any]:
-    assert answer.status == 200, answer
-    with zipfile.ZipFile(io.BytesIO(answer.body)) as archive:
-        return {name: json.loads(archive.read(name)) for name in archive.namelist()}
+    return {name: json.loads(text) for name, text in unzipped(answer.ok().body).items()}
 
 
 def test_items_go_from_one_namespace_to_another(portal: Portal) -> None:
@@ -69,8 +61,7 @@ def test_items_go_from_one_namespace_to_another(portal: Portal) -> None:
     assert values(portal, path_of(target)) == {"b": "x\ny", "a": "中"}
 
 
-def test_a_cluster_is_exported_and_imported(portal: Portal) -> None:
-    app = portal.new_app()
+def test_a_cluster_is_exported_and_imported(portal: Portal, app: str) -> None:
     space, file = path_of(app), path_of(app, portal.new_namespace(app, "f", "json"))
     write(portal, space, "a=1\nb=2")
     write(portal, file, "{}")
@@ -134,7 +125,7 @@ def test_everything_moves_to_another_server() -> None:
         assert list(values(old, path_of("big", "n259", "east"))) == ["first", "second"]
 
         owner, user = old.new_app(), old.new_app()
-        new_cluster(old, user, "west")
+        old.new_cluster(user, "west")
         common = old.new_namespace(owner, "common", public=True)
         old.do("POST", f"/namespaces?{BY}", [
             {"appId": user, "env": "DEV", "clusterName": "west", "appNamespaceName": common}])
@@ -178,8 +169,7 @@ def test_an_invalid_archive_changes_nothing(portal: Portal) -> None:
     assert portal.do("GET", f"/apps?appIds={app}") == []
 
 
-def test_items_are_found_by_key_and_value(portal: Portal) -> None:
-    app = portal.new_app()
+def test_items_are_found_by_key_and_value(portal: Portal, app: str) -> None:
     word = fresh("Needle") + "."
     portal.put(path_of(app), {f"a.{word}": "one", "b": f"a {word}"})
     portal.put(path_of(app, env="PRO"), {f"c.{word}": "two"})

@@ -101,8 +101,7 @@ def test_a_new_access_key_protects_the_application() -> None:
     portal.refused(404, "no access key", "GET", one)
 
 
-def test_clients_are_counted_and_listed(portal: Portal) -> None:
-    app = portal.new_app()
+def test_clients_are_counted_and_listed(portal: Portal, app: str) -> None:
     name = portal.new_namespace(app, f"of-{app}")
     for space in ("application", name):
         portal.release(path_of(app, space), {"a": "1"})

@@ -4,19 +4,11 @@ import json
 import time
 from typing import Any
 
-from apis.apollo.clients import (
-    associate,
-    homepages,
-    metric,
-    new_cluster,
-    read,
-    signature,
-    status,
-    stored_setting,
-    values,
-)
+from apis.apollo.clients import associate, homepages, read, signature, status, values
+from apis.apollo.releasing import setting
 from apis.apollo.shared import SETTINGS, USER, Portal, cluster, fresh, path_of, single
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
+from harness.support.http_client import metric
 from harness.support.server import wait_until
 
 
@@ -72,9 +64,7 @@ def test_the_meta_service_can_name_a_load_balancer() -> None:
         assert status(node, "/health") == 200
 
 
-def test_a_config_is_read_in_any_spelling(node: Node) -> None:
-    portal = Portal(node)
-    app = portal.new_app()
+def test_a_config_is_read_in_any_spelling(node: Node, portal: Portal, app: str) -> None:
     path = f"/configs/{app}/default/application"
     portal.put(path_of(app), {"z": "1"})
     assert status(node, path) == 404
@@ -95,11 +85,9 @@ def test_a_config_is_read_in_any_spelling(node: Node) -> None:
         assert status(node, wrong) == 404, wrong
 
 
-def test_clusters_fall_back(node: Node) -> None:
-    portal = Portal(node)
-    app = portal.new_app()
+def test_clusters_fall_back(node: Node, portal: Portal, app: str) -> None:
     for name in ("own", "centre", "unreleased"):
-        new_cluster(portal, app, name)
+        portal.new_cluster(app, name)
     for name in ("own", "centre", "default"):
         portal.release(path_of(app, cluster_name=name), {"from": name})
     for asked, centre, found in (("own", "centre", "own"), ("unreleased", "centre", "centre"),
@@ -108,8 +96,7 @@ def test_clusters_fall_back(node: Node) -> None:
         assert (answer["cluster"], answer["configurations"]) == (found, {"from": found}), answer
 
 
-def test_own_values_override_public_ones(node: Node) -> None:
-    portal = Portal(node)
+def test_own_values_override_public_ones(node: Node, portal: Portal) -> None:
     owner, app = portal.new_app(), portal.new_app()
     name = portal.new_namespace(owner, fresh("shared"), public=True)
     private = portal.new_namespace(owner, fresh("private"))
@@ -130,9 +117,7 @@ def test_own_values_override_public_ones(node: Node) -> None:
     assert values(node, f"/configs/{owner}/default/{name}")["b"] == "2"
 
 
-def test_gray_rules_choose_clients(node: Node) -> None:
-    portal = Portal(node)
-    app = portal.new_app()
+def test_gray_rules_choose_clients(node: Node, portal: Portal, app: str) -> None:
     portal.release(path_of(app), {"k": "main"})
     branch = gray(portal, app, "application", {
         "clientAppId": app, "clientIpList": ["10.0.0.7"], "clientLabelList": ["blue"]}, k="gray")
@@ -145,9 +130,7 @@ def test_gray_rules_choose_clients(node: Node) -> None:
     assert behind.json == {"k": "gray"}
 
 
-def test_files_come_in_three_forms(node: Node) -> None:
-    portal = Portal(node)
-    app = portal.new_app()
+def test_files_come_in_three_forms(node: Node, portal: Portal, app: str) -> None:
     name = portal.new_namespace(app, "file", "yml")
     empty = portal.new_namespace(app, "empty", "txt")
     portal.release(path_of(app, empty))
@@ -167,16 +150,14 @@ def test_files_come_in_three_forms(node: Node) -> None:
             assert status(node, f"{front}/configfiles{form}/{app}/default/none") == 404
 
 
-def test_responses_are_incremental_if_enabled(node: Node) -> None:
-    portal = Portal(node)
-    app = portal.new_app()
+def test_responses_are_incremental_if_enabled(node: Node, portal: Portal, app: str) -> None:
     space, path = path_of(app, env="PRO"), f"/envs/PRO/configs/{app}/default/application"
     portal.release(space, {"same": "1", "changed": "1", "gone": "1"})
     key = read(node, path)["releaseKey"]
     portal.do("DELETE", f"{space}/items/gone?operator={USER}")
     portal.release(space, {"changed": "2", "new": ""})
     assert "configSyncType" not in read(node, path, releaseKey=key)
-    with stored_setting(portal, "config-service.incremental.change.enabled", "true"):
+    with setting(portal, "config-service.incremental.change.enabled", "true"):
         answer = read(node, path, releaseKey=key)
         assert answer["configSyncType"] == "IncrementalSync" and "configurations" not in answer
         assert answer["configurationChanges"] == [
@@ -226,7 +207,7 @@ def test_access_keys_guard_every_request() -> None:
     assert status(node, plain) == 200
     portal.do("PUT", f"{keys}/{second['id']}/activation?mode=1&operator={USER}")
     assert signed(plain, "wrong") == 200
-    wait_until(lambda: "would reject" in node.server.log_text(), MAX_WAIT_S, "it is logged")
+    node.server.wait_for_log("would reject")
     portal.do("PUT", f"{keys}/{first['id']}/activation?operator={USER}")
     for target in targets:
         assert node.ask("GET", target).status == 401, target

@@ -1,13 +1,12 @@
 """What Muster adds to the Open API for its console: conditional writes, details and a search."""
 
-from concurrent.futures import ThreadPoolExecutor
 
 from apis.apollo.callers import guarded, manage, new_user
 from apis.apollo.shared import Portal, cluster, fresh, path_of
+from harness.support.assertions import in_parallel
 
 
-def test_an_outdated_revision_changes_nothing(portal: Portal) -> None:
-    app = portal.new_app()
+def test_an_outdated_revision_changes_nothing(portal: Portal, app: str) -> None:
     path = path_of(app)
     name = portal.do("POST", f"{path}/branches")["clusterName"]
     read = portal.do("GET", f"{path}/details")
@@ -43,8 +42,7 @@ def test_only_one_of_concurrent_conditional_writes_succeeds() -> None:
         return portals[number].ask("PUT", f"{path}/items?expectedRevision={revision}",
                                    {"configText": f"writer = {number}"}).status
 
-    with ThreadPoolExecutor(len(portals)) as pool:
-        statuses = list(pool.map(write, range(len(portals))))
+    statuses = in_parallel(write, range(len(portals)), threads=len(portals))
     assert sorted(statuses) == [200] + [409] * 5, statuses
     assert portals[0].do("GET", f"{path}/items/writer")["value"] == str(statuses.index(200))
 

@@ -1,15 +1,17 @@
 """Items: one by one, as a text, across clusters; their limits, the lock and commits."""
 
 import base64
-import contextlib
+import functools
 import json
-from collections.abc import Iterator
 from typing import Any
 from urllib.parse import quote
 
 from apis.apollo.callers import give, new_consumer
-from apis.apollo.items import BY, item, lines, new_cluster, values, write
+from apis.apollo.items import BY, item, lines, values, write
+from apis.apollo.releasing import setting
 from apis.apollo.shared import USER, Portal, cluster, path_of, single
+
+dev_setting = functools.partial(setting, store="envs/DEV/config-db")
 
 
 def script_of(app: str, name: str = "", envs: str = "") -> Portal:
@@ -17,17 +19,6 @@ def script_of(app: str, name: str = "", envs: str = "") -> Portal:
     script = new_consumer(Portal(single()))
     give(script, app, name, envs)
     return script
-
-
-@contextlib.contextmanager
-def setting(portal: Portal, name: str, value: str) -> Iterator[None]:
-    """Of DEV."""
-    route = "/server/envs/DEV/config-db/config"
-    portal.do("POST", f"{route}?{BY}", {"key": name, "value": value, "cluster": "default"})
-    try:
-        yield
-    finally:
-        portal.do("DELETE", f"{route}?key={name}&cluster=default&{BY}")
 
 
 def test_items_are_created_updated_paged_and_deleted() -> None:
@@ -121,8 +112,7 @@ def test_stored_keys_that_differ_in_case_can_be_saved_as_text(portal: Portal) ->
     assert values(portal, space) == {"Key": "3", "KEY": "4", "more": "5"}
 
 
-def test_files_have_to_be_well_formed(portal: Portal) -> None:
-    app = portal.new_app()
+def test_files_have_to_be_well_formed(portal: Portal, app: str) -> None:
     for form, good, wrong in [("json", '{"a": 1}\r\n', ['{"a": ', "{} x"]),
                               ("yml", "a: 1\n---\na: 2\n", ["a: 1\na: 2", "a: 1\n---\nb: ["]),
                               ("xml", "<a/>", ["<a>"]), ("txt", "{ <\n\n", [])]:
@@ -140,25 +130,25 @@ def test_files_have_to_be_well_formed(portal: Portal) -> None:
                    {"configText": "", "format": "ini"})
 
 
-def test_limits_count_as_java_does_and_follow_the_settings(portal: Portal) -> None:
-    app = portal.new_app()
+def test_limits_count_as_java_does_and_follow_the_settings(portal: Portal, app: str) -> None:
     space = path_of(app)
     route = f"{space}/items"
     portal.do("POST", route, item("中" * 128, "😀" * 10000))
     portal.refused(400, "key too long. length limit:128", "POST", route, item("k" * 129, ""))
     portal.refused(400, "length limit:20000", "POST", route, item("k", "😀" * 10000 + "v"))
-    with setting(portal, "item.value.length.limit", "10"):
+    with dev_setting(portal, "item.value.length.limit", "10"):
         portal.refused(400, "length limit:10\"", "POST", route, item("k", "v" * 11))
-        with setting(portal, "appid.value.length.limit.override", f'{{"x": 1, "{app}": 12}}'):
+        with dev_setting(portal, "appid.value.length.limit.override", f'{{"x": 1, "{app}": 12}}'):
             portal.do("POST", route, item("k", "v" * 12))
             portal.refused(400, "length limit:12", "POST", route, item("l", "v" * 13))
             branch = portal.do("POST", f"{space}/branches?{BY}")["clusterName"]
             shown = portal.do("GET", f"{space}?extendInfo=true")["items"][0]
             number = shown["extendInfo"]["namespaceId"]
-            with setting(portal, "namespace.value.length.limit.override", f"{{{number}:14}}"):
+            with dev_setting(portal, "namespace.value.length.limit.override", f"{{{number}:14}}"):
                 for where in (space, path_of(app, cluster_name=branch)):
                     portal.refused(400, "limit:14", "POST", f"{where}/items", item("l", "v" * 15))
-    with setting(portal, "item.num.limit.enabled", "true"), setting(portal, "item.num.limit", "2"):
+    with (dev_setting(portal, "item.num.limit.enabled", "true"),
+          dev_setting(portal, "item.num.limit", "2")):
         portal.refused(400, "maximum number of items (2)", "POST", route, item("third", ""))
         write(portal, space, "# no item\na=1\nb=2")
     full = "".join(f"k{number}={'v' * 20000}\n" for number in range(209))
@@ -173,7 +163,7 @@ def test_the_first_editor_has_the_lock() -> None:
     portal.release(space, {"k": "released"})
     free = {"namespaceName": "application", "isLocked": False}
     portal.put(space, {"k": "without the switch"})
-    with setting(Portal(single()), "namespace.lock.switch", "true"):
+    with dev_setting(Portal(single()), "namespace.lock.switch", "true"):
         assert portal.do("GET", f"{space}/lock") == free
         portal.put(space, {"k": "edited"})
         assert portal.do("GET", f"{space}/lock") == {**free, "isLocked": True, "lockedBy": USER}
@@ -189,8 +179,7 @@ def test_the_first_editor_has_the_lock() -> None:
     portal.refused(404, "namespace not found", "GET", f"{space}-none/lock")
 
 
-def test_revocation_brings_back_what_is_released(portal: Portal) -> None:
-    app = portal.new_app()
+def test_revocation_brings_back_what_is_released(portal: Portal, app: str) -> None:
     space = path_of(app)
     write(portal, space, "# head\na=1\nb=2\nc=3")
     portal.do("PUT", f"{space}/items/b", item("b", "2", type=1, comment="two"))
@@ -211,12 +200,11 @@ def test_revocation_brings_back_what_is_released(portal: Portal) -> None:
     portal.do("POST", f"{gray}/items/revocation?{BY}")
     shown = portal.do("GET", f"{space}/branches/{branch}/items")
     assert [(one["key"], one["value"]) for one in shown] == [("a", "gray")]
-    new_cluster(portal, app, "other")
+    portal.new_cluster(app, "other")
     portal.refused(404, "namespace not found", "GET", f"{space}/branches/other/items")
 
 
-def test_commits_show_who_changed_what(portal: Portal) -> None:
-    app = portal.new_app()
+def test_commits_show_who_changed_what(portal: Portal, app: str) -> None:
     space = path_of(app)
     write(portal, space, "a=1\nb=a")
     write(portal, space, "# moves the lines\na=1\nb=a")
@@ -265,8 +253,7 @@ def test_items_are_compared_and_synchronized_whole() -> None:
     assert list(values(other, space)) == ["same", "differs", "added"]
 
 
-def test_each_target_needs_permission(portal: Portal) -> None:
-    app = portal.new_app()
+def test_each_target_needs_permission(portal: Portal, app: str) -> None:
     script = script_of(app, "application", "DEV")
     space, far = path_of(app), path_of(app, env="PRO")
     route = f"{space}/items/synchronize?{BY}"

@@ -2,7 +2,6 @@
 
 import base64
 import dataclasses
-import http.client
 import json
 import re
 import subprocess
@@ -250,7 +249,7 @@ class Scene:
 
     def __init__(self) -> None:
         self.root = root = guarded()
-        self.line = http.client.HTTPConnection("127.0.0.1", root.node.http_port, timeout=MAX_WAIT_S)
+        self.line = root.node.connect()
         RUNNING.callback(self.line.close)
         self.app, self.other = app, _ = root.new_app(), root.new_app()
         self.namespace = namespace = path_of(app)

@@ -3,25 +3,18 @@
 import contextlib
 import http.client
 import json
-import subprocess
+import shutil
 import tempfile
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
-from apis.apollo.clients import (
-    associate,
-    homepages,
-    metric,
-    new_cluster,
-    read,
-    status,
-    stored_setting,
-    values,
-)
+from apis.apollo.clients import associate, homepages, read, status, values
+from apis.apollo.releasing import setting
 from apis.apollo.shared import ADMIN_TOKEN, SETTINGS, USER, Portal, fresh, path_of
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.http_client import receive
+from harness.support.commands import run
+from harness.support.http_client import metric, receive
 from harness.support.server import wait_until
 
 V1 = "/notifications"
@@ -41,19 +34,16 @@ def newest(node: Node, app: str, name: str = "application") -> int:
 
 def hold(node: Node, *targets: str) -> list[http.client.HTTPConnection]:
     """Returns once the node has them all."""
-    before = metric(node, HELD)
-    lines = [http.client.HTTPConnection("127.0.0.1", node.http_port, timeout=MAX_WAIT_S)
-             for _ in targets]
+    before = metric(node.server, HELD)
+    lines = [node.connect() for _ in targets]
     for line, target in zip(lines, targets, strict=True):
         line.request("GET", target)
-    wait_until(lambda: metric(node, HELD) == before + len(lines), MAX_WAIT_S, "all are held")
+    wait_until(lambda: metric(node.server, HELD) == before + len(lines), MAX_WAIT_S, "all are held")
     return lines
 
 
 def changes(line: http.client.HTTPConnection) -> Any:
-    answer = receive(line)
-    assert answer.status == 200, answer
-    return answer.json
+    return receive(line).ok().json
 
 
 def entry(name: str, details: dict[str, int]) -> Any:
@@ -61,11 +51,9 @@ def entry(name: str, details: dict[str, int]) -> Any:
             "messages": {"details": details}}
 
 
-def test_changes_are_reported_at_once(node: Node) -> None:
-    portal = Portal(node)
-    app = portal.new_app()
+def test_changes_are_reported_at_once(node: Node, portal: Portal, app: str) -> None:
     other = portal.new_namespace(app, "other")
-    new_cluster(portal, app, "dc")
+    portal.new_cluster(app, "dc")
     portal.release(path_of(app))
     portal.release(path_of(app, other))
     first, second = newest(node, app), newest(node, app, other)
@@ -92,21 +80,21 @@ def test_bad_polls_are_refused(node: Node) -> None:
     assert status(node, f"/envs/UAT{V1}", appId="a", cluster="b") == 404
 
 
-def test_a_release_notifies_the_affected_clients(node: Node) -> None:
-    portal = Portal(node)
+def test_a_release_notifies_the_affected_clients(node: Node, portal: Portal) -> None:
     app, stranger = portal.new_app(), portal.new_app()
     for each in (app, stranger):
         portal.new_namespace(each, "same")
-    new_cluster(portal, app, "elsewhere")
+    portal.new_cluster(app, "elsewhere")
     portal.release(path_of(app, "same"))
     known = newest(node, app, "same")
     *many, foreign, old, leaving, of_pro = hold(
         node, *[poll(app, {"application": -1, "SAME": known})] * 20, poll(app, {"same": 2**62}),
         f"{V1}?appId={app}&cluster=c&namespace=same.properties&notificationId={known}",
         poll(app, {"none": -1}), f"/envs/PRO{poll(app, {'same': -1})}")
-    held = metric(node, HELD)
+    held = metric(node.server, HELD)
     leaving.close()
-    wait_until(lambda: metric(node, HELD) == held - 1, MAX_WAIT_S, "a poll ends with its client")
+    wait_until(lambda: metric(node.server, HELD) == held - 1, MAX_WAIT_S,
+               "a poll ends with its client")
     portal.release(path_of(stranger, "same"))
     portal.release(path_of(stranger))
     portal.release(path_of(app, "same", "elsewhere"))
@@ -120,8 +108,8 @@ def test_a_release_notifies_the_affected_clients(node: Node) -> None:
     assert changes(of_pro)[0]["notificationId"] > now
 
 
-def test_polls_follow_the_creation_and_deletion_of_a_public_namespace(node: Node) -> None:
-    portal = Portal(node)
+def test_polls_follow_the_creation_and_deletion_of_a_public_namespace(node: Node,
+                                                                      portal: Portal) -> None:
     owner, app, neighbour = portal.new_app(), portal.new_app(), portal.new_app()
     name = fresh("shared")
     key = f"{owner}+default+{name}"
@@ -140,9 +128,8 @@ def test_polls_follow_the_creation_and_deletion_of_a_public_namespace(node: Node
 
 
 def test_a_quiet_poll_ends_with_304(node: Node) -> None:
-    with stored_setting(Portal(node), "long.polling.timeout", "1"):
-        with contextlib.closing(http.client.HTTPConnection(
-                "127.0.0.1", node.http_port, timeout=30)) as line:
+    with setting(Portal(node), "long.polling.timeout", "1"):
+        with contextlib.closing(node.connect(30)) as line:
             line.request("GET", f"/envs/PRO{poll('nobody', {'application': -1})}")
             answer = receive(line)
         assert (answer.status, answer.body) == (304, b"")
@@ -182,10 +169,8 @@ def test_a_restore_notifies_clients() -> None:
     with (tempfile.TemporaryDirectory() as folder,
           nodes(1, SETTINGS, name="apollo-restored") as (node,)):
         def musterctl(*words: str) -> None:
-            done = subprocess.run([Path(node.server.binary).with_name("musterctl"), *words],
-                                  capture_output=True, text=True, timeout=MAX_WAIT_S, check=False,
-                                  env={"HOME": folder, "APOLLO_TOKEN": ADMIN_TOKEN}, cwd=folder)
-            assert done.returncode == 0, done.stderr
+            run(Path(node.server.binary).with_name("musterctl"), *words, timeout_s=MAX_WAIT_S,
+                env={"HOME": folder, "APOLLO_TOKEN": ADMIN_TOKEN}, cwd=folder)
 
         portal = Portal(node)
         app = portal.new_app()
@@ -199,12 +184,9 @@ def test_a_restore_notifies_clients() -> None:
         portal.release(path_of(app), {"k": "lost"})
         lost = newest(node, app)
         assert node.server.stop(MAX_WAIT_S) == 0
-        musterctl("restore", "archive", "--data", "restored")
-        own, node.server.data = node.server.data, Path(folder, "restored")
-        try:
-            node.server.start()
-        finally:
-            node.server.data = own
+        shutil.rmtree(node.server.data)
+        musterctl("restore", "archive", "--data", str(node.server.data))
+        node.server.start()
         (notification,) = node.ask("GET", poll(app, {"application": lost})).json
         assert notification["notificationId"] > lost
         assert values(node, path, messages=json.dumps(notification["messages"])) == {"k": "kept"}

@@ -7,6 +7,7 @@ from apis.apollo import nacos_http, shared
 from apis.apollo.nacos_http import ADMIN, CLIENT, Config, apollo_poll, restart, without_leader
 from apis.apollo.shared import USER, Portal, fresh, path_of
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
+from harness.support.assertions import wait_equal
 from harness.support.http_client import log_in, receive
 from harness.support.server import wait_until
 
@@ -52,8 +53,7 @@ class Link:
         return answer.json["configurations"] if answer.status == 200 else None
 
     def becomes(self, values: dict[str, str]) -> None:
-        wait_until(lambda: self.values() == values, MAX_WAIT_S,
-                   lambda: f"{values}, not {self.values()}")
+        wait_equal(self.values, values)
 
     def releases(self) -> list[dict[str, str]]:
         """The oldest first."""
@@ -77,8 +77,7 @@ def new_link(node: Node, content: str, suffix: str = "") -> Link:
     return link
 
 
-def test_a_release_reaches_listeners_of_nacos(portal: Portal) -> None:
-    app = portal.new_app()
+def test_a_release_reaches_listeners_of_nacos(portal: Portal, app: str) -> None:
     config = mirror_of(portal.node, app)
     portal.release(path_of(app))
     config.becomes("# empty")
@@ -107,8 +106,7 @@ def test_a_release_reaches_listeners_of_nacos(portal: Portal) -> None:
     config.becomes(text)
 
 
-def test_a_config_is_created_and_deleted_with_its_namespace(portal: Portal) -> None:
-    app = portal.new_app()
+def test_a_config_is_created_and_deleted_with_its_namespace(portal: Portal, app: str) -> None:
     name = portal.new_namespace(app, "routes", "yml")
     file = mirror_of(portal.node, app, name)
     portal.release(path_of(app, name), {"content": "a: 1\r\n"})
@@ -125,8 +123,7 @@ def test_a_config_is_created_and_deleted_with_its_namespace(portal: Portal) -> N
     file.publish("the name is free")
 
 
-def test_an_access_key_cannot_be_avoided(portal: Portal) -> None:
-    app = portal.new_app()
+def test_an_access_key_cannot_be_avoided(portal: Portal, app: str) -> None:
     config, key = mirror_of(portal.node, app), new_key(portal, app)
     portal.release(path_of(app), {"secret": "1"})
     portal.release(path_of(app, env="PRO"), {"open": "1"})

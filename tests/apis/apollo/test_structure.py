@@ -1,24 +1,27 @@
 """Applications, clusters, definitions, namespaces, access keys and stored settings."""
 
-import contextlib
 import json
 import re
-from collections.abc import Iterator
 from typing import Any
 from urllib.parse import quote
 
+import pytest
+
 from apis.apollo import shared
 from apis.apollo.callers import guarded, new_user
+from apis.apollo.releasing import setting
 from apis.apollo.shared import USER, Portal, fresh, path_of
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import wait_until
 
 BY = f"?operator={USER}"
+PORTAL_DB, DEV_DB = "portal-db", "envs/DEV/config-db"
 BAD_NAME = "Only digits, alphabets and symbol"
 
 
-def portal() -> Portal:
-    return Portal(shared.single())
+@pytest.fixture
+def api(portal: Portal) -> Portal:
+    return portal
 
 
 def described(app: str, **other: Any) -> dict[str, Any]:
@@ -29,11 +32,6 @@ def described(app: str, **other: Any) -> dict[str, Any]:
 def defined(app: str, name: str, **other: Any) -> dict[str, Any]:
     return {"appId": app, "name": name, "format": "properties", "dataChangeCreatedBy": USER,
             **other}
-
-
-def new_cluster(api: Portal, app: str, name: str, env: str = "DEV") -> Any:
-    return api.do("POST", f"/envs/{env}/apps/{app}/clusters",
-                  {"appId": app, "name": name, "dataChangeCreatedBy": USER})
 
 
 def wanted(app: str, name: str, cluster: str = "default") -> dict[str, str]:
@@ -59,16 +57,6 @@ def served(api: Portal, app: str, name: str = "application", cluster: str = "def
 
 def settings_path(env: str) -> str:
     return f"/server/envs/{env}/config-db/config" if env else "/server/portal-db/config"
-
-
-@contextlib.contextmanager
-def setting(api: Portal, env: str, name: str, value: str) -> Iterator[None]:
-    """Without an environment the portal's."""
-    api.do("POST", settings_path(env), {"key": name, "value": value})
-    try:
-        yield
-    finally:
-        api.do("DELETE", f"{settings_path(env)}?key={name}&cluster=default")
 
 
 def test_an_application_is_created_found_and_updated() -> None:
@@ -116,8 +104,8 @@ def test_an_invalid_application_is_rejected() -> None:
     assert [one["clusters"] for one in api.do("GET", f"/apps/{app}/envclusters")] == [[], []]
 
 
-def test_an_application_is_added_to_a_missing_environment() -> None:
-    api, app = portal(), fresh()
+def test_an_application_is_added_to_a_missing_environment(api: Portal) -> None:
+    app = fresh()
     api.do("POST", f"/apps/envs/dev{BY}", described(app))
     api.new_namespace(app, "more")
     assert api.do("GET", f"/apps/{app}/miss-envs") == [{"code": 200, "message": "PRO"}]
@@ -130,8 +118,8 @@ def test_an_application_is_added_to_a_missing_environment() -> None:
     api.refused(400, "app already exists", "POST", f"/apps/envs/PRO{BY}", described(app))
 
 
-def test_applications_are_searched_by_id_name_and_item() -> None:
-    api, stem, key = portal(), fresh("sought") + "-", fresh("rare.key")
+def test_applications_are_searched_by_id_name_and_item(api: Portal) -> None:
+    stem, key = fresh("sought") + "-", fresh("rare.key")
     apps = [f"{stem}{n}" for n in (3, 1, 2)]
     for app in apps:
         api.do("POST", "/apps", {"app": described(app)})
@@ -143,13 +131,12 @@ def test_applications_are_searched_by_id_name_and_item() -> None:
     api.put(path_of(apps[1], env="PRO"), {key: "v"})
     assert [(one["appId"], one["orgId"]) for one in api.do(
         "GET", f"{search}?query={key}")["content"]] == [(apps[1], "PRO+default+application")]
-    with setting(api, "", "searchByItem.switch", "false"):
+    with setting(api, "searchByItem.switch", "false", PORTAL_DB):
         assert api.do("GET", f"{search}?query={key}")["content"] == []
     api.refused(400, "size should be positive", "GET", f"{search}?size=0")
 
 
-def test_a_consumer_lists_and_changes_only_its_own_applications() -> None:
-    api = portal()
+def test_a_consumer_lists_and_changes_only_its_own_applications(api: Portal) -> None:
     foreign = api.new_app()
     consumer = Portal(api.node, api.do("POST", "/consumers", {
         **described(fresh("consumer")), "allowCreateApplication": True})["token"])
@@ -186,18 +173,16 @@ def test_private_namespaces_can_be_kept_for_super_administrators() -> None:
     app = master.new_app()
     definitions = f"/apps/{app}/appnamespaces"
     master.new_namespace(app, "before")
-    with setting(root, "", "admin.createPrivateNamespace.switch", "false"):
+    with setting(root, "admin.createPrivateNamespace.switch", "false", PORTAL_DB):
         master.refused(403, "createPrivateNamespace", "POST", definitions, defined(app, "barred"))
         public = master.new_namespace(app, fresh("common"), public=True)
         root.new_namespace(app, "granted")
     assert names_in(master, app) == ["application", "before", public, "granted"]
-    new_cluster(master, app, "east")
+    master.new_cluster(app, "east")
     master.refused(403, "denied", "DELETE", f"/envs/DEV/apps/{app}/clusters/east")
 
 
-def test_clusters_are_created_and_deleted_with_their_namespaces() -> None:
-    api = portal()
-    app = api.new_app()
+def test_clusters_are_created_and_deleted_with_their_namespaces(api: Portal, app: str) -> None:
     clusters = f"/envs/DEV/apps/{app}/clusters"
     api.new_namespace(app, "zeta", "yaml")
     made = api.do("POST", clusters + BY, {"appId": app, "name": "East", "comment": "上海"})
@@ -224,12 +209,12 @@ def test_clusters_are_created_and_deleted_with_their_namespaces() -> None:
     api.refused(404, "cluster not found", "GET", f"{clusters}/East")
     api.refused(400, "namespace not exist.", "GET", f"{clusters}/East/namespaces")
     assert served(api, app, cluster="East") == {"k": "usual"}
-    new_cluster(api, app, "East")
+    api.new_cluster(app, "East")
     assert api.do("GET", path_of(app, cluster_name="East"))["items"] == []
 
 
-def test_definitions_have_unique_names_with_prefix_and_suffix() -> None:
-    api, name = portal(), fresh("shared")
+def test_definitions_have_unique_names_with_prefix_and_suffix(api: Portal) -> None:
+    name = fresh("shared")
     app, other = api.new_app(), api.new_app()
     mine, theirs = f"/apps/{app}/appnamespaces", f"/apps/{other}/appnamespaces"
     public = api.do("POST", mine, defined(app, name, format="JSON", isPublic="true"))
@@ -266,12 +251,11 @@ def test_definitions_have_unique_names_with_prefix_and_suffix() -> None:
     assert api.do("GET", f"{path_of(app, name, env='PRO')}/releases/latest") is None
 
 
-def test_a_public_namespace_is_associated_and_outlived() -> None:
-    api = portal()
+def test_a_public_namespace_is_associated_and_outlived(api: Portal) -> None:
     owner, user = api.new_app(), api.new_app()
     name = api.new_namespace(owner, fresh("common"), public=True)
     for app in (owner, user):
-        new_cluster(api, app, "east")
+        api.new_cluster(app, "east")
     api.refused(400, f"failed for: DEV/west/{name}, DEV/default/none, DEV/default/application",
                 "POST", f"/namespaces{BY}", [
                     wanted(user, name, "west"), wanted(user, name.upper(), "east"),
@@ -310,9 +294,7 @@ def test_a_public_namespace_is_associated_and_outlived() -> None:
     api.refused(404, "namespace not found", "GET", own)
 
 
-def test_usage_counts_the_clients() -> None:
-    api = portal()
-    app = api.new_app()
+def test_usage_counts_the_clients(api: Portal, app: str) -> None:
     api.release(path_of(app), {"k": "v"})
     usage = f"{below(app)}/namespaces/application/usage"
     assert api.do("GET", usage) == [{
@@ -324,14 +306,12 @@ def test_usage_counts_the_clients() -> None:
     assert api.do("GET", f"/apps/{app}/appnamespaces/application/usage") == api.do("GET", usage)
 
 
-def test_unreleased_changes_are_marked() -> None:
-    api = portal()
-    app = api.new_app()
+def test_unreleased_changes_are_marked(api: Portal, app: str) -> None:
     here, status = path_of(app), f"/apps/{app}/namespaces/releases/status"
-    new_cluster(api, app, "east")
+    api.new_cluster(app, "east")
     api.release(here, {"same": "1", "changed": "old", "gone": "3"})
     assert api.do("GET", status) == {}
-    with setting(api, "", "namespace.publish.tips.supported.envs", "dev, UAT"):
+    with setting(api, "namespace.publish.tips.supported.envs", "dev, UAT", PORTAL_DB):
         assert api.do("GET", status) == {"DEV": {"default": False, "east": False}}
         api.do("DELETE", f"{here}/items/gone{BY}")
         assert api.do("GET", status) == {"DEV": {"default": True, "east": False}}
@@ -356,9 +336,7 @@ def test_unreleased_changes_are_marked() -> None:
     assert [one["key"] for one in api.do("GET", here)["items"]] == ["only"]
 
 
-def test_missing_namespaces_are_created_within_the_limit() -> None:
-    api = portal()
-    app = api.new_app()
+def test_missing_namespaces_are_created_within_the_limit(api: Portal, app: str) -> None:
     missing = f"{below(app)}/missing-namespaces"
     for name in ("b", "a"):
         api.new_namespace(app, name)
@@ -367,11 +345,11 @@ def test_missing_namespaces_are_created_within_the_limit() -> None:
     assert api.do("GET", missing) == ["a", "b"]
     for method in ("GET", "POST"):
         api.refused(400, "cluster not exists", method, f"{below(app, 'x')}/missing-namespaces{BY}")
-    with setting(api, "DEV", "namespace.num.limit.enabled", "TRUE"), \
-            setting(api, "DEV", "namespace.num.limit", " 2 "):
+    with setting(api, "namespace.num.limit.enabled", "TRUE", DEV_DB), \
+            setting(api, "namespace.num.limit", " 2 ", DEV_DB):
         api.refused(400, "maxCount =2", "POST", missing + BY)
         assert api.do("GET", missing) == ["a", "b"]
-        with setting(api, "DEV", "namespace.num.limit.white", f"other, {app}"):
+        with setting(api, "namespace.num.limit.white", f"other, {app}", DEV_DB):
             api.do("POST", missing + BY)
         api.refused(400, "maxCount =2", "POST", f"/apps/{app}/appnamespaces", defined(app, "c"))
     assert api.do("GET", missing) == []
@@ -379,8 +357,7 @@ def test_missing_namespaces_are_created_within_the_limit() -> None:
     assert names_in(api, app, env="PRO") == ["application", "b", "a"]
 
 
-def test_access_keys_are_created_toggled_and_deleted() -> None:
-    api = portal()
+def test_access_keys_are_created_toggled_and_deleted(api: Portal) -> None:
     app, other = api.new_app(), api.new_app()
     keys = f"/apps/{app}/envs/DEV/accesskeys"
     made = [api.do("POST", keys + BY) for _ in range(5)]
@@ -404,19 +381,17 @@ def test_access_keys_are_created_toggled_and_deleted() -> None:
     api.refused(400, "not exist", "DELETE", first + BY)
     assert api.do("GET", keys) == made[1:]
 
-    with setting(api, "PRO", "apollo.access-key.auto-provision.enabled", "true"):
+    with setting(api, "apollo.access-key.auto-provision.enabled", "true"):
         guarded = api.new_app()
     assert [[one["enabled"] for one in api.do("GET", f"/apps/{guarded}/envs/{env}/accesskeys")]
             for env in ("DEV", "PRO")] == [[], [True]]
 
 
-def test_a_deleted_application_leaves_nothing() -> None:
-    api = portal()
-    app = api.new_app()
+def test_a_deleted_application_leaves_nothing(api: Portal, app: str) -> None:
     neighbour = app + "x"
     api.do("POST", "/apps", {"app": described(neighbour)})
     public = api.new_namespace(app, fresh("common"), public=True)
-    new_cluster(api, app, "east", "PRO")
+    api.new_cluster(app, "east", "PRO")
     api.do("POST", f"/apps/{app}/envs/PRO/accesskeys{BY}")
     release = api.release(path_of(app), {"k": "v"})
     api.release(path_of(neighbour), {"k": "w"})
@@ -435,8 +410,7 @@ def test_a_deleted_application_leaves_nothing() -> None:
     assert api.do("GET", f"/apps/{app}/envs/PRO/accesskeys") == []
 
 
-def test_only_settings_with_an_effect_are_stored() -> None:
-    api = portal()
+def test_only_settings_with_an_effect_are_stored(api: Portal) -> None:
     dev, portals = settings_path("DEV"), settings_path("")
     for path, words, name, value in (
             (dev, "namespace.lock.switch", "eureka.service.url", "x"),
@@ -464,7 +438,7 @@ def test_only_settings_with_an_effect_are_stored() -> None:
 
     assert (api.do("GET", "/envs"), api.do("GET", "/organizations")) == (["DEV", "PRO"], [])
     teams = [{"orgId": "OPS", "orgName": "运维"}]
-    with setting(api, "", "organizations", "\ufeff" + json.dumps(teams, indent=1) + "\r\n"):
+    with setting(api, "organizations", "\ufeff" + json.dumps(teams, indent=1) + "\r\n", PORTAL_DB):
         assert api.do("GET", "/organizations") == api.do("GET", "//organizations") == teams
         assert [one["key"] for one in api.do("GET", f"{portals}/find-all-config")] == [
             "organizations"]
@@ -473,7 +447,7 @@ def test_only_settings_with_an_effect_are_stored() -> None:
 def test_every_member_shows_the_others_and_what_they_made() -> None:
     apis = [Portal(node) for node in shared.cluster()]
     app = apis[0].new_app()
-    new_cluster(apis[1], app, "east")
+    apis[1].new_cluster(app, "east")
     assert names_in(apis[2], app, "east") == ["application"]
     info = apis[2].do("GET", "/system-info")
     assert info["version"] and [one["env"] for one in info["environments"]] == ["DEV", "PRO"], info

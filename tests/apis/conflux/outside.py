@@ -5,15 +5,14 @@ import contextlib
 import dataclasses
 import hashlib
 import hmac
-import http.server
 import json
 import os
-import threading
 from collections.abc import Callable, Iterator
 from email.message import Message
 from typing import Any
 
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.mock_http import MockHandler, MockServer
 from harness.support.server import wait_until
 
 
@@ -55,33 +54,20 @@ def listening(answer: Callable[[Call], Reply]) -> Iterator[Listener]:
     """Every answer names /elsewhere as its Location."""
     calls: list[Call] = []
 
-    class Handler(http.server.BaseHTTPRequestHandler):
+    class Handler(MockHandler):
         def do_POST(self) -> None:
-            call = Call(self.path, self.headers,
-                        self.rfile.read(int(self.headers["Content-Length"])))
+            call = Call(self.path, self.headers, self.read_body())
             calls.append(call)
             reply = answer(call)
             if isinstance(reply, bytes):
                 with contextlib.suppress(OSError):
                     self.wfile.write(reply)
             elif reply:
-                body = json.dumps(reply[1]).encode()
-                self.send_response(reply[0])
-                self.send_header("Content-Length", str(len(body)))
-                self.send_header("Location", "/elsewhere")
                 with contextlib.suppress(OSError):
-                    self.end_headers()
-                    self.wfile.write(body)
+                    self.respond(reply[0], json.dumps(reply[1]).encode(), Location="/elsewhere")
 
-        def log_message(self, *_: Any) -> None:
-            pass
-
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
-        try:
-            yield Listener(server.server_port, calls)
-        finally:
-            server.shutdown()
+    with MockServer(Handler) as server:
+        yield Listener(server.server_port, calls)
 
 
 def signature(secret: str, body: bytes) -> str:

@@ -8,14 +8,8 @@ from harness.support.server import wait_until
 
 def leader_among(some: list[Node]) -> Node:
     """Waits for one: leadership moves while a cluster balances itself after a restart."""
-    found: list[Node] = []
+    def leads(node: Node) -> bool:
+        status = ok(node.ask("GET", "/_cluster/status"))
+        return bool(status["leader_id"] == status["node_id"])
 
-    def one_leads() -> bool:
-        for node in some:
-            status = ok(node.ask("GET", "/_cluster/status"))
-            if status["leader_id"] == status["node_id"]:
-                found.append(node)
-        return bool(found)
-
-    wait_until(one_leads, MAX_WAIT_S, "one leads")
-    return found[0]
+    return wait_until(lambda: list(filter(leads, some)), MAX_WAIT_S, "one leads")[0]

@@ -12,11 +12,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from harness.support.api_nodes import MAX_WAIT_S, Node, SharedNodes
+from harness.support.api_nodes import RUNNING, Node
+from harness.support.assertions import wait_equal
 from harness.support.http_client import Response, fetch, log_in
-from harness.support.server import wait_until
 
-RUNNING = SharedNodes()
 SETTINGS = {"conflux.enabled": "true", "storage.partitions": 2,
             "conflux.webhooks.networks": "127.0.0.0/8"}
 ACCOUNTS = {"core.auth.enabled": "true", "core.auth.admin.enabled": "true"}
@@ -117,8 +116,7 @@ class Config:
             headers={f"X-Client-Label-{name}": value for name, value in labels.items()})
 
     def await_content(self, content: str, **labels: str) -> None:
-        wait_until(lambda: self.fetch(**labels).text == content, MAX_WAIT_S,
-                   lambda: f"{content!r} is fetched, not {self.fetch(**labels)}")
+        wait_equal(lambda: self.fetch(**labels).text, content)
 
 
 def create(node: Node, content: str = "n = 1\n", *, name: str = "app.toml", tenant: str = "",

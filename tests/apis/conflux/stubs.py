@@ -1,31 +1,15 @@
 """gRPC's own Python client, with stubs that are generated from our proto."""
 
 import functools
-import importlib
-import shutil
-import subprocess
-import sys
-from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
 import grpc
 
-from apis.conflux.shared import RUNNING, folder
+from apis.conflux.shared import RUNNING
 from harness.support.api_nodes import Node
+from harness.support.grpc_stubs import generate
 
-PROTOS = Path(__file__).resolve().parents[3] / "proto" / "doors"
-
-
-@functools.cache
-def messages() -> Any:
-    out = folder() / "stubs"
-    out.mkdir()
-    subprocess.run(["protoc", f"-I{PROTOS}", f"--python_out={out}", f"--grpc_out={out}",
-                    f"--plugin=protoc-gen-grpc={shutil.which('grpc_python_plugin')}",
-                    "conflux_v1.proto"], check=True)
-    sys.path.append(str(out))
-    return importlib.import_module("conflux_v1_pb2")
+pb, stubs = generate("conflux_v1")
 
 
 @functools.cache
@@ -36,22 +20,8 @@ def _channel(port: int) -> Any:
 
 
 def stub(node: Node, service: str) -> Any:
-    messages()
-    stubs = importlib.import_module("conflux_v1_pb2_grpc")
     return getattr(stubs, f"{service}ServiceStub")(_channel(node.grpc_port))
 
 
 def identifier(key: str) -> dict[str, str]:
     return dict(zip(("tenant", "app", "env", "config_name"), key.split("/"), strict=False))
-
-
-def bearer(token: str) -> list[tuple[str, str]]:
-    return [("authorization", f"Bearer {token}")] if token else []
-
-
-def code_of(call: Callable[..., Any], *args: Any, **more: Any) -> str:
-    try:
-        call(*args, **more)
-    except grpc.RpcError as failure:
-        return str(failure.code().name)
-    return "OK"

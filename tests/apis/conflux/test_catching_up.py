@@ -1,15 +1,13 @@
 """A member that is behind the logs gets the tables of both APIs, and notifies its watchers."""
 
-import concurrent.futures
 import contextlib
-import http.client
 import json
-import signal
 from typing import Any
 
 from apis.conflux.shared import CONFIGS, SETTINGS, create, ok
 from apis.conflux.watches import by_curl, expect
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
+from harness.support.assertions import in_parallel
 from harness.support.server import wait_until
 
 WRITERS = 26
@@ -21,8 +19,7 @@ VALUE = "/api/v1/memory/users/ann/keys/k"
 
 def repeat(node: Node, method: str, path: str, body: Any) -> None:
     def write(_: int) -> None:
-        with contextlib.closing(http.client.HTTPConnection(
-                "127.0.0.1", node.http_port, timeout=MAX_WAIT_S)) as line:
+        with contextlib.closing(node.connect()) as line:
             done = 0
             for _try in range(2 * WRITES_EACH):
                 line.request(method, path, json.dumps(body).encode())
@@ -35,8 +32,7 @@ def repeat(node: Node, method: str, path: str, body: Any) -> None:
                     return
         raise AssertionError(f"only {done} writes were taken")
 
-    with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
-        list(pool.map(write, range(WRITERS)))
+    in_parallel(write, range(WRITERS), threads=WRITERS)
 
 
 def test_a_member_catches_up_by_snapshots() -> None:
@@ -47,18 +43,14 @@ def test_a_member_catches_up_by_snapshots() -> None:
         config.through(late).await_content("n = 1\n")
         with by_curl(late, [config.path]) as events:
             expect([events], event_type="SUBSCRIBED")
-            late.server.process.send_signal(signal.SIGSTOP)
-            try:
+            with late.server.paused():
                 repeat(first, "PUT", f"{CONFIGS}/{config.id}/releases", [{"version_id": 1}])
                 ok(config.ask("POST", "/publish", {"content": "n = 2\n"}))
                 repeat(first, "POST", VALUE, {"value": "old"})
                 ok(first.ask("POST", VALUE, {"value": "new"}))
-            finally:
-                late.server.process.send_signal(signal.SIGCONT)
             assert any(event["event_type"] == "LAGGED" or event["new_version"] == 2
                        for event in events), "the watcher was not notified"
         config.through(late).await_content("n = 2\n")
         wait_until(lambda: late.ask("GET", VALUE).status == 200, MAX_WAIT_S, "it reads values")
         assert ok(late.ask("GET", VALUE))["value"] == "new"
-        wait_until(lambda: "partition 0: the snapshot from" in late.server.log_text(), MAX_WAIT_S,
-                   "it was a snapshot that brought the release")
+        late.server.wait_for_log("partition 0: the snapshot from")

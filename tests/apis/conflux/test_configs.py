@@ -1,12 +1,12 @@
 """Configs and versions: what is stored, what is refused, what comes back."""
 
 import base64
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from apis.conflux import shared
 from apis.conflux.shared import CONFIGS, Config, create, ok, refused, single
 from harness.support.api_nodes import Node
+from harness.support.assertions import in_parallel
 
 SCHEMA = '{"type": "object",\n "required": ["n"], "properties": {"n": {"type": "integer"}}}'
 RETENTION = {"strategy": "AND", "rules": [{"type": "days", "keep": 30},
@@ -158,9 +158,8 @@ def test_an_idempotency_key_applies_a_request_once() -> None:
     other = {"X-Idempotency-Key": shared.fresh("key")}
     refused(config.ask("POST", "/publish", {"version_id": 9}, other), 404)
     secret = {"content": "n = 2", "encryption": {"enabled": True}}
-    with ThreadPoolExecutor(8) as pool:
-        answers = list(pool.map(lambda _: ok(config.ask("POST", "/publish", secret, other)),
-                                range(8)))
+    answers = in_parallel(lambda _: ok(config.ask("POST", "/publish", secret, other)),
+                          range(8), threads=8)
     assert all(each == answers[0] for each in answers)
     ok(config.ask("POST", "/rollback", {"version_id": 1}))
     assert ok(config.ask("POST", "/publish", dict(reversed(secret.items())), other)) == answers[0]

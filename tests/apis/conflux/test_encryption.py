@@ -5,13 +5,13 @@ import dataclasses
 import functools
 import hashlib
 import os
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from apis.conflux import shared
 from apis.conflux.outside import Call, Listener, Transit, listening
 from apis.conflux.shared import Config, create, ok, refused
 from harness.support.api_nodes import Node, nodes
+from harness.support.assertions import in_parallel
 from harness.support.stored_bytes import files_with
 
 REWRAP = "/api/v1/_config/rewrap"
@@ -79,8 +79,7 @@ def test_no_text_hash_or_key_is_stored() -> None:
 def test_many_readers_ask_the_kms_once() -> None:
     content = secret()
     config = sealed(content, "billing")
-    with ThreadPoolExecutor(8) as pool:
-        assert set(pool.map(lambda _: config.fetch().text, range(24))) == {content}
+    assert set(in_parallel(lambda _: config.fetch().text, range(24), threads=8)) == {content}
     assert len(site().line.at("/v1/transit/decrypt/billing")) == 1
 
 

@@ -5,7 +5,7 @@ from typing import Any
 
 from apis.conflux.grpc_calls import call
 from apis.conflux.shared import Config, create, fresh, guarded, ok, single, user_of
-from apis.conflux.stubs import code_of
+from harness.support.grpc_stubs import code_of
 
 
 def test_grpc_publishes_fetches_and_rolls_back(config: Config) -> None:

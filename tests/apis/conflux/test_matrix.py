@@ -3,7 +3,6 @@
 import contextlib
 import dataclasses
 import functools
-import http.client
 import json
 import re
 import subprocess
@@ -13,10 +12,11 @@ from typing import Any
 
 from apis.conflux.grpc_calls import call
 from apis.conflux.shared import Config, create, fresh, guarded, nacos, ok
-from apis.conflux.stubs import code_of, messages
+from apis.conflux.stubs import pb
 from apis.conflux.tenants import make_tenant, member
 from apis.conflux.watches import grpc_watch
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.grpc_stubs import code_of
 from harness.support.http_client import Response
 
 Who = frozenset[str]
@@ -211,8 +211,7 @@ class Scene:
     def ask(self, who: str, method: str, target: str, body: Any) -> Response:
         if "/watch" not in target:
             return self.node.ask(method, target, body, token=self.tokens[who])
-        with contextlib.closing(http.client.HTTPConnection(
-                "127.0.0.1", self.node.http_port, timeout=MAX_WAIT_S)) as line:
+        with contextlib.closing(self.node.connect()) as line:
             line.request(method, target, headers={"Authorization": f"Bearer {self.tokens[who]}"})
             with line.getresponse() as endless:
                 return Response(endless.status, endless.headers, b"")
@@ -247,7 +246,7 @@ def verdicts_of_grpc(scene: Scene) -> list[tuple[str, str, bool, bool]]:
         "FetchConfig": (READERS, lambda token: call(config, "Fetch", token=token)),
         "PublishConfig": (WRITERS, lambda token: call(config, "Publish", token=token, version=1)),
         "RollbackConfig": (WRITERS, lambda token: call(config, "Rollback", token=token, version=1))}
-    services = messages().DESCRIPTOR.services_by_name.values()
+    services = pb.DESCRIPTOR.services_by_name.values()
     assert set(methods) == {method.name for service in services for method in service.methods}
     return [(name, who, who in may, code_of(ask, scene.tokens[who]) == "OK")
             for name, (may, ask) in methods.items() for who in sorted(ALL)]

@@ -4,7 +4,7 @@ import re
 
 from apis.conflux.shared import Config, cluster, create, ok, refused, single
 from harness.support.api_nodes import MAX_WAIT_S, Node
-from harness.support.server import PortFamily, wait_until
+from harness.support.server import free_port, wait_until
 
 
 def leader_of(node: Node) -> int | None:
@@ -50,19 +50,16 @@ def test_a_member_is_added_and_removed() -> None:
     offset = int(own["raft_address"].split(":")[1]) - int(own["address"].split(":")[1])
     refused(node.ask("POST", "/_cluster/nodes", {"api_address": "127.0.0.1:1"}), 400,
             "raft_address")
-    ports = PortFamily()
-    try:
-        added = ok(node.ask("POST", "/_cluster/nodes", {
-            "node_id": 4, "raft_address": f"127.0.0.1:{ports.port + offset}"}), 202)
-        wait_until(lambda: addresses() == before | {f"127.0.0.1:{ports.port}"}, MAX_WAIT_S,
-                   "it is a member")
-        seen = ok(node.ask("GET", "/_cluster/status"))["nodes"][str(added["node_id"])]
-        assert (seen["status"], seen["is_reachable"]) == ("Learner", False), seen
-        ok(node.ask("DELETE", f"/_cluster/nodes/{added['node_id']}"), 202)
-        wait_until(lambda: all(len(ok(one.ask("GET", "/_cluster/status"))["members"]) == 3
-                               for one in cluster()), MAX_WAIT_S, "it is gone")
-    finally:
-        ports.release()
+    port = free_port()
+    added = ok(node.ask("POST", "/_cluster/nodes", {
+        "node_id": 4, "raft_address": f"127.0.0.1:{port + offset}"}), 202)
+    wait_until(lambda: addresses() == before | {f"127.0.0.1:{port}"}, MAX_WAIT_S,
+               "it is a member")
+    seen = ok(node.ask("GET", "/_cluster/status"))["nodes"][str(added["node_id"])]
+    assert (seen["status"], seen["is_reachable"]) == ("Learner", False), seen
+    ok(node.ask("DELETE", f"/_cluster/nodes/{added['node_id']}"), 202)
+    wait_until(lambda: all(len(ok(one.ask("GET", "/_cluster/status"))["members"]) == 3
+                           for one in cluster()), MAX_WAIT_S, "it is gone")
 
 
 def test_metrics_have_confluxs_names(config: Config) -> None:

@@ -5,10 +5,9 @@ import contextlib
 import hashlib
 import json
 import os
-import subprocess
+import shutil
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 from typing import Any
 
 from apis.conflux import shared
@@ -17,6 +16,7 @@ from apis.conflux.shared import Config, create, fresh, ok
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.grpc_pushes import PushedConnection
 from harness.support.http_client import fetch
+from harness.support.restoring import musterctl
 from harness.support.server import wait_until
 from harness.support.stored_bytes import files_with
 
@@ -172,16 +172,13 @@ def test_a_new_leader_continues_the_mirror(three: list[Node]) -> None:
         guarded = create(first, "n = 1", approval_settings={"required": True})
         proposal = ok(guarded.ask("POST", "/publish", {"content": "n = 2"}), 202)["proposal_id"]
         list(pool.map(lambda config: canary(config, "n = 2", {"canary": "true"}), configs))
-    leader.server.kill9()
-    try:
+    with leader.server.killed():
         leader_among([first, second])
         wait_until(lambda: first.ask("POST", f"/proposals/{proposal}/approve", {}).status
                    not in (503, 504), MAX_WAIT_S, "it is approved")
         await_nacos(guarded.through(second), "n = 2")
         for config in configs:
             await_nacos(config.through(second), "n = 2", "canary=true")
-    finally:
-        leader.server.start()
     await_nacos(guarded.through(leader), "n = 2")
     await_nacos(configs[-1].through(leader), "n = 1")
 
@@ -190,27 +187,18 @@ def test_an_encrypted_directory_is_backed_up_and_restored() -> None:
     keys = shared.folder() / "keys-at-rest"
     keys.write_text(f"first: {base64.b64encode(os.urandom(32)).decode()}\n")
     keys.chmod(0o600)
-    archive, restored = shared.folder() / "archive", shared.folder() / "restored"
+    archive = shared.folder() / "archive"
     content = f"n = '{os.urandom(8).hex()}'"
     with nodes(1, {**shared.SETTINGS, "config.encryption.key-file": keys},
                name="conflux-restored") as (node,):
-        def musterctl(*words: str | Path) -> None:
-            done = subprocess.run([Path(node.server.binary).with_name("musterctl"), *words],
-                                  capture_output=True, text=True, timeout=MAX_WAIT_S, check=False,
-                                  env={"HOME": str(shared.folder())})
-            assert done.returncode == 0, done.stderr
-
         config = create(node, content)
         await_nacos(config, content)
-        musterctl("backup", archive, "--node", node.server.address)
+        musterctl(node.server, "backup", archive, "--node", node.server.address)
         assert node.server.stop(MAX_WAIT_S) == 0
         assert not files_with(node.server.data, content.encode())
-        musterctl("restore", archive, "--data", restored)
-        own, node.server.data = node.server.data, restored
-        try:
-            node.server.start()
-        finally:
-            node.server.data = own
+        shutil.rmtree(node.server.data)
+        musterctl(node.server, "restore", archive, "--data", node.server.data)
+        node.server.start()
         assert config.fetch().text == content
         assert ask_nacos(config, "DELETE", CLIENT)[0] == 400
         assert create(node).id == config.id + 1

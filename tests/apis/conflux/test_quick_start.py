@@ -110,14 +110,11 @@ def test_readme_on_three_nodes_through_a_leader_kill(three: list[Node]) -> None:
         added = [pool.submit(add_until_done, busy.through((first, second)[n % 2]), key)
                  for n, key in enumerate(keys)]
         added[20].result()
-        leader.server.kill9()
-        try:
+        with leader.server.killed():
             assert curl(FETCH, config.through(first)) == "pool = 1"
             assert sorted(each.result() for each in added) == list(range(2, len(keys) + 2))
             assert send_file(config.through(first), "pool = 5\n")["version_id"] == 5
             assert json.loads(curl(RELEASE, config.through(second)))["success"]
-        finally:
-            leader.server.start()
     for node in three:
         await_release(config.through(node))
     assert add_until_done(busy.through(leader), keys[0]) == added[0].result()

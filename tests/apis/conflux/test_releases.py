@@ -1,12 +1,12 @@
 """Who gets which version: fetch, rules, publish, rollback, proposals."""
 
 import hashlib
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from apis.conflux import shared
 from apis.conflux.shared import Config, create, ok, refused, single
 from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.assertions import in_parallel
 from harness.support.server import wait_until
 
 
@@ -23,8 +23,7 @@ def rule(version: int, priority: int = 0, **labels: str) -> dict[str, Any]:
 
 def gets(config: Config, **labels: str) -> int:
     """By fetch and by resolve, which must agree."""
-    answer = config.fetch(**labels)
-    assert answer.status == 200, answer
+    answer = config.fetch(**labels).ok()
     version = int(answer.headers["X-Config-Version"])
     query = "&".join(f"label.{name}={value}" for name, value in labels.items())
     assert ok(config.ask("GET", f"/resolve?{query}"))["version_id"] == version
@@ -130,9 +129,8 @@ def test_the_body_of_a_rollback_chooses_its_mode() -> None:
 
 def test_of_writers_who_saw_one_revision_one_wins(config: Config) -> None:
     seen = ok(config.ask("GET", "/releases"))["revision"]
-    with ThreadPoolExecutor(8) as pool:
-        answers = list(pool.map(lambda n: config.ask(
-            "POST", "/publish", {"content": f"n = {n}", "if_revision": seen}), range(8)))
+    answers = in_parallel(lambda n: config.ask(
+        "POST", "/publish", {"content": f"n = {n}", "if_revision": seen}), range(8), threads=8)
     assert sorted(each.status for each in answers) == [200] + [409] * 7, answers
     assert ok(config.ask("GET"))["version_count"] == 2
 

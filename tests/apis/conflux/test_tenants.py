@@ -19,9 +19,9 @@ from apis.conflux.shared import (
     refused,
     single,
 )
-from apis.conflux.stubs import code_of
 from apis.conflux.tenants import ANY_RATE, make_tenant, member, nacos_status
 from harness.support.api_nodes import Node
+from harness.support.grpc_stubs import code_of
 from harness.support.http_client import Response
 
 

@@ -1,6 +1,5 @@
 """Watches by server-sent events (curl), WebSocket and gRPC."""
 
-import concurrent.futures
 import contextlib
 import datetime
 import http.client
@@ -28,10 +27,11 @@ from apis.conflux.shared import (
     refused,
     single,
 )
-from apis.conflux.stubs import code_of
 from apis.conflux.tenants import nacos_status
 from apis.conflux.watches import Events, by_curl, expect, grpc_watch, sent_events, target
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
+from harness.support.assertions import in_parallel
+from harness.support.grpc_stubs import code_of
 from harness.support.server import wait_until
 
 KEPT = 128
@@ -161,8 +161,7 @@ def release_often(config: Config, count: int) -> None:
         ok(config.ask("PUT", "/releases", {"releases": [{"version_id": 1, "priority": n + 1}],
                                            "comment": "x" * 4000}))
 
-    with concurrent.futures.ThreadPoolExecutor(32) as pool:
-        list(pool.map(once, range(count)))
+    in_parallel(once, range(count), threads=32)
     ok(config.ask("POST", "/publish", {"content": "n = 2\n"}))
 
 

@@ -12,7 +12,6 @@ from apis.conflux.webhooks import HOOKS, QUICK, SECRET, guarded_config, hook, pr
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
 from harness.support.http_client import Response, fetch, log_in
 from harness.support.restoring import replace_by_backup, resume, wait_for_suspension
-from harness.support.server import wait_until
 
 SIGNATURE = "X-Conflux-Signature-256"
 
@@ -25,10 +24,6 @@ def decision(proposal: str, verb: str, approver: str = "ann") -> bytes:
 def send(node: Node, proposal: str, verb: str, body: bytes, secret: str = SECRET) -> Response:
     return node.ask("POST", f"/proposals/{proposal}/{verb}", body,
                     headers={SIGNATURE: signature(secret, body)} if secret else {})
-
-
-def await_log(node: Node, text: str) -> None:
-    wait_until(lambda: text in node.server.log_path.read_text(), MAX_WAIT_S, f"{text!r} is logged")
 
 
 def test_an_approval_completes_despite_failed_calls() -> None:
@@ -120,8 +115,9 @@ def test_a_slow_target_blocks_no_other_and_retries_are_limited() -> None:
         released.set()
         outside.await_calls("/slow", 3)
         broken = hook(config, outside.url + "/broken", retry_policy={**QUICK, "max_attempts": 2})
-        await_log(config.node, f"webhook {broken}: PROPOSAL_CREATED of {propose(config)} was not "
-                               "delivered, giving up")
+        config.node.server.wait_for_log(
+            f"webhook {broken}: PROPOSAL_CREATED of {propose(config)} was not "
+            "delivered, giving up")
         assert len(outside.at("/broken")) == 2
 
 
@@ -133,7 +129,7 @@ def test_calls_stay_within_the_networks() -> None:
         refused(node.ask("POST", HOOKS, {"target_url": outside.url}), 400, "webhooks.networks")
         hook(config, f"http://localhost:{outside.port}", retry_policy={"max_attempts": 1})
         propose(config)
-        await_log(node, "none of its addresses is in an allowed network")
+        node.server.wait_for_log("none of its addresses is in an allowed network")
         assert not outside.calls
 
 
@@ -168,7 +164,7 @@ def test_unreachable_systems_open_their_breakers_and_use_every_try() -> None:
         config = guarded_config(node)
         hook(config, closed, retry_policy={**QUICK, "max_attempts": 6})
         propose(config)
-        await_log(node, "giving up")
+        node.server.wait_for_log("giving up")
         assert node.server.log_text().count("was not delivered") == 6
         assert breakers() == {"kms": "open", "webhook": "open"}
 
@@ -209,13 +205,10 @@ def test_a_new_leader_makes_the_pending_call() -> None:
         proposal = propose(config)
         outside.await_calls("/in", 1)
         leader = leader_among(members)
-        leader.server.kill9()
-        is_killed.set()
-        try:
+        with leader.server.killed():
+            is_killed.set()
             first, again = outside.await_calls("/in", 2)[:2]
             assert first.body == again.body
-        finally:
-            leader.server.start()
         other = next(each for each in members if each is not leader)
         ok(send(other, proposal, "approve", decision(proposal, "approve")))
         config.await_content("n = 2\n")

@@ -7,8 +7,10 @@ import urllib.parse
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from apis.conflux.stubs import bearer, identifier, messages, stub
+from apis.conflux.stubs import identifier, pb, stub
 from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.commands import spawned
+from harness.support.grpc_stubs import bearer
 
 Events = Iterator[dict[str, Any]]
 
@@ -24,18 +26,15 @@ def sent_events(lines: Any) -> Events:
 @contextlib.contextmanager
 def by_curl(node: Node, keys: Sequence[str], token: str = "") -> Iterator[Events]:
     # The limit is for all that a check does while it watches, also with a sanitized server.
-    with subprocess.Popen(["curl", "-sN", "--noproxy", "*", "-m", str(4 * MAX_WAIT_S), "-H",
-                           f"Authorization: Bearer {token}", node.url + target(keys)],
-                          stdout=subprocess.PIPE) as curl:
-        try:
-            yield sent_events(curl.stdout)
-        finally:
-            curl.kill()
+    with spawned(["curl", "-sN", "--noproxy", "*", "-m", str(4 * MAX_WAIT_S), "-H",
+                  f"Authorization: Bearer {token}", node.url + target(keys)],
+                 stdout=subprocess.PIPE) as curl:
+        yield sent_events(curl.stdout)
 
 
 def grpc_watch(node: Node, keys: Sequence[str], token: str = "", confirm: bool = True) -> Any:
     return stub(node, "Watcher").Watch(
-        messages().WatchRequest(configs_to_watch=map(identifier, keys), confirm=confirm),
+        pb.WatchRequest(configs_to_watch=map(identifier, keys), confirm=confirm),
         metadata=bearer(token), timeout=MAX_WAIT_S)
 
 

@@ -20,7 +20,7 @@ from harness.support.cluster import member_arguments
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.grpc_curl import framed
 from harness.support.nacos_payload import encode
-from harness.support.server import ROOT, SDK_OFFSET, PortFamily, Server, wait_until
+from harness.support.server import ROOT, SDK_OFFSET, Server, free_port
 
 
 def loopback_address() -> str:
@@ -185,26 +185,21 @@ def receive(link: http.client.HTTPConnection) -> Response:
 def node_with(settings: Mapping[str, object], has_majority: bool = True) -> Iterator[Node]:
     """Every API is on. Without a majority the node stays in its start."""
     with contextlib.ExitStack() as stack:
-        def free_family() -> PortFamily:
-            family = PortFamily()
-            stack.callback(family.release)
-            return family
-
-        main, absent = free_family(), free_family()
+        main, absent = free_port(), free_port()
         # Only these two have no setting of their own: the harness passes --port.
-        ports = {"main": main.port, "sdk": main.port + SDK_OFFSET}
+        ports = {"main": main, "sdk": main + SDK_OFFSET}
         listeners = interfaces_of_kind("listener")
-        ports |= {name: free_family().port for name, _ in listeners}
+        ports |= {name: free_port() for name, _ in listeners}
         switches = ({f"{each.product}.enabled" for each in all_endpoints()}
                     & {words[0] for words in interfaces_of_kind("setting")})
-        members = member_arguments(f"{URL_HOST}:{each.port}" for each in (main, absent))
+        members = member_arguments(f"{URL_HOST}:{each}" for each in (main, absent))
         server = stack.enter_context(contextlib.closing(LoopbackServer(
-            name="conformance", binary=PROGRAM, host=HOST, port=main.port, ready_s=MAX_WAIT_S,
+            name="conformance", binary=PROGRAM, host=HOST, port=main, ready_s=MAX_WAIT_S,
             args=[] if has_majority else [*members, "--cluster.plaintext=true"],
             settings={**dict.fromkeys(switches, "true"),
                       **{setting: ports[name] for name, setting in listeners},
                       "storage.partitions": 2, "prometheus.metrics.enabled": "true",
                       "server.ip": HOST, "muster.datacenter": "dc1", **settings})))
         server.start(wait=has_majority)
-        wait_until(lambda: "data in" in server.log_text(), MAX_WAIT_S, server.log_tail)
+        server.wait_for_log("data in")
         yield Node(server, ports)

@@ -7,6 +7,7 @@ from typing import Any
 
 from apis.conformance.endpoints import CONSUL_ACLS, HOST, PASSWORD, STRICT, Node, node_with
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.assertions import same
 from harness.support.consul_api import Api
 from harness.support.grpc_connection import GrpcConnection
 from harness.support.http_client import Response, log_in
@@ -36,16 +37,14 @@ class Operator:
 
     def next_record(self, request: str) -> dict[str, Any]:
         """Waits for the next record whose request contains that text."""
-        found: list[dict[str, Any]] = []
-
-        def arrived() -> bool:
+        def arrived() -> list[dict[str, Any]]:
             page = self.call("main", "GET /nacos/v3/console/audit/logs?pageSize=5").json
-            found[:] = [one for one in page["data"]["pageItems"]
-                        if one["id"] > self.seen and request in one["request"]]
-            return bool(found)
-        wait_until(arrived, MAX_WAIT_S, f"a record of {request}")
-        self.seen = found[0]["id"]
-        return found[0]
+            return [one for one in page["data"]["pageItems"]
+                    if one["id"] > self.seen and request in one["request"]]
+
+        record = wait_until(arrived, MAX_WAIT_S, f"a record of {request}")[0]
+        self.seen = record["id"]
+        return record
 
     def record_of(self, listener: str, request: str, body: Any = None) -> tuple[str, ...]:
         """The operation, type, resource and detail."""
@@ -58,10 +57,6 @@ class Operator:
         query = f"?groupName=G&dataId={name}"
         self.record_of("main", f"POST {CONFIG}{query}&content=text")
         return self.call("main", f"GET {CONFIG}{query}").json["data"]["id"]
-
-
-def same(got: object, wanted: object) -> None:
-    assert got == wanted, f"\n  got    {got}\n  wanted {wanted}"
 
 
 def check_nacos(admin: Operator) -> None:

@@ -18,7 +18,7 @@ from apis.conformance.endpoints import (
 from harness.support import grpc_connection as h2
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.grpc_curl import framed
-from harness.support.server import wait_until
+from harness.support.server import is_listening, wait_until
 from harness.support.slow_reader import frame
 
 UNAVAILABLE = 14
@@ -39,14 +39,6 @@ def test_a_starting_node_serves_no_data() -> None:
         assert len({each.product for each in probes}) >= 5, probes
         assert_none([f"{each}: {response}" for each in probes
                      if (response := node.call(each)).code < 500])
-
-
-def is_listening(port: int) -> bool:
-    try:
-        socket.create_connection((HOST, port), MAX_WAIT_S).close()
-    except OSError:
-        return False
-    return True
 
 
 class HttpRequest:
@@ -103,7 +95,8 @@ def test_a_draining_node_finishes_accepted_requests() -> None:
 
         def all_have_finished() -> bool:
             # The ports close one after the other, each when its requests have ended.
-            for each in [each for each in pending if not is_listening(node.ports[each.listener])]:
+            for each in [each for each in pending
+                         if not is_listening(node.ports[each.listener], HOST, MAX_WAIT_S)]:
                 assert pending.pop(each).finish(), f"{each}: no response while draining"
             return not pending
 

@@ -17,21 +17,7 @@ def items_in(portal: Portal, path: str, member: str = "value") -> dict[str, Any]
 
 def served(portal: Portal, app: str, target: str = "default/application") -> Any:
     """What the config service returns in DEV."""
-    answer = portal.node.ask("GET", f"/configs/{app}/{target}")
-    assert answer.status == 200, answer.text
-    return answer.json["configurations"]
-
-
-def perform(desk: Desk, label: str, confirm: str, values: dict[str, str] | None = None,
-            row: str = "") -> None:
-    desk.button(label, desk.row(row) if row else None).click()
-    desk.enter(values or {})
-    desk.confirm(confirm)
-
-
-def expect_refusal(desk: Desk, confirm: str, message: str) -> None:
-    desk.button(confirm, desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text(message)
+    return portal.node.ask("GET", f"/configs/{app}/{target}").ok().json["configurations"]
 
 
 def expect_values(desk: Desk, values: dict[str, str]) -> None:
@@ -45,23 +31,23 @@ def change_single_items(desk: Desk, portal: Portal) -> None:
     path, key = path_of(app, env="PRO"), "pool/大小?"
     portal.release(path, {"timeout": "100"})
     desk.open(f"apollo/items?app={app}&env=PRO")
-    perform(desk, "Add item", "Save", {"Key": key, "Value": " 8 ", "Comment": "per node"})
+    desk.perform("Add item", "Save", {"Key": key, "Value": " 8 ", "Comment": "per node"})
     desk.button("Edit", desk.row("timeout")).click()
     desk.enter({"Value": "200", "Comment": "in ms"})
     expect(desk.dialog.locator(".place.production")).to_be_visible()
     portal.do("PUT", f"{path}/items/timeout",
               {"key": "timeout", "value": "100", "comment": "theirs", "type": 1})
-    expect_refusal(desk, "Save", "changed the comment to “theirs”")
+    desk.expect_refusal("Save", "changed the comment to “theirs”")
     desk.confirm("Save")
     assert items_in(portal, path) == {"timeout": "200", key: " 8 "}
     assert items_in(portal, path, "comment") == {"timeout": "in ms", key: "per node"}
 
     expect(desk.row("timeout")).to_contain_text("Item changed")
-    perform(desk, "Revoke change", "Revoke change", row=key)
-    perform(desk, "Delete", "Delete", row="timeout")
+    desk.perform("Revoke change", "Revoke change", row=key)
+    desk.perform("Delete", "Delete", row="timeout")
     assert not items_in(portal, path)
     expect(desk.row("timeout")).to_contain_text("Item deleted")
-    perform(desk, "Revoke change", "Revoke change", row="timeout")
+    desk.perform("Revoke change", "Revoke change", row="timeout")
     item = portal.do("GET", f"{path}/items/timeout")
     assert (item["value"], item["comment"], item["type"]) == ("100", "in ms", 1), item
 
@@ -69,7 +55,7 @@ def change_single_items(desk: Desk, portal: Portal) -> None:
     desk.open(f"apollo/items?app={app}&env=PRO&filter=IN+MS")
     expect(desk.field("Filter items")).to_have_value("IN MS")
     expect_values(desk, {"timeout": "100"})
-    perform(desk, "Revoke all changes", "Revoke all changes")
+    desk.perform("Revoke all changes", "Revoke all changes")
     assert items_in(portal, path) == {"timeout": "100"}
     desk.link("History").click()
     expect(desk.main.locator(".diff")).to_have_count(4)
@@ -88,9 +74,9 @@ def edit_text_beside_someone_else(desk: Desk, portal: Portal) -> None:
     expect(desk.dialog).to_contain_text("Syntax error in line 7")
     desk.page.keyboard.insert_text(r"=a\nb")
     portal.put(path, {"first": "2"})
-    expect_refusal(desk, "Save", "merged into your text")
+    desk.expect_refusal("Save", "merged into your text")
     desk.confirm_without_a_response("Save")
-    expect_refusal(desk, "Save", "already has this content")
+    desk.expect_refusal("Save", "already has this content")
     desk.confirm("Save")
     assert items_in(portal, path) == {"first": "2", **UNUSUAL, "cache": r"C:\newer",
                                       "added": "a\nb"}
@@ -99,14 +85,14 @@ def edit_text_beside_someone_else(desk: Desk, portal: Portal) -> None:
 def create_an_app_with_a_file_and_a_key(desk: Desk, portal: Portal) -> None:
     app = fresh()
     desk.open("apollo")
-    perform(desk, "Create app", "Create", {"App ID": app, "Name": "Shop"})
+    desk.perform("Create app", "Create", {"App ID": app, "Name": "Shop"})
     desk.button("Create namespace").click()
     desk.enter({"Name": "routes"})
     desk.field("Format", desk.dialog).select_option("json")
     desk.confirm("Create")
     desk.button("Edit as text").click()
     desk.enter({"Content": '{\n"a": }'})
-    expect_refusal(desk, "Save", "syntax error")
+    desk.expect_refusal("Save", "syntax error")
     expect(desk.dialog).to_contain_text("Syntax error in line 2")
     desk.enter({"Content": '{"a": 1,\n"a": 2}'})
     expect(desk.dialog).to_contain_text("Line 2 repeats the key a")
@@ -117,7 +103,7 @@ def create_an_app_with_a_file_and_a_key(desk: Desk, portal: Portal) -> None:
 
     desk.link(app).click()
     desk.link("Access keys").click()
-    perform(desk, "Create access key", "Create")
+    desk.perform("Create access key", "Create")
     keys = f"/apps/{app}/envs/DEV/accesskeys"
     desk.button("Show secret").click()
     expect(desk.main).to_contain_text(portal.do("GET", keys)[0]["secret"])
@@ -127,7 +113,7 @@ def create_an_app_with_a_file_and_a_key(desk: Desk, portal: Portal) -> None:
         desk.confirm("Save")
         assert portal.node.ask("GET", f"/configs/{app}/default/application").status == status
         expect(desk.row(state)).to_be_visible()
-    perform(desk, "Delete", "Delete")
+    desk.perform("Delete", "Delete")
     assert portal.do("GET", keys) == []
 
 
@@ -145,12 +131,12 @@ def inherit_and_override(desk: Desk, portal: Portal) -> None:
     portal.release(path_of(app, name), {"database": "4"})
 
     desk.open(f"apollo/app?app={app}")
-    perform(desk, "Create cluster", "Create", {"Name": "east"})
+    desk.perform("Create cluster", "Create", {"Name": "east"})
     expect(desk.link("DEV · east")).to_have_attribute("aria-current", "page")
-    perform(desk, "Associate public namespace", "Create")
+    desk.perform("Associate public namespace", "Create")
     expect_values(desk, served(portal, app, f"east/{name}"))
     expect(desk.row("database")).to_contain_text(f"Inherited from {app} › default")
-    perform(desk, "Override", "Save", {"Value": "cache-2"}, row="host")
+    desk.perform("Override", "Save", {"Value": "cache-2"}, row="host")
     expect(desk.row("host")).to_contain_text(f"Overrides {owner} › default: cache-1")
     desk.button("Publish").click()
     # A cluster's first release ends the fallback to the default cluster.
@@ -191,7 +177,7 @@ def assign_mistyped_roles(desk: Desk, portal: Portal) -> None:
                           (f"ReleaseNamespace+{app}+aplication", "aplication does not exist"),
                           (f"ModifyNamespacesInCluster+{app}+PRO+west", "cluster west")):
         desk.enter({"Role": f"apollo/{role}", "User": user})
-        expect_refusal(desk, "Assign role", warning)
+        desk.expect_refusal("Assign role", warning)
     role = f"apollo/ReleaseNamespace+{app.upper()}+application+pro"
     desk.enter({"Role": role})
     desk.confirm("Assign role")
@@ -212,7 +198,7 @@ def require_a_key_in_strict_mode(desk: Desk, portal: Portal) -> None:
     expect(desk.dialog).to_contain_text("each with its own access key")
     desk.confirm("Cancel")
     desk.link("Access keys").click()
-    perform(desk, "Create access key", "Create")
+    desk.perform("Create access key", "Create")
     desk.button("Edit").click()
     expect(desk.dialog).to_contain_text("Strict mode rejects")
     desk.field("State", desk.dialog).select_option("enforced")
@@ -243,7 +229,7 @@ def compare_and_synchronize(desk: Desk, portal: Portal) -> None:
     desk.button("Synchronize to all of them").click()
     expect(desk.dialog.locator(".place.production")).to_be_visible()
     portal.put(production, {"timeout": "150"})
-    expect_refusal(desk, "Synchronize", "Someone else has changed this")
+    desk.expect_refusal("Synchronize", "Someone else has changed this")
     expect(desk.dialog.locator("del").first).to_have_text("timeout = 150")
     desk.confirm("Synchronize")
     assert items_in(portal, production) == {"timeout": "200", "replicas": "3"}
@@ -259,15 +245,15 @@ def release_through_a_gray_branch(desk: Desk, portal: Portal) -> None:
     first = portal.release(path, {"color": "red", "size": "2"})
     served(portal, app, "default/application?ip=10.1.2.4")
     desk.open(f"apollo/gray?app={app}&env=DEV")
-    perform(desk, "Create gray branch", "Create")
-    perform(desk, "Override", "Save", {"Value": "blue"}, row="color")
-    perform(desk, "Add rule", "Save", {"Client addresses": "10.9.9.9"})
-    perform(desk, "Edit", "Save", {"Client labels": "canary"}, row="10.9.9.9")
+    desk.perform("Create gray branch", "Create")
+    desk.perform("Override", "Save", {"Value": "blue"}, row="color")
+    desk.perform("Add rule", "Save", {"Client addresses": "10.9.9.9"})
+    desk.perform("Edit", "Save", {"Client labels": "canary"}, row="10.9.9.9")
     expect(desk.row("canary")).to_be_visible()
     desk.button("Publish").click()
     assert '"color":"blue"' in desk.run(desk.line("curl"), {"APOLLO_TOKEN": portal.token})
     desk.enter({"Release title": "by the page"})
-    expect_refusal(desk, "Publish", desk.t("The server already has this content."))
+    desk.expect_refusal("Publish", desk.t("The server already has this content."))
     desk.confirm("Publish")
     assert served(portal, app) == first["configurations"]
     expect_values(desk, served(portal, app, canary))
@@ -284,10 +270,10 @@ def release_through_a_gray_branch(desk: Desk, portal: Portal) -> None:
     merged = portal.do("GET", f"{path}/releases/latest")
     assert merged["configurations"] == {"color": "blue", "size": "2"}, merged
     assert merged["dataChangeCreatedBy"] == USER, merged
-    perform(desk, "Delete", "Delete", row="canary")
+    desk.perform("Delete", "Delete", row="canary")
     assert portal.do("GET", f"{path}/gray")["rules"] == []
     expect(desk.row("canary")).to_have_count(0)
-    perform(desk, "Abandon branch", "Abandon branch")
+    desk.perform("Abandon branch", "Abandon branch")
     assert portal.ask("GET", f"{path}/gray").status == 404
     served(portal, app, canary)
     desk.link("Instances").click()
@@ -304,6 +290,6 @@ def find_an_item_of_a_branch(desk: Desk, portal: Portal) -> None:
     desk.page.get_by_role("option").filter(has_text="broker").click()
     expect(desk.link("Gray branch")).to_have_attribute("aria-current", "page")
     expect_values(desk, {"broker": "Kafka-7"})
-    perform(desk, "Merge and publish", "Merge and publish")
+    desk.perform("Merge and publish", "Merge and publish")
     expect(desk.button("Create gray branch")).to_be_visible()
     assert served(portal, app) == {"broker": "Kafka-7", "other": "1"}

@@ -5,9 +5,9 @@ import re
 import socket
 import urllib.parse
 from collections.abc import Callable, Mapping
-from concurrent.futures import ThreadPoolExecutor
 
 from apis.console.cluster import MAX_WAIT_S
+from harness.support.assertions import in_parallel
 from harness.support.server import Server, wait_until
 
 CONNECTIONS, AT_ONCE = 32, 100
@@ -36,8 +36,7 @@ def _post_all(node: Server, path: str, count: int,
     def send(first: int) -> None:
         wait_until(lambda: is_taken(first), MAX_WAIT_S, f"{path} takes the requests", 0.5)
 
-    with ThreadPoolExecutor(CONNECTIONS) as pool:
-        list(pool.map(send, range(0, count, AT_ONCE)))
+    in_parallel(send, range(0, count, AT_ONCE), threads=CONNECTIONS)
 
 
 def fill(node: Server, count: int) -> None:

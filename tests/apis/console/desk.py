@@ -10,11 +10,13 @@ import subprocess
 import tempfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
+from typing import Self
 
 from playwright.sync_api import Browser, Locator, Route, expect, sync_playwright
 
 from apis.console import sources
 from apis.console.cluster import CONSUL_TOKEN, MAX_WAIT_S, Cluster
+from harness.support.commands import run
 
 # Markup, quotes, a change of direction, and a word that fits on no screen.
 HOSTILE = "<img src=x onerror=alert(1)>\"'$(id)`&amp; שלום \u202eevil " + "W" * 150
@@ -77,13 +79,16 @@ class Desk:
         if "Content Security Policy" in said or "Trusted" in said:
             self.faults.append(said)
 
-    def close(self) -> None:
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
         self.context.close()
         assert not self.faults, f"the page failed: {self.faults}"
 
-    def other(self, user: str, consul_token: str = "") -> contextlib.closing["Desk"]:
+    def other(self, user: str, consul_token: str = "") -> "Desk":
         """The browser of somebody else, for `with`."""
-        return contextlib.closing(Desk(self.browser, self.cluster, self.look, user, consul_token))
+        return Desk(self.browser, self.cluster, self.look, user, consul_token)
 
     @staticmethod
     def name(stem: str) -> str:
@@ -141,6 +146,17 @@ class Desk:
         expect(box.filter(has_not=self.page.locator("[role=alert] p"))).to_have_count(0)
         assert box.count() == 0, f"refused: {box.get_by_role('alert').all_inner_texts()}"
 
+    def perform(self, label: str, confirm: str, values: Mapping[str, str] | None = None,
+                row: str = "") -> None:
+        """Opens a dialog with the button `label`, fills it in and confirms it."""
+        self.button(label, self.row(row) if row else None).click()
+        self.enter(values or {})
+        self.confirm(confirm)
+
+    def expect_refusal(self, label: str, message: str) -> None:
+        self.button(label, self.dialog).click()
+        expect(self.dialog.get_by_role("alert")).to_contain_text(message)
+
     def confirm_without_a_response(self, label: str) -> None:
         """The dialog's write is applied, but the connection fails from then until its error."""
         writes: list[object] = []
@@ -177,11 +193,8 @@ class Desk:
         with tempfile.TemporaryDirectory() as home:
             environment = {"PATH": f"{programs}:{os.environ['PATH']}", "HOME": home,
                            "MUSTER_TOKEN": self.token, "CONSUL_HTTP_TOKEN": self.consul_token}
-            done = subprocess.run(["bash", "-c", line], cwd=folder or home, capture_output=True,
-                                  env={**environment, **(variables or {})}, text=True,
-                                  stdin=subprocess.DEVNULL, timeout=MAX_WAIT_S, check=False)
-        assert done.returncode == 0, f"{line}: {done.stdout}{done.stderr}"
-        return done.stdout
+            return run("bash", "-c", line, cwd=folder or home, stdin=subprocess.DEVNULL,
+                       env={**environment, **(variables or {})}, timeout_s=MAX_WAIT_S)
 
     # -- judging ----------------------------------------------------------------------------------
 

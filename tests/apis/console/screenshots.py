@@ -1,6 +1,5 @@
 """Regenerates the manual's pictures, of a cluster with an invented shop in it."""
 
-import contextlib
 import itertools
 import json
 import sys
@@ -75,7 +74,7 @@ def shoot_apollo(browser: Browser) -> None:
 def main() -> None:
     with chromium() as browser, running(True) as cluster:
         stock(cluster)
-        with contextlib.closing(Desk(browser, cluster, Look(width=1366))) as desk:
+        with Desk(browser, cluster, Look(width=1366)) as desk:
             desk.open()
             curve = desk.main.locator("polyline").first
             while (curve.get_attribute("points") or "").count(" ") < 20:
@@ -93,7 +92,7 @@ def main() -> None:
             expect(desk.dialog).to_contain_text("The syntax is valid.")
             expect(desk.dialog.locator("ins")).to_be_visible()
             shoot(desk, "publish")
-        with contextlib.closing(Desk(browser, cluster, Look("zh", 1366, "dark"))) as desk:
+        with Desk(browser, cluster, Look("zh", 1366, "dark")) as desk:
             desk.open("services")
             desk.row("orders").get_by_role("link").first.click()
             expect(desk.row("127.0.1.22")).to_be_visible()

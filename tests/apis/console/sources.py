@@ -11,6 +11,7 @@ if __name__ == "__main__":
     sys.path[0] = str(HERE.parents[1])
 
 from clients.support import packages
+from harness.support.commands import run
 
 CONSOLE = HERE.parents[2] / "protocols/apis/console"
 WEB = CONSOLE / "web"
@@ -30,9 +31,7 @@ def libraries() -> Path:
 
 
 def run_tool(name: str, *words: str | Path) -> None:
-    done = subprocess.run([node_modules() / ".bin" / name, *words], cwd=CONSOLE,
-                          capture_output=True, text=True, check=False)
-    assert done.returncode == 0, f"{name}:\n{done.stdout}{done.stderr}"
+    run(node_modules() / ".bin" / name, *words, cwd=CONSOLE)
 
 
 @functools.cache

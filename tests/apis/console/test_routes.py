@@ -5,7 +5,6 @@ import gzip
 import http.client
 import json
 import re
-import signal
 import subprocess
 from collections.abc import Iterator
 from typing import Any
@@ -15,6 +14,7 @@ import pytest
 from apis.console import sources
 from apis.console.cluster import MAX_WAIT_S, PASSWORD, Cluster, Node, running
 from apis.console.routes import CONFIG, JSON, ask, publish
+from harness.support.assertions import wait_equal
 from harness.support.consul_api import Api
 from harness.support.server import wait_until
 
@@ -108,8 +108,7 @@ def test_a_silent_member_holds_up_no_other_call(unguarded: Cluster) -> None:
     calls = [{"method": "GET", "target": target}
              for target in ("/muster/v1/cluster/status", "/nacos/v3/console/server/state")]
     first, silent, _ = unguarded.nodes
-    silent.process.send_signal(signal.SIGSTOP)
-    try:
+    with silent.paused():
         # A page that leaves while its call is under way.
         with watching(first, calls) as stream:
             assert next_event(stream, "answer")["call"] == 1
@@ -117,8 +116,6 @@ def test_a_silent_member_holds_up_no_other_call(unguarded: Cluster) -> None:
             status = json.loads(next_event(stream, "answer")["body"])
         assert len(status["members"]) == 3 and len(status["figures"]) == 2, status
         assert first.running()
-    finally:
-        silent.process.send_signal(signal.SIGCONT)
 
 
 def test_only_same_origin_json_is_accepted(guarded: Cluster) -> None:
@@ -186,7 +183,7 @@ def test_changes_and_refusals_are_audited(guarded: Cluster) -> None:
                 if one.get("user") == user and one["door"] == "console"}
     wanted = {("public:EDGE:config/mine", "ok"), ("public:EDGE:config/theirs", "denied"),
               (f"/v1/kv/{user}", "ok")}
-    wait_until(lambda: recorded() == wanted, MAX_WAIT_S, lambda: str(recorded()))
+    wait_equal(recorded, wanted)
 
 
 def test_a_denial_is_audited_once(guarded: Cluster) -> None:

@@ -1,19 +1,18 @@
 """One API must not be a way around the access control of another. Arguments: names of checks."""
 
-import contextlib
 import subprocess
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from apis.apollo import nacos_http
 from apis.apollo.shared import ADMIN_TOKEN, Portal, path_of
 from apis.conflux import webhooks
-from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
+from apis.conflux.shared import make_admin
+from apis.cross_api.full_node import full_node
+from harness.support.api_nodes import MAX_WAIT_S, Node
 from harness.support.consul_api import Api, ConsulPorts
-from harness.support.http_client import log_in
 from harness.support.naming_admin import Operator
 from harness.support.server import CLUSTER_OFFSET, wait_until
-from harness.support.stopping import stop_cleanly
 
 MANAGEMENT = "3c9d1b7e-6a42-4f08-b5d3-8e2f7a104c69"
 ACCOUNTS = {"core.auth.enabled": "true"}
@@ -21,23 +20,8 @@ ACLS = {"consul.acl.enabled": "true", "consul.acl.default-policy": "deny",
         "consul.acl.tokens.initial-management": MANAGEMENT}
 
 
-@contextlib.contextmanager
-def started(settings: Mapping[str, object]) -> Iterator[tuple[Node, ConsulPorts]]:
-    """A standalone node with Consul's API, DNS and the console."""
-    with contextlib.closing(ConsulPorts()) as ports:
-        own = {**ports.settings, "console.port": ports.api.port + CLUSTER_OFFSET, **settings}
-        with nodes(1, own, name="cross-api") as (node,):
-            wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul's API answers")
-            yield node, ports
-            stop_cleanly([node.server])
-
-
 def restart(node: Node, ports: ConsulPorts, changes: Mapping[str, object]) -> None:
-    stop_cleanly([node.server])
-    node.server.args = [each for each in node.server.args
-                        if each.removeprefix("--").partition("=")[0] not in changes]
-    node.server.args += [f"--{name}={value}" for name, value in changes.items()]
-    node.server.start()
+    nacos_http.restart(node, changes)
     wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul's API answers")
 
 
@@ -46,15 +30,6 @@ def manager_of(ports: ConsulPorts) -> Api:
     wait_until(lambda: manager.call("GET", "/v1/acl/token/self").status == 200, MAX_WAIT_S,
                "the management token exists")
     return manager
-
-
-def first_administrator(node: Node) -> str:
-    nacos_http.done(node, "/v3/auth/user/admin", password=nacos_http.PASSWORD)
-    return log_in(node.server, "nacos", nacos_http.PASSWORD)
-
-
-def await_log(node: Node, text: str) -> None:
-    wait_until(lambda: text in node.server.log_text(), MAX_WAIT_S, f"the log has {text!r}")
 
 
 def consul_checks_reach_only_health_endpoints(node: Node, consul: Api) -> None:
@@ -101,13 +76,13 @@ def nacos_checks_reach_only_health_endpoints(node: Node) -> None:
 
 
 def test_outgoing_requests_cannot_call_the_node() -> None:
-    with started({"memquorum.enabled": "true", "conflux.enabled": "true"}) as (node, ports):
+    with full_node({"memquorum.enabled": "true", "conflux.enabled": "true"}) as (node, ports):
         consul_checks_reach_only_health_endpoints(node, ports.api)
         nacos_checks_reach_only_health_endpoints(node)
         config = webhooks.guarded_config(node)
         webhooks.hook(config, f"{node.url}/api/v1/admin/shutdown")
         webhooks.propose(config)
-        await_log(node, "127.0.0.1 returned HTTP 403")
+        node.server.wait_for_log("127.0.0.1 returned HTTP 403")
         assert node.server.ready()
 
 
@@ -119,8 +94,8 @@ def dig(ports: ConsulPorts, service: str, kind: str) -> str:
 
 def test_dns_shows_metadata_only_as_its_api_would() -> None:
     settings = {**ACCOUNTS, **ACLS, "auth.anonymous.read": "public:*:naming/open"}
-    with started(settings) as (node, ports):
-        admin, manager = first_administrator(node), manager_of(ports)
+    with full_node(settings) as (node, ports):
+        admin, manager = make_admin(node), manager_of(ports)
         for name in ("open", "closed"):
             # The port must be open, or the health check soon removes the instance from DNS.
             nacos_http.ask(node, "POST", "/v1/ns/instance", {
@@ -148,7 +123,7 @@ def test_dns_shows_metadata_only_as_its_api_would() -> None:
 
 
 def test_keys_and_snapshots_cannot_affect_configs() -> None:
-    with started({"consul.config-prefix": "other", **ACLS}) as (node, ports):
+    with full_node({"consul.config-prefix": "other", **ACLS}) as (node, ports):
         manager = manager_of(ports)
         planted = manager.put("/v1/acl/token", {"Policies": [{"Name": "global-management"}]})
         with_token = manager.ok("GET", "/v1/snapshot").body
@@ -172,13 +147,13 @@ def test_keys_and_snapshots_cannot_affect_configs() -> None:
         anybody.ok("PUT", "/v1/snapshot", with_key)
 
         restart(node, ports, ACLS)
-        await_log(node, "plain keys exist below nacos/")
+        node.server.wait_for_log("plain keys exist below nacos/")
         manager_of(ports).ok("DELETE", "/v1/kv/nacos/old")
         assert manager.ok("GET", "/v1/kv/nacos/public/G/db?raw").text == "s3cret"
 
 
 def test_the_console_does_not_bypass_apollos_token() -> None:
-    with started({"apollo.enabled": "true", "apollo.admin-token": ADMIN_TOKEN}) as (node, ports):
+    with full_node({"apollo.enabled": "true", "apollo.admin-token": ADMIN_TOKEN}) as (node, ports):
         console, portal = Api(ports.api.port + CLUSTER_OFFSET), Portal(node)
         path = path_of(portal.new_app())
         portal.put(path, {"password": "s3cret"})

@@ -3,10 +3,8 @@
 import base64
 import contextlib
 import dataclasses
-import io
 import subprocess
 import time
-import zipfile
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -14,6 +12,7 @@ from apis.apollo import nacos_http
 from apis.apollo.clients import signature
 from apis.apollo.shared import ADMIN_TOKEN, USER, Portal, path_of
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
+from harness.support.archives import unzipped
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.http_client import receive
 from harness.support.server import CLUSTER_OFFSET, wait_until
@@ -39,7 +38,7 @@ def started(settings: Mapping[str, object]) -> Iterator[Ports]:
         console = Api(ports.api.port + CLUSTER_OFFSET)
         own = {**ports.settings, "storage.partitions": 2, "console.port": console.port, **settings}
         with nodes(1, own, name="batata") as (node,):
-            wait_until(lambda: "data in" in node.server.log_text(), MAX_WAIT_S, "ports are open")
+            node.server.wait_for_log("data in")
             yield Ports(node, Api(node.server.port), ports.api, console)
             stop_cleanly([node.server])
 
@@ -63,7 +62,7 @@ def console_routes(at: Ports) -> None:
             "isHealthy": True, "standalone": True, "summary": {
                 "total": 1, "up": 1, "down": 0, "suspicious": 0, "starting": 0, "isolation": 0}}
         archive = api.ok("GET", f"{base}/cs/config/export?namespaceId=dev").body
-        assert zipfile.ZipFile(io.BytesIO(archive)).read("G/zipped") == b"in the archive"
+        assert unzipped(archive)["G/zipped"] == "in the archive"
 
 
 def configs_are_imported_and_exported(at: Ports) -> None:

@@ -4,11 +4,11 @@ import contextlib
 import subprocess
 from collections.abc import Iterator, Mapping
 
-from harness.support.api_nodes import MAX_WAIT_S, nodes
-from harness.support.consul_api import Api, ConsulPorts
+from apis.cross_api.full_node import full_node
+from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.consul_api import Api
 from harness.support.http_client import Response
-from harness.support.server import CLUSTER_OFFSET, Server, wait_until
-from harness.support.stopping import stop_cleanly
+from harness.support.server import CLUSTER_OFFSET, Server
 
 SHOP, OTHER = "https://shop.example", "https://shop.example.other.test"
 CORS = "server.http.cors."
@@ -21,15 +21,10 @@ Ports = dict[str, Api]
 
 @contextlib.contextmanager
 def serving(settings: Mapping[str, object]) -> Iterator[tuple[Server, Ports]]:
-    with contextlib.closing(ConsulPorts()) as consul:
-        console = consul.api.port + CLUSTER_OFFSET
-        own = {**consul.settings, "console.port": console, **settings,
-               **{f"{name}.enabled": "true" for name in ("apollo", "conflux", "memquorum")}}
-        with nodes(1, own, name="cors") as (node,):
-            wait_until(consul.api.has_leader, MAX_WAIT_S, "Consul's API responds")
-            yield node.server, {"main": Api(node.server.port), "console": Api(console),
-                                "consul": consul.api, "shared": Api(node.http_port)}
-            stop_cleanly([node.server])
+    enabled = {f"{name}.enabled": "true" for name in ("apollo", "conflux", "memquorum")}
+    with full_node({**settings, **enabled}) as (node, consul):
+        yield node.server, {"main": Api(node.server.port), "shared": Api(node.http_port),
+                            "consul": consul.api, "console": Api(consul.api.port + CLUSTER_OFFSET)}
 
 
 def preflight(api: Api, target: str, origin: str = SHOP, method: str = "GET",

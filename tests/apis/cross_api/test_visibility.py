@@ -97,12 +97,9 @@ def test_a_member_that_lags_hides_what_it_has_deregistered() -> None:
         for number in range(20):
             service = f"lagging-{number}"
             query = f"?serviceName={service}&ip=127.0.0.2&port=9000&ephemeral=false"
-            cluster.pause(lagging)
-            try:
+            with lagging.paused():
                 Api(other.port).ok("POST", INSTANCE + query)
                 connection = Api(lagging.port).send("DELETE", INSTANCE + query)
-            finally:
-                cluster.resume(lagging)
             assert receive(connection).status == 200
             assert Api(lagging.port).get(f"{INSTANCE}/list{query}")["hosts"] == [], service
 
@@ -120,12 +117,9 @@ def test_a_stalled_member_does_not_repeat_a_registration() -> None:
             f"/nacos/v1/ns/operator/distro/client?{place}")["responsibleServer"]
         stalled = next(each for each in cluster.nodes if each.address == responsible)
         asked = Api(next(each for each in cluster.nodes if each is not stalled).port)
-        cluster.pause(stalled)
-        try:
+        with stalled.paused():
             asked.ok("POST", f"{INSTANCE}?serviceName=gone&{place}&metadata={lasting}")
             asked.ok("DELETE", f"{INSTANCE}?serviceName=gone&{place}")
-        finally:
-            cluster.resume(stalled)
         # This one travels behind the others.
         asked.ok("POST", f"{INSTANCE}?serviceName=marker&{place}")
         for server in cluster.nodes:

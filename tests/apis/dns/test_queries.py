@@ -5,22 +5,20 @@ import os
 import subprocess
 from collections.abc import Iterator
 
+import pytest
+
+from harness.support.commands import spawned
 from harness.support.http_client import fetch
-from harness.support.server import ROOT, SDK_OFFSET, PortFamily, Server, wait_until
+from harness.support.server import ROOT, Server, free_port, wait_until
 from harness.support.stopping import CheckedServer
 
 SEEN_S = 60
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 
 
-@contextlib.contextmanager
-def ports() -> Iterator[tuple[int, int]]:
-    """Two that nobody else has."""
-    family = PortFamily()
-    try:
-        yield family.port, family.port + SDK_OFFSET
-    finally:
-        family.release()
+@pytest.fixture
+def port() -> int:
+    return free_port()
 
 
 def node(port: int, **settings: str | int) -> Server:
@@ -31,15 +29,12 @@ def node(port: int, **settings: str | int) -> Server:
 @contextlib.contextmanager
 def resolver(port: int, *rules: str) -> Iterator[None]:
     """A dnsmasq that knows only what the rules say."""
-    with subprocess.Popen(
+    with spawned(
             ["dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts",
              "--bind-interfaces", "--listen-address=127.0.0.1", f"--port={port}", "--user=",
-             "--pid-file=", *rules], stderr=subprocess.DEVNULL) as process:
-        try:
-            wait_until(lambda: dig(port, "ready.test"), SEEN_S, "dnsmasq answers")
-            yield
-        finally:
-            process.terminate()
+             "--pid-file=", *rules], stderr=subprocess.DEVNULL):
+        wait_until(lambda: dig(port, "ready.test"), SEEN_S, "dnsmasq answers")
+        yield
 
 
 def dig(port: int, *words: str) -> str:
@@ -64,9 +59,9 @@ def register(server: Server, **fields: str | int) -> None:
 # -- names ----------------------------------------------------------------------
 
 
-def test_services_have_names() -> None:
+def test_services_have_names(port: int) -> None:
     """What a Nacos client registers is found by both kinds of names, until it has gone."""
-    with ports() as (port, _), node(port) as server:
+    with node(port) as server:
         register(server, serviceName="web", ip="10.0.0.7", port=8080, weight=2,
                  metadata='{"consul.tags":"primary"}')
         register(server, serviceName="web", groupName="ORDER", ip="2001:db8::6", port=81)
@@ -94,12 +89,12 @@ def test_services_have_names() -> None:
         assert series in fetch("GET", server.url("/actuator/prometheus")).ok().text
 
 
-def test_empty_non_terminals_exist() -> None:
+def test_empty_non_terminals_exist(port: int) -> None:
     """Resolvers take NXDOMAIN to mean that nothing is below the name either (RFC 8020)."""
     def status(name: str) -> str:
         return dig(port, name).partition("status: ")[2].partition(",")[0]
 
-    with ports() as (port, _), node(port) as server:
+    with node(port) as server:
         register(server, serviceName="eu.orders.shop", ip="10.0.0.7", port=80, ephemeral="false")
         register(server, serviceName="a.b", groupName="G", ip="10.0.0.8", port=80,
                  ephemeral="false")
@@ -112,9 +107,9 @@ def test_empty_non_terminals_exist() -> None:
             assert status(f"{name}.svc.muster.local") == "NXDOMAIN", name
 
 
-def test_large_responses_fall_back_to_tcp() -> None:
+def test_large_responses_fall_back_to_tcp(port: int) -> None:
     """What has no room in a datagram comes by TCP, which dig then asks by itself."""
-    with ports() as (port, _), node(port) as server:
+    with node(port) as server:
         for i in range(100):
             register(server, serviceName="many", ip=f"10.1.0.{i}", port=80)
         assert len(short(port, "many.svc.muster.local")) == 100
@@ -123,9 +118,9 @@ def test_large_responses_fall_back_to_tcp() -> None:
         assert len(short(port, "+tcp", "many.service.consul", "SRV")) == 100
 
 
-def test_queries_are_rate_limited() -> None:
+def test_queries_are_rate_limited(port: int) -> None:
     """One address may ask so often a second; what is beyond gets no answer."""
-    with ports() as (port, _), node(port, requests_per_address=1) as server:
+    with node(port, requests_per_address=1) as server:
         assert dig(port, "consul", "SOA")
         # One dig sends these back to back, so that several fall into the same second.
         asked = subprocess.run(
@@ -139,9 +134,10 @@ def test_queries_are_rate_limited() -> None:
 # -- other resolvers --------------------------------------------------------------
 
 
-def test_behind_a_resolver() -> None:
+def test_behind_a_resolver(port: int) -> None:
     """A host's own resolver sends the domains here."""
-    with ports() as (port, front), node(port) as server:
+    front = free_port()
+    with node(port) as server:
         register(server, serviceName="Web", ip="10.0.0.7", port=8080)
         with resolver(front, f"--server=/consul/127.0.0.1#{port}",
                       f"--server=/svc.muster.local/127.0.0.1#{port}", "--local=/test/"):
@@ -150,44 +146,40 @@ def test_behind_a_resolver() -> None:
             assert "status: NXDOMAIN" in dig(front, "none.service.consul")
 
 
-def test_other_names_are_forwarded_upstream() -> None:
+def test_other_names_are_forwarded_upstream(port: int) -> None:
     """Foreign names go to other servers, by the client's own transport; dead ones are passed
     over."""
-    with ports() as (port, other), ports() as (dead, _):
-        servers = f"127.0.0.1:{dead},127.0.0.1:{other}"
-        with node(port, upstream=servers, upstream_timeout=5000) as server:
-            assert "status: SERVFAIL" in dig(port, "known.test")
-            register(server, serviceName="far", ip="known.test", port=80)
-            with resolver(other, "--local=/test/", "--address=/known.test/10.9.9.9"):
-                for how in ("+notcp", "+tcp"):
-                    assert short(port, how, "known.test") == ["10.9.9.9"]
-                    answer = dig(port, how, "none.test")
-                    assert "status: NXDOMAIN" in answer and "flags: qr aa" not in answer, answer
-                assert short(port, "far.service.consul") == ["10.9.9.9", "known.test."]
-                for name, expected in (("far.service.consul", "known.test. 0 IN A 10.9.9.9"),
-                                       ("far.svc.muster.local", "known.test. 5 IN A 10.9.9.9")):
-                    answer = dig(port, "+noall", "+additional", name, "SRV")
-                    assert answer.split() == expected.split(), answer
-                register(server, serviceName="near", ip="far.service.consul", port=80)
-                wait_until(lambda: "10.9.9.9" in short(port, "near.service.consul"), SEEN_S,
-                           "an alias is followed out of the domain")
-            assert "status: REFUSED" in dig(port, "+norecurse", "known.test")
+    other, dead = free_port(), free_port()
+    servers = f"127.0.0.1:{dead},127.0.0.1:{other}"
+    with node(port, upstream=servers, upstream_timeout=5000) as server:
+        assert "status: SERVFAIL" in dig(port, "known.test")
+        register(server, serviceName="far", ip="known.test", port=80)
+        with resolver(other, "--local=/test/", "--address=/known.test/10.9.9.9"):
+            for how in ("+notcp", "+tcp"):
+                assert short(port, how, "known.test") == ["10.9.9.9"]
+                answer = dig(port, how, "none.test")
+                assert "status: NXDOMAIN" in answer and "flags: qr aa" not in answer, answer
+            assert short(port, "far.service.consul") == ["10.9.9.9", "known.test."]
+            for name, expected in (("far.service.consul", "known.test. 0 IN A 10.9.9.9"),
+                                   ("far.svc.muster.local", "known.test. 5 IN A 10.9.9.9")):
+                answer = dig(port, "+noall", "+additional", name, "SRV")
+                assert answer.split() == expected.split(), answer
+            register(server, serviceName="near", ip="far.service.consul", port=80)
+            wait_until(lambda: "10.9.9.9" in short(port, "near.service.consul"), SEEN_S,
+                       "an alias is followed out of the domain")
+        assert "status: REFUSED" in dig(port, "+norecurse", "known.test")
 
 
 # -- start ------------------------------------------------------------------------
 
 
-def test_port_is_taken() -> None:
+def test_port_is_taken(port: int) -> None:
     """The second server does not share the port, and says which one it is."""
-    with ports() as (port, _), node(port), ports() as (main, _):
-        second = Server(name="dns-second", port=main,
-                        settings={"dns.enabled": "true", "dns.port": port})
-        second.start(wait=False)
-        try:
+    with node(port):
+        second = Server(name="dns-second", settings={"dns.enabled": "true", "dns.port": port})
+        with contextlib.closing(second.start(wait=False)):
             wait_until(lambda: not second.running(), SEEN_S, "the second server has ended")
             assert f"port {port}" in second.log_text(), second.log_tail()
-        finally:
-            second.close()
 
 
 def test_invalid_settings_are_rejected() -> None:

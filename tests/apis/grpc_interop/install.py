@@ -19,15 +19,18 @@ def grpcurl() -> Path:
                                "github.com/fullstorydev/grpcurl/cmd/grpcurl")
 
 
-def java_calls() -> Path:
-    """Returns the folder with the class Calls and its libraries."""
-    sources = SOURCES / "java"
+def java_class(name: str, source: Path) -> Path:
+    """Returns a folder with the compiled class and the libraries of the pom.xml beside it."""
+    pom = source.with_name("pom.xml")
 
     def install(to: Path) -> None:
         # Maven leaves files beside what it reads.
-        shutil.copy(sources / "pom.xml", to)
+        shutil.copy(pom, to)
         packages.maven(to, "dependency:copy-dependencies", f"-DoutputDirectory={to}/lib")
-        packages.run(["javac", "-cp", f"{to}/lib/*", "-d", to / "classes", sources / "Calls.java"],
-                     to)
+        packages.run(["javac", "-cp", f"{to}/lib/*", "-d", to / "classes", source], to)
 
-    return packages.once("grpc-java", [sources / "pom.xml", sources / "Calls.java"], install)
+    return packages.once(name, [pom, source], install)
+
+
+def java_calls() -> Path:
+    return java_class("grpc-java", SOURCES / "java/Calls.java")

@@ -7,9 +7,9 @@ from typing import Any
 
 from apis.xds.nodes import Node
 from harness.kubernetes.api import Object
+from harness.support import assertions
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.connection import Connection
-from harness.support.server import wait_until
 
 
 def service(name: str, annotations: Mapping[str, str] | None = None, **spec: object) -> Object:
@@ -26,17 +26,7 @@ def endpoint_slice(name: str, *addresses: str, is_ready: bool = True) -> Object:
 
 def becomes(read: Callable[[], object], wanted: object) -> None:
     """A node that has no leader for a moment is asked again."""
-    seen: object = None
-
-    def holds() -> bool:
-        nonlocal seen
-        try:
-            seen = read()
-        except (OSError, LookupError) as problem:
-            seen = problem
-        return seen == wanted
-
-    wait_until(holds, 2 * MAX_WAIT_S, lambda: f"{wanted!r}, not {seen!r}", 0.05)
+    assertions.becomes(read, wanted, 2 * MAX_WAIT_S, ignoring=(OSError, LookupError))
 
 
 def attempt(node: Node, method: str, path: str, **values: object) -> tuple[int, str]:

@@ -1,22 +1,23 @@
 """An API server that does what the real one cannot be made to do."""
 
-import http.server
 import json
 import queue
 import threading
 import urllib.parse
+from pathlib import Path
 from typing import Any
 
 from harness.kubernetes.api import Object
+from harness.support.mock_http import MockHandler, MockServer
 
 Reply = tuple[int, Any, dict[str, str]]
 
 
-class ScriptedServer(http.server.ThreadingHTTPServer):
+class ScriptedServer(MockServer):
     """Lists have one object per page. A resource without an entry in `objects` is not found."""
 
     def __init__(self, **objects: list[Object]) -> None:
-        super().__init__(("127.0.0.1", 0), Handler)
+        super().__init__(Handler)
         self.objects = objects
         self.requests: list[tuple[str, dict[str, str]]] = []
         # Each is used once, for the next request whose target contains its text.
@@ -25,11 +26,6 @@ class ScriptedServer(http.server.ThreadingHTTPServer):
         # Bytes for the watch of a resource. None cuts the connection, and b"" ends the response.
         self.events = {name: queue.SimpleQueue[bytes | None]() for name in objects}
         self.lock = threading.Lock()
-        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
-
-    def __exit__(self, *_: object) -> None:
-        self.shutdown()
-        self.socket.close()
 
     def send(self, resource: str, kind: str, body: Object, version: str = "2") -> None:
         self.events[resource].put(event(kind, body, version))
@@ -48,7 +44,7 @@ def event(kind: str, body: Object, version: str) -> bytes:
     return json.dumps({"type": kind, "object": stamped(body, version)}).encode() + b"\n"
 
 
-class Handler(http.server.BaseHTTPRequestHandler):
+class Handler(MockHandler):
     server: ScriptedServer
     protocol_version = "HTTP/1.1"
 
@@ -79,12 +75,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                              "continue": str(at + 1) if at + 1 < len(objects) else ""}}, {})
 
     def reply(self, status: int, body: Any, headers: dict[str, str]) -> None:
-        text = json.dumps(body).encode()
-        self.send_response(status)
-        for name, value in {**headers, "Content-Length": str(len(text))}.items():
-            self.send_header(name, value)
-        self.end_headers()
-        self.wfile.write(text)
+        self.respond(status, json.dumps(body).encode(), **headers)
 
     def stream(self, events: queue.SimpleQueue[bytes | None]) -> None:
         self.send_response(200)
@@ -96,5 +87,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
             if not chunk:
                 return
 
-    def log_message(self, *_: object) -> None:
-        pass
+
+def write_kubeconfig(folder: Path, *servers: ScriptedServer, user: object = None) -> str:
+    """It is saved as an editor on Windows would."""
+    text = json.dumps({
+        "current-context": "0", "users": [{"name": "u", "user": user or {"token": "t"}}],
+        "contexts": [{"name": str(n), "context": {"cluster": str(n), "user": "u"}}
+                     for n in range(len(servers))],
+        "clusters": [{"name": str(n), "cluster": {"server": f"http://127.0.0.1:{one.server_port}/"}}
+                     for n, one in enumerate(servers)]}, indent=1)
+    (folder / "scripted").write_text(text, encoding="utf-8-sig", newline="\r\n")
+    return str(folder / "scripted")

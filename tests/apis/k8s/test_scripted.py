@@ -1,7 +1,6 @@
 """The client's rules and the guard against lost data, with scripted API servers."""
 
 import contextlib
-import json
 import subprocess
 import tempfile
 from collections.abc import Iterator
@@ -18,7 +17,7 @@ from apis.k8s.objects import (
     tasks,
     wait_for_error,
 )
-from apis.k8s.scripted_server import ScriptedServer, event
+from apis.k8s.scripted_server import ScriptedServer, event, write_kubeconfig
 from apis.xds.nodes import Node, nodes
 from harness.kubernetes.api import Object
 from harness.support.restoring import replace_by_backup, resume, wait_for_suspension
@@ -31,18 +30,6 @@ def three_services(**more: list[Object]) -> ScriptedServer:
     return ScriptedServer(services=[service(name) for name in NAMES],
                           endpointslices=[endpoint_slice(name, "10.7.0.1") for name in NAMES],
                           **more)
-
-
-def write_kubeconfig(folder: Path, *servers: ScriptedServer, user: object = None) -> str:
-    """It is saved as an editor on Windows would."""
-    text = json.dumps({
-        "current-context": "0", "users": [{"name": "u", "user": user or {"token": "t"}}],
-        "contexts": [{"name": str(n), "context": {"cluster": str(n), "user": "u"}}
-                     for n in range(len(servers))],
-        "clusters": [{"name": str(n), "cluster": {"server": f"http://127.0.0.1:{one.server_port}/"}}
-                     for n, one in enumerate(servers)]}, indent=1)
-    (folder / "scripted").write_text(text, encoding="utf-8-sig", newline="\r\n")
-    return str(folder / "scripted")
 
 
 @contextlib.contextmanager

@@ -1,36 +1,18 @@
 """The node that tests share, and clients as MemQuorum's users have them."""
 
 import functools
-import importlib
-import sys
-import tempfile
 import urllib.parse
-from collections.abc import Callable
-from pathlib import Path
 from typing import Any
 
 import grpc
-from grpc_tools import protoc
 
-from harness.support.api_nodes import MAX_WAIT_S, Node, SharedNodes
+from harness.support.api_nodes import MAX_WAIT_S, RUNNING, Node
+from harness.support.grpc_stubs import bearer, generate
 from harness.support.http_client import Response, fetch
 
-RUNNING = SharedNodes()
 ON = {"memquorum.enabled": "true"}
 MEMORY = "/api/v1/memory"
-PROTOS = Path(__file__).resolve().parents[3] / "proto/doors"
-
-
-def generate() -> tuple[Any, Any]:
-    with tempfile.TemporaryDirectory(prefix="muster-memquorum-") as folder:
-        assert protoc.main(["protoc", f"-I{PROTOS}", f"--python_out={folder}",
-                            f"--grpc_python_out={folder}", "memquorum.proto"]) == 0
-        sys.path.append(folder)
-        return (importlib.import_module("memquorum_pb2"),
-                importlib.import_module("memquorum_pb2_grpc"))
-
-
-pb, stubs = generate()
+pb, stubs = generate("memquorum")
 SERVICE_OF = {method.name: service for service in pb.DESCRIPTOR.services_by_name.values()
               for method in service.methods}
 
@@ -52,21 +34,11 @@ def rpc(node: Node, method: str, token: str = "", **fields: Any) -> Any:
     service = SERVICE_OF[method]
     stub = getattr(stubs, f"{service.name}Stub")(channel(node.grpc_port, node.server.pid))
     request = getattr(pb, service.methods_by_name[method].input_type.name)(**fields)
-    return getattr(stub, method)(request, timeout=MAX_WAIT_S,
-                                 metadata=[("authorization", f"Bearer {token}")] if token else [])
-
-
-def status_of(call: Callable[[], Any]) -> str:
-    try:
-        call()
-    except grpc.RpcError as problem:
-        return problem.code().name
-    return "OK"
+    return getattr(stub, method)(request, timeout=MAX_WAIT_S, metadata=bearer(token))
 
 
 def ok(answer: Response) -> Any:
-    assert answer.status == 200, answer
-    return answer.json
+    return answer.ok().json
 
 
 def refused(answer: Response, status: int, cause: str) -> None:

@@ -3,10 +3,10 @@
 import json
 import os
 import re
-import subprocess
 from typing import Any
 
 from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.commands import run
 
 WAS_SET = {"success": True, "message": "Value set successfully"}
 SET_HELLO = """curl -X POST "http://localhost:8080/api/v1/memory/set" \\
@@ -44,10 +44,8 @@ TRANSFER = 'curl -X POST "http://localhost:8080/api/v1/admin/transfer-leadership
 
 def curl(node: Node, line: str) -> Any:
     line = re.sub(r"localhost:808[01]", f"localhost:{node.http_port}", line)
-    done = subprocess.run(["bash", "-c", line], capture_output=True, timeout=MAX_WAIT_S,
-                          env={"PATH": os.environ["PATH"]}, check=False)
-    assert done.returncode == 0, f"{line}: {done.stderr!r}"
-    return json.loads(done.stdout or "null")
+    output = run("bash", "-c", line, timeout_s=MAX_WAIT_S, env={"PATH": os.environ["PATH"]})
+    return json.loads(output or "null")
 
 
 def says(node: Node, line: str, wanted: Any) -> None:

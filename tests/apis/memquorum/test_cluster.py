@@ -1,16 +1,15 @@
 """Three nodes through the death of a leader, and four of which one lacks a shard."""
 
 import contextlib
-import http.client
 import json
-import signal
 from collections.abc import Callable
 from typing import Any
 
 from apis.memquorum import quick_start
-from apis.memquorum.clients import MEMORY, ON, engines, key_path, ok, refused, rpc, status_of
+from apis.memquorum.clients import MEMORY, ON, engines, key_path, ok, refused, rpc
 from apis.memquorum.streams import produce, take
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
+from harness.support.grpc_stubs import code_of
 from harness.support.server import wait_until
 
 SHARDS = 4
@@ -34,15 +33,11 @@ def shard_at(node: Node) -> Any:
 
 def leader_among(some: list[Node], at: Node, of_shard: bool = True) -> Node:
     """Of the shard or the cluster, as `at` sees it."""
-    found: list[Node] = []
-
-    def look() -> bool:
+    def leaders() -> list[Node]:
         leader = shard_at(at)["leaderId"] if of_shard else rpc(at, "GetClusterStatus").leaderId
-        found.extend(each for each in some if name(each) == leader)
-        return bool(found)
+        return [each for each in some if name(each) == leader]
 
-    soon(look, "one of them leads")
-    return found[0]
+    return wait_until(leaders, MAX_WAIT_S, "one of them leads", 0.05)[0]
 
 
 def await_registry(at: Node, live: list[Node]) -> None:
@@ -75,16 +70,12 @@ def read_at_a_deposed_leader(three: list[Node]) -> None:
     path, old = key_path("user123", "turn"), leader_among(three, three[0])
     other = next(each for each in three if each != old)
     ok(old.ask("POST", path, {"value": "before"}))
-    with contextlib.closing(http.client.HTTPConnection(
-            "127.0.0.1", old.http_port, timeout=MAX_WAIT_S)) as line:
+    with contextlib.closing(old.connect()) as line:
         line.request("GET", path)
         assert json.load(line.getresponse())["value"] == "before"
-        old.server.process.send_signal(signal.SIGSTOP)
-        try:
+        with old.server.paused():
             soon(lambda: other.ask("POST", path, {"value": "after"}).status == 200, "another leads")
             line.request("GET", path)
-        finally:
-            old.server.process.send_signal(signal.SIGCONT)
         answer = line.getresponse()
         assert answer.status in (503, 504) or json.load(answer)["value"] == "after"
     soon(lambda: other.ask("DELETE", path).status == 200, "the key is deleted")
@@ -128,7 +119,7 @@ def test_three_nodes_outlive_a_leader() -> None:
         quick_start.read(leader)
         await_registry(right, three)
         quick_start.says(left, quick_start.SHUTDOWN, {"success": True, "message": "Shutting down"})
-        assert status_of(lambda: next(stream)) == "UNAVAILABLE"
+        assert code_of(lambda: next(stream)) == "UNAVAILABLE"
         assert left.server.process.wait(MAX_WAIT_S) == 0
         await_registry(right, [leader, right])
         produce(right, "t", b"elsewhere", partition=SHARD)

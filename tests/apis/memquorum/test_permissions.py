@@ -6,18 +6,10 @@ import subprocess
 from collections.abc import Callable
 from typing import Any
 
-from apis.memquorum.clients import (
-    MEMORY,
-    ON,
-    RUNNING,
-    SERVICE_OF,
-    key_path,
-    nacos,
-    ok,
-    rpc,
-    status_of,
-)
+from apis.memquorum.clients import MEMORY, ON, RUNNING, SERVICE_OF, key_path, nacos, ok, rpc
+from clients.support.accounts import Admin, User
 from harness.support.api_nodes import MAX_WAIT_S, Node
+from harness.support.grpc_stubs import code_of
 from harness.support.http_client import log_in
 
 PASSWORD = "a long pass word 1"
@@ -80,15 +72,11 @@ def guarded() -> tuple[Node, dict[str, str]]:
     node = RUNNING.start(1, {
         **ON, "storage.partitions": 2, "core.auth.enabled": "true",
         "core.auth.metrics.enabled": "true"}, name="memquorum-guarded")[0]
-    nacos(node, "POST", "/v3/auth/user/admin", password=PASSWORD)
-    admin = log_in(node.server, "nacos", PASSWORD)
+    accounts = Admin(node.server).create()
+    admin = accounts.token()
     tokens = {"admin": admin, "nobody": "", "forger": admin[:-8] + "A" * 8}
     for user, grants in GRANTS.items():
-        nacos(node, "POST", "/v3/auth/user", admin, username=user, password=PASSWORD)
-        nacos(node, "POST", "/v3/auth/role", admin, username=user, role=user)
-        for resource, action in grants:
-            nacos(node, "POST", "/v3/auth/permission", admin, role=user, resource=resource,
-                  action=action)
+        accounts.add(User(user, PASSWORD), *grants)
         tokens[user] = log_in(node.server, user, PASSWORD)
     return node, tokens
 
@@ -105,7 +93,7 @@ def test_changes_and_refusals_are_audited() -> None:
     node, tokens = guarded()
     for who in ("everywhere", "reader"):
         node.ask("POST", key_path("carol", "k"), {"value": "secret"}, token=tokens[who])
-        status_of(functools.partial(rpc, node, "Set", tokens[who], userId="carol", key="k"))
+        code_of(functools.partial(rpc, node, "Set", tokens[who], userId="carol", key="k"))
     ok(node.ask("GET", key_path("carol", "k"), token=tokens["everywhere"]))
     page = nacos(node, "GET", "/v3/console/audit/logs", tokens["admin"],
                  resource="memquorum:users:carol")["data"]["pageItems"]
@@ -136,7 +124,7 @@ def test_every_grpc_method_checks_permissions() -> None:
         for who in ALL:
             wanted = ("OK" if who in allowed else "PERMISSION_DENIED" if who in KNOWN
                       else "UNAUTHENTICATED")
-            got = status_of(calling(method, who))
+            got = code_of(calling(method, who))
             assert got == wanted, f"{who}: {method}: {got}, not {wanted}"
 
 
@@ -148,7 +136,7 @@ def test_a_stream_ends_with_its_permission() -> None:
     nacos(node, "DELETE", "/v3/auth/permission", tokens["admin"], role="reader",
           resource="memquorum:topics:*", action="r")
     rpc(node, "Produce", tokens["admin"], topic="ends", entry={"key": "after"})
-    assert status_of(lambda: next(stream)) == "PERMISSION_DENIED"
+    assert code_of(lambda: next(stream)) == "PERMISSION_DENIED"
 
 
 def test_an_administrator_stops_a_node_from_anywhere() -> None:

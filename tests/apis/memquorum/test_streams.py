@@ -1,10 +1,11 @@
 """Streams of entries on one node."""
 
-import concurrent.futures
 
-from apis.memquorum.clients import rpc, single, status_of
+from apis.memquorum.clients import rpc, single
 from apis.memquorum.streams import produce, take
 from harness.support.api_nodes import Node
+from harness.support.assertions import in_parallel
+from harness.support.grpc_stubs import code_of
 
 
 def test_entries_are_read_by_offset(node: Node) -> None:
@@ -14,9 +15,9 @@ def test_entries_are_read_by_offset(node: Node) -> None:
     assert len(rpc(node, "Read", topic="log").entries) == 3
     assert not rpc(node, "Read", topic="log", offset=3).entries
     assert not rpc(node, "Read", topic="log", partition=1).entries
-    assert status_of(lambda: rpc(node, "Read", topic="log", partition=16)) == "NOT_FOUND"
-    assert status_of(lambda: rpc(node, "Read", topic="log", offset=-1)) == "INVALID_ARGUMENT"
-    assert status_of(lambda: rpc(node, "Produce", topic="log")) == "INVALID_ARGUMENT"
+    assert code_of(lambda: rpc(node, "Read", topic="log", partition=16)) == "NOT_FOUND"
+    assert code_of(lambda: rpc(node, "Read", topic="log", offset=-1)) == "INVALID_ARGUMENT"
+    assert code_of(lambda: rpc(node, "Produce", topic="log")) == "INVALID_ARGUMENT"
 
 
 def test_a_negative_partition_is_a_hash() -> None:
@@ -54,7 +55,7 @@ def test_a_consumer_group_resumes_at_its_offset(node: Node) -> None:
     assert take(other, 4) == [b"1", b"2", b"3", b"4"]
     second.cancel()
     other.cancel()
-    assert status_of(lambda: next(rpc(node, "Subscribe", topic="news"))) == "INVALID_ARGUMENT"
+    assert code_of(lambda: next(rpc(node, "Subscribe", topic="news"))) == "INVALID_ARGUMENT"
 
 
 def test_a_late_reader_misses_nothing() -> None:
@@ -62,8 +63,7 @@ def test_a_late_reader_misses_nothing() -> None:
     node, count = single(), 300
     stream = rpc(node, "Subscribe", topic="heavy", groupId="g")
     values = [b"%d " % n + bytes(100_000) for n in range(count)]
-    with concurrent.futures.ThreadPoolExecutor(16) as pool:
-        offsets = list(pool.map(lambda value: produce(node, "heavy", value)[0], values))
+    offsets = in_parallel(lambda value: produce(node, "heavy", value)[0], values, threads=16)
     assert sorted(offsets) == list(range(count))
     assert take(stream, count) == [value for _, value in sorted(zip(offsets, values, strict=True))]
     stream.cancel()

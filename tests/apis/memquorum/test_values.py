@@ -4,19 +4,10 @@ import dataclasses
 import re
 
 from apis.memquorum import quick_start
-from apis.memquorum.clients import (
-    MEMORY,
-    ON,
-    engines,
-    key_path,
-    ok,
-    refused,
-    rpc,
-    single,
-    status_of,
-)
+from apis.memquorum.clients import MEMORY, ON, engines, key_path, ok, refused, rpc, single
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.server import PortFamily, wait_until
+from harness.support.grpc_stubs import code_of
+from harness.support.server import free_port, wait_until
 
 VALUE_BYTES_MAX = (4 << 20) - 4096
 
@@ -33,12 +24,11 @@ def test_quick_start_on_one_node(node: Node) -> None:
 
 
 def test_an_engines_health_is_on_the_consoles_port() -> None:
-    family = PortFamily()
-    with nodes(1, {**ON, "storage.partitions": 1, "console.port": family.port},
+    port = free_port()
+    with nodes(1, {**ON, "storage.partitions": 1, "console.port": port},
                name="memquorum-console") as (node,):
-        at_8081 = dataclasses.replace(node, http_port=family.port)
+        at_8081 = dataclasses.replace(node, http_port=port)
         assert quick_start.curl(at_8081, quick_start.ACTUATOR)["status"] == "UP"
-    family.release()
 
 
 def test_both_rest_styles_and_grpc_share_their_data(node: Node) -> None:
@@ -81,7 +71,7 @@ def test_bad_input_changes_nothing() -> None:
             403, "cross-site")
     said = rpc(node, "Set", userId="careless", value="v")
     assert (said.success, said.message) == (False, "Error: key is required")
-    assert status_of(lambda: rpc(node, "Get", key="k")) == "INVALID_ARGUMENT"
+    assert code_of(lambda: rpc(node, "Get", key="k")) == "INVALID_ARGUMENT"
     assert node.ask("PUT", path, {"value": ""}).status == 405
     assert not rpc(node, "List", userId="careless").keys
 

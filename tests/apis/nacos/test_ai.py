@@ -8,6 +8,7 @@ from typing import Any
 
 from clients.support.accounts import Admin, User, log_in
 from harness.support.archives import MULTIPART, multipart, unzipped, zipped
+from harness.support.assertions import in_parallel
 from harness.support.cluster import three_nodes
 from harness.support.connection import Connection
 from harness.support.grpc_connection import GrpcConnection
@@ -281,11 +282,10 @@ def check_writers_at_once(a: Caller, b: Caller) -> None:
             (a, b)[n % 2]("PUT", "mcp", **marked("raced", version, str(n)))
             mark_of((b, a)[n % 2], "raced", "1")
 
-    with ThreadPoolExecutor(6) as pool:
-        statuses = list(pool.map(create, range(6)))
-        assert sorted(statuses) == [200] + 5 * [409], statuses
-        assert mark_of(a, "raced") == str(statuses.index(200))
-        list(pool.map(add, range(6)))
+    statuses = in_parallel(create, range(6), threads=6)
+    assert sorted(statuses) == [200] + 5 * [409], statuses
+    assert mark_of(a, "raced") == str(statuses.index(200))
+    in_parallel(add, range(6), threads=6)
     assert [mark_of(b, "raced", f"v{n}") for n in range(6)] == list("012345")
 
 
@@ -297,9 +297,8 @@ def check_assets_at_once(a: Caller, b: Caller) -> None:
     def draft(n: int) -> int:
         return (a, b)[n % 2].send("POST", "prompt/draft", promptKey="raced", template=str(n))[0]
 
-    with ThreadPoolExecutor(6) as pool:
-        list(pool.map(publish, range(12)))
-        statuses = list(pool.map(draft, range(6)))
+    in_parallel(publish, range(12), threads=6)
+    statuses = in_parallel(draft, range(6), threads=6)
     assert sorted(statuses) == [200] + 5 * [409], statuses
     assert b("GET", "prompt/versions", promptKey="raced")["totalCount"] == 13
     shown = b("GET", "prompt/version", promptKey="raced", version="1.0.12")
@@ -324,10 +323,9 @@ def check_one_name_with_many_ids(a: Caller, b: Caller) -> None:
         own = f"{OWN_ID[:-2]}{n:02}"
         return (a, b)[n % 2].send("POST", "mcp", **server(f"raced{n // 6}", id=own))[0]
 
-    with ThreadPoolExecutor(6) as pool:
-        for first in range(0, 30, 6):
-            statuses = list(pool.map(create, range(first, first + 6)))
-            assert sorted(statuses) == [200] + 5 * [409], statuses
+    for first in range(0, 30, 6):
+        statuses = in_parallel(create, range(first, first + 6), threads=6)
+        assert sorted(statuses) == [200] + 5 * [409], statuses
     assert b("GET", "mcp/list")["totalCount"] == 5
     # The name index follows changes that are made through the config API.
     where = ("mcp-server-versions", f"{a('GET', 'mcp', mcpName='raced0')['id']}-mcp-versions.json")
@@ -408,8 +406,7 @@ def test_a_change_that_was_cut_off_is_finished() -> None:
 
 def test_users_reach_only_their_entries() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
-        admin = Admin(node)
-        admin.create()
+        admin = Admin(node).create()
         user = admin.add(User("ann"), ("public:*:ai/her*", "rw"), ("public:G:naming/seen", "r"))
         root = Caller(node, token=admin.token())
         ann = Caller(node, token=str(log_in(node, user)["accessToken"]))

@@ -4,12 +4,13 @@ import contextlib
 import hashlib
 import json
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from typing import Any
 
 from clients.support.accounts import Admin, User, log_in
+from harness.support.assertions import in_parallel, same, wait_equal
 from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.grpc_pushes import PushedConnection
@@ -20,14 +21,6 @@ MAX_WAIT_S = 60
 V1, DATUM = "/v1/cs/configs", "/v1/cs/datum"
 CONFIG, HISTORY, CAPACITY = (f"/v3/admin/cs/{name}" for name in ("config", "history", "capacity"))
 LIMITED = {"config.capacity.limit-check": "true", "config.retention.count": "20"}
-
-
-def same(found: object, expected: object) -> None:
-    assert found == expected, f"{found!r:.900} instead of {expected!r:.900}"
-
-
-def becomes(read: Callable[[], object], expected: object) -> None:
-    wait_until(lambda: read() == expected, MAX_WAIT_S, lambda: f"{expected}, but {read()}", 0.1)
 
 
 @dataclass(frozen=True)
@@ -80,15 +73,13 @@ class Operator:
 
 @contextlib.contextmanager
 def running(count: int, settings: dict[str, str]) -> Iterator[list[Server]]:
-    with contextlib.ExitStack() as stack:
-        nodes = [stack.enter_context(contextlib.closing(Server(
-            name="config", ready_s=MAX_WAIT_S, settings={"storage.partitions": "3", **settings})))
-            for _ in range(count)]
-        Cluster(nodes, standalone=count == 1).start()
+    nodes = [Server(name="config", ready_s=MAX_WAIT_S,
+                    settings={"storage.partitions": "3", **settings}) for _ in range(count)]
+    with Cluster(nodes, standalone=count == 1):
         if count > 1:
             # New kinds of commands wait until all members were heard of.
-            becomes(lambda: {Operator(node, "unused").code("POST", CAPACITY, quota=1)
-                             for node in nodes}, {0})
+            wait_equal(lambda: {Operator(node, "unused").code("POST", CAPACITY, quota=1)
+                                for node in nodes}, {0})
         yield nodes
         stop_cleanly(nodes)
 
@@ -174,7 +165,7 @@ def check_history(writer: Server, reader: Server) -> None:
     for number in range(23):
         me.put(str(number), dataId="busy")
     there = me.caught_up(reader)
-    becomes(lambda: len(there.changes(dataId="busy")), 20)
+    wait_equal(lambda: len(there.changes(dataId="busy")), 20)
     oldest = there.changes(dataId="busy", pageNo=4, pageSize=5)[-1]
     same(there.data("GET", HISTORY, dataId="busy", nid=oldest)["content"], "2")
     same(len(there.changes()), 7)
@@ -255,14 +246,13 @@ def check_capacity(writer: Server, reader: Server) -> None:
     me = Operator(writer, "small")
     me.data("POST", CAPACITY, quota=5, maxSize=4)
     me.put("four")
-    with ThreadPoolExecutor(16) as pool:
-        codes = pool.map(lambda n: me.code("POST", CONFIG, content="x", groupName=n), range(16))
+    codes = in_parallel(lambda n: me.code("POST", CONFIG, content="x", groupName=n), range(16), 16)
     same(sorted(codes), [0] * 4 + [5033] * 12)
     me.put("next")
     same([me.code("POST", CONFIG, content="large", tag=tag) for tag in ("", "t")], [5034, 5034])
     same(me.call("POST", V1, dataId="b", content="x"), (500, "false"))
     there = me.caught_up(reader)
-    becomes(lambda: [there.data("GET", CAPACITY)[name] for name in ("quota", "usage")], [5, 5])
+    wait_equal(lambda: [there.data("GET", CAPACITY)[name] for name in ("quota", "usage")], [5, 5])
     with contextlib.closing(PushedConnection(reader.host, reader.sdk_port, MAX_WAIT_S)) as sdk:
         new = {"dataId": "b", "group": "G", "tenant": "small", "content": "x"}
         same(sdk.call("ConfigPublishRequest", new)[1]["message"],
@@ -282,7 +272,7 @@ def check_exact_quota(nodes: list[Server]) -> None:
     """The groups spread the namespace over the partitions."""
     operators = [Operator(node, "exact") for node in nodes]
     operators[0].data("POST", CAPACITY, quota=7)
-    becomes(lambda: {me.data("GET", CAPACITY)["quota"] for me in operators}, {7})
+    wait_equal(lambda: {me.data("GET", CAPACITY)["quota"] for me in operators}, {7})
 
     def publish(number: int) -> int:
         me, codes = operators[number % len(operators)], []
@@ -293,15 +283,13 @@ def check_exact_quota(nodes: list[Server]) -> None:
         wait_until(is_decided, MAX_WAIT_S, lambda: f"a decision, but {codes}", 0.1)
         return codes[-1]
 
-    with ThreadPoolExecutor(24) as pool:
-        same(sorted(pool.map(publish, range(24))), [0] * 7 + [5033] * 17)
+    same(sorted(in_parallel(publish, range(24), threads=24)), [0] * 7 + [5033] * 17)
     there = operators[0].caught_up(nodes[1])
     same(there.data("GET", CAPACITY)["usage"], 7)
     for number in range(24):
         there.data("DELETE", CONFIG, groupName=f"G{number}")
     # The rejected writers hold no slot, and a burst that fits is accepted whole.
-    with ThreadPoolExecutor(7) as pool:
-        same(list(pool.map(publish, range(30, 37))), [0] * 7)
+    same(in_parallel(publish, range(30, 37), threads=7), [0] * 7)
     same(publish(37), 5033)
 
 
@@ -343,8 +331,7 @@ def test_large_contents_are_read_in_portions() -> None:
 
 def test_users_reach_only_authorized_configs() -> None:
     with running(1, {"core.auth.enabled": "true"}) as (node,):
-        admin = Admin(node)
-        admin.create()
+        admin = Admin(node).create()
         user = admin.add(User("ann"), ("dev:G:config/a*", "rw"), ("seen:*:*", "r"))
         boss = Operator(node, "dev", token=admin.token())
         ann = replace(boss, token=str(log_in(node, user)["accessToken"]))

@@ -84,7 +84,7 @@ def test_core_operations_on_one_node() -> None:
         data(node, "GET", f"{CORE}/plugin/detail", 404, pluginType="auth", pluginName="other")
         data(node, "PUT", "/v1/core/ops/log", logName="core-raft", logLevel="DEBUG")
         data(node, "POST", LOCK, key="logged")
-        wait_until(lambda: "write requested on" in node.log_text(), WAIT_S, "a line of debug")
+        node.wait_for_log("write requested on")
 
 
 def test_locks_have_one_holder() -> None:
@@ -121,8 +121,7 @@ def test_locks_have_one_holder() -> None:
 
 def test_core_routes_check_permissions() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
-        admin = Admin(node)
-        admin.create()
+        admin = Admin(node).create()
         user = admin.add(User("jobs"), ("dev:*:lock/job-*", "rw"), ("dev:*:lock/seen", "r"))
         token = str(log_in(node, user)["accessToken"])
         for method, space, key, status in (

@@ -3,7 +3,6 @@
 import contextlib
 import difflib
 import hashlib
-import http.server
 import json
 import os
 import pty
@@ -15,6 +14,7 @@ from pathlib import Path
 from clients.support.accounts import ask
 from harness.support.archives import unzipped, zipped
 from harness.support.consul_api import ConsulPorts
+from harness.support.mock_http import MockHandler, MockServer
 from harness.support.server import ROOT, wait_until
 from system.operations.command_line import ACCOUNTS, MUSTERCTL, Operator, operator
 
@@ -226,7 +226,7 @@ def test_the_api_command_sends_consul_requests() -> None:
 def test_long_work_shows_progress() -> None:
     seen = threading.Event()
 
-    class SlowNode(http.server.BaseHTTPRequestHandler):
+    class SlowNode(MockHandler):
         def do_GET(self) -> None:  # noqa: N802
             self.wfile.write(b'HTTP/1.0 200 OK\r\n\r\n{"code":0,"data":'
                              b'{"totalCount":42,"succCount":99,"skipCount":0}}')
@@ -235,17 +235,14 @@ def test_long_work_shows_progress() -> None:
             seen.wait(MAX_WAIT_S)
             self.do_GET()
 
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), SlowNode) as node:
-        threading.Thread(target=node.serve_forever, daemon=True).start()
-        with subprocess.Popen(
-                [MUSTERCTL, "config", "import", "-", "--node", f"127.0.0.1:{node.server_port}"],
-                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-                text=True, env={}) as running:
-            assert running.stderr
-            line = running.stderr.readline()
-            seen.set()
-            printed = running.communicate(timeout=MAX_WAIT_S)[0]
-        node.shutdown()
+    with MockServer(SlowNode) as node, subprocess.Popen(
+            [MUSTERCTL, "config", "import", "-", "--node", node.address],
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+            text=True, env={}) as running:
+        assert running.stderr
+        line = running.stderr.readline()
+        seen.set()
+        printed = running.communicate(timeout=MAX_WAIT_S)[0]
     assert "42 configs" in line and printed.split()[3] == "99", (line, printed)
 
 

@@ -10,7 +10,7 @@ from harness.support.cluster import Cluster
 from harness.support.consul_api import consul_node
 from harness.support.http_client import log_in
 from harness.support.naming_admin import HERE, MAX_WAIT_S, Operator, Port, web_server
-from harness.support.server import Server, wait_until
+from harness.support.server import wait_until
 from harness.support.stopping import CheckedServer
 from system.cluster.network import Loopback
 from system.monitoring.asking import PASSWORD, admin_token
@@ -20,16 +20,12 @@ CLUSTER: dict[str, Any] = {"serviceName": "web", "clusterName": "DEFAULT", "chec
                            "useInstancePort4Check": True, "healthChecker": '{"type":"NONE"}'}
 
 
-def server(settings: dict[str, Any] | None = None) -> Server:
-    return CheckedServer(name="naming", settings=settings)
-
-
 def names(by: Operator, **filters: Any) -> list[str]:
     return [each["name"] for each in by.does("GET", "service/list", **filters)["pageItems"]]
 
 
 def test_lists_are_filtered_and_paged() -> None:
-    with server() as node:
+    with CheckedServer() as node:
         by = Operator(node)
         for name in ("web", "shop-a", "shop-b"):
             by.does("POST", "service", serviceName=name, ephemeral=True, protectThreshold=0.7)
@@ -60,7 +56,7 @@ def test_lists_are_filtered_and_paged() -> None:
 
 
 def test_bad_input_changes_nothing() -> None:
-    with server() as node:
+    with CheckedServer() as node:
         by = Operator(node)
         by.check_by("web", type="NONE")
         by.register("web", 1)
@@ -90,7 +86,7 @@ def test_bad_input_changes_nothing() -> None:
 
 
 def test_overrides_outlive_the_instance_for_their_time() -> None:
-    with server({"naming.clean.empty-service.expired-time": 0}) as node:
+    with CheckedServer(settings={"naming.clean.empty-service.expired-time": 0}) as node:
         by = Operator(node)
         by.register("web", 0)
         by.does("PUT", "instance/partial", **AT | {"port": 0}, weight=7)
@@ -110,7 +106,7 @@ def test_overrides_outlive_the_instance_for_their_time() -> None:
 
 
 def test_switches_take_effect_and_persist() -> None:
-    with server() as node, socket.socket(type=socket.SOCK_DGRAM) as pushes:
+    with CheckedServer() as node, socket.socket(type=socket.SOCK_DGRAM) as pushes:
         by = Operator(node)
         for entry in ("healthCheckEnabled", "pushEnabled", "lightBeatEnabled",
                       "defaultInstanceEphemeral"):
@@ -152,7 +148,7 @@ def test_switches_take_effect_and_persist() -> None:
 
 
 def test_probes_decide_on_health() -> None:
-    with server() as node, Port() as port, Port() as silent, web_server() as web:
+    with CheckedServer() as node, Port() as port, Port() as silent, web_server() as web:
         by = Operator(node)
         by.hurry()
         by.switch("checkTimes", 1)
@@ -187,8 +183,8 @@ def test_probes_decide_on_health() -> None:
 
 
 def test_probes_stay_in_their_networks() -> None:
-    with (server({"naming.healthcheck.networks": HERE}) as node, Port("127.0.0.2") as outside,
-          Port() as inside):
+    with (CheckedServer(settings={"naming.healthcheck.networks": HERE}) as node,
+          Port("127.0.0.2") as outside, Port() as inside):
         by = Operator(node)
         by.hurry()
         outside.listen()
@@ -214,7 +210,7 @@ def test_instances_of_consul_stay_its_own() -> None:
 
 
 def test_a_poll_with_a_password_gets_pushes() -> None:
-    with (server({"core.auth.enabled": "true"}) as node,
+    with (CheckedServer(settings={"core.auth.enabled": "true"}) as node,
           socket.socket(type=socket.SOCK_DGRAM) as pushes):
         admin_token(node)
         by = Operator(node, username="nacos", password=PASSWORD)
@@ -229,7 +225,7 @@ def test_a_poll_with_a_password_gets_pushes() -> None:
 
 def test_accounts_see_and_change_only_their_own() -> None:
     guarded = {f"core.auth.{scope}enabled": "true" for scope in ("", "admin.", "console.")}
-    with server(guarded) as node:
+    with CheckedServer(settings=guarded) as node:
         admin = Operator(node, accessToken=admin_token(node))
         for name in ("web", "other"):
             admin.check_by(name, type="MYSQL", user="u", pwd="unseen")

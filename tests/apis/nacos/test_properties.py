@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 
 from harness.support.http_client import fetch
-from harness.support.server import PortFamily, Server, wait_until
+from harness.support.server import Server, free_port, wait_until
 
 KEY = b"thirty-two bytes of a test's key"
 OF_BOTH = """
@@ -155,13 +155,12 @@ def test_nacos_2_properties_with_accounts() -> None:
 
 def test_nacos_3_properties() -> None:
     """Clients need no token; administrators and the console do."""
-    console = PortFamily()
-    with started(f"{OF_3}nacos.console.port={console.port}\n") as node:
+    console = free_port()
+    with started(f"{OF_3}nacos.console.port={console}\n") as node:
         assert ask(node.port, "POST", PUBLISH) == (200, "true")
         assert ask(node.port, "GET", "/registry/v2/cs/config?dataId=a&group=g")[0] == 410
         token, _ = log_in(node)
-        for port, api in ((node.port, "/registry/v3/admin"), (console.port, "/v3/console")):
+        for port, api in ((node.port, "/registry/v3/admin"), (console, "/v3/console")):
             path = f"{api}/cs/config?dataId=a&groupName=g"
             assert ask(port, "GET", path)[0] == 403
             assert '"content":"c"' in ask(port, "GET", path, accessToken=token)[1]
-    console.release()

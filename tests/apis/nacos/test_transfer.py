@@ -227,8 +227,7 @@ def test_an_import_stops_at_the_quota() -> None:
 
 def test_each_config_needs_permission() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
-        admin = Admin(node)
-        admin.create()
+        admin = Admin(node).create()
         public = Space(node, token=admin.token())
         public.publish("secret", "x")
         secret = public.detail("secret")["id"]

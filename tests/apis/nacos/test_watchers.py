@@ -11,7 +11,7 @@ from clients.support.accounts import Admin, User, ask, log_in
 from harness.support.cluster import three_nodes
 from harness.support.connection import Connection
 from harness.support.grpc_pushes import PushedConnection
-from harness.support.server import SDK_OFFSET, PortFamily, Server, wait_until
+from harness.support.server import SDK_OFFSET, Server, free_port, wait_until
 from harness.support.stopping import CheckedServer
 
 MAX_WAIT_S = 60
@@ -129,8 +129,7 @@ def test_a_member_shows_the_watchers_of_other_members() -> None:
 
 def test_users_see_listeners_of_what_they_may_read() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
-        admin = Admin(node)
-        admin.create()
+        admin = Admin(node).create()
         token = str(log_in(node, admin.add(User("ann"), ("dev:*:*", "r")))["accessToken"])
         sdk = PushedConnection(node.host, node.sdk_port, MAX_WAIT_S)
         sdk.shown = {"accessToken": admin.token()}
@@ -166,12 +165,12 @@ def test_a_poll_is_not_notified_after_a_revocation() -> None:
 
 
 def test_side_ports_serve_only_their_routes() -> None:
-    free = PortFamily()
-    console = f"127.0.0.1:{free.port}"
-    settings = {"nacos.console.port": free.port, "nacos.console.contextPath": "/ui",
+    port = free_port()
+    console = f"127.0.0.1:{port}"
+    settings = {"nacos.console.port": port, "nacos.console.contextPath": "/ui",
                 "nacos.ai.mcp.registry.enabled": "true",
-                "nacos.ai.mcp.registry.port": free.port + SDK_OFFSET}
-    registry = f"127.0.0.1:{free.port + SDK_OFFSET}"
+                "nacos.ai.mcp.registry.port": port + SDK_OFFSET}
+    registry = f"127.0.0.1:{port + SDK_OFFSET}"
     with CheckedServer(settings=settings) as node:
         assert status(console, "/ui/v3/console/server/state") == 200
         assert status(console, "/v3/console/cs/config/listener/ip", ip="127.0.0.1") == 200
@@ -180,6 +179,4 @@ def test_side_ports_serve_only_their_routes() -> None:
         assert (status(registry, "/v0/servers"), status(console, "/v0/servers")) == (200, 404)
         assert status(registry, "/v3/console/server/state") == 404
         with CheckedServer(settings=settings) as second:
-            wait_until(lambda: f"cannot open console.port {free.port};" in second.log_text(),
-                       MAX_WAIT_S, "the log tells of the port that is taken")
-    free.release()
+            second.wait_for_log(f"cannot open console.port {port};")

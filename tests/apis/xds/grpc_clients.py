@@ -3,6 +3,7 @@
 import collections
 import concurrent.futures
 import contextlib
+import functools
 import itertools
 import json
 import os
@@ -20,6 +21,8 @@ from apis.xds.nodes import Node
 from clients.support import jvm
 from clients.support.workdir import workdir
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.assertions import in_background
+from harness.support.commands import spawned
 from harness.support.server import wait_until
 
 PYTHON_CLIENT = """if True:
@@ -70,11 +73,10 @@ class GrpcClient(contextlib.ExitStack):
         self._calls = self.enter_context(concurrent.futures.ThreadPoolExecutor(1))
         file = folder / f"{name}.json"
         file.write_text(json.dumps(bootstrap))
-        self._process = self.enter_context(subprocess.Popen(
+        self._process = self.enter_context(spawned(
             command, text=True, bufsize=1, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
             stderr=self.enter_context(self._log.open("wb")),
             env={**os.environ, "GRPC_XDS_BOOTSTRAP": str(file)}))
-        self.callback(self._process.kill)
 
     def count(self, calls: int, user: str = "nobody") -> collections.Counter[str]:
         """No other call comes between these, or round robin could give them all to one backend."""
@@ -127,9 +129,7 @@ class GrpcClients(contextlib.ExitStack):
     @contextlib.contextmanager
     def without_failures(self, *backends: str) -> Iterator[None]:
         """Every client calls for as long as the block runs, and all its calls are checked."""
-        done = threading.Event()
-
-        def send(client: GrpcClient) -> None:
+        def send(client: GrpcClient, done: threading.Event) -> None:
             for _ in range(1_000_000):
                 if done.is_set():
                     return
@@ -137,12 +137,7 @@ class GrpcClients(contextlib.ExitStack):
 
         for client in self.all:
             client.seen.clear()
-        with concurrent.futures.ThreadPoolExecutor(len(self.all)) as pool:
-            senders = [pool.submit(send, client) for client in self.all]
-            try:
-                yield
-            finally:
-                done.set()
-        for client, sender in zip(self.all, senders, strict=True):
-            sender.result()
+        with in_background(*(functools.partial(send, client) for client in self.all)):
+            yield
+        for client in self.all:
             assert client.seen and set(client.seen) <= set(backends), client.describe(client.seen)

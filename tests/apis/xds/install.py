@@ -1,8 +1,8 @@
 """Installs gRPC's xDS clients for Go and Java."""
 
-import shutil
 from pathlib import Path
 
+from apis.grpc_interop.install import java_class
 from clients.support import packages
 
 SOURCES = Path(__file__).parent
@@ -22,12 +22,4 @@ def go_client() -> Path:
 
 def java_client() -> Path:
     """Returns the folder with the class Client and its libraries."""
-    pom, source = SOURCES / "java/pom.xml", SOURCES / "java/Client.java"
-
-    def install(to: Path) -> None:
-        # Maven leaves files beside what it reads.
-        shutil.copy(pom, to)
-        packages.maven(to, "dependency:copy-dependencies", f"-DoutputDirectory={to}/lib")
-        packages.run(["javac", "-cp", f"{to}/lib/*", "-d", to / "classes", source], to)
-
-    return packages.once("xds-java", [pom, source], install)
+    return java_class("xds-java", SOURCES / "java/Client.java")

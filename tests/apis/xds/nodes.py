@@ -13,7 +13,7 @@ from harness.support.cluster import Cluster
 from harness.support.connection import Connection
 from harness.support.consul_api import Api, ConsulPorts
 from harness.support.http_client import metric
-from harness.support.server import PortFamily, Server, wait_until
+from harness.support.server import Server, free_port, wait_until
 from harness.support.stopping import stop_cleanly
 
 # A tenth of the requests. Chance leaves this range less than once in a billion runs.
@@ -113,17 +113,16 @@ def nodes(count: int, settings: Mapping[str, object],
     same port for all nodes into a bootstrap file."""
     with contextlib.ExitStack() as stack:
         made = []
-        ports = PortFamily()
-        stack.callback(ports.release)
+        port = free_port()
         hosts = [f"127.0.0.{number + 1}" for number in range(count)]
         for host in hosts:
             consul = stack.enter_context(contextlib.closing(ConsulPorts()))
             server = stack.enter_context(contextlib.closing(Server(
                 name="xds", ready_s=MAX_WAIT_S, env=env,
-                settings={"xds.enabled": "true", "xds.address": host, "xds.port": ports.port,
+                settings={"xds.enabled": "true", "xds.address": host, "xds.port": port,
                           "storage.partitions": 2, "prometheus.metrics.enabled": "true",
                           **consul.settings, **settings})))
-            made.append(Node(server, host, ports.port, consul.api, hosts))
+            made.append(Node(server, host, port, consul.api, hosts))
         cluster = Cluster([node.server for node in made], standalone=count == 1)
         cluster.start()
         if count > 1:

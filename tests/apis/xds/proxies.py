@@ -2,7 +2,6 @@
 
 import collections
 import contextlib
-import http.server
 import json
 import subprocess
 import sysconfig
@@ -13,31 +12,29 @@ from typing import Any, Self
 
 from apis.xds.nodes import Node
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.assertions import in_background
+from harness.support.commands import spawned
 from harness.support.http_client import fetch
-from harness.support.server import SDK_OFFSET, PortFamily, wait_until
+from harness.support.mock_http import MockHandler, MockServer
+from harness.support.server import SDK_OFFSET, free_port, wait_until
 
 
-class Backend(http.server.ThreadingHTTPServer):
+class Backend(MockServer):
     """`/fail-once` fails on every second request, and `/hang` never responds. It accepts the
     handshake of a WebSocket."""
-
-    request_queue_size = 128
 
     def __init__(self, name: str, status: int = 200) -> None:
         self.name, self.failures, self.closing = name, 0, threading.Event()
         self.status = status
         self.paths: set[str] = set()
-        super().__init__(("127.0.0.1", 0), BackendHandler)
-        self.port = self.server_port
-        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+        super().__init__(BackendHandler)
 
     def __exit__(self, *_: object) -> None:
         self.closing.set()
-        self.shutdown()
-        self.server_close()
+        super().__exit__()
 
 
-class BackendHandler(http.server.BaseHTTPRequestHandler):
+class BackendHandler(MockHandler):
     """It closes each connection, so that a stopped backend really serves nothing."""
 
     server: Backend
@@ -53,15 +50,8 @@ class BackendHandler(http.server.BaseHTTPRequestHandler):
             return
         self.server.failures += self.path == "/fail-once"
         fails = self.path == "/fail-once" and self.server.failures % 2
-        self.send_response(500 if fails else self.server.status)
         body = f"{self.server.name} {self.path} {self.headers.get('x-note', '')}".encode()
-        self.send_header("Content-Length", str(len(body)))
-        self.send_header("Connection", "close")
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *_: object) -> None:
-        pass
+        self.respond(500 if fails else self.server.status, body, Connection="close")
 
 
 def one_stream_per_type(file: Any) -> None:
@@ -80,9 +70,8 @@ class Envoy(contextlib.ExitStack):
     def __init__(self, node: Node, *flags: str, typed: str = "",
                  edit: Callable[[Any], None] = lambda _: None) -> None:
         super().__init__()
-        ports = PortFamily()
-        self.callback(ports.release)
-        self.port, self.admin_port = ports.port, ports.port + SDK_OFFSET
+        self.port = free_port()
+        self.admin_port = self.port + SDK_OFFSET
         self.id = f"envoy-{self.port}"
         self._file = node.bootstrap("envoy", "--id", self.id, f"--listen=127.0.0.1:{self.port}",
                                     f"--admin-port={self.admin_port}", *flags, typed=typed)
@@ -91,12 +80,10 @@ class Envoy(contextlib.ExitStack):
 
     def __enter__(self) -> Self:
         program = Path(sysconfig.get_path("purelib")) / "envoy/_bin/envoy"
-        process = subprocess.Popen(
+        self.enter_context(spawned(
             [program, "--config-yaml", json.dumps(self._file), "--concurrency", "1",
              "--disable-hot-restart", "--log-level", "warn"],
-            stdin=subprocess.DEVNULL, stderr=self.enter_context(self._log.open("wb")))
-        self.callback(process.wait)
-        self.callback(process.kill)
+            stdin=subprocess.DEVNULL, stderr=self.enter_context(self._log.open("wb"))))
         return self
 
     def get(self, host: str, path: str = "/", headers: Mapping[str, str] | None = None,
@@ -133,17 +120,11 @@ class Envoy(contextlib.ExitStack):
     def without_failures(self, host: str, *backends: str, pause_s: float = 0) -> Iterator[None]:
         """Sends requests for as long as the block runs."""
         seen: collections.Counter[str] = collections.Counter()
-        done = threading.Event()
 
-        def send() -> None:
+        def send(done: threading.Event) -> None:
             while not done.wait(pause_s) and seen.total() < 1_000_000:
                 seen.update(self.count(host, 1))
 
-        sender = threading.Thread(target=send)
-        sender.start()
-        try:
+        with in_background(send):
             yield
-        finally:
-            done.set()
-            sender.join()
         assert seen and set(seen) <= set(backends), seen

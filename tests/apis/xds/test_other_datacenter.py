@@ -4,16 +4,14 @@ import contextlib
 
 from apis.xds.nodes import nodes
 from apis.xds.proxies import Backend, Envoy
-from harness.support.server import PortFamily
+from harness.support.server import free_port
 
 
 def test_envoy_prefers_its_own_datacenter(stack: contextlib.ExitStack) -> None:
     linked = []
     for name in ("dc1", "dc2"):
-        ports = PortFamily()
-        stack.callback(ports.release)
         linked += stack.enter_context(nodes(1, {
-            "federation.enabled": "true", "federation.port": ports.port,
+            "federation.enabled": "true", "federation.port": free_port(),
             "muster.datacenter": name}))
     here, there = linked
     token = there.call("POST", "/muster/v1/federation/token")["token"]

@@ -1,11 +1,9 @@
 """Frozen nodes and a lost majority. This is a suite of its own, because it mostly waits."""
 
 import contextlib
-import os
-import signal
 import subprocess
 
-from apis.xds.nodes import Node, nodes
+from apis.xds.nodes import nodes
 from apis.xds.proxies import Backend, Envoy
 from harness.support.api_nodes import MAX_WAIT_S
 from harness.support.server import SDK_OFFSET, wait_until
@@ -16,11 +14,6 @@ TIMEOUTS = {"preserved.heart.beat.interval": "1000", "preserved.heart.beat.timeo
             "preserved.ip.delete.timeout": "11000"}
 
 
-def freeze(node: Node, stack: contextlib.ExitStack) -> None:
-    os.kill(node.server.pid, signal.SIGSTOP)
-    stack.callback(os.kill, node.server.pid, signal.SIGCONT)
-
-
 def test_envoy_leaves_a_frozen_node() -> None:
     with (nodes(3, {}) as trio, Backend("old") as old, Backend("new") as new,
           Envoy(trio[0]) as envoy, contextlib.ExitStack() as frozen):
@@ -29,7 +22,7 @@ def test_envoy_leaves_a_frozen_node() -> None:
         envoy.wait_for("web", "old")
         own, other, _ = sorted(trio, key=lambda node: -node.metric("muster_xds_streams"))
         with envoy.without_failures("web", "old", "new", pause_s=0.05):
-            freeze(own, frozen)
+            frozen.enter_context(own.server.paused())
             wait_until(lambda: any(node.metric("muster_xds_streams") for node in trio
                                    if node is not own), WAIT_S, "a stream at another node", 0.2)
             other.register("web", new.port)
@@ -53,7 +46,7 @@ def test_a_node_without_a_majority_removes_nothing() -> None:
             # The node cannot know whether the silent instance sends heartbeats to the others.
             last.register("web", backend.port, TIMEOUTS, ephemeral=True)
             for node in others:
-                freeze(node, frozen)
+                frozen.enter_context(node.server.paused())
             envoy.wait_for("web", "web")
             # The second stream began after the registration, and has lasted 15 seconds.
             series = 'muster_xds_streams_dropped_total{reason="no_majority"}'

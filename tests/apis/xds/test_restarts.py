@@ -7,6 +7,7 @@ from apis.xds.nodes import Node, nodes, rule, split, versions
 from apis.xds.proxies import Backend, Envoy
 from apis.xds.streams import RDS, Stream
 from harness.support.api_nodes import MAX_WAIT_S
+from harness.support.assertions import wait_equal
 from harness.support.server import wait_until
 
 # Requests that reach the backend v1 only by what is no longer in the current data.
@@ -60,8 +61,7 @@ def break_everything(node: Node, v2: int) -> None:
 
 
 def wait_for_records(node: Node, count: int) -> None:
-    wait_until(lambda: node.metric("muster_xds_records") == count, MAX_WAIT_S,
-               lambda: f"{count} records, not {node.metric('muster_xds_records')}")
+    wait_equal(lambda: node.metric("muster_xds_records"), count)
 
 
 def routes_at(node: Node) -> str:

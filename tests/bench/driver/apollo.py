@@ -4,9 +4,9 @@ import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from apis.apollo.clients import metric
 from apis.apollo.shared import ADMIN_TOKEN
 from harness.support.api_nodes import MAX_WAIT_S, nodes
+from harness.support.http_client import metric
 from harness.support.server import wait_until
 
 from . import loadgen
@@ -47,7 +47,7 @@ def measure(sizes: Sizes) -> Iterator[Row]:
         before = node.server.rss_bytes()
         with loadgen.held(side, "apollo-polls", conns=POLLS, held=True,
                           password=ADMIN_TOKEN) as figures:
-            wait_until(lambda: metric(node, "muster_apollo_held_polls") == POLLS, MAX_WAIT_S,
+            wait_until(lambda: metric(node.server, "muster_apollo_held_polls") == POLLS, MAX_WAIT_S,
                        "all polls are held", pause_s=0.5)
             loadgen.wait_until_calm(side.pid)
             grown = node.server.rss_bytes() - before

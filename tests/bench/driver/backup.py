@@ -1,7 +1,6 @@
 """Seconds per GB of archive for backup, verify and restore of one node, beside a plain copy
 of the archive with a sync. All of them read from the page cache, as far as that holds the data."""
 
-import argparse
 import os
 import random
 import shutil
@@ -13,7 +12,7 @@ from pathlib import Path
 
 from system.backup.shell import Node, Shell
 
-from .main import report, show
+from .main import parser_for, show_and_report
 from .resources import MIB, Row
 
 CONFIG_BYTES = 16 << 10
@@ -50,8 +49,7 @@ def one_round(node: Node) -> tuple[int, dict[str, float]]:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__)
-    parser.add_argument("--backup", action="store_true", required=True)
+    parser = parser_for("--backup", __doc__)
     parser.add_argument("--mib", type=int, default=1024,
                         help="of the archive, default 1024; TMPDIR needs five times that")
     parser.add_argument("--rounds", type=int, default=3, help="default 3; medians are shown")
@@ -68,9 +66,7 @@ def main() -> int:
     rows += [Row(name, figure, "s/GB") for name, figure in per_gb.items()]
     rows += [Row(f"{name} / copy", per_gb[name] / per_gb["copy"], "x")
              for name in ("backup", "restore")]
-    for row in rows:
-        show(row)
-    return report(rows, [], {"mib": options.mib, "rounds": options.rounds})
+    return show_and_report(rows, {"mib": options.mib, "rounds": options.rounds})
 
 
 if __name__ == "__main__":

@@ -1,7 +1,6 @@
 """The share of a core that one node takes to probe persistent instances by TCP, each every 5 s.
 The targets are on loopback, where the kernel does their half of a handshake on the node's time."""
 
-import argparse
 import contextlib
 import selectors
 import sys
@@ -10,11 +9,12 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
+from harness.support.assertions import in_background
 from harness.support.naming_admin import MAX_WAIT_S, Operator, Port
 from harness.support.server import Server, wait_until
 
 from .loadgen import cpu_seconds
-from .main import report, show
+from .main import parser_for, show_and_report
 from .resources import Row
 
 PORTS = 100
@@ -25,7 +25,6 @@ PASSED = "muster_instance_checks_total tcp passed"
 @contextlib.contextmanager
 def listeners() -> Iterator[list[int]]:
     """Ports that accept and hang up."""
-    done = threading.Event()
     with contextlib.ExitStack() as stack:
         ready = stack.enter_context(selectors.DefaultSelector())
         ports = [stack.enter_context(Port()) for _ in range(PORTS)]
@@ -33,19 +32,17 @@ def listeners() -> Iterator[list[int]]:
             port.listen(1000)
             ready.register(port, selectors.EVENT_READ, port)
 
-        def serve() -> None:
+        def serve(done: threading.Event) -> None:
             while not done.wait(0.1):
                 while waiting := ready.select(0):
                     for key, _ in waiting:
                         key.data.accept()[0].close()
-        stack.enter_context(ThreadPoolExecutor(1)).submit(serve)
-        stack.callback(done.set)
+        stack.enter_context(in_background(serve))
         yield [port.number for port in ports]
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__)
-    parser.add_argument("--checks", action="store_true", required=True)
+    parser = parser_for("--checks", __doc__)
     parser.add_argument("--targets", type=int, default=10_000, help="default 10000")
     parser.add_argument("--seconds", type=int, default=30, help="default 30")
     options = parser.parse_args()
@@ -63,9 +60,7 @@ def main() -> int:
         rows = [Row("checks passed", (by.metric(PASSED) - passed) / took, "/s",
                     0.95 * count / EVERY_S, at_least=True),
                 Row("checks cpu", 100 * used / took, "% of a core", 15)]
-    for row in rows:
-        show(row)
-    return report(rows, [], {"targets": count, "seconds": options.seconds})
+    return show_and_report(rows, {"targets": count, "seconds": options.seconds})
 
 
 if __name__ == "__main__":

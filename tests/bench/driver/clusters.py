@@ -4,9 +4,9 @@ import os
 import subprocess
 import tempfile
 import time
-import urllib.request
 from contextlib import ExitStack
 
+from harness.support.http_client import metric
 from harness.support.cluster import Cluster
 from system.cluster.network import Loopback
 from harness.support.server import ROOT, wait_until
@@ -111,17 +111,6 @@ class MusterCluster(Cluster):
         self._network.close()
 
 
-def metric(node, name):
-    """The sum over all labels. `name` can end with all labels of one series."""
-    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=5) as answer:
-        lines = answer.read().decode().splitlines()
-    values = [float(line.split()[-1]) for line in lines
-              if line.startswith((name + " ", name + "{"))]
-    if not values:
-        raise RuntimeError(f"there is no metric {name}")
-    return sum(values)
-
-
 class EtcdCluster(ClusterOf):
     def __init__(self):
         super().__init__("etcd", [Etcd(f"etcd-{n}") for n in range(NODES)])
@@ -154,22 +143,9 @@ class RnacosCluster(ClusterOf):
             else:
                 each.args += ["--join", f"127.0.0.1:{first.sdk_port}"]
                 each.start_once()
-        wait_until(self._is_whole, READY_S, "r-nacos is a cluster")
+        wait_until(lambda: first.is_write_visible("whole", *self.servers[1:]), READY_S,
+                   "r-nacos is a cluster")
         return self
-
-    def _is_whole(self):
-        what = "dataId=whole&group=probe"
-        first, *others = self.servers
-        try:
-            with urllib.request.urlopen(first.url("/v1/cs/configs"),
-                                        f"{what}&content=x".encode(), timeout=5):
-                pass
-            for each in others:
-                with urllib.request.urlopen(each.url(f"/v1/cs/configs?{what}"), timeout=5):
-                    pass
-            return True
-        except OSError:
-            return False
 
     @staticmethod
     def available():

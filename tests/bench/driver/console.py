@@ -1,7 +1,5 @@
 """The console in Chromium: its first page, and lists of 100,000 configs and services."""
 
-import argparse
-import contextlib
 import statistics
 import sys
 import time
@@ -14,7 +12,7 @@ from apis.console.cluster import Cluster, running
 from apis.console.desk import Desk, Look, chromium
 
 from . import loadgen
-from .main import report, show
+from .main import parser_for, show_and_report
 from .resources import Row
 
 WATCH_S = 10
@@ -56,7 +54,7 @@ def load_of(cluster: Cluster, name: str) -> Row:
 def first_page(browser: Browser, cluster: Cluster) -> Iterator[Row]:
     took = []
     for _ in range(11):
-        with contextlib.closing(Desk(browser, cluster, Look())) as desk:
+        with Desk(browser, cluster, Look()) as desk:
             took.append(opened(desk, ""))
             size = desk.page.evaluate(SENT_BYTES)
     yield Row("first page with its data, empty cache", statistics.median(took), "ms", 300,
@@ -65,7 +63,7 @@ def first_page(browser: Browser, cluster: Cluster) -> Iterator[Row]:
 
 
 def long_list(browser: Browser, cluster: Cluster, area: str) -> Iterator[Row]:
-    with contextlib.closing(Desk(browser, cluster, Look())) as desk:
+    with Desk(browser, cluster, Look()) as desk:
         yield Row(f"{area}: first rows", opened(desk, area), "ms")
         for name, pixels in (("wheel", 100), ("dragging the bar", 12_000)):
             frames = desk.main.locator(".long").evaluate(SCROLL, pixels)
@@ -86,14 +84,11 @@ def measure(count: int) -> Iterator[Row]:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__)
-    parser.add_argument("--console", action="store_true", required=True)
+    parser = parser_for("--console", __doc__)
     parser.add_argument("--rows", type=int, default=100_000, help="default 100000")
     options = parser.parse_args()
     rows = list(measure(options.rows))
-    for row in rows:
-        show(row)
-    return report(rows, [], vars(options))
+    return show_and_report(rows, vars(options))
 
 
 if __name__ == "__main__":

@@ -1,13 +1,11 @@
 """Muster beside a real Consul ($CONSUL, or on PATH): one node each, both sync their log."""
 
-import argparse
 import contextlib
 import json
 import os
 import re
 import shutil
 import statistics
-import subprocess
 import sys
 import tempfile
 import time
@@ -18,13 +16,14 @@ from pathlib import Path
 from typing import Any
 
 from harness.support.assertions import at_once, becomes, same
+from harness.support.commands import run
 from harness.support.consul_api import MAX_WAIT_S, Api, ConsulPorts, consul_node
 from harness.support.consul_waiting import Crowd, after
 from harness.support.http_client import receive
 from harness.support.server import CLUSTER_OFFSET, SDK_OFFSET, wait_until
 
 from .loadgen import cpu_seconds
-from .main import report, show
+from .main import collect, parser_for, report
 from .peers import Process
 from .resources import Row, raise_file_limit
 
@@ -62,12 +61,6 @@ class Consul(Process):
         return Side("consul", ports.api, ports.dns_port, self._process.pid)
 
 
-def _output(*command: object) -> str:
-    done = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False)
-    assert done.returncode == 0, f"{command[0]}: {done.stdout}{done.stderr}"
-    return done.stdout
-
-
 def _number(pattern: str, text: str) -> float:
     found = re.search(pattern, text)
     assert found, f"no {pattern} in {text}"
@@ -97,8 +90,7 @@ def wrk(path: str, body: str, side: Side, sizes: Sizes) -> float:
     url = f"http://{side.api.address}{path}"
     script = Path(__file__).with_suffix(".lua")
     what = ["-s", script, url, "--", path, body, time.monotonic_ns()] if body else [url]
-    output = _output("wrk", "-t1", f"-c{CONNECTIONS}", f"-d{sizes['seconds']}", "--timeout=60",
-                     *what)
+    output = run("wrk", "-t1", f"-c{CONNECTIONS}", f"-d{sizes['seconds']}", "--timeout=60", *what)
     assert not re.search("Non-2xx|Socket errors", output), f"{side.name}: {output}"
     return _number(r"Requests/sec:\s*([\d.]+)", output)
 
@@ -106,8 +98,8 @@ def wrk(path: str, body: str, side: Side, sizes: Sizes) -> float:
 def dnsperf(kind: str, side: Side, sizes: Sizes) -> float:
     with tempfile.NamedTemporaryFile("w") as questions:
         print(f"web.service.consul {kind}", file=questions, flush=True)
-        output = _output("dnsperf", "-s", "127.0.0.1", "-p", side.dns_port, "-l", sizes["seconds"],
-                         "-q", CONNECTIONS, "-c", 4, "-t", 1, "-d", questions.name)
+        output = run("dnsperf", "-s", "127.0.0.1", "-p", side.dns_port, "-l", sizes["seconds"],
+                     "-q", CONNECTIONS, "-c", 4, "-t", 1, "-d", questions.name)
     assert re.search(r"NOERROR \d+ \(100", output), f"{side.name}: {output}"
     return _number(r"Queries per second:\s*([\d.]+)", output)
 
@@ -204,8 +196,7 @@ WORKS: dict[str, Callable[[str, list[Side], Sizes], Iterator[Row]]] = {
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__)
-    parser.add_argument("--consul", action="store_true", required=True)
+    parser = parser_for("--consul", __doc__)
     parser.add_argument("--only", default=",".join(WORKS), help=f"some of {', '.join(WORKS)}")
     parser.add_argument("--rounds", type=int, help="default 3; medians are shown")
     parser.add_argument("--seconds", type=int, help="of each round, default 2")
@@ -217,9 +208,10 @@ def main() -> int:
         parser.error("no Consul: put it on PATH, or name it by CONSUL")
     sizes: Sizes = {name: getattr(options, name, None) or size
                     for name, size in (QUICK if options.quick else FULL).items()}
-    sizes |= {"files": raise_file_limit(), "peer": _output(program, "version").splitlines()[0]}
+    sizes |= {"files": raise_file_limit(), "peer": run(program, "version").splitlines()[0]}
     print(f"beside {sizes['peer']}", flush=True)
-    rows, failures = [], []
+    rows: list[Row] = []
+    failures: list[str] = []
     with (consul_node("bench-consul", {}) as (server, ours),
           contextlib.closing(ConsulPorts()) as theirs,
           contextlib.closing(Consul("consul")) as consul):
@@ -228,13 +220,7 @@ def main() -> int:
         for side in sides:
             _fill(side)
         for name in (each for each in WORKS if each in options.only.split(",")):
-            try:
-                for row in WORKS[name](name, sides, sizes):
-                    rows.append(row)
-                    show(row)
-            except (AssertionError, OSError) as problem:
-                failures.append(f"{name}: {problem}")
-                print(f"{name:38} could not be measured: {problem}", flush=True)
+            collect(rows, failures, name, WORKS[name], name, sides, sizes)
     return report(rows, failures, sizes)
 
 

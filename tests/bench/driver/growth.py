@@ -1,18 +1,18 @@
 """The server's CPU time for one more write, lookup and removal of each kind of record, at several
 sizes. The ratio of the largest size to the smallest shows whether a cost grows."""
 
-import argparse
 import contextlib
 import fnmatch
-import http.client
 import sys
 import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
+
+from harness.support.assertions import in_parallel
 
 from .growth_client import Client, Node, started_node
 from .growth_kinds import KINDS, Kind, Operation
-from .main import report, show
+from .loadgen import cpu_seconds, wait_until_calm
+from .main import collect, parser_for, report
 from .resources import Row
 
 RATIO_MAX = 3
@@ -23,19 +23,10 @@ IDLE_SHARE = 0.05
 IDLE_WITHIN_S = 20
 
 
-def cpu_seconds(node: Node) -> float:
-    """The process' CPU clock, as from clock_getcpuclockid. /proc counts only whole ticks."""
-    return time.clock_gettime((~node.pid << 3) | 2)
-
-
 def wait_until_idle(node: Node) -> None:
     """Gives up in the end: work that never stops is a cost of what is stored, and is measured."""
-    deadline = time.monotonic() + IDLE_WITHIN_S
-    while time.monotonic() < deadline:
-        before = cpu_seconds(node)
-        time.sleep(FOLLOW_UP_S)
-        if cpu_seconds(node) - before < IDLE_SHARE * FOLLOW_UP_S:
-            return
+    with contextlib.suppress(AssertionError):
+        wait_until_calm(node.pid, within_s=IDLE_WITHIN_S, period_s=FOLLOW_UP_S, share=IDLE_SHARE)
 
 
 def fill(node: Node, kind: Kind, numbers: range) -> None:
@@ -45,17 +36,16 @@ def fill(node: Node, kind: Kind, numbers: range) -> None:
         with contextlib.closing(Client(node)) as client:
             for number in numbers[first::count]:
                 kind.write(client, number)
-    with ThreadPoolExecutor(count) as pool:
-        list(pool.map(write_share, range(count)))
+    in_parallel(write_share, range(count), threads=count)
 
 
 def cost_us(node: Node, operation: Operation, numbers: range) -> float:
     with contextlib.closing(Client(node)) as client:
-        before = cpu_seconds(node)
+        before = cpu_seconds(node.pid)
         for number in numbers:
             operation(client, number)
         time.sleep(FOLLOW_UP_S)
-        return (cpu_seconds(node) - before) * 1e6 / len(numbers)
+        return (cpu_seconds(node.pid) - before) * 1e6 / len(numbers)
 
 
 def sizes_for(kind: Kind, sizes: list[int], samples: int) -> tuple[list[int], int]:
@@ -94,9 +84,8 @@ def numbers_in(text: str) -> list[int]:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__,
-                                     epilog="Kinds: " + ", ".join(kind.name for kind in KINDS))
-    parser.add_argument("--growth", action="store_true", required=True)
+    parser = parser_for("--growth", __doc__,
+                        epilog="Kinds: " + ", ".join(kind.name for kind in KINDS))
     parser.add_argument("--sizes", type=numbers_in, default=[1_000, 10_000],
                         help="two or more, separated by commas; default 1000,10000")
     parser.add_argument("--kinds", default="*",
@@ -112,17 +101,11 @@ def main() -> int:
     for pattern in patterns:
         if not fnmatch.filter([kind.name for kind in KINDS], pattern):
             parser.error(f"no kind matches {pattern!r}; --help lists the kinds")
-    rows, failures = [], []
+    rows: list[Row] = []
+    failures: list[str] = []
     for kind in KINDS:
-        if not any(fnmatch.fnmatch(kind.name, pattern) for pattern in patterns):
-            continue
-        try:
-            for row in measure(kind, options.sizes, options.samples):
-                show(row)
-                rows.append(row)
-        except (AssertionError, OSError, http.client.HTTPException) as problem:
-            failures.append(f"{kind.name}: {problem}")
-            print(f"{kind.name} was not measured: {problem}", flush=True)
+        if any(fnmatch.fnmatch(kind.name, pattern) for pattern in patterns):
+            collect(rows, failures, kind.name, measure, kind, options.sizes, options.samples)
     return report(rows, failures, {"sizes": options.sizes, "samples": options.samples})
 
 

@@ -1,6 +1,5 @@
 """The Kubernetes sync against a real API server: the first sync, a change, and a resync."""
 
-import concurrent.futures
 import contextlib
 import json
 import queue
@@ -15,6 +14,7 @@ from pathlib import Path
 from harness.kubernetes.api import Api, Object, path_of
 from harness.kubernetes.control_plane import ControlPlane
 from harness.kubernetes.network import Network
+from harness.support.assertions import in_parallel
 from harness.support.connection import Connection
 from harness.support.grpc_pushes import PushedConnection
 from harness.support.server import Server, wait_until
@@ -126,8 +126,7 @@ def measure(sizes: Sizes) -> Iterator[Row]:
     with tempfile.TemporaryDirectory() as scratch:
         address = Network(Path(scratch, "dns")).gateway
         with ControlPlane(Path(scratch, "control"), address, ("serviceaccount",)) as control:
-            with concurrent.futures.ThreadPoolExecutor(8) as pool:
-                list(pool.map(lambda number: create(control.api, number), range(SERVICES)))
+            in_parallel(lambda number: create(control.api, number), range(SERVICES), threads=8)
             yield from first_sync(control, sizes["rounds"])
             with node_for(control) as node:
                 wait_for_sync(node)

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import Any
 
+from harness.support.commands import spawned
 from harness.support.server import ROOT, wait_until
 
 SOURCES = ROOT / "tests/bench/loadgen"
@@ -44,20 +45,15 @@ def run(peer, work, **members):
 @contextmanager
 def held(peer, work, **members):
     """The load stands while the block runs; yields a list that then gets the result."""
-    process = subprocess.Popen(_command(peer, work, members), stdin=subprocess.PIPE,
-                               stdout=subprocess.PIPE)
     results = []
-    try:
+    with spawned(_command(peer, work, members), stdin=subprocess.PIPE,
+                 stdout=subprocess.PIPE) as process:
         line = process.stdout.readline()
         if not line.startswith(b"READY"):
             raise RuntimeError(f"loadgen {work} against {peer.name} did not get ready")
         yield results
         process.stdin.close()
         results.append(_result(peer, work, process.stdout.read(), process.wait(60)))
-    finally:
-        if process.poll() is None:
-            process.kill()
-            process.wait()
 
 
 @contextmanager
@@ -65,8 +61,8 @@ def staged(peer: Any, work: str, **members: object
            ) -> Iterator[tuple[dict[str, Any], Callable[[], dict[str, Any]]]]:
     """Runs a work that has stages. Yields the result of the first stage, and a function that
     runs the next stage and returns its result. The clients stay connected until the block ends."""
-    with subprocess.Popen(_command(peer, work, members), stdin=subprocess.PIPE,
-                          stdout=subprocess.PIPE, bufsize=0) as process:
+    with spawned(_command(peer, work, members), stdin=subprocess.PIPE,
+                 stdout=subprocess.PIPE, bufsize=0) as process:
         def result() -> dict[str, Any]:
             line = process.stdout.readline()
             if not line:
@@ -76,10 +72,7 @@ def staged(peer: Any, work: str, **members: object
         def next_stage() -> dict[str, Any]:
             process.stdin.write(b"\n")
             return result()
-        try:
-            yield result(), next_stage
-        finally:
-            process.kill()
+        yield result(), next_stage
 
 
 def cpu_seconds(pid):

@@ -2,6 +2,7 @@
 
 import argparse
 import datetime
+import http.client
 import json
 import os
 import platform
@@ -145,31 +146,46 @@ def parse(arguments):
     return only or (of_many if options.cluster else of_one), sizes
 
 
+def parser_for(switch, about, **options):
+    """For a benchmark with its own options, which `tools/bench SWITCH` runs."""
+    parser = argparse.ArgumentParser(prog="tools/bench", description=about, **options)
+    parser.add_argument(switch, action="store_true", required=True)
+    return parser
+
+
+def collect(rows, failures, name, produce, *arguments):
+    try:
+        for row in produce(*arguments):
+            rows.append(row)
+            show(row)
+    except (AssertionError, RuntimeError, OSError, http.client.HTTPException) as problem:
+        failures.append(f"{name}: {problem}")
+        print(f"{name:52} could not be measured: {problem}", flush=True)
+
+
+def show_and_report(rows, sizes):
+    for row in rows:
+        show(row)
+    return report(rows, [], sizes)
+
+
 def main(arguments):
     wanted, sizes = parse(arguments)
     sizes["files"] = raise_file_limit()
     loadgen.build()
     rows, failures = [], []
 
-    def collect(name, produce):
-        try:
-            for row in produce():
-                rows.append(row)
-                show(row)
-        except (AssertionError, RuntimeError, OSError) as problem:
-            failures.append(f"{name}: {problem}")
-            print(f"{name:52} could not be measured: {problem}", flush=True)
-
     for rate in RATES:
         if rate.name in wanted:
             def produce(rate=rate):
                 measure(rate, *sizes["rate-rounds"], sizes["against"])
                 return rate_rows(rate)
-            collect(rate.name, produce)
+            collect(rows, failures, rate.name, produce)
     works = RESOURCES | SCENARIOS | CLUSTERS | CLUSTER_SCENARIOS | ON_REQUEST
     for name, function in works.items():
         if name in wanted:
-            collect(name, lambda: side_by_side(function, sizes, name) if sizes["against"]
+            collect(rows, failures, name,
+                    lambda: side_by_side(function, sizes, name) if sizes["against"]
                     else function(sizes, name))
     return report(rows, failures, sizes)
 

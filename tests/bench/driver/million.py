@@ -2,11 +2,10 @@
 
 import statistics
 import time
-import urllib.request
 from collections.abc import Generator, Iterator
 from contextlib import ExitStack
 
-from harness.support.server import wait_until
+from harness.support.server import answers, wait_until
 
 from . import loadgen
 from .clusters import GROUPS, Through
@@ -74,11 +73,7 @@ def rate_rows(large: Muster, sizes: Sizes) -> Iterator[Row]:
 
 def is_ready(node: Muster) -> bool:
     assert node.running(), f"the node ended during its start:\n{node.log_tail()}"
-    try:
-        with urllib.request.urlopen(node.url("/health/ready", context=""), timeout=1):
-            return True
-    except OSError:
-        return False
+    return answers(node.url("/health/ready", context=""))
 
 
 def restart_rows(node: Muster, services: int) -> Iterator[Row]:

@@ -4,8 +4,10 @@ import os
 from collections.abc import Iterator
 from contextlib import ExitStack
 
+from harness.support.http_client import metric
+
 from . import loadgen
-from .clusters import GROUPS, Through, balanced, metric
+from .clusters import GROUPS, Through, balanced
 from .peers import Muster
 from .real_sdks import RegisteredSdks
 from .resources import Figure, Row, Sizes, checked, fresh

@@ -1,6 +1,5 @@
 """Milliseconds for a page of a search and of one config's history, one request at a time."""
 
-import argparse
 import contextlib
 import json
 import random
@@ -12,7 +11,7 @@ from collections.abc import Callable, Iterator
 from harness.support.connection import Connection
 
 from . import loadgen
-from .main import report, show
+from .main import parser_for, show_and_report
 from .peers import Muster
 from .resources import Row, checked
 
@@ -54,8 +53,7 @@ def measure(configs: int, history: int, requests: int) -> Iterator[Row]:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__)
-    parser.add_argument("--pages", action="store_true", required=True)
+    parser = parser_for("--pages", __doc__)
     parser.add_argument("--configs", type=int, default=100_000, help="default 100000")
     parser.add_argument("--history", type=int, default=1_000_000, help="rows, default 1000000")
     parser.add_argument("--requests", type=int, default=1000, help="default 1000")
@@ -64,9 +62,7 @@ def main() -> int:
         parser.error(f"all numbers are at least {PAGE_ROWS}")
     loadgen.build()
     rows = list(measure(options.configs, options.history, options.requests))
-    for row in rows:
-        show(row)
-    return report(rows, [], vars(options))
+    return show_and_report(rows, vars(options))
 
 
 if __name__ == "__main__":

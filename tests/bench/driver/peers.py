@@ -3,14 +3,14 @@
 import json
 import os
 import shutil
-import socket
 import subprocess
 import tempfile
 import urllib.request
 from pathlib import Path
 
 from clients.support.accounts import Admin
-from harness.support.server import ROOT, PortFamily, Server, wait_until
+from harness.support.http_client import fetch
+from harness.support.server import ROOT, Server, free_port, is_listening, wait_until
 
 HERE = ROOT / "tests/bench"
 LOGS = ROOT / "build/bench/logs"
@@ -66,7 +66,7 @@ class Rnacos(NacosPeer):
         it answers `true` to publishes and 404 to reads. Such a start does not count."""
         for _ in range(RNACOS_TRIES):
             self.start_once(wait)
-            if self._keeps_what_it_takes():
+            if self.is_write_visible("probe", self):
                 return self
             self.kill9()
             shutil.rmtree(self.data)
@@ -76,15 +76,14 @@ class Rnacos(NacosPeer):
     def start_once(self, wait=True):
         return super().start(wait)
 
-    def _keeps_what_it_takes(self):
-        what = "dataId=probe&group=probe"
+    def is_write_visible(self, data_id, *readers):
+        what = {"dataId": data_id, "group": "probe"}
         try:
-            with urllib.request.urlopen(self.url("/v1/cs/configs"),
-                                        f"{what}&content=x".encode(), timeout=5):
-                pass
-            with urllib.request.urlopen(self.url(f"/v1/cs/configs?{what}"), timeout=5) as read:
-                return read.read() == b"x"
-        except OSError:
+            fetch("POST", self.url("/v1/cs/configs"), form={**what, "content": "x"},
+                  timeout_s=5).ok()
+            return all(fetch("GET", each.url("/v1/cs/configs"), query=what, timeout_s=5).text == "x"
+                       for each in readers)
+        except (AssertionError, OSError):
             return False
 
     @staticmethod
@@ -97,8 +96,7 @@ class Process:
 
     def __init__(self, name):
         self.name = name
-        self._family = PortFamily()
-        self.port = self._family.port
+        self.port = free_port()
         self.folder = Path(tempfile.mkdtemp(prefix=f"muster-bench-{name}-"))
         self._process = None
 
@@ -118,11 +116,7 @@ class Process:
 
     def _open(self):
         assert self._process.poll() is None, f"{self.name} has ended; see {LOGS}"
-        try:
-            socket.create_connection(("127.0.0.1", self.port), 1).close()
-            return True
-        except OSError:
-            return False
+        return is_listening(self.port)
 
     def loadgen_addresses(self):
         return ["-http", f"127.0.0.1:{self.port}"]
@@ -138,7 +132,6 @@ class Process:
             except subprocess.TimeoutExpired:
                 self._process.kill()
                 self._process.wait()
-        self._family.release()
         shutil.rmtree(self.folder, ignore_errors=True)
 
 

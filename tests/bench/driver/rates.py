@@ -1,11 +1,11 @@
 """Requests per second of Muster beside its peers, round by round in one run."""
 
-import http.client
 import os
 import statistics
 from contextlib import ExitStack
 from dataclasses import dataclass, field
 
+from harness.support.http_client import fetch
 from harness.support.consul_target import Target
 
 from . import loadgen
@@ -79,15 +79,10 @@ RATES = [
 
 def ask(address, method, path, body):
     """One answer as nginx needs it."""
-    connection = http.client.HTTPConnection(address, timeout=10)
     headers = {"Content-Type": "application/x-www-form-urlencoded"} if body else {}
-    connection.request(method, path, body, headers)
-    answer = connection.getresponse()
-    text = answer.read().decode()
-    connection.close()
-    if answer.status != 200:
-        raise RuntimeError(f"{method} {path} answered {answer.status} {text[:200]}")
-    return {"body": text, "headers": answer.getheaders()}
+    answer = fetch(method, f"http://{address}{path}", body.encode() if body else None,
+                   headers=headers, timeout_s=10).ok()
+    return {"body": answer.text, "headers": answer.headers.items()}
 
 
 def _start(stack, rate, against=None):

@@ -3,12 +3,10 @@
 import resource
 import statistics
 import time
-import urllib.error
-import urllib.request
 from contextlib import ExitStack
 from typing import Any
 
-from harness.support.server import wait_until
+from harness.support.server import answers, wait_until
 
 from . import loadgen
 from .peers import Muster, Rnacos
@@ -125,18 +123,10 @@ def start_up(sizes, _):
             muster.stop()
             start = time.monotonic()
             muster.start(wait=False)
-            wait_until(lambda: _answers(url), 60, "an answer", pause_s=0.002)
+            wait_until(lambda: answers(url), 60, "an answer", pause_s=0.002)
             took.append(time.monotonic() - start)
     yield Row("start to first answer", statistics.median(took), "s", 0.5,
               note="10,000 configs on disk")
-
-
-def _answers(url):
-    try:
-        with urllib.request.urlopen(url, timeout=1) as answer:
-            return answer.status == 200
-    except (urllib.error.URLError, OSError):
-        return False
 
 
 def memory(sizes, _):

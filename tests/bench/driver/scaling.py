@@ -7,10 +7,11 @@ from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 
+from harness.support.http_client import metric
 from harness.support.server import Server
 
 from . import loadgen
-from .clusters import CONSUL, GROUPS, MusterCluster, Through, balanced, metric
+from .clusters import CONSUL, GROUPS, MusterCluster, Through, balanced
 from .million import INSTANCES_PER_SERVICE, missing_instances
 from .resources import KIB, Row, Sizes, checked
 

@@ -1,12 +1,11 @@
 """What the benches of Conflux and MemQuorum have in common."""
 
-import argparse
 import statistics
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from . import loadgen
-from .main import report, show
+from .main import collect, parser_for, report
 from .resources import Figure, Row, Sizes, raise_file_limit
 
 
@@ -39,19 +38,13 @@ def note_of(figure: Figure) -> str:
 
 
 def bench(switch: str, about: str | None, measure: Callable[[Sizes], Iterator[Row]]) -> int:
-    parser = argparse.ArgumentParser(prog="tools/bench", description=about)
-    parser.add_argument(switch, action="store_true", required=True)
+    parser = parser_for(switch, about)
     parser.add_argument("--rounds", type=int, default=3, help="default 3; medians are shown")
     parser.add_argument("--seconds", type=float, default=2, help="of each round, default 2")
     parser.add_argument("--connections", type=int, default=64, help="default 64")
     sizes = vars(parser.parse_args()) | {"files": raise_file_limit()}
     loadgen.build()
-    rows, failures = [], []
-    try:
-        for row in measure(sizes):
-            rows.append(row)
-            show(row)
-    except (AssertionError, RuntimeError, OSError) as problem:
-        failures.append(str(problem))
-        print(f"could not be measured: {problem}", flush=True)
+    rows: list[Row] = []
+    failures: list[str] = []
+    collect(rows, failures, switch.removeprefix("--"), measure, sizes)
     return report(rows, failures, sizes)

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 
 from apis.apollo.shared import ADMIN_TOKEN, Portal
 from harness.support.api_nodes import Node, nodes
-from harness.support.server import SDK_OFFSET, PortFamily, Server
+from harness.support.server import Server, free_port
 from harness.support.stored_bytes import total_size
 
 from . import loadgen
@@ -77,9 +77,7 @@ def load_rows(result: Figure, cpu_s: float) -> Iterator[Row]:
 def soak(sizes: Sizes, _: str) -> Iterator[Row]:
     retention = {} if sizes["default-retention"] else RETENTION
     with ExitStack() as stack:
-        ports = PortFamily()
-        stack.callback(ports.release)
-        xds, dns = ports.port, ports.port + SDK_OFFSET
+        xds, dns = free_port(), free_port()
         (node,) = stack.enter_context(nodes(
             1, {**APIS, **retention, "xds.port": xds, "dns.port": dns}, name="bench-soak"))
         server = node.server

@@ -1,6 +1,5 @@
 """Seconds that `musterctl config import` and `export` take for many configs on one node."""
 
-import argparse
 import json
 import statistics
 import sys
@@ -9,7 +8,7 @@ import time
 from harness.support.archives import unzipped, zipped
 from system.backup.shell import Shell
 
-from .main import report, show
+from .main import parser_for, show_and_report
 from .resources import Row
 
 TARGET_CONFIGS, TARGET_S = 10_000, 10
@@ -40,8 +39,7 @@ def one_round(files: dict[str, str]) -> dict[str, float]:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__)
-    parser.add_argument("--transfer", action="store_true", required=True)
+    parser = parser_for("--transfer", __doc__)
     parser.add_argument("--configs", type=int, default=TARGET_CONFIGS, help="default 10000")
     parser.add_argument("--rounds", type=int, default=3, help="default 3; medians are shown")
     options = parser.parse_args()
@@ -52,9 +50,7 @@ def main() -> int:
     rows = [Row(f"{name} of {options.configs} configs",
                 statistics.median(each[name] for each in rounds), "s", limits.get(name))
             for name in rounds[0]]
-    for row in rows:
-        show(row)
-    return report(rows, [], {"configs": options.configs, "rounds": options.rounds})
+    return show_and_report(rows, {"configs": options.configs, "rounds": options.rounds})
 
 
 if __name__ == "__main__":

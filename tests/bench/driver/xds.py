@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from clients.support import packages
-from harness.support.server import SDK_OFFSET, PortFamily
+from harness.support.server import SDK_OFFSET, free_port
 
 from . import loadgen
 from .peers import HERE, Muster, Process
@@ -23,15 +23,11 @@ CASES = (("delta", "xds-delta", 0), ("state of the world", "xds-sotw", 0),
 
 class MusterXds(Muster):
     def __init__(self) -> None:
-        self._xds = PortFamily()
-        super().__init__(settings={"xds.enabled": "true", "xds.port": self._xds.port})
+        self._xds_port = free_port()
+        super().__init__(settings={"xds.enabled": "true", "xds.port": self._xds_port})
 
     def loadgen_addresses(self) -> list[str]:
-        return ["-http", self.address, "-grpc", f"127.0.0.1:{self._xds.port}"]
-
-    def close(self) -> None:
-        super().close()
-        self._xds.release()
+        return ["-http", self.address, "-grpc", f"127.0.0.1:{self._xds_port}"]
 
 
 class GoControlPlane(Process):

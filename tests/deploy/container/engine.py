@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from deploy.container.storage import driver
+from harness.support import commands
 from harness.support.server import ROOT, wait_until
 
 IMAGE = "localhost/muster:latest"
@@ -32,10 +33,7 @@ def attempt(*command: Word, stdin: str = "") -> subprocess.CompletedProcess[str]
 
 
 def run(*command: Word, stdin: str = "") -> str:
-    done = attempt(*command, stdin=stdin)
-    assert done.returncode == 0, (f"{' '.join(map(str, command))}: exit code {done.returncode}: "
-                                  f"{done.stdout[-1500:]}{done.stderr[-1500:]}")
-    return done.stdout
+    return commands.run(*command, input=stdin, timeout_s=DEADLINE_S)
 
 
 def podman(*arguments: Word, stdin: str = "") -> str:

@@ -24,6 +24,7 @@ import pytest
 from deploy.container import engine
 from deploy.container.engine import CGROUP, IMAGE, Word, attempt, inspect, log_of, podman, run
 from deploy.container.node import Node, status
+from harness.support.commands import spawned
 from harness.support.server import ROOT, wait_until
 from system.monitoring.asking import ask
 from system.monitoring.scraping import ALERTS, PROGRAMS, finds
@@ -73,7 +74,7 @@ class Project:
         """Meanwhile runs the health checks, as Docker would."""
         # With this podman, Compose would otherwise replace containers that have not changed.
         options = ("--detach", "--pull=never", "--no-build", "--no-recreate")
-        with tempfile.TemporaryFile("w+") as output, subprocess.Popen(
+        with tempfile.TemporaryFile("w+") as output, spawned(
                 [*self.command, "up", *options, *services], stdout=output,
                 stderr=output) as process:
             def has_ended() -> bool:
@@ -81,10 +82,7 @@ class Project:
                     return process.wait(2) is not None
                 engine.is_healthy(NODES[0].container)
                 return False
-            try:
-                wait_until(has_ended, engine.DEADLINE_S, "docker compose up ends")
-            finally:
-                process.kill()
+            wait_until(has_ended, engine.DEADLINE_S, "docker compose up ends")
             output.seek(0)
             assert process.returncode == 0, output.read()
 
@@ -110,13 +108,10 @@ def docker_api(container_engine: None) -> Iterator[None]:
     os.environ.pop("DOCKER_CONTEXT", None)
     os.environ.update(DOCKER_HOST=f"unix://{socket}", DOCKER_CONFIG="/run", MUSTER_IMAGE=IMAGE,
                       MUSTER_TRACE_RATIO="1")
-    with subprocess.Popen(["podman", "system", "service", "--time=0", f"unix://{socket}"],
-                          stderr=subprocess.DEVNULL) as service:
-        try:
-            wait_until(socket.exists, engine.DEADLINE_S, "podman's socket")
-            yield
-        finally:
-            service.kill()
+    with spawned(["podman", "system", "service", "--time=0", f"unix://{socket}"],
+                 stderr=subprocess.DEVNULL):
+        wait_until(socket.exists, engine.DEADLINE_S, "podman's socket")
+        yield
 
 
 def published_addresses(model: Any) -> set[str]:

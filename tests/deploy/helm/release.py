@@ -15,7 +15,8 @@ from harness.kubernetes.api import Object, path_of
 from harness.kubernetes.control_plane import LOGS, ControlPlane
 from harness.kubernetes.pod import Image, Node
 from harness.kubernetes.volumes import read_data
-from harness.support.http_client import fetch
+from harness.support.commands import run
+from harness.support.consul_api import Api
 from harness.support.server import ROOT, wait_until
 
 CHART = ROOT / "deploy/helm/muster"
@@ -30,8 +31,7 @@ ASSIGNED_ID = 1000650000
 
 
 def server_version() -> str:
-    return subprocess.run([MUSTERD, "--version"], capture_output=True, text=True,
-                          check=True).stdout.split()[1]
+    return run(MUSTERD, "--version").split()[1]
 
 
 def images() -> dict[str, Image]:
@@ -46,10 +46,9 @@ def images() -> dict[str, Image]:
 def request(address: str, port: int, method: str, target: str, headers: dict[str, str],
             body: str | None = None) -> tuple[int, str]:
     """The status is 0 if there was no response."""
-    url = f"http://[{address}]:{port}" if ":" in address else f"http://{address}:{port}"
     try:
-        response = fetch(method, url + target, body.encode() if body else None, timeout_s=30,
-                         headers={"Content-Type": "application/x-www-form-urlencoded", **headers})
+        response = Api(port, host=address, timeout_s=30).call(method, target, body, {
+            "Content-Type": "application/x-www-form-urlencoded", **headers})
     except OSError as error:
         return 0, repr(error)
     return response.status, response.text

@@ -3,6 +3,8 @@
 import json
 import re
 
+import pytest
+
 from deploy.helm.release import CHART
 from deploy.operator.managed import Managed, resource
 from harness.kubernetes.api import ApiError, Object
@@ -21,11 +23,9 @@ RBAC = "rbac.authorization.k8s.io"
 
 
 def refusal(cluster: Managed, method: str, name: str, body: Object) -> str:
-    try:
+    with pytest.raises(ApiError) as refused:
         cluster.call(method, "musterclusters", f"{name}?dryRun=All", body)
-    except ApiError as error:
-        return str(error)
-    raise AssertionError(f"accepted: {body}")
+    return str(refused.value)
 
 
 def check_schema(cluster: Managed) -> None:

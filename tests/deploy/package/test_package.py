@@ -11,19 +11,13 @@ from pathlib import Path
 
 import pytest
 
+from harness.support.commands import run
 from harness.manual.pages import broken_links, read
 from harness.support.server import ROOT, Server
 
 UNIT = "usr/lib/systemd/system/muster.service"
 # apt upgrades a host that has this one.
 RELEASED = "0.1.0"
-
-
-def run(*command):
-    """What it prints to standard output; AssertionError if it complains."""
-    done = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False)
-    assert done.returncode == 0, f"{command[0]}: {done.stdout}{done.stderr}"
-    return done.stdout
 
 
 @pytest.fixture(scope="module")

@@ -2,6 +2,7 @@
 
 import contextlib
 import dataclasses
+import http.client
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -28,6 +29,9 @@ class Node:
     def ask(self, method: str, target: str, body: Any = None, *, token: str = "",
             headers: Mapping[str, str] | None = None) -> Response:
         return fetch(method, self.url + target, body, token=token, headers=headers)
+
+    def connect(self, timeout_s: float = MAX_WAIT_S) -> http.client.HTTPConnection:
+        return http.client.HTTPConnection("127.0.0.1", self.http_port, timeout=timeout_s)
 
 
 @contextlib.contextmanager
@@ -67,3 +71,6 @@ class SharedNodes(contextlib.ExitStack):
         """Fails unless every node stops cleanly."""
         with self:
             stop_cleanly(self._servers)
+
+
+RUNNING = SharedNodes()

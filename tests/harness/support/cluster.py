@@ -7,17 +7,15 @@
 """
 
 import contextlib
-import json
 import shutil
 import signal
-import subprocess
 import tempfile
-import urllib.error
-import urllib.request
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Self
 
+from harness.support.commands import run
+from harness.support.http_client import fetch
 from harness.support.server import Server, wait_until
 
 READY_S = 60
@@ -33,9 +31,8 @@ def member_arguments(addresses: Iterable[str]) -> list[str]:
 
 
 def sees_all_up(node: Server) -> bool:
-    with urllib.request.urlopen(node.url("/v2/core/cluster/node/list"),
-                                timeout=READY_S) as response:
-        return all(member["state"] == "UP" for member in json.load(response)["data"])
+    members = fetch("GET", node.url("/v2/core/cluster/node/list")).ok().json["data"]
+    return all(member["state"] == "UP" for member in members)
 
 
 def start_all(nodes: Sequence[Server]) -> None:
@@ -84,9 +81,8 @@ class Cluster:
         folder = Path(files.name)
         if tls:
             hosts = sorted({host for host, _, _ in network.places})
-            subprocess.run([Path(binary).with_name("musterctl"), "tls", "init", "--dir", folder,
-                            "--node", ",".join(hosts)],
-                           check=True, capture_output=True, timeout=20)
+            run(Path(binary).with_name("musterctl"), "tls", "init", "--dir", folder,
+                "--node", ",".join(hosts), timeout_s=20)
         servers = []
         for number, (host, port, wrap) in enumerate(network.places, 1):
             certificates = (f"--cluster.tls.ca={folder}/ca.crt",
@@ -162,20 +158,15 @@ class Cluster:
     def musterctl(self, asked: Server, *words: str) -> str:
         """Runs `musterctl member ...` against a node. AssertionError if it fails."""
         program = Path(asked.binary).with_name("musterctl")
-        done = subprocess.run([program, "member", "--node", asked.address, *words,
-                               "--timeout", str(MOVED_S)],
-                              capture_output=True, text=True, timeout=MOVED_S + 30,
-                              check=False)
-        assert done.returncode == 0, f"musterctl {' '.join(words)}: {done.stderr.strip()}"
-        return done.stdout
+        return run(program, "member", "--node", asked.address, *words, "--timeout", MOVED_S,
+                   timeout_s=MOVED_S + 30)
 
     def members(self, asked: Server) -> dict[str, Any]:
         """By address, as a node shows them; {} while not all groups have a leader."""
         try:
-            with urllib.request.urlopen(asked.url("/v1/cluster/members", "/muster"),
-                                        timeout=10) as answer:
-                listing = json.load(answer)
-        except (urllib.error.URLError, OSError):
+            listing = fetch("GET", asked.url("/v1/cluster/members", "/muster"),
+                            timeout_s=10).ok().json
+        except (AssertionError, OSError):
             return {}
         if listing["groupsKnown"] != listing["groups"]:
             return {}
@@ -184,16 +175,8 @@ class Cluster:
     def wait_for_members(self, asked: Server, what: str,
                          condition: Callable[[dict[str, Any]], object]) -> None:
         """An AssertionError names the members there are instead."""
-        shown: dict[str, Any] = {}
-
-        def holds() -> object:
-            nonlocal shown
-            shown = self.members(asked)
-            return condition(shown)
-        try:
-            wait_until(holds, MOVED_S, what, pause_s=0.2)
-        except AssertionError as problem:
-            raise AssertionError(f"{problem}; {asked.name} shows {shown}") from None
+        wait_until(lambda: condition(self.members(asked)), MOVED_S,
+                   lambda: f"{what}; {asked.name} shows {self.members(asked)}", pause_s=0.2)
 
     def join(self, node: Server, asked: Server) -> None:
         """Adds a node with an empty directory; returns once it serves and votes."""

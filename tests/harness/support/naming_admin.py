@@ -1,14 +1,13 @@
 """An operator's calls about services, and targets for the server's probes."""
 
 import contextlib
-import http.server
 import json
 import socket
-import threading
 from collections.abc import Iterator
 from typing import Any
 
 from harness.support.connection import Connection
+from harness.support.mock_http import MockHandler, MockServer
 from harness.support.server import Server, wait_until
 from system.monitoring.asking import ALL_METRICS, ask, value_in
 
@@ -81,15 +80,11 @@ class Port(socket.socket):
 @contextlib.contextmanager
 def web_server() -> Iterator[int]:
     """Its port. `/503` is answered 503, but 401 without the header `Key: k`."""
-    class Handler(http.server.BaseHTTPRequestHandler):
+    class Handler(MockHandler):
         def do_GET(self) -> None:  # noqa: N802
             for status in (103, int(self.path[1:]) if self.headers["Key"] == "k" else 401):
                 self.send_response_only(status)
                 self.end_headers()
 
-    with http.server.ThreadingHTTPServer((HERE, 0), Handler) as server:
-        threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
-        try:
-            yield server.server_port
-        finally:
-            server.shutdown()
+    with MockServer(Handler) as server:
+        yield server.server_port

@@ -2,10 +2,10 @@
 
 import json
 import shutil
-import subprocess
 import tempfile
 from pathlib import Path
 
+from harness.support.commands import run
 from harness.support.server import Server, wait_until
 
 MAX_WAIT_S = 120
@@ -13,11 +13,8 @@ MAX_WAIT_S = 120
 
 def musterctl(server: Server, *words: str | Path) -> str:
     with tempfile.TemporaryDirectory() as home:
-        done = subprocess.run([Path(server.binary).with_name("musterctl"), *words],
-                              capture_output=True, text=True, timeout=MAX_WAIT_S, check=False,
-                              env={"HOME": home})
-    assert done.returncode == 0, done
-    return done.stdout
+        return run(Path(server.binary).with_name("musterctl"), *words, timeout_s=MAX_WAIT_S,
+                   env={"HOME": home})
 
 
 def replace_by_backup(server: Server, *flags: str) -> None:

@@ -9,6 +9,8 @@ Environment: MUSTERD = the program (default build/release/musterd),
 MUSTER_TEST_LOGS = where logs of nodes go (default build/test-logs).
 """
 
+import atexit
+import contextlib
 import fcntl
 import os
 import random
@@ -31,14 +33,31 @@ CLUSTER_OFFSET = 1001
 
 
 def wait_until(condition, deadline_s, what, pause_s=0.02):
-    """Polls until `condition()` is true; AssertionError with `what` otherwise: a text, or
-    what tells it then."""
+    """Polls until `condition()` is true, and returns that value. AssertionError with `what`
+    otherwise: a text, or what tells it then."""
     end = time.monotonic() + deadline_s
-    while not condition():
+    while not (result := condition()):
         if time.monotonic() > end:
             awaited = what() if callable(what) else what
             raise AssertionError(f"not within {deadline_s} s: {awaited}")
         time.sleep(pause_s)
+    return result
+
+
+def is_listening(port, host="127.0.0.1", timeout_s=1):
+    try:
+        socket.create_connection((host, port), timeout_s).close()
+        return True
+    except OSError:
+        return False
+
+
+def answers(url):
+    try:
+        with urllib.request.urlopen(url, timeout=1) as answer:
+            return answer.status == 200
+    except (urllib.error.URLError, OSError):
+        return False
 
 
 def _bindable(port):
@@ -87,6 +106,13 @@ class PortFamily:
         for lock in self._locks:
             lock.close()
         self._locks = []
+
+
+def free_port() -> int:
+    """The first port of a family that stays reserved until this process ends."""
+    family = PortFamily()
+    atexit.register(family.release)
+    return family.port
 
 
 class Server:
@@ -169,22 +195,8 @@ class Server:
             raise AssertionError(f"{problem}\n{self.log_tail()}") from None
 
     def ready(self):
-        return self._answers() and self._sdk_open()
-
-    def _answers(self):
-        try:
-            with urllib.request.urlopen(
-                    self.url("/v1/console/health/readiness"), timeout=1) as answer:
-                return answer.status == 200
-        except (urllib.error.URLError, OSError):
-            return False
-
-    def _sdk_open(self):
-        try:
-            socket.create_connection((self.host, self.sdk_port), 1).close()
-            return True
-        except OSError:
-            return False
+        return (answers(self.url("/v1/console/health/readiness"))
+                and is_listening(self.sdk_port, self.host))
 
     def running(self):
         return self.process is not None and self.process.poll() is None
@@ -213,6 +225,23 @@ class Server:
     def restart(self):
         self.stop()
         return self.start()
+
+    @contextlib.contextmanager
+    def paused(self):
+        self.process.send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.process.send_signal(signal.SIGCONT)
+
+    @contextlib.contextmanager
+    def killed(self):
+        """Starts the node again after the block, for the tests that share it."""
+        self.kill9()
+        try:
+            yield
+        finally:
+            self.start()
 
     def close(self):
         """Ends the node hard and removes what this object made, but not the log."""
@@ -247,6 +276,10 @@ class Server:
 
     def log_text(self):
         return self.log_path.read_text(errors="replace") if self.log_path.exists() else ""
+
+    def wait_for_log(self, text, deadline_s=60):
+        wait_until(lambda: text in self.log_text(), deadline_s,
+                   lambda: f"{text!r} is logged:\n{self.log_tail()}")
 
     def log_tail(self, lines=30):
         return "\n".join(self.log_text().splitlines()[-lines:])

@@ -3,10 +3,8 @@
 import contextlib
 import hashlib
 import http.client
-import io
 import urllib.parse
-import zipfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
 from playwright.sync_api import Locator, expect
@@ -85,14 +83,6 @@ def listening(desk: Desk, key: Key, address: str, content: str) -> Iterator[None
                         "Long-Pulling-Timeout": "60000",
                         "Authorization": f"Bearer {desk.cluster.token}"})
         yield
-
-
-def archive(files: Mapping[str, str]) -> bytes:
-    packed = io.BytesIO()
-    with zipfile.ZipFile(packed, "w") as out:
-        for name, content in files.items():
-            out.writestr(name, content)
-    return packed.getvalue()
 
 
 def choose_archive(desk: Desk, content: bytes) -> None:

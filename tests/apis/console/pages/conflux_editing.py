@@ -20,21 +20,16 @@ def released(apis: "Products", name: str, labels: str = "") -> str:
     return apis.do("GET", path)["content"]
 
 
-def expect_refusal(desk: Desk, label: str, cause: str) -> None:
-    desk.button(label, desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text(cause)
-
-
 def a_config_is_created(desk: Desk, apis: "Products") -> None:
     desk.open(PAGE)
     desk.button("New config").click()
     expect(desk.dialog.locator(".production")).to_contain_text("acme / shop / prod")
     desk.enter({"Name": "db.txt", "Content": "size: 10\n"})
-    expect_refusal(desk, "Create and publish", "already exists")
+    desk.expect_refusal("Create and publish", "already exists")
     desk.enter({"Name": "pool.yml"})
     desk.dialog.get_by_text(desk.t("Add a schema")).click()
     desk.dialog.get_by_label("JSON Schema").fill('{"properties": {"size": {"maximum": 9}}}')
-    expect_refusal(desk, "Create and publish", "schema: at /size")
+    desk.expect_refusal("Create and publish", "schema: at /size")
     desk.enter({"Content": "size: 1\n\n\nidle: 1\n"})
     desk.inspect()
     desk.confirm("Create and publish")
@@ -53,9 +48,9 @@ def a_copy_leads_to_an_edit_that_keeps_a_concurrent_one(desk: Desk, apis: "Produ
     desk.main.get_by_role("link", name="pool.yml").click()
     desk.link("Open the source").click()
     desk.button("Edit").first.click()
-    expect_refusal(desk, "Publish", desk.t("The content has not changed."))
+    desk.expect_refusal("Publish", desk.t("The content has not changed."))
     desk.enter({"Content": "size: 10\n\n\nidle: 1\n"})
-    expect_refusal(desk, "Publish", "schema: at /size")
+    desk.expect_refusal("Publish", "schema: at /size")
     desk.enter({"Content": "size: 2\n\n\nidle: 1\n"})
     apis.do("POST", f"{CONFIGS}/pool.yml/publish", {"content": "size: 1\n\n\nidle: 2\n"})
     desk.button("Publish", desk.dialog).click()
@@ -100,9 +95,7 @@ def edits_wait_for_a_release_or_approval(desk: Desk, apis: "Products") -> None:
     desk.enter({"Name": "guarded.txt", "Content": "first"})
     desk.field("Require approval for later releases", desk.dialog).check()
     desk.confirm("Create and publish")
-    desk.button("New version").click()
-    desk.enter({"Content": "second"})
-    desk.confirm("Save without publishing")
+    desk.perform("New version", "Save without publishing", {"Content": "second"})
     assert apis.do("GET", f"{path}/versions/2")["content"] == "second"
     desk.button("Edit").first.click()
     desk.enter({"Content": "third", "Description": "please review"})

@@ -4,7 +4,6 @@ A test takes `desk` with a decorator from variants.py, or takes `browser` and st
 With MUSTER_CONSOLE_SOURCES=1, the page's files come from the sources instead of musterd.
 """
 
-import contextlib
 from collections.abc import Generator, Iterator
 
 import pytest
@@ -59,5 +58,5 @@ def desk(request: pytest.FixtureRequest, browser: Browser) -> Iterator[Desk]:
     """A new browser profile. Its teardown fails if the page had an error."""
     mode, look = request.param
     cluster = request.getfixturevalue(f"{mode}_cluster")
-    with contextlib.closing(Desk(browser, cluster, look)) as opened:
+    with Desk(browser, cluster, look) as opened:
         yield opened

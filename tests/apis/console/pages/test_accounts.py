@@ -45,9 +45,7 @@ def test_a_new_user_gets_a_role_and_permissions(desk: Desk) -> None:
     assert PASSWORD not in desk.line("curl") + desk.line("musterctl")
     desk.confirm("Add user")
     desk.link("Roles").click()
-    desk.button("Assign a role").click()
-    desk.enter({"Role": role, "User": user})
-    desk.confirm("Assign role")
+    desk.perform("Assign a role", "Assign role", {"Role": role, "User": user})
     find(desk, "Role", role)
     desk.main.get_by_role("link", name=role).click()
     desk.button("New permission").click()
@@ -112,8 +110,7 @@ def test_picked_permissions_work(desk: Desk) -> None:
                             ({"Resource": "public:*:configs/*"}, "The type configs"),
                             ({"Resource": "later:*:*"}, "The namespace later does not exist")):
         desk.enter(values)
-        desk.button("Add permission", desk.dialog).click()
-        expect(desk.dialog.get_by_role("alert")).to_contain_text(warning)
+        desk.expect_refusal("Add permission", warning)
     desk.confirm("Add permission")
     assert len(listed(desk, "permission", role=user)) == 5
 
@@ -252,9 +249,7 @@ def test_consuls_tokens_and_policies(desk: Desk) -> None:
     consul = desk.cluster.nodes[0].ports.api.but(token=CONSUL_TOKEN)
     desk.open("accounts/policies")
     expect(desk.row("global-management").get_by_role("button")).to_have_text(["Rules"])
-    desk.button("New policy").click()
-    desk.enter({"Name": policy, "Rules": 'acl = "deny"'})
-    desk.confirm("Save policy")
+    desk.perform("New policy", "Save policy", {"Name": policy, "Rules": 'acl = "deny"'})
     desk.button("Edit", desk.row(policy)).click()
     desk.expect_text(desk.field("Rules", desk.dialog), 'acl = "deny"')
     desk.enter({"Rules": 'acl = "read"\n'})
@@ -286,8 +281,7 @@ def test_consuls_tokens_and_policies(desk: Desk) -> None:
         for label in ("Show secret", "New token", "Delete"):
             expect(reader.page.get_by_role("button", name=label)).to_have_count(0)
     desk.button("Close", desk.dialog).click()
-    desk.button("Delete", desk.row(description)).click()
-    desk.confirm("Delete")
+    desk.perform("Delete", "Delete", row=description)
     assert consul.but(token=secret).call("GET", "/v1/acl/token/self").status == 403
     desk.link("Consul policies").click()
     desk.button("Delete", desk.row(policy)).click()

@@ -50,16 +50,14 @@ def test_servers_and_agents_are_shown_and_deleted(desk: Desk) -> None:
     expect(desk.row("route")).to_be_visible()
     left = desk.cluster.api("GET", MCP, {"namespaceId": space, "mcpName": "maps"})["allVersions"]
     assert [one["version"] for one in left] == ["2.0.0"], left
-    desk.button("Delete all versions").click()
-    desk.confirm("Delete")
+    desk.perform("Delete all versions", "Delete")
     expect(desk.main).to_contain_text("Nacos AiService")
 
     desk.link("Agents").click()
     desk.main.get_by_role("link", name="planner").click()
     expect(desk.row("Plan a trip")).to_contain_text("travel")
     expect(desk.row("127.0.0.1:9/a2a")).to_contain_text("JSONRPC")
-    desk.button("Delete", desk.row("1.0.0")).click()
-    desk.confirm("Delete")
+    desk.perform("Delete", "Delete", row="1.0.0")
     expect(desk.main).to_contain_text("Nacos AiService")
     assert desk.cluster.api("GET", f"{A2A}/list", {"namespaceId": space})["totalCount"] == 0
 
@@ -67,11 +65,6 @@ def test_servers_and_agents_are_shown_and_deleted(desk: Desk) -> None:
 def read_server(desk: Desk, space: str, version: str = "") -> Any:
     return desk.cluster.api("GET", MCP, {"namespaceId": space, "mcpName": "maps",
                                          "version": version})
-
-
-def is_refused(desk: Desk, label: str, reason: str) -> None:
-    desk.button(label, desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text(reason)
 
 
 @with_accounts
@@ -114,7 +107,7 @@ def test_an_edit_keeps_all_else_and_merges(desk: Desk) -> None:
     expect(desk.dialog.locator(".diff ins")).to_have_text(['"description": "mine",'])
     write("PUT", "route", "10")
     theirs = read_server(desk, space)
-    is_refused(desk, "Save", "merged into your text")
+    desk.expect_refusal("Save", "merged into your text")
     desk.confirm("Save")
     saved = read_server(desk, space)
     for result in (theirs, saved):
@@ -139,16 +132,16 @@ def test_a_stdio_server_gets_a_command_and_one_description(desk: Desk) -> None:
     desk.enter({"Description": "mine"})
     theirs = {**server, "description": "theirs", "localServerConfig": {"command": "uvx"}}
     desk.cluster.api("PUT", MCP, {"namespaceId": space, "serverSpecification": json.dumps(theirs)})
-    is_refused(desk, "Save", "merged into your text")
+    desk.expect_refusal("Save", "merged into your text")
     expect(desk.dialog.locator(".verdict")).to_contain_text("repeats the key description")
     expect(desk.field("Description", desk.dialog)).to_be_disabled()
-    is_refused(desk, "Save", "repeats the key description")
+    desk.expect_refusal("Save", "repeats the key description")
     assert read_server(desk, space)["description"] == "theirs"
     text = desk.dialog.locator("text-editor").evaluate("(editor) => editor.value")
     desk.enter({"Full definition": text.replace('"description": "theirs",', "")})
     expect(desk.field("Command", desk.dialog)).to_have_value("uvx")
     desk.confirm_without_a_response("Save")
-    is_refused(desk, "Save", "already has this content")
+    desk.expect_refusal("Save", "already has this content")
     assert read_server(desk, space)["description"] == "mine"
 
 
@@ -161,7 +154,7 @@ def test_a_server_is_created_and_gets_a_version(desk: Desk) -> None:
     desk.field("Name", desk.dialog).press_sequentially("maps")
     desk.enter({"Address": "127.0.0.1", "Port": "9"})
     desk.button("Add a tool", desk.dialog).click()
-    is_refused(desk, "Create", "Tool 1 needs a name")
+    desk.expect_refusal("Create", "Tool 1 needs a name")
     text = desk.dialog.locator("text-editor").evaluate("(editor) => editor.value")
     desk.enter({"Full definition": text.replace('"name": ""', '"name": "geocode"')})
     desk.inspect()
@@ -169,15 +162,13 @@ def test_a_server_is_created_and_gets_a_version(desk: Desk) -> None:
     expect(desk.row("127.0.0.1:9/mcp")).to_be_visible()
     desk.button("New version").click()
     desk.enter({"Version": "1.0.0"})
-    is_refused(desk, "Create", "already exists")
+    desk.expect_refusal("Create", "already exists")
     desk.enter({"Version": "2.0.0"})
     desk.confirm("Create")
     expect(desk.row("2.0.0")).to_contain_text("Latest version")
     desk.main.get_by_role("link", name="1.0.0").click()
     expect(desk.main.locator(".facts")).to_contain_text("1.0.0")
-    desk.button("Edit").click()
-    desk.enter({"Port": "10"})
-    desk.confirm("Save")
+    desk.perform("Edit", "Save", {"Port": "10"})
     for wanted, version, port in (("", "2.0.0", 9), ("1.0.0", "1.0.0", 10)):
         server = read_server(desk, space, wanted)
         assert (server["version"], server["toolSpec"]["tools"][0]["name"]) == (version, "geocode")

@@ -18,9 +18,7 @@ def edit_publish_and_roll_back(desk: Desk, portal: Portal) -> None:
         desk.main.get_by_role("link", name=name, exact=True).click()
     expect(desk.link("PRO · default")).to_have_attribute("aria-current", "page")
     desk.link("application").click()
-    desk.button("Edit as text").click()
-    desk.enter({"Content": f"timeout = 200\nodd = {HOSTILE}"})
-    desk.confirm("Save")
+    desk.perform("Edit as text", "Save", {"Content": f"timeout = 200\nodd = {HOSTILE}"})
     expect(desk.row("timeout")).to_contain_text("Item changed")
     desk.inspect()
 

@@ -1,6 +1,5 @@
 """The audit log. The task of every day that ends in it is in accounts.py."""
 
-import contextlib
 import csv
 import datetime
 import json
@@ -122,7 +121,7 @@ def test_all_members_are_searched(desk: Desk) -> None:
 
 def test_missing_members_are_named(browser: Browser) -> None:
     with (running(False, 3, {"audit.enabled": "true"}) as cluster,
-          contextlib.closing(Desk(browser, cluster, Look())) as desk):
+          Desk(browser, cluster, Look()) as desk):
         member = cluster.nodes[2]
         missing = f"The records of {member.address} are missing. The member "
         cluster.api("POST", "/nacos/v1/cs/configs", {"dataId": "a", "group": "g", "content": "x"},

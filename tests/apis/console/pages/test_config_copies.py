@@ -3,7 +3,6 @@
 import contextlib
 import json
 import re
-import tempfile
 from pathlib import Path
 
 from playwright.sync_api import Browser, expect
@@ -11,10 +10,9 @@ from playwright.sync_api import Browser, expect
 from apis.console.cluster import Cluster, running
 from apis.console.desk import Desk, Look
 from apis.console.pages.configs import CONFIG, editor, expect_found, key_of, visit
-from apis.console.pages.kubernetes_sync import write_kubeconfig
-from apis.k8s.scripted_server import ScriptedServer
+from apis.k8s.scripted_server import ScriptedServer, write_kubeconfig
 from harness.support.api_nodes import Node
-from harness.support.server import PortFamily
+from harness.support.server import free_port
 
 
 def expect_read_only(desk: Desk, content: str, words: str) -> None:
@@ -74,30 +72,25 @@ def check_datacenter(desk: Desk, there: Cluster) -> None:
     expect(desk.link("Show the datacenters")).to_be_visible()
 
 
-def test_copies_are_read_only_and_link_to_their_source(browser: Browser) -> None:
-    with contextlib.ExitStack() as stack:
-        def port() -> int:
-            ports = PortFamily()
-            stack.callback(ports.release)
-            return int(ports.port)
+def test_copies_are_read_only_and_link_to_their_source(browser: Browser,
+                                                       stack: contextlib.ExitStack,
+                                                       tmp_path: Path) -> None:
+    def linked(name: str) -> dict[str, object]:
+        return {"federation.enabled": "true", "federation.port": free_port(),
+                "muster.datacenter": name}
 
-        def linked(name: str) -> dict[str, object]:
-            return {"federation.enabled": "true", "federation.port": port(),
-                    "muster.datacenter": name}
-
-        server = stack.enter_context(ScriptedServer(configmaps=[{
-            "metadata": {"name": "orders", "annotations": {"muster.io/sync": "true"}},
-            "data": {"orders.yml": "pool: 5"}}]))
-        folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        http_port = port()
-        here = stack.enter_context(running(False, 1, {
-            **linked("east"), "conflux.enabled": "true", "shared.http-port": http_port,
-            "shared.grpc-port": port(), "k8s.sync.enabled": "true",
-            "k8s.sync.outside-cluster": "true", "k8s.sync.services": "false",
-            "k8s.sync.config-namespaces": "default=public",
-            "k8s.sync.kube-config": write_kubeconfig(folder, server)}))
-        there = stack.enter_context(running(False, 1, linked("west")))
-        desk = stack.enter_context(contextlib.closing(Desk(browser, here, Look())))
-        check_conflux(desk, Node(here.nodes[0], http_port, 0))
-        check_kubernetes(desk)
-        check_datacenter(desk, there)
+    server = stack.enter_context(ScriptedServer(configmaps=[{
+        "metadata": {"name": "orders", "annotations": {"muster.io/sync": "true"}},
+        "data": {"orders.yml": "pool: 5"}}]))
+    http_port = free_port()
+    here = stack.enter_context(running(False, 1, {
+        **linked("east"), "conflux.enabled": "true", "shared.http-port": http_port,
+        "shared.grpc-port": free_port(), "k8s.sync.enabled": "true",
+        "k8s.sync.outside-cluster": "true", "k8s.sync.services": "false",
+        "k8s.sync.config-namespaces": "default=public",
+        "k8s.sync.kube-config": write_kubeconfig(tmp_path, server)}))
+    there = stack.enter_context(running(False, 1, linked("west")))
+    desk = stack.enter_context(Desk(browser, here, Look()))
+    check_conflux(desk, Node(here.nodes[0], http_port, 0))
+    check_kubernetes(desk)
+    check_datacenter(desk, there)

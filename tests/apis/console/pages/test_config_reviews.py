@@ -1,6 +1,5 @@
 """Clones, imports and restores show what they change, and write nothing else."""
 
-import concurrent.futures
 
 from playwright.sync_api import expect
 
@@ -9,7 +8,6 @@ from apis.console.pages.config_sets import box, expect_place
 from apis.console.pages.configs import (
     CONFIG,
     NAMESPACE,
-    archive,
     choose_archive,
     expect_diff,
     expect_found,
@@ -20,6 +18,8 @@ from apis.console.pages.configs import (
     visit,
 )
 from apis.console.variants import with_accounts, without_accounts
+from harness.support.archives import zipped
+from harness.support.assertions import in_parallel
 
 
 def production_space(desk: Desk) -> str:
@@ -35,11 +35,6 @@ def overwrite(desk: Desk) -> None:
 
 def review(desk: Desk, name: str) -> None:
     desk.field("Configs to review", desk.dialog).select_option(f"orders/{name}")
-
-
-def expect_refused(desk: Desk, label: str, cause: str = "Someone else has changed") -> None:
-    desk.button(label, desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text(cause)
 
 
 @without_accounts
@@ -67,7 +62,7 @@ def test_a_clone_writes_only_what_was_reviewed(desk: Desk) -> None:
     assert "SECRET" not in desk.page.content()
     for key, content in ((live, "db=theirs\n"), (key_of(source, "db"), "db=2\n")):
         put(desk, key, content)
-        expect_refused(desk, "Clone")
+        desk.expect_refusal("Clone", "Someone else has changed")
         assert stored(desk, key_of(target, "new")) is None
     expect_diff(desk, ["db=theirs"], ["db=2"])
     desk.confirm("Clone")
@@ -83,15 +78,15 @@ def test_an_import_writes_only_what_was_reviewed(desk: Desk) -> None:
     overwrite(desk)
     # The first preview has no room for the last content.
     large = {f"orders/large-{number:02}": "x" * 90_000 for number in range(50)}
-    choose_archive(desk, archive({"orders/a": "1\n", **large, "orders/z": "last\n"}))
+    choose_archive(desk, zipped({"orders/a": "1\n", **large, "orders/z": "last\n"}))
     review(desk, "z")
     expect_diff(desk, [], ["last"])
-    choose_archive(desk, archive({"orders/db": "db=1\n", "notes.txt": "x"}))
+    choose_archive(desk, zipped({"orders/db": "db=1\n", "notes.txt": "x"}))
     expect_place(desk, f"{space} Production")
     expect_diff(desk, [], ["db=1"])
     expect(desk.field("Unrecognized files", desk.dialog)).to_have_text("notes.txt")
     key = put(desk, key_of(space, "db"), "db=theirs\n")
-    expect_refused(desk, "Import")
+    desk.expect_refusal("Import", "Someone else has changed")
     assert stored(desk, key)["content"] == "db=theirs\n"
     expect_diff(desk, ["db=theirs"], ["db=1"])
     desk.confirm("Import")
@@ -108,10 +103,10 @@ def test_a_preview_hides_what_a_writer_cannot_read(desk: Desk) -> None:
         writer.open(f"configs?namespace={space}")
         writer.button("Import").click()
         overwrite(writer)
-        choose_archive(writer, archive({"orders/db": "guess"}))
+        choose_archive(writer, zipped({"orders/db": "guess"}))
         expect(writer.dialog).to_contain_text("You are not allowed to read the current version.")
         expect(writer.dialog).to_contain_text("Will be overwritten: 1")
-        choose_archive(writer, archive({"vault/db": "guess"}))
+        choose_archive(writer, zipped({"vault/db": "guess"}))
         expect(writer.dialog).to_contain_text("no permission to write vault/db")
 
 
@@ -125,14 +120,14 @@ def test_rollbacks_and_promotions_keep_later_changes(desk: Desk) -> None:
     expect_place(desk, "Production")
     expect(desk.dialog).to_contain_text("new → old")
     put(desk, key, "new", desc="theirs")
-    expect_refused(desk, "Roll back")
+    desk.expect_refusal("Roll back", "Someone else has changed")
     put(desk, key, "gray", tag="blue")
     visit(desk, "grays", key)
     desk.button("Promote").click()
     expect_place(desk, "Production")
     desk.confirm("Publish")
     put(desk, key, "their gray", tag="blue")
-    expect_refused(desk, "Stop")
+    desk.expect_refusal("Stop", "Someone else has changed")
     assert stored(desk, key)["desc"] == "theirs"
     assert len(desk.cluster.api("GET", f"{CONFIG}/gray/list", key)) == 1
 
@@ -145,9 +140,8 @@ def test_configs_deleted_together_return_together(desk: Desk) -> None:
     def listed() -> list[dict[str, str]]:
         return desk.cluster.api("GET", f"{CONFIG}/list", {"namespaceId": space})["pageItems"]
 
-    with concurrent.futures.ThreadPoolExecutor(8) as pool:
-        list(pool.map(lambda key: desk.cluster.api(
-            "POST", CONFIG, {**key, "content": key["dataId"]}, node=0), keys))
+    in_parallel(lambda key: desk.cluster.api(
+        "POST", CONFIG, {**key, "content": key["dataId"]}, node=0), keys, threads=8)
     before = listed()
     desk.cluster.api("DELETE", f"{CONFIG}/batchDelete",
                      {"ids": ",".join(row["id"] for row in before), "srcUser": "ann"})
@@ -162,7 +156,7 @@ def test_configs_deleted_together_return_together(desk: Desk) -> None:
     desk.field("Filter these configs", desk.dialog).fill("-42")
     expect_diff(desk, [], ["app-42"])
     put(desk, keys[7], "theirs")
-    expect_refused(desk, "Restore", "Configs restored: 60 of 61.")
+    desk.expect_refusal("Restore", "Configs restored: 60 of 61.")
     expect(desk.field("Not restored", desk.dialog)).to_have_text(
         "orders/app-07: A config with this name already exists. Nothing was overwritten.")
     assert stored(desk, keys[7])["content"] == "theirs"

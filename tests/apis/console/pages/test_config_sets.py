@@ -1,6 +1,5 @@
 """Many configs at once: selecting, sorting, comparing, and restoring deleted ones."""
 
-import concurrent.futures
 import contextlib
 import hashlib
 import zipfile
@@ -26,6 +25,7 @@ from apis.console.pages.configs import (
     visit,
 )
 from apis.console.variants import daily_task, with_accounts, without_accounts
+from harness.support.assertions import in_parallel
 from harness.support.grpc_pushes import PushedConnection
 
 DELETED = "/nacos/v3/console/cs/history/deleted"
@@ -57,8 +57,7 @@ def test_sorts_selects_clones_and_deletes(desk: Desk) -> None:
 
     desk.button("Clone selected").click()
     desk.field("Target namespace", desk.dialog).select_option(target)
-    desk.button("Clone", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("orders/zone")
+    desk.expect_refusal("Clone", "orders/zone")
     desk.field("If a config already exists", desk.dialog).select_option("SKIP")
     desk.confirm("Clone")
     assert [stored(desk, key_of(target, name))["content"] for name in ("app-9", "zone")] == [
@@ -200,15 +199,13 @@ def test_long_histories_hide_no_deleted_config(desk: Desk) -> None:
         content = f"{number} " + "x" * (60_000 if number >= 201 else 0)
         desk.cluster.api("POST", CONFIG, {**key, "content": content}, node=0)
 
-    with concurrent.futures.ThreadPoolExecutor(8) as pool:
-        list(pool.map(publish, range(290)))
+    in_parallel(publish, range(290), threads=8)
     desk.open(f"configs?namespace={space}&dataId=gone")
     expect(desk.row("gone-").first).to_be_visible()
     # The table has loaded only the first page.
     desk.field("Select all").click()
     expect(desk.main).to_contain_text("Selected: 201")
-    desk.button("Delete selected").click()
-    desk.confirm("Delete")
+    desk.perform("Delete selected", "Delete")
     expect_found(desk, [])
     found = deleted(desk, "", namespaceId=space)
     assert (len(found["items"]), found["isComplete"]) == (200, False), found["isComplete"]

@@ -11,7 +11,6 @@ from apis.console.desk import HOSTILE, Desk
 from apis.console.pages.configs import (
     CONFIG,
     NAMESPACE,
-    archive,
     branch,
     choose_archive,
     edit,
@@ -27,6 +26,7 @@ from apis.console.pages.configs import (
     visit,
 )
 from apis.console.variants import daily_task, with_accounts, without_accounts
+from harness.support.archives import zipped
 from harness.support.grpc_pushes import PushedConnection
 
 SHOP = "# the shop\nserver:\n  port: 8080\n  name: 'shop'\nretries: 3\n"
@@ -179,8 +179,7 @@ def test_follows_others_and_overwrites_nothing(desk: Desk) -> None:
     desk.button("Review and publish").click()
     expect_diff(desk, ["two"], ["mine"])
     put(desk, key, "theirs\n", desc="their words")
-    desk.button("Publish", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("Nothing was overwritten")
+    desk.expect_refusal("Publish", "Nothing was overwritten")
     assert stored(desk, key)["content"] == "theirs\n"
     desk.button("Cancel", desk.dialog).click()
     desk.button("Their change").click()
@@ -257,17 +256,14 @@ def test_creates_and_clones_without_overwriting(desk: Desk) -> None:
     editor(desk).fill("[2]")
     desk.field("Data ID").fill("taken.json")
     desk.button("Review and publish").click()
-    desk.button("Publish", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("already exists")
+    desk.expect_refusal("Publish", "already exists")
     desk.button("Cancel", desk.dialog).click()
     desk.field("Data ID").fill("fresh.json")
-    desk.button("Review and publish").click()
-    desk.confirm("Publish")
+    desk.perform("Review and publish", "Publish")
     desk.button("Clone").click()
     desk.field("Target namespace", desk.dialog).select_option(space)
     desk.enter({"Data ID": "taken.json"})
-    desk.button("Clone", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("already exists")
+    desk.expect_refusal("Clone", "already exists")
     desk.field("Target namespace", desk.dialog).select_option(other)
     desk.confirm("Clone")
     copy = stored(desk, key_of(other, "taken.json"))
@@ -283,8 +279,7 @@ def test_gray_releases_by_tag_and_labels_are_ordered(desk: Desk) -> None:
         desk.field("Select clients").select_option(kind)
         for label, value in entered.items():
             desk.field(label).fill(value)
-        desk.button("Review and publish").click()
-        desk.confirm("Publish")
+        desk.perform("Review and publish", "Publish")
     expect(desk.row("1. tag_blue")).to_be_visible()
     desk.link("Edit", desk.row("2. east")).click()
     editor(desk).fill("eastern")
@@ -315,7 +310,7 @@ def test_a_listener_has_what_it_last_reported(desk: Desk) -> None:
 def test_an_import_shows_that_it_is_under_way(desk: Desk) -> None:
     desk.open(f"configs?namespace={new_space(desk)}")
     desk.button("Import").click()
-    choose_archive(desk, archive({"orders/a.yml": "a: 1"}))
+    choose_archive(desk, zipped({"orders/a.yml": "a: 1"}))
     expect_diff(desk, [], ["a: 1"])
     held: list[Route] = []
     desk.page.route("**/ui/api/call", lambda route: held.append(route), times=1)
@@ -333,9 +328,8 @@ def test_an_incomplete_import_is_reported(desk: Desk) -> None:
     put(desk, key_of(space, "b"), "mine")
     desk.open(f"configs?namespace={space}")
     desk.button("Import").click()
-    choose_archive(desk, archive({"orders/a": "1", "orders/b": "2", "orders/c": "3"}))
-    desk.button("Import", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("Writing stopped")
+    choose_archive(desk, zipped({"orders/a": "1", "orders/b": "2", "orders/c": "3"}))
+    desk.expect_refusal("Import", "Writing stopped")
     expect(desk.field("Stopped at", desk.dialog)).to_have_text("orders/b")
     with tempfile.NamedTemporaryFile(suffix=".zip") as large:
         large.truncate(23 * 2**20 + 1)
@@ -436,8 +430,8 @@ def test_a_writer_of_one_group_imports_into_it(desk: Desk) -> None:
     with desk.other(user) as writer, tempfile.TemporaryDirectory() as folder:
         writer.open("configs")
         writer.button("Import").click()
-        choose_archive(writer, archive({"orders/a": "1"}))
-        Path(folder, "in.zip").write_bytes(archive({"orders/b": "2"}))
+        choose_archive(writer, zipped({"orders/a": "1"}))
+        Path(folder, "in.zip").write_bytes(zipped({"orders/b": "2"}))
         writer.run(writer.line("musterctl"), folder=Path(folder))
         writer.confirm("Import")
         writer.button("Close", writer.dialog).click()

@@ -146,8 +146,7 @@ def test_drafts_outlive_an_expired_login(desk: Desk) -> None:
         log_in(user, PASSWORD + "2")
         own.button("Continue without a token", own.dialog).click()
         append(own, editor(own), "er")
-        own.button("Review and publish").click()
-        own.confirm("Publish")
+        own.perform("Review and publish", "Publish")
         assert stored(desk, key)["content"] == "old newer"
 
 
@@ -166,8 +165,7 @@ def test_a_dialog_keeps_its_draft(desk: Desk) -> None:
             leave()
         desk.expect_text(value, "old new")
     desk.page.route("**/ui/api/call", lambda route: route.abort())
-    desk.button("Save", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("not responding")
+    desk.expect_refusal("Save", "not responding")
     desk.page.unroute("**/ui/api/call")
     append(desk, value, "er")
     expect(desk.dialog.get_by_role("alert")).to_be_empty()
@@ -190,8 +188,7 @@ def test_two_people_keep_their_edits(desk: Desk) -> None:
     press(desk, *["Control+z"] * 5)
     desk.expect_text(editor(desk), theirs)
     press(desk, *["Control+y"] * 5)
-    desk.button("Review and publish").click()
-    desk.confirm("Publish")
+    desk.perform("Review and publish", "Publish")
     assert stored(desk, key)["content"] == theirs + "mine"
 
     visit(desk, "gray", put(desk, key, "a\nb\n"))
@@ -199,8 +196,7 @@ def test_two_people_keep_their_edits(desk: Desk) -> None:
     append(desk, editor(desk), "gray\n")
     put(desk, key, "A\nb\n")
     desk.button("Merge into my draft").click()
-    desk.button("Review and publish").click()
-    desk.confirm("Publish")
+    desk.perform("Review and publish", "Publish")
     gray = desk.cluster.api("GET", f"{CONFIG}/gray", {**key, "grayName": "beta"})
     assert gray["content"] == "A\nb\ngray\n", gray
 
@@ -231,8 +227,7 @@ def test_conflicts_are_decided_by_the_user(desk: Desk) -> None:
     desk.button("Edit").click()
     value.fill("again")
     desk.cluster.consul.call("DELETE", keys.path_of(key))
-    desk.button("Save", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("Someone else has deleted this")
+    desk.expect_refusal("Save", "Someone else has deleted this")
     desk.confirm("Save")
     assert keys.stored(desk.cluster, key)["Value"] == b"again"
 
@@ -316,16 +311,14 @@ def test_a_retry_recognizes_its_own_write(desk: Desk) -> None:
     desk.field("Rule").fill("127.0.0.2")
     desk.button("Review and publish").click()
     desk.confirm_without_a_response("Publish")
-    desk.button("Publish", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text(known)
+    desk.expect_refusal("Publish", known)
     desk.confirm("Publish")
 
     value = edit_key(desk, name, "old")
     for ending in ("e", "r"):
         append(desk, value, ending)
         desk.confirm_without_a_response("Save")
-    desk.button("Save", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text(known)
+    desk.expect_refusal("Save", known)
     desk.button("Cancel", desk.dialog).click()
     expect(desk.dialog).to_have_count(0)
     assert keys.stored(desk.cluster, name)["Value"] == b"older"

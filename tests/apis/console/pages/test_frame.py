@@ -2,7 +2,6 @@
 
 import contextlib
 import subprocess
-import tempfile
 from pathlib import Path
 
 from playwright.sync_api import Browser, expect
@@ -11,6 +10,7 @@ from apis.console.cluster import GUARDED as WITH_ACCOUNTS
 from apis.console.cluster import PASSWORD, Cluster, Node
 from apis.console.desk import Desk, Look
 from apis.console.variants import with_accounts, without_accounts
+from harness.support.commands import spawned
 from system.ldap.certificates import Authority
 from system.oidc.provider import SECRET, provider_program
 
@@ -100,7 +100,7 @@ def test_the_menu_fits_a_phone(desk: Desk) -> None:
 
 def test_the_first_user_creates_the_administrator(browser: Browser) -> None:
     with (Node(WITH_ACCOUNTS) as node,
-          contextlib.closing(Desk(browser, Cluster([node], WITH_ACCOUNTS), Look(), "")) as desk):
+          Desk(browser, Cluster([node], WITH_ACCOUNTS), Look(), "") as desk):
         desk.open()
         alert = desk.main.get_by_role("alert").last
         for first, second, said in ((PASSWORD, "other", "do not match"), ("short", "short", "8")):
@@ -117,8 +117,7 @@ def test_the_first_user_creates_the_administrator(browser: Browser) -> None:
 
 def test_strict_mode_offers_no_first_administrator(browser: Browser) -> None:
     settings = {**WITH_ACCOUNTS, "security.mode": "strict"}
-    with (Node(settings) as node,
-          contextlib.closing(Desk(browser, Cluster([node], settings), Look(), "")) as desk):
+    with Node(settings) as node, Desk(browser, Cluster([node], settings), Look(), "") as desk:
         desk.open()
         expect(desk.main).to_contain_text("Set security.initial-admin-password")
         expect(desk.button("Create administrator")).to_have_count(0)
@@ -130,37 +129,36 @@ def test_strict_mode_offers_no_first_administrator(browser: Browser) -> None:
         expect(desk.main).to_contain_text("Security mode: strict")
 
 
-def test_log_in_by_a_provider(browser: Browser) -> None:
-    with contextlib.ExitStack() as stack:
-        authority = Authority(Path(stack.enter_context(tempfile.TemporaryDirectory())), "authority")
-        certificate = authority.signs("provider", "IP:127.0.0.1")
-        node = stack.enter_context(contextlib.closing(Node(WITH_ACCOUNTS)))
-        back = f"{node.console}/nacos/v3/auth/oauth/callback/oidc"
-        provider = stack.enter_context(subprocess.Popen(
-            ["node", provider_program(), certificate, certificate.with_suffix(".key"), back],
-            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True))
-        stack.callback(provider.kill)
-        assert provider.stdout
-        settings = {"issuer-uri": provider.stdout.readline().strip(), "client-id": "muster",
-                    "client-secret": SECRET, "redirect-uri": back, "ca": authority.file}
-        node.args += [f"--core.auth.plugin.oidc.{key}={value}" for key, value in settings.items()]
-        Cluster([node.start()], {}).api("POST", "/nacos/v3/auth/user/admin", {"password": PASSWORD})
-        page = stack.enter_context(contextlib.closing(
-            browser.new_context(ignore_https_errors=True, locale="en-GB"))).new_page()
-        page.goto(node.console)
+def test_log_in_by_a_provider(browser: Browser, stack: contextlib.ExitStack,
+                              tmp_path: Path) -> None:
+    authority = Authority(tmp_path, "authority")
+    certificate = authority.signs("provider", "IP:127.0.0.1")
+    node = stack.enter_context(contextlib.closing(Node(WITH_ACCOUNTS)))
+    back = f"{node.console}/nacos/v3/auth/oauth/callback/oidc"
+    provider = stack.enter_context(spawned(
+        ["node", provider_program(), certificate, certificate.with_suffix(".key"), back],
+        stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True))
+    assert provider.stdout
+    settings = {"issuer-uri": provider.stdout.readline().strip(), "client-id": "muster",
+                "client-secret": SECRET, "redirect-uri": back, "ca": authority.file}
+    node.args += [f"--core.auth.plugin.oidc.{key}={value}" for key, value in settings.items()]
+    Cluster([node.start()], {}).api("POST", "/nacos/v3/auth/user/admin", {"password": PASSWORD})
+    page = stack.enter_context(contextlib.closing(
+        browser.new_context(ignore_https_errors=True, locale="en-GB"))).new_page()
+    page.goto(node.console)
+    page.get_by_role("link", name="Log in with single sign-on").click()
+    page.locator("[name=login]").fill("ann")
+    page.locator("[name=password]").fill("any")
+    page.get_by_role("button", name="Sign-in").click()
+    page.get_by_role("button", name="Continue").click()
+    expect(page.get_by_role("banner")).to_contain_text("oauth_oidc_ann")
+    # With a draft, single sign-on uses another tab.
+    page.goto(f"{node.console}/#/configs/new")
+    draft = page.get_by_role("textbox", name="Content")
+    draft.fill("unsaved")
+    page.context.clear_cookies(name="muster_session")
+    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    with page.context.expect_page():
         page.get_by_role("link", name="Log in with single sign-on").click()
-        page.locator("[name=login]").fill("ann")
-        page.locator("[name=password]").fill("any")
-        page.get_by_role("button", name="Sign-in").click()
-        page.get_by_role("button", name="Continue").click()
-        expect(page.get_by_role("banner")).to_contain_text("oauth_oidc_ann")
-        # With a draft, single sign-on uses another tab.
-        page.goto(f"{node.console}/#/configs/new")
-        draft = page.get_by_role("textbox", name="Content")
-        draft.fill("unsaved")
-        page.context.clear_cookies(name="muster_session")
-        page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
-        with page.context.expect_page():
-            page.get_by_role("link", name="Log in with single sign-on").click()
-        expect(page.get_by_role("dialog")).to_have_count(0)
-        Desk.expect_text(draft, "unsaved")
+    expect(page.get_by_role("dialog")).to_have_count(0)
+    Desk.expect_text(draft, "unsaved")

@@ -42,9 +42,7 @@ def test_edit_a_key_and_end_its_session(desk: Desk) -> None:
     expect(desk.main.get_by_role("table").get_by_role("link")).to_have_text([f"{folder}/"])
     named(desk, f"{folder}/").click()
     named(desk, "leader").click()
-    desk.button("Edit").click()
-    desk.enter({"Value": "a\nnew\nb\n"})
-    desk.confirm("Save")
+    desk.perform("Edit", "Save", {"Value": "a\nnew\nb\n"})
     expect(value_of(desk)).to_contain_text("new")
     now = stored(cluster, key)
     assert now["Value"] == b"a\r\nnew\r\nb\r\n", now
@@ -54,8 +52,7 @@ def test_edit_a_key_and_end_its_session(desk: Desk) -> None:
     expect(desk.main).to_contain_text("serfHealth")
     expect(desk.main.get_by_role("table").get_by_role("link")).to_have_text([key])
     desk.inspect()
-    desk.button("End session").click()
-    desk.confirm("End session")
+    desk.perform("End session", "End session")
     desk.page.go_back()
     expect(desk.main).to_contain_text(desk.t("Not locked"))
     assert cluster.consul.get(f"/v1/session/info/{session}") == []
@@ -72,14 +69,11 @@ def test_odd_keys_are_found_and_changed(desk: Desk) -> None:
     for name in plain:
         named(desk, name).click()
         expect(value_of(desk)).to_have_text(f"of {name}")
-        desk.button("Edit").click()
-        desk.enter({"Value": HOSTILE})
-        desk.confirm("Save")
+        desk.perform("Edit", "Save", {"Value": HOSTILE})
         assert stored(cluster, folder + name)["Value"] == HOSTILE.encode()
         desk.page.go_back()
     named(desk, "(the folder's own key)").click()
-    desk.button("Delete key").click()
-    desk.confirm("Delete")
+    desk.perform("Delete key", "Delete")
     assert len(cluster.consul.get(f"{path_of(folder)}?keys")) == len(plain) + 2
 
     # A request for these would be sent on to other keys.
@@ -92,8 +86,7 @@ def test_odd_keys_are_found_and_changed(desk: Desk) -> None:
     desk.open(f"kv?folder={folder}")
     desk.button("New key").click()
     desk.enter({"Name": f"{folder}a/../b"})
-    desk.button("Create", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("two dots")
+    desk.expect_refusal("Create", "two dots")
 
 
 @without_accounts
@@ -107,9 +100,7 @@ def test_values_are_not_damaged(desk: Desk) -> None:
     assert saved.value.path().read_bytes() == binary
     expect(desk.button("Edit")).to_have_count(0)
     open_key(desk, f"{folder}/mixed")
-    desk.button("Edit").click()
-    desk.enter({"Value": "a\nx\nb\nc\nd"})
-    desk.confirm("Save")
+    desk.perform("Edit", "Save", {"Value": "a\nx\nb\nc\nd"})
     assert stored(cluster, f"{folder}/mixed")["Value"] == "\ufeffa\nx\r\nb\r\nc\rd".encode()
 
 
@@ -122,8 +113,7 @@ def test_concurrent_changes_are_not_overwritten(desk: Desk) -> None:
     desk.button("New key").click()
     desk.enter({"Name": key, "Value": "mine"})
     cluster.consul.put(path_of(key), "theirs")
-    desk.button("Create", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("key already exists")
+    desk.expect_refusal("Create", "key already exists")
     desk.enter({"Name": f"{key}2"})
     desk.confirm("Create")
     expect(value_of(desk)).to_have_text("mine")
@@ -147,8 +137,7 @@ def test_a_large_folder_is_searched_and_deleted(desk: Desk) -> None:
     assert desk.main.get_by_role("row").count() < 60
     desk.field("Name begins with").fill("199")
     expect(desk.main).to_contain_text("Rows: 10")
-    desk.button("Delete folder").click()
-    desk.confirm("Delete")
+    desk.perform("Delete folder", "Delete")
     assert cluster.consul.get(f"{path_of(name)}?keys") == [f"{name}-beside"]
 
 
@@ -180,8 +169,7 @@ def test_invalid_values_are_saved_only_on_request(desk: Desk) -> None:
     expect(desk.dialog.get_by_role("status")).to_be_empty()
     desk.field("Syntax", desk.dialog).select_option("")
     desk.enter({"Value": '{"dark": tru'})
-    desk.button("Save", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("The text was not saved")
+    desk.expect_refusal("Save", "The text was not saved")
     expect(desk.dialog.get_by_role("status")).to_contain_text("Syntax error in line 1")
     desk.inspect()
     assert stored(cluster, key)["Value"] == b'{"dark": true}'

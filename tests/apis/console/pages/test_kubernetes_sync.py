@@ -1,24 +1,18 @@
 """The page of the Kubernetes sync, and imported instances on the service pages."""
 
 import contextlib
-import tempfile
 from pathlib import Path
 
 from playwright.sync_api import Browser, expect
 
 from apis.console.cluster import running
 from apis.console.desk import HOSTILE, Desk, Look
-from apis.console.pages.kubernetes_sync import write_kubeconfig
-from apis.k8s.scripted_server import ScriptedServer
+from apis.k8s.objects import service
+from apis.k8s.scripted_server import ScriptedServer, write_kubeconfig
 from harness.kubernetes.api import Object
 
 # With the slice of `web`, that is one more than the status lists.
 SLICES_OF_MANY = 200
-
-
-def service(name: str, annotations: dict[str, str] | None = None) -> Object:
-    return {"metadata": {"name": name, "annotations": annotations or {}},
-            "spec": {"clusterIP": "None", "ports": [{"name": "http", "port": 80}]}}
 
 
 def endpoint_slice(of: str, number: int, is_ready: bool = True) -> Object:
@@ -57,8 +51,7 @@ def check_instance(desk: Desk, server: ScriptedServer) -> None:
         expect(desk.main).to_contain_text(shown)
     server.send("endpointslices", "MODIFIED", endpoint_slice("web", 0, is_ready=False))
     expect(desk.main).to_contain_text("Unhealthy")
-    desk.button("Take offline").click()
-    desk.confirm("Take offline")
+    desk.perform("Take offline", "Take offline")
     expect(desk.button("Bring online")).to_be_visible()
     expect(desk.button("Remove instance")).to_be_hidden()
 
@@ -92,21 +85,20 @@ def check_former_cluster(desk: Desk, server: ScriptedServer) -> None:
     expect(desk.button("Remove imports")).to_have_count(0)
 
 
-def test_imports_are_shown_and_pruned(browser: Browser) -> None:
-    with contextlib.ExitStack() as stack:
-        server = stack.enter_context(ScriptedServer(
-            services=[service("web"), service("many"), service("odd", {"muster.io/weight": "x"})],
-            endpointslices=[endpoint_slice("web", 0), endpoint_slice("odd", 0)]))
-        server.replies.append(("services?limit", (500, {"message": HOSTILE}, {})))
-        folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        settings = {"k8s.sync.enabled": "true", "k8s.sync.outside-cluster": "true",
-                    "k8s.sync.kube-config": write_kubeconfig(folder, server)}
-        cluster = stack.enter_context(running(True, 1, settings))
-        desk = stack.enter_context(contextlib.closing(Desk(browser, cluster, Look())))
-        cluster.add_user("guest", {})
-        with desk.other("guest") as guest:
-            guest.open("k8s")
-            expect(guest.main).to_contain_text("You do not have permission to do this.")
-        desk.open()
-        for check in (check_status, check_instance, check_held_removals, check_former_cluster):
-            check(desk, server)
+def test_imports_are_shown_and_pruned(browser: Browser, stack: contextlib.ExitStack,
+                                      tmp_path: Path) -> None:
+    server = stack.enter_context(ScriptedServer(
+        services=[service("web"), service("many"), service("odd", {"muster.io/weight": "x"})],
+        endpointslices=[endpoint_slice("web", 0), endpoint_slice("odd", 0)]))
+    server.replies.append(("services?limit", (500, {"message": HOSTILE}, {})))
+    settings = {"k8s.sync.enabled": "true", "k8s.sync.outside-cluster": "true",
+                "k8s.sync.kube-config": write_kubeconfig(tmp_path, server)}
+    cluster = stack.enter_context(running(True, 1, settings))
+    desk = stack.enter_context(Desk(browser, cluster, Look()))
+    cluster.add_user("guest", {})
+    with desk.other("guest") as guest:
+        guest.open("k8s")
+        expect(guest.main).to_contain_text("You do not have permission to do this.")
+    desk.open()
+    for check in (check_status, check_instance, check_held_removals, check_former_cluster):
+        check(desk, server)

@@ -35,11 +35,9 @@ def test_a_lock_is_listed_and_released(desk: Desk) -> None:
     expect(desk.dialog).to_contain_text(space)
     desk.cluster.api("DELETE", LOCK, {**report, "owner": "host-1"})
     acquire(desk, space, "report", "host-2")
-    desk.button("Unlock", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("held by 'host-2'")
+    desk.expect_refusal("Unlock", "held by 'host-2'")
     desk.button("Cancel", desk.dialog).click()
-    desk.button("Unlock", desk.row("host-2")).click()
-    desk.confirm("Unlock")
+    desk.perform("Unlock", "Unlock", row="host-2")
     expect(desk.row("report")).to_have_count(0)
     assert desk.cluster.api("GET", LOCK, report)["state"] == "free"
 

@@ -1,6 +1,5 @@
 """Long lists cost the browser what is in sight. How fast they are: tools/bench --console."""
 
-import contextlib
 import os
 
 from playwright.sync_api import Browser, expect
@@ -60,5 +59,5 @@ def test_long_lists_of_configs_and_services_scroll(browser: Browser) -> None:
     with running(False, 1) as cluster:
         crowd.fill(cluster.nodes[0], COUNT)
         for list_of in (("configs", "Configs", "Data ID"), ("services", "Services", "Name")):
-            with contextlib.closing(Desk(browser, cluster, Look())) as desk:
+            with Desk(browser, cluster, Look()) as desk:
                 scroll_through(desk, *list_of)

@@ -76,7 +76,7 @@ def test_drain_and_reactivate_a_member(desk: Desk) -> None:
 def test_a_fourth_node_joins_and_leaves(browser: Browser) -> None:
     with (running(is_guarded=False) as cluster,
           contextlib.closing(Node({**cluster.settings, "muster.zone": "east"})) as fourth,
-          contextlib.closing(Desk(browser, cluster, Look())) as desk):
+          Desk(browser, cluster, Look()) as desk):
         address = fourth.address
         desk.open("cluster")
         desk.button("Add a node").click()
@@ -163,14 +163,13 @@ def test_many_partitions_fit_the_screen(desk: Desk) -> None:
 
 def test_a_standalone_node(browser: Browser) -> None:
     with (running(is_guarded=False, size=1) as cluster,
-          contextlib.closing(Desk(browser, cluster, Look(width=390))) as desk):
+          Desk(browser, cluster, Look(width=390)) as desk):
         desk.open("cluster")
         expect(desk.main).to_contain_text(f"--join {cluster.nodes[0].address}")
         expect(desk.main.get_by_role("button")).to_have_count(0)
         desk.inspect()
         desk.open("accounts")
-        desk.button("Create administrator").click()
-        desk.enter({"Password": "First-admin-1", "Confirm password": "First-admin-1"})
-        desk.confirm("Create administrator")
+        desk.perform("Create administrator", "Create administrator",
+                     {"Password": "First-admin-1", "Confirm password": "First-admin-1"})
         expect(desk.row("nacos")).to_be_visible()
         expect(desk.button("Create administrator")).to_have_count(0)

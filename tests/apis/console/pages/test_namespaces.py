@@ -64,7 +64,6 @@ def test_the_chosen_namespace_persists(desk: Desk) -> None:
     expect(desk.page).to_have_url(re.compile(rf"#/configs\?.*namespace={second}"))
     desk.open("namespaces")
     for space in (first, second):
-        desk.button("Delete", desk.row(space)).click()
-        desk.confirm("Delete")
+        desk.perform("Delete", "Delete", row=space)
     desk.link("Services", nav).click()
     expect(desk.field("Namespace")).to_have_value("public")

@@ -41,8 +41,7 @@ def test_find_a_failing_node_and_deregister_it(desk: Desk) -> None:
     expect(desk.main).not_to_contain_text("consul.tags")
     desk.inspect()
     desk.main.get_by_role("link", name=failing).last.click()
-    desk.button("Deregister node").click()
-    desk.confirm("Deregister")
+    desk.perform("Deregister node", "Deregister")
     expect(desk.row(fine)).to_be_visible()
     expect(desk.row(failing)).to_have_count(0)
     assert cluster.consul.get(f"/v1/catalog/node/{failing}") is None
@@ -63,6 +62,5 @@ def test_nodes_need_a_token_and_permissions(desk: Desk) -> None:
         expect(reader.button("Deregister")).to_have_count(0)
         cluster.api("POST", "/nacos/v3/auth/permission",
                     {"role": name, "resource": "consul/catalog", "action": "w"})
-        reader.button("Deregister", reader.row(name)).click()
-        reader.confirm("Deregister")
+        reader.perform("Deregister", "Deregister", row=name)
         expect(reader.row(name)).to_have_count(0)

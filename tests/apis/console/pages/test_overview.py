@@ -1,6 +1,5 @@
 """The cluster at a glance, also when it is in trouble."""
 
-import contextlib
 import os
 import re
 from unittest import mock
@@ -41,7 +40,7 @@ def test_a_healthy_cluster_is_shown(desk: Desk) -> None:
 
 
 def test_problems_are_shown_while_they_last(browser: Browser) -> None:
-    with running(False) as cluster, contextlib.closing(Desk(browser, cluster, Look())) as desk:
+    with running(False) as cluster, Desk(browser, cluster, Look()) as desk:
         first, second, third = cluster.nodes
         desk.open()
         status = desk.main.get_by_role("status")
@@ -80,7 +79,7 @@ def test_warnings_of_nodes_are_shown_as_text(browser: Browser) -> None:
     """The image's entrypoint sets this variable, and the warning quotes it."""
     with (mock.patch.dict(os.environ, CONTAINER_TEMPORARY_STORAGE="in <b>memory</b>"),
           running(False, 1) as cluster,
-          contextlib.closing(Desk(browser, cluster, Look())) as desk):
+          Desk(browser, cluster, Look()) as desk):
         desk.open()
         status = desk.main.get_by_role("status")
         expect(status).to_contain_text("Warning: the data directory")

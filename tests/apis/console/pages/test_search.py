@@ -28,11 +28,6 @@ def hits(desk: Desk, title: str) -> Locator:
     return results.get_by_role("group", name=desk.t(title), exact=True).get_by_role("option")
 
 
-def publish(desk: Desk, space: str, group: str, name: str) -> None:
-    desk.cluster.api("POST", "/nacos/v3/admin/cs/config",
-                     {"namespaceId": space, "groupName": group, "dataId": name, "content": "x"})
-
-
 def register(desk: Desk, group: str, name: str, **more: str) -> None:
     desk.cluster.api("POST", "/nacos/v3/admin/ns/instance", {
         "groupName": group, "serviceName": name, "ip": "127.0.0.1", "port": 9,
@@ -53,7 +48,7 @@ def test_find_anything_by_keyboard(desk: Desk) -> None:
     desk.cluster.consul.put(f"/v1/kv/{word}-<img src=x>".replace(" ", "%20"), "x")
     register(desk, "SEARCH", f"the-{word}")
     for name in (f"a-{word}", word):
-        publish(desk, "public", "SEARCH", name)
+        put(desk, key_of("public", name, "SEARCH"), "x")
     desk.open("namespaces")
     keys = desk.page.keyboard
     keys.press("Control+k")
@@ -83,9 +78,9 @@ def test_find_anything_by_keyboard(desk: Desk) -> None:
 def test_all_namespaces_are_searched_in_any_case(desk: Desk) -> None:
     word, spaces = desk.name("Straw"), [desk.name("zone") for _ in range(12)]
     for space in spaces:
-        publish(desk, space, "SEARCH", "hay")
+        put(desk, key_of(space, "hay", "SEARCH"), "x")
     for number in range(8):
-        publish(desk, spaces[-1], "SEARCH", f"{word}.{number}")
+        put(desk, key_of(spaces[-1], f"{word}.{number}", "SEARCH"), "x")
         register(desk, "SEARCH", f"{word}.{number}", namespaceId=spaces[-2])
     desk.open("namespaces")
     targets = calls_of(desk)
@@ -133,7 +128,7 @@ def test_finds_addresses_and_applications(desk: Desk) -> None:
 @without_accounts
 def test_finds_namespaces_that_were_never_created(desk: Desk) -> None:
     with_config, with_service, name = desk.name("prdo"), desk.name("stgae"), desk.name("lost")
-    publish(desk, with_config, "SEARCH", name)
+    put(desk, key_of(with_config, name, "SEARCH"), "x")
     register(desk, "SEARCH", name, namespaceId=with_service)
     assert with_config not in str(desk.cluster.api("GET", f"{NAMESPACE}/list"))
     desk.open(f"configs?namespace=*&dataId={name}")
@@ -143,8 +138,7 @@ def test_finds_namespaces_that_were_never_created(desk: Desk) -> None:
     expect(desk.row(name)).to_be_visible()
     desk.open("namespaces")
     expect(desk.row(with_config)).to_contain_text("Not created")
-    desk.button("Create", desk.row(with_config)).click()
-    desk.confirm("Create")
+    desk.perform("Create", "Create", row=with_config)
     assert desk.cluster.api("GET", NAMESPACE, {"namespaceId": with_config})["configCount"] == 1
 
 
@@ -154,7 +148,7 @@ def test_only_what_the_user_can_read_is_found(desk: Desk) -> None:
     desk.cluster.consul.put(f"/v1/kv/{word}", "x")
     for group in ("MINE", "THEIRS"):
         register(desk, group, word)
-        publish(desk, "public", group, word)
+        put(desk, key_of("public", word, group), "x")
     desk.cluster.add_user(user, {"public:MINE:*": "r"})
     with desk.other(user) as own:
         own.open("accounts")
@@ -172,7 +166,7 @@ def test_ignoring_case_widens_no_permission(desk: Desk) -> None:
     space, own, user = desk.name("hidden"), desk.name("own"), desk.name("narrow")
     for group, name in (("team", "app-Db"), ("team", "APP-db"), ("TEAM", "app-db")):
         put(desk, key_of(space, name, group), "x", appName=space)
-    publish(desk, own, "team", "a")
+    put(desk, key_of(own, "a", "team"), "x")
     register(desk, "team", "vault", namespaceId=space, ip="127.0.0.78")
     desk.cluster.add_user(user, {f"{space}:team*:config/app*": "r", f"{own}:*:*": "r"})
     login = {"Authorization": f"Bearer {desk.cluster.log_in(user)}"}

@@ -1,8 +1,6 @@
 """Health checkers, and edits of metadata that overlap with someone else's."""
 
-import http.server
 import json
-import threading
 from typing import Any
 
 from playwright.sync_api import expect
@@ -11,7 +9,6 @@ from apis.console.desk import Desk
 from apis.console.pages.services import (
     ADMIN,
     CONSOLE,
-    HERE,
     await_instance,
     make_service,
     place,
@@ -19,9 +16,10 @@ from apis.console.pages.services import (
     register,
 )
 from apis.console.variants import without_accounts
+from harness.support.mock_http import MockHandler, MockServer
 
 
-class NeedsHeader(http.server.BaseHTTPRequestHandler):
+class NeedsHeader(MockHandler):
     def do_GET(self) -> None:
         is_expected = (self.path, self.headers["X-Key"]) == ("/ready", "hush")
         self.send_response_only(204 if is_expected else 503)
@@ -32,11 +30,6 @@ def stored(desk: Desk, name: str) -> Any:
     return desk.cluster.api("GET", f"{CONSOLE}/service", {"serviceName": name})
 
 
-def save_is_refused(desk: Desk, reason: str) -> None:
-    desk.button("Save", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text(reason)
-
-
 @without_accounts
 def test_a_health_checker_is_set(desk: Desk) -> None:
     cluster, name = desk.cluster, desk.name("probed")
@@ -44,13 +37,12 @@ def test_a_health_checker_is_set(desk: Desk) -> None:
     desk.open(f"services/service?name={name}")
     desk.button("Edit checker").click()
     desk.field("Check type", desk.dialog).select_option("HTTP")
-    with http.server.HTTPServer((HERE, 0), NeedsHeader) as target:
-        threading.Thread(target=target.serve_forever, args=(0.05,), daemon=True).start()
+    with MockServer(NeedsHeader) as target:
         port = target.server_port
         desk.enter(
             {"Port": str(port), "Path": "/ready", "Headers": "hush", "Expected status": "204"}
         )
-        save_is_refused(desk, "headers must have the form")
+        desk.expect_refusal("Save", "headers must have the form")
         desk.enter({"Headers": "X-Key:hush"})
         assert "hush" not in desk.line("curl")
         desk.inspect()
@@ -68,10 +60,9 @@ def test_a_health_checker_is_set(desk: Desk) -> None:
         )
         with probed(cluster, name, port):
             await_instance(cluster, name, port, healthy=False)
-            save_is_refused(desk, "someone else has changed this")
+            desk.expect_refusal("Save", "someone else has changed this")
             desk.confirm("Save")
             await_instance(cluster, name, port, healthy=True)
-        target.shutdown()
     expect(desk.row("HTTP /ready")).to_contain_text(str(port))
     desk.button("Edit checker").click()
     desk.field("Check type", desk.dialog).select_option("MYSQL")
@@ -99,7 +90,7 @@ def test_metadata_edits_are_merged(desk: Desk) -> None:
         cluster.api(
             "PUT", f"{ADMIN}/{path}", {**place(name, 8080), "metadata": "a=1,z=theirs", number: 0.5}
         )
-        save_is_refused(desk, "merged into your text")
+        desk.expect_refusal("Save", "merged into your text")
         desk.confirm("Save")
     service = stored(desk, name)
     assert (service["metadata"], service["protectThreshold"]) == (merged, 0.5), service

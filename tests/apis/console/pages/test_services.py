@@ -1,11 +1,9 @@
 """Services and their instances, through both APIs."""
 
 import contextlib
-import http.server
 import json
 import re
 import socket
-import threading
 from typing import Any
 
 from playwright.sync_api import expect
@@ -24,6 +22,7 @@ from apis.console.pages.services import (
     register,
 )
 from apis.console.variants import daily_task, with_accounts, without_accounts
+from harness.support.consul_target import Target
 from harness.support.server import wait_until
 
 
@@ -123,8 +122,7 @@ def test_hostile_texts_stay_texts(desk: Desk) -> None:
     for wrong, why in (("only=this", "not remove it"), (f"{typed}\nno sign", "Line 6"),
                        (f"{typed}\n__proto__=1", "twice"), ('{"a":', "JSON")):
         desk.enter({"Metadata": wrong})
-        desk.button("Save", desk.dialog).click()
-        expect(desk.dialog.get_by_role("alert")).to_contain_text(why)
+        desk.expect_refusal("Save", why)
     desk.enter({"Metadata": f'{typed}\nnote="a\\nb"'})
     desk.confirm("Save")
     await_instance(cluster, name, 8080, metadata={**odd, "note": "a\nb"})
@@ -135,17 +133,14 @@ def test_a_service_is_created_changed_and_deleted(desk: Desk) -> None:
     cluster, name = desk.cluster, desk.name("billing")
     key = {"serviceName": name, "groupName": "SHOP"}
     desk.open("services")
-    desk.button("New service").click()
-    desk.enter({"Name": name, "Group": "SHOP", "Metadata": '{"team": "a"}'})
-    desk.confirm("Create")
+    desk.perform("New service", "Create",
+                 {"Name": name, "Group": "SHOP", "Metadata": '{"team": "a"}'})
     expect(desk.main.locator("pre")).to_have_text("a")
     selector = {"type": "label", "expression": "CONSUMER.label.a = PROVIDER.label.a"}
     cluster.api("PUT", f"{ADMIN}/service",
                 {**key, "selector": json.dumps(selector), "metadata": "team=b"}, node=0)
     expect(desk.main.locator("pre")).to_have_text("b")
-    desk.button("Edit service").click()
-    desk.enter({"Protect threshold": "0.25"})
-    desk.confirm("Save")
+    desk.perform("Edit service", "Save", {"Protect threshold": "0.25"})
     expect(desk.main).to_contain_text("0.25")
     stored = cluster.api("GET", f"{CONSOLE}/service", {**key, "overview": "true"}, node=0)
     assert (stored["selector"], stored["metadata"], stored["ephemeral"]) == (
@@ -157,10 +152,8 @@ def test_a_service_is_created_changed_and_deleted(desk: Desk) -> None:
     expect(desk.row(":8080")).to_contain_text("NacosHeartbeats")
     expect(desk.button("Delete service")).to_have_count(0)
     named(desk, f"{HERE}:8080").click()
-    desk.button("Remove instance").click()
-    desk.confirm("Remove")
-    desk.button("Delete service").click()
-    desk.confirm("Delete")
+    desk.perform("Remove instance", "Remove")
+    desk.perform("Delete service", "Delete")
     expect(desk.main.get_by_role("heading", level=1)).to_have_text("Services")
     assert cluster.ask("GET", f"{CONSOLE}/service", key, node=0)[0] == 404
 
@@ -192,16 +185,15 @@ def test_each_node_shows_the_last_probe(desk: Desk) -> None:
         last = json.loads(text)["data"]["last"] if status == 200 else None
         return last is not None and all(last[member] == wanted[member] for member in wanted)
 
-    with http.server.HTTPServer((HERE, 0), Ailing) as target, contextlib.ExitStack() as stack:
-        threading.Thread(target=target.serve_forever, args=(0.05,), daemon=True).start()
-        stack.callback(target.shutdown)
+    with Target() as target, contextlib.ExitStack() as stack:
+        target.status = 503
         port = target.server_port
         stack.enter_context(probed(cluster, name, port))
         wait_until(lambda: all(reports(node, passed=False, cause="status", number=503, port=port)
                                for node in range(3)), MAX_WAIT_S, "all tell of the status")
         open_instance(desk, name, port)
         expect(desk.main).to_contain_text("unexpected status 503")
-        Ailing.status = 200
+        target.status = 200
         expect(desk.main.get_by_text("Passing", exact=True)).to_be_visible()
         assert reports(0, passed=True, cause="")
     assert cluster.ask("GET", f"{ADMIN}/instance/probe", place(name, port))[0] == 404
@@ -218,14 +210,6 @@ def test_maintenance_is_left_to_consul(desk: Desk) -> None:
     expect(desk.main).to_contain_text("new disks")
     expect(desk.main.get_by_text("Maintenance", exact=True)).to_be_visible()
     expect(desk.main.get_by_role("button")).to_have_text(["Edit"])
-
-
-class Ailing(http.server.BaseHTTPRequestHandler):
-    status = 503
-
-    def do_GET(self) -> None:
-        self.send_response_only(self.status)
-        self.end_headers()
 
 
 @without_accounts

@@ -16,7 +16,7 @@ from apis.console.pages import conflux_editing
 from apis.console.routes import ask
 from harness.support.consul_api import Api
 from harness.support.http_client import Response
-from harness.support.server import SDK_OFFSET, PortFamily, wait_until
+from harness.support.server import SDK_OFFSET, free_port, wait_until
 
 PLACE = "tenant=acme&app=shop&env=prod"
 CONFIG = "/api/v1/configs/acme/shop/prod/db.txt"
@@ -60,14 +60,11 @@ class Products:
 
 @contextlib.contextmanager
 def products(is_guarded: bool, more: dict[str, object] | None = None) -> Iterator[Products]:
-    ports = PortFamily()
+    port = free_port()
     settings = {"conflux.enabled": "true", "memquorum.enabled": "true", **(more or {}),
-                "shared.http-port": ports.port, "shared.grpc-port": ports.port + SDK_OFFSET}
-    try:
-        with running(is_guarded, 1, settings) as cluster:
-            yield Products(cluster, ports.port)
-    finally:
-        ports.release()
+                "shared.http-port": port, "shared.grpc-port": port + SDK_OFFSET}
+    with running(is_guarded, 1, settings) as cluster:
+        yield Products(cluster, port)
 
 
 def rows(desk: Desk, table: str) -> Locator:
@@ -96,8 +93,7 @@ def versions_are_compared_and_released(desk: Desk, at: Products) -> None:
     expect(desk.dialog).to_contain_text("acme / shop / prod")
     expect(desk.dialog.locator("ins").first).to_contain_text("pool = 20")
     desk.enter({"Canary labels": "region"})
-    desk.button("Publish", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("name=value")
+    desk.expect_refusal("Publish", "name=value")
     desk.enter({"Canary labels": "region=eu, tier=gold"})
     desk.inspect()
     assert f":{at.port}/api/v1/configs/" in desk.line("curl")
@@ -118,12 +114,10 @@ def versions_are_compared_and_released(desk: Desk, at: Products) -> None:
     desk.button("Remove rule", desk.row("region=eu")).click()
     at.do("POST", f"{CONFIG}/publish",
           {"version_id": 2, "strategy": {"type": "canary", "canary_labels": {"dc": "b"}}})
-    desk.button("Remove rule", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("revision")
+    desk.expect_refusal("Remove rule", "revision")
     desk.button("Cancel", desk.dialog).click()
     expect(rows(desk, "Release rules")).to_have_count(3)
-    desk.button("Remove rule", desk.row("region=eu")).click()
-    desk.confirm("Remove rule")
+    desk.perform("Remove rule", "Remove rule", row="region=eu")
     expect(desk.main.get_by_role("status")).to_have_text(by_default)
     assert (at.fetched("region=eu&tier=gold"), at.fetched("dc=b")) == (1, 2)
 
@@ -157,8 +151,7 @@ def keys_are_set_and_deleted(desk: Desk, at: Products) -> None:
     desk.button("Set a key").click()
     expect(desk.dialog).to_contain_text(user)
     desk.enter({"Key": "k" * 1025, "Value": HOSTILE})
-    desk.button("Save", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("1024")
+    desk.expect_refusal("Save", "1024")
     expect(desk.dialog.get_by_role("alert")).not_to_contain_text("{")
     desk.enter({"Key": HOSTILE})
     assert f":{at.port}{MEMORY}/" in desk.line("curl")
@@ -172,8 +165,7 @@ def keys_are_set_and_deleted(desk: Desk, at: Products) -> None:
     assert at.do("POST", f"{MEMORY}/get", {"userId": user, "key": HOSTILE})["value"] == "pears"
     desk.field("Key pattern").fill("cart:*")
     expect(rows(desk, "Keys")).to_have_count(1)
-    desk.button("Delete").click()
-    desk.confirm("Delete")
+    desk.perform("Delete", "Delete")
     expect(rows(desk, "Keys")).to_have_count(0)
     assert at.do("POST", f"{MEMORY}/list", {"userId": user})["keys"] == [HOSTILE]
     desk.link("Shards").click()
@@ -187,7 +179,7 @@ def test_both_apis_without_accounts(browser: Browser) -> None:
     with tempfile.NamedTemporaryFile("wb", buffering=0) as keys:
         keys.write(b"main: " + base64.b64encode(os.urandom(32)))
         with (products(False, {"conflux.encryption.key-file": keys.name}) as at,
-              contextlib.closing(Desk(browser, at.cluster, Look("zh", 390, "dark"))) as desk):
+              Desk(browser, at.cluster, Look("zh", 390, "dark")) as desk):
             versions_are_compared_and_released(desk, at)
             encrypted_content_is_shown_on_request(desk, at)
             conflux_editing.a_config_is_created(desk, at)
@@ -204,8 +196,7 @@ def proposals_need_a_second_person(desk: Desk, at: Products, developer: str) -> 
     desk.enter({"Comment": "more connections"})
     desk.confirm("Request approval")
     desk.button("Approve", desk.row("more connections")).click()
-    desk.button("Approve", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("proposer")
+    desk.expect_refusal("Approve", "proposer")
     desk.button("Cancel", desk.dialog).click()
     assert at.fetched() == 1
     for comment in ("unwanted", "outdated"):
@@ -213,9 +204,7 @@ def proposals_need_a_second_person(desk: Desk, at: Products, developer: str) -> 
 
     with desk.other(developer) as other:
         other.open("conflux/proposals")
-        other.button("Reject", other.row("unwanted")).click()
-        other.enter({"Comment": "not today"})
-        other.confirm("Reject")
+        other.perform("Reject", "Reject", {"Comment": "not today"}, row="unwanted")
         other.button("Approve", other.row("more connections")).click()
         expect(other.dialog.locator("ins")).to_contain_text("pool = 20")
         other.confirm("Approve")
@@ -297,7 +286,7 @@ def audit_and_quota_apply(at: Products, developer: str, reader: str) -> None:
 
 
 def test_both_apis_with_accounts(browser: Browser) -> None:
-    with products(True) as at, contextlib.closing(Desk(browser, at.cluster, Look())) as desk:
+    with products(True) as at, Desk(browser, at.cluster, Look()) as desk:
         at.add_config("db.txt", "pool = 10\n", "pool = 20\n")
         at.do("POST", f"{MEMORY}/set", {"userId": "ann", "key": "cart", "value": "apples"})
         at.add_member("dev", "developer", {})

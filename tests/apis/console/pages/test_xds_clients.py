@@ -20,7 +20,7 @@ from harness.support.grpc_connection import (
     request_headers,
 )
 from harness.support.nacos_payload import field, fields
-from harness.support.server import PortFamily
+from harness.support.server import free_port
 
 ADS = "/envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources"
 CLUSTERS = b"type.googleapis.com/envoy.config.cluster.v3.Cluster"
@@ -67,8 +67,7 @@ def reports_an_invalid_rule(desk: Desk) -> None:
     key = put(desk, key_of("public", "web.yaml", "ISTIO"), valid)
     edit(desk, key, valid.replace("host", "hots"))
     desk.button("Review and publish").click()
-    desk.button("Publish", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("spec.hots: this field is not")
+    desk.expect_refusal("Publish", "spec.hots: this field is not")
     assert stored(desk, key)["content"] == valid
     desk.button("Publish", desk.dialog).click()
     expect(desk.dialog).to_have_count(0)
@@ -76,56 +75,55 @@ def reports_an_invalid_rule(desk: Desk) -> None:
     expect(desk.row("web.yaml")).to_contain_text("the last valid version stays in force")
 
 
-def test_a_rejecting_client_is_shown_until_it_leaves(browser: Browser) -> None:
-    with contextlib.ExitStack() as stack:
-        ports = PortFamily()
-        stack.callback(ports.release)
-        settings = {"xds.enabled": "true", "xds.port": ports.port}
-        cluster = stack.enter_context(running(True, 1, settings))
-        desk = stack.enter_context(contextlib.closing(Desk(browser, cluster, Look())))
-        desk.open()
-        desk.link("xDS clients", desk.page.get_by_role("navigation")).click()
-        empty = desk.main.get_by_role("heading", name="No xDS clients are connected")
-        expect(empty).to_be_visible()
-        command = desk.main.locator("[data-tool=grpc]").inner_text()
-        bootstrap = json.loads(desk.run(f"{command} && cat xds.json"))
-        assert bootstrap["xds_servers"][0]["server_uri"].endswith(f":{ports.port}"), bootstrap
+def test_a_rejecting_client_is_shown_until_it_leaves(browser: Browser,
+                                                     stack: contextlib.ExitStack) -> None:
+    port = free_port()
+    settings = {"xds.enabled": "true", "xds.port": port}
+    cluster = stack.enter_context(running(True, 1, settings))
+    desk = stack.enter_context(Desk(browser, cluster, Look()))
+    desk.open()
+    desk.link("xDS clients", desk.page.get_by_role("navigation")).click()
+    empty = desk.main.get_by_role("heading", name="No xDS clients are connected")
+    expect(empty).to_be_visible()
+    command = desk.main.locator("[data-tool=grpc]").inner_text()
+    bootstrap = json.loads(desk.run(f"{command} && cat xds.json"))
+    assert bootstrap["xds_servers"][0]["server_uri"].endswith(f":{port}"), bootstrap
 
-        good, bad = (stack.enter_context(contextlib.closing(Proxy(ports.port, name)))
-                     for name in ("edge-1", f"edge-2 {HOSTILE}"))
-        expect(desk.row("edge-2")).to_contain_text("CDS Pending")
-        expect(empty).to_be_hidden()
-        good.ack()
-        bad.nack(f"invalid cluster {HOSTILE}")
-        # The rejecting client comes first, although its ID sorts last.
-        rows = desk.row("edge-")
-        expect(rows).to_contain_text(["CDS Rejected", "CDS Synced"])
-        for shown in (f"edge-2 {HOSTILE}", "envoy", "User nacos", cluster.nodes[0].address,
-                      f"Sent {bad.version}", "Acked –", f"invalid cluster {HOSTILE}"):
-            expect(rows.first).to_contain_text(shown)
-        expect(rows.last).to_contain_text(f"Acked {good.version}")
-        rejecting = desk.main.locator("dt:text-is('Clients rejecting') + dd")
-        expect(rejecting).to_have_text("1")
-        desk.inspect()
+    good, bad = (stack.enter_context(contextlib.closing(Proxy(port, name)))
+                 for name in ("edge-1", f"edge-2 {HOSTILE}"))
+    expect(desk.row("edge-2")).to_contain_text("CDS Pending")
+    expect(empty).to_be_hidden()
+    good.ack()
+    bad.nack(f"invalid cluster {HOSTILE}")
+    # The rejecting client comes first, although its ID sorts last.
+    rows = desk.row("edge-")
+    expect(rows).to_contain_text(["CDS Rejected", "CDS Synced"])
+    for shown in (f"edge-2 {HOSTILE}", "envoy", "User nacos", cluster.nodes[0].address,
+                  f"Sent {bad.version}", "Acked –", f"invalid cluster {HOSTILE}"):
+        expect(rows.first).to_contain_text(shown)
+    expect(rows.last).to_contain_text(f"Acked {good.version}")
+    rejecting = desk.main.locator("dt:text-is('Clients rejecting') + dd")
+    expect(rejecting).to_have_text("1")
+    desk.inspect()
 
-        desk.field("Client ID").fill("edge-1")
-        expect(rows).to_have_count(1)
-        desk.page.reload()
-        expect(desk.field("Client ID")).to_have_value("edge-1")
-        expect(rows).to_contain_text(["CDS Synced"])
-        desk.field("Client ID").fill("")
-        expect(rows).to_have_count(2)
+    desk.field("Client ID").fill("edge-1")
+    expect(rows).to_have_count(1)
+    desk.page.reload()
+    expect(desk.field("Client ID")).to_have_value("edge-1")
+    expect(rows).to_contain_text(["CDS Synced"])
+    desk.field("Client ID").fill("")
+    expect(rows).to_have_count(2)
 
-        bad.close()
-        expect(desk.row("edge-2")).to_have_count(0)
-        expect(rejecting).to_have_text("0")
-        good.close()
-        expect(empty).to_be_visible()
+    bad.close()
+    expect(desk.row("edge-2")).to_have_count(0)
+    expect(rejecting).to_have_text("0")
+    good.close()
+    expect(empty).to_be_visible()
 
-        reports_an_invalid_rule(desk)
-        cluster.add_user("guest", {})
-        with desk.other("guest") as guest:
-            guest.open("xds")
-            expect(guest.main).to_contain_text("You do not have permission to do this.")
-            guest.settle()
-            expect(guest.link("xDS clients", guest.page.get_by_role("navigation"))).to_be_hidden()
+    reports_an_invalid_rule(desk)
+    cluster.add_user("guest", {})
+    with desk.other("guest") as guest:
+        guest.open("xds")
+        expect(guest.main).to_contain_text("You do not have permission to do this.")
+        guest.settle()
+        expect(guest.link("xDS clients", guest.page.get_by_role("navigation"))).to_be_hidden()

@@ -1,12 +1,11 @@
 """A real Kafka on loopback: one port is plain, another wants TLS and a password."""
 
 import shutil
-import socket
 import subprocess
 from pathlib import Path
 
 from clients.support import jvm, packages
-from harness.support.server import SDK_OFFSET, PortFamily, wait_until
+from harness.support.server import SDK_OFFSET, free_port, is_listening, wait_until
 
 READY_S = 180
 USER, PASSWORD = "muster", "kafka-word-1"
@@ -26,8 +25,8 @@ class Broker:
     """Starts at once, and is ready after `wait`."""
 
     def __init__(self, folder: Path) -> None:
-        self._ports = [PortFamily(), PortFamily()]
-        self.plain, self.guarded = (f"127.0.0.1:{each.port}" for each in self._ports)
+        self._ports = [free_port(), free_port()]
+        self.plain, self.guarded = (f"127.0.0.1:{each}" for each in self._ports)
         self.certificate = folder / "certificate.pem"
         self._log = folder / "broker.log"
         packages.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2",
@@ -45,7 +44,7 @@ class Broker:
                                              stdout=log, stderr=log, stdin=subprocess.DEVNULL)
 
     def _properties(self, folder: Path) -> str:
-        controller = f"127.0.0.1:{self._ports[0].port + SDK_OFFSET}"
+        controller = f"127.0.0.1:{self._ports[0] + SDK_OFFSET}"
         listeners = f"PLAINTEXT://{self.plain},SASL_SSL://{self.guarded}"
         return "".join(f"{name}={value}\n" for name, value in {
             "process.roles": "broker,controller", "node.id": 1, "log.dirs": folder / "data",
@@ -71,12 +70,9 @@ class Broker:
     def wait(self) -> None:
         def is_ready() -> bool:
             assert self._process.poll() is None, self._log.read_text(errors="replace")[-2000:]
-            with socket.socket() as probe:
-                return probe.connect_ex(("127.0.0.1", self._ports[0].port)) == 0
+            return is_listening(self._ports[0])
         wait_until(is_ready, READY_S, "Kafka is ready", pause_s=0.2)
 
     def close(self) -> None:
         self._process.kill()
         self._process.wait()
-        for each in self._ports:
-            each.release()

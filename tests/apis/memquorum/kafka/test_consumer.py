@@ -4,7 +4,6 @@ import contextlib
 import ctypes
 import functools
 import os
-import signal
 import subprocess
 import tempfile
 import threading
@@ -17,7 +16,7 @@ from apis.memquorum.kafka import rdkafka
 from apis.memquorum.kafka.broker import PASSWORD, USER, Broker
 from apis.memquorum.kafka.rdkafka import Record, Topic, mock_cluster
 from harness.support.api_nodes import MAX_WAIT_S, Node, nodes
-from harness.support.assertions import becomes, same
+from harness.support.assertions import becomes, in_background, same
 from harness.support.checks import SkipError
 from harness.support.restoring import replace_by_backup, resume, wait_for_suspension
 from harness.support.server import Server
@@ -63,8 +62,7 @@ def settings_of(topic: Topic, properties: str = HASTY) -> dict[str, object]:
 
 
 def value(node: Node, user: str, key: str) -> str | None:
-    answer = node.ask("GET", f"/api/v1/memory/users/{user}/keys/{key}")
-    assert answer.status == 200, answer
+    answer = node.ask("GET", f"/api/v1/memory/users/{user}/keys/{key}").ok()
     return answer.json["value"] if answer.json["found"] else None
 
 
@@ -227,9 +225,8 @@ def test_a_running_node_notices_a_recreated_topic() -> None:
         topic.produce(sets("k", "first", range(4)))
         expect(node, "k", "first", range(4))
         # The node's next fetch finds an offset that fits, and goes on as if nothing had happened.
-        os.kill(node.server.pid, signal.SIGSTOP)
-        _recreate(topic, sets("k", "longer", range(8)))
-        os.kill(node.server.pid, signal.SIGCONT)
+        with node.server.paused():
+            _recreate(topic, sets("k", "longer", range(8)))
         expect(node, "k", "longer", range(8))
         assert "rejoining the consumer group" not in node.server.log_text(), node.server.log_tail()
 
@@ -282,12 +279,11 @@ def test_a_consumer_of_a_deleted_topic_is_replaced() -> None:
         topic.produce([(n % 2, b"\xff", b"") for n in range(80)])
         becomes(lambda: "suppressing further messages" in node.server.log_text(), True)
         # Without a majority the node cannot write, so it leaves the group.
-        os.kill(peer.server.pid, signal.SIGSTOP)
-        # Its threads run on for a moment, and could still acknowledge the writes.
-        os.waitid(os.P_PID, peer.server.pid, os.WSTOPPED)
-        topic.produce(sets("k", "later", range(4), 2))
-        becomes(lambda: "rejoining the consumer group" in node.server.log_text(), True)
-        os.kill(peer.server.pid, signal.SIGCONT)
+        with peer.server.paused():
+            # Its threads run on for a moment, and could still acknowledge the writes.
+            os.waitid(os.P_PID, peer.server.pid, os.WSTOPPED)
+            topic.produce(sets("k", "later", range(4), 2))
+            becomes(lambda: "rejoining the consumer group" in node.server.log_text(), True)
         becomes(shares, [1, 1])
         expect(node, "k", "later", range(4))
 
@@ -296,21 +292,15 @@ def test_a_consumer_of_a_deleted_topic_is_replaced() -> None:
 def watched(node: Node, users: range) -> Iterator[None]:
     """Fails if a counter is ever seen to go back."""
     seen: dict[int, list[int]] = {n: [] for n in users}
-    over = threading.Event()
 
-    def watch() -> None:
+    def watch(over: threading.Event) -> None:
         while not over.wait(0.02):
             for n in users:
                 with contextlib.suppress(AssertionError):  # a shard without a leader
                     seen[n].append(int(value(node, f"u{n}", "count") or -1))
 
-    thread = threading.Thread(target=watch)
-    thread.start()
-    try:
+    with in_background(watch):
         yield
-    finally:
-        over.set()
-        thread.join()
     for counts in seen.values():
         assert counts and counts == sorted(counts), counts
 
@@ -344,11 +334,10 @@ def test_three_nodes_apply_each_record_once() -> None:
             becomes(lambda: topic.committed(GROUP), [8002, 8001, 8001])
 
         # Without a majority nothing is committed, and what is proposed has an unknown outcome.
-        os.kill(other.server.pid, signal.SIGSTOP)
-        count(2000, 2001)
-        assert store(left, "u0", "probe", "x") != 200
-        same(topic.committed(GROUP), [8002, 8001, 8001])
-        os.kill(other.server.pid, signal.SIGCONT)
+        with other.server.paused():
+            count(2000, 2001)
+            assert store(left, "u0", "probe", "x") != 200
+            same(topic.committed(GROUP), [8002, 8001, 8001])
         expect(left, "count", "2000", users)
         becomes(lambda: topic.committed(GROUP), [8006, 8005, 8005])
         expect(other, "k", "by REST", (0, 4, 8))
