@@ -84,8 +84,7 @@ handled_json configs_of_client(context& c) {
     for (const auto& watch : one.watches())
       if (const auto key = key_of(watch.name());
           (of_all || key.space == space_or_public(space))
-          && c.request.caller.may(access::action::read,
-                                  resource_name(config_type, key)))
+          && is_readable(c.request.caller, config_type, key))
         md5s[group_key(key)] = watch.detail();
   co_return status_of(c, "ip", md5s);
 }

@@ -215,11 +215,7 @@ handled_json client_ids(context& c) {
   visit_hosts(
       c, [&ids](const auto&, const auto& host) { ids.insert(host.client_id); });
   std::string body;
-  json_out out(body);
-  out.array();
-  for (const auto& id : ids)
-    out.value(id);
-  out.end();
+  json_out(body).values(ids);
   co_return body;
 }
 

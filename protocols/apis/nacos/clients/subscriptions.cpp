@@ -53,11 +53,6 @@ struct link {
 
 using link_map = std::map<std::pair<party, party>, link>;
 
-bool can_read(const context& c, const key_view& key) {
-  return c.request.caller.may(access::action::read,
-                              resource_name(naming_type, key));
-}
-
 /// The services that subscribers have registered. It refers to the strings of
 /// the views and the watchers, which must outlive it.
 class registry {
@@ -125,7 +120,8 @@ link_map links_of(const context& c, std::string_view space,
     const auto [sources, is_certain] = known.identify(one);
     for (const auto& watch : one.watches()) {
       const auto key = key_of(watch.name());
-      if (key.space != space || !can_read(c, key))
+      if (key.space != space
+          || !is_readable(c.request.caller, naming_type, key))
         continue;
       const party to{key.group, key.name};
       for (const auto& from : sources) {
@@ -194,7 +190,7 @@ awaitable<or_error<std::string>> subscriptions(context& c) {
   auto views = co_await common::service_views(by, space);
   MUSTER_CO_TRY(views);
   std::erase_if(*views, [&c](const auto& view) {
-    return !graph::can_read(c, view->key.view());
+    return !is_readable(c.request.caller, naming_type, view->key.view());
   });
   const graph::registry known(*views, *watchers, c.node.catalog());
   co_return graph::to_json(graph::links_of(c, space, *watchers, known), known);

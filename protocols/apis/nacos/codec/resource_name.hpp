@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/core/access/caller.hpp"
 #include "actors/core/model/keys.hpp"
 
 /// Builds the resource names that Nacos' permissions refer to. These pure
@@ -16,6 +17,11 @@ inline constexpr std::string_view naming_type = "naming";
 /// Returns `<namespace>:<group>:<type>/<name>`. A blank group or name becomes
 /// `*`, which requires permission for all groups or names.
 std::string resource_name(std::string_view type, const key_view& what);
+
+inline bool is_readable(const access::caller& reader, std::string_view type,
+                        const key_view& key) {
+  return reader.may(access::action::read, resource_name(type, key));
+}
 
 /// Returns one wildcard resource of this type per distinct namespace, or one
 /// for `public` if `spaces` is empty.

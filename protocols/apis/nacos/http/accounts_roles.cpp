@@ -101,11 +101,7 @@ awaitable<response> role_search(context& c) {
         return true;
       });
   std::string names;
-  common::json_out out(names);
-  out.array();
-  for (const auto role : found)
-    out.value(role);
-  out.end();
+  common::json_out(names).values(found);
   co_return data_reply(c, std::move(names));
 }
 

@@ -137,8 +137,7 @@ std::string targets_of(const service_views& views, const http::request& asked) {
   out.array();
   for (const auto& view : views) {
     if ((!only.empty() && view->key.service != only)
-        || !asked.caller.may(common::action::read,
-                             resource_name(naming_type, view->key.view())))
+        || !is_readable(asked.caller, naming_type, view->key.view()))
       continue;
     const auto shown = naming::select(*view, {});
     for (const auto& host : shown.hosts)

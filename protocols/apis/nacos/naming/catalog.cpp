@@ -75,8 +75,7 @@ awaitable<or_error<slot_list>> services_in(context& c, std::string_view space) {
 void keep_readable(slot_list& all, const access::caller& who) {
   if (!access::may_everything(who))
     std::erase_if(all, [&who](const auto& slot) {
-      return !who.may(access::action::read,
-                      resource_name(naming_type, slot->key().view()));
+      return !is_readable(who, naming_type, slot->key().view());
     });
 }
 

@@ -82,10 +82,7 @@ std::string probe_json(naming::check_kind checker, std::string last,
   std::string body;
   json_out out(body);
   out.object().member("checker", name_of(checker)).member_raw("last", last);
-  out.key("silentMembers").array();
-  for (const auto& each : others.silent)
-    out.value(each);
-  out.end().end();
+  out.key("silentMembers").values(others.silent).end();
   return body;
 }
 

@@ -161,9 +161,8 @@ std::string groups_json(const census& all, const access::caller& caller) {
   json.array();
   for (const auto& group : all.groups) {
     const auto may_read = [&](std::string_view data_id) {
-      return caller.may(
-          common::action::read,
-          resource_name(config_type, {all.space, group.first, data_id}));
+      return is_readable(caller, config_type,
+                         {all.space, group.first, data_id});
     };
     const auto count =
         may_read("*")
@@ -265,9 +264,7 @@ std::vector<absent_config> absent_ones(history_scan& scan, const census& now,
   for (auto& [bytes, rows] : scan.configs) {
     auto key = model::parse_config_key(bytes);
     if (group.matches(key.group) && data_id.matches(key.data_id)
-        && request.caller.may(
-            common::action::read,
-            resource_name(config_type, {key.space, key.group, key.data_id})))
+        && is_readable(request.caller, config_type, key.view()))
       out.emplace_back(std::move(key), std::move(rows));
   }
   std::ranges::stable_sort(out, std::greater{}, [](const absent_config& one) {

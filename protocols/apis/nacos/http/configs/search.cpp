@@ -113,9 +113,8 @@ void read_ignore_case(const context& c, search_request& wanted) {
     return;
   // Permissions are case-sensitive: one for `app*` must not find `APP`.
   const auto can_read = [&](std::string_view group, std::string_view data_id) {
-    return c.request.caller.may(
-        access::action::read,
-        resource_name(config_type, {wanted.space, group, data_id}));
+    return is_readable(c.request.caller, config_type,
+                       {wanted.space, group, data_id});
   };
   wanted.ignored_case = config::ignored_case::details;
   std::string_view data_id = wanted.data_id;

@@ -87,17 +87,13 @@ private:
   std::vector<std::pair<std::string, std::uint64_t>> totals_;
 };
 
-bool can_read(const context& c, std::string_view type, const key_view& key) {
-  return c.request.caller.may(access::action::read, resource_name(type, key));
-}
-
 /// Puts first what the limits must not cut off: the requested namespace, and
 /// then those that the caller can read entirely.
 void prioritize(std::vector<std::string>& spaces, const context& c,
                 std::string_view type, results& found) {
   const auto first = space_or_public(c.request.params().get("namespaceId"));
   std::ranges::stable_partition(spaces, [&](const std::string& space) {
-    return can_read(c, type, {space, {}, {}});
+    return is_readable(c.request.caller, type, {space, {}, {}});
   });
   if (const auto at = std::ranges::find(spaces, first); at != spaces.end())
     std::rotate(spaces.begin(), at, at + 1);
@@ -127,14 +123,15 @@ awaitable<result<void>> find_configs(context& c, bool by_application,
       found.is_complete = false;
       break;
     }
-    const bool reads_all = can_read(c, config_type, {space, {}, {}});
+    const bool reads_all =
+        is_readable(c.request.caller, config_type, {space, {}, {}});
     wanted.space = space;
     wanted.limit = reads_all ? hits_max : records_per_space_max;
     const auto matches = co_await search(asker_of(c), wanted);
     MUSTER_CO_TRY(matches);
     records += matches->rows.size();
     for (const auto& row : matches->rows)
-      if (can_read(c, config_type, row.key.view()))
+      if (is_readable(c.request.caller, config_type, row.key.view()))
         found.add(row.key.view(),
                   by_application ? row.record.app_name() : row.key.data_id);
     if (matches->total <= wanted.limit)
@@ -153,11 +150,12 @@ std::size_t match_service(const context& c, const api::service_slot& slot,
                           bool by_address, results& found) {
   const auto key = slot.key().view();
   if (!by_address) {
-    if (pattern.matches(key.name) && can_read(c, naming_type, key))
+    if (pattern.matches(key.name)
+        && is_readable(c.request.caller, naming_type, key))
       found.add(key, key.name);
     return 1;
   }
-  if (!can_read(c, naming_type, key))
+  if (!is_readable(c.request.caller, naming_type, key))
     return 1;
   const auto view = slot.view();
   for (const auto& host : view->hosts) {

@@ -23,11 +23,6 @@ void begin_step(context& c) {
   c.request.meta.deadline = c.node.time().steady() + step_deadline;
 }
 
-bool may_read(const context& c, const config_key& key) {
-  return c.request.caller.may(access::action::read,
-                              resource_name(config_type, key.view()));
-}
-
 std::unexpected<error> too_many() {
   return fail(errc::out_of_range,
               "more than " + std::to_string(configs_max) + " configs at once");
@@ -250,7 +245,8 @@ find_ids(context& c, configs::search_request wanted) {
       co_return fail(errc::unavailable, "too many configs were deleted while "
                                         "they were being listed; try again");
     for (const auto& row : rows)
-      if (seen.insert(row.record.id()).second && may_read(c, row.key))
+      if (seen.insert(row.record.id()).second
+          && is_readable(c.request.caller, config_type, row.key.view()))
         ids.push_back(row.record.id());
     if (wanted.offset + wanted.limit >= found->total)
       co_return ids;
@@ -274,7 +270,7 @@ collect(context& c, std::span<const std::uint64_t> ids) {
     }
     MUSTER_CO_TRY(found);
     for (auto& one : *found) {
-      if (!may_read(c, one.key))
+      if (!is_readable(c.request.caller, config_type, one.key.view()))
         co_return fail(errc::permission_denied,
                        "no permission to read the config "
                            + std::to_string(one.record.id()));
