@@ -89,8 +89,7 @@ http_stream::http_stream(const boost::asio::any_io_executor& executor,
       link_(executor, options_.timeout, options_.stop) {}
 
 awaitable<outcome<void>> http_stream::open() {
-  if (auto valid = validate(request_); !valid)
-    co_return valid;
+  MUSTER_CO_TRY(validate(request_));
   for (unsigned redirects = 1;; ++redirects) {
     auto done = co_await exchange();
     if (!done || !follows_redirect(options_.redirects, request_, head()))
@@ -120,8 +119,7 @@ awaitable<outcome<void>> http_stream::exchange() {
   MUSTER_CO_TRY(proxy);
   if (request_.url.is_secure) {
     auto secured = co_await link_.start_tls(request_.url.host, options_.tls);
-    if (!secured)
-      co_return secured;
+    MUSTER_CO_TRY(secured);
   }
   const auto bytes =
       request_head(request_, *proxy ? &**proxy : nullptr).append(request_.body);
@@ -204,8 +202,7 @@ awaitable<outcome<void>> http_stream::read_head(std::string_view method) {
   std::string no_body;
   while (!parser_.has_head()) {
     auto received = co_await receive();
-    if (!received)
-      co_return received;
+    MUSTER_CO_TRY(received);
     if (const auto parsed = parser_.parse(input_, no_body); !parsed)
       co_return link_.failed(parsed.error().what, parsed.error().detail);
   }

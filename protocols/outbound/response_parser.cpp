@@ -31,8 +31,7 @@ outcome<void> response_parser::parse(std::string& input, std::string& body) {
         || step_ == step::chunk) {
       if (gzip_ && body.size() - body_before >= decoded_bytes_enough)
         break;
-      if (auto taken = take_body(rest, body); !taken)
-        return taken;
+      MUSTER_TRY(take_body(rest, body));
       continue;
     }
     // Another protocol's greeting may never end in a line feed.
@@ -49,8 +48,7 @@ outcome<void> response_parser::parse(std::string& input, std::string& body) {
     auto line = take_until(rest, '\n');
     if (line.ends_with('\r'))
       line.remove_suffix(1);
-    if (auto accepted = on_line(line); !accepted)
-      return accepted;
+    MUSTER_TRY(on_line(line));
   }
   input.erase(0, input.size() - rest.size());
   return is_done() ? finish() : outcome<void>();
@@ -72,8 +70,7 @@ outcome<void> response_parser::take_body(std::string_view& input,
   auto bytes = is_counted ? input.substr(0, remaining_) : input;
   if (gzip_) {
     bytes = bytes.substr(0, gzip_piece_bytes);
-    if (auto decoded = gzip_->decode(bytes, body); !decoded)
-      return decoded;
+    MUSTER_TRY(gzip_->decode(bytes, body));
   } else {
     body += bytes;
   }

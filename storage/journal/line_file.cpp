@@ -105,24 +105,20 @@ result<void> line_file::write(std::string_view lines) {
   if (file_ >= 0 && !is_in_place())
     close();
   if (file_ < 0)
-    if (auto opened = open(); !opened)
-      return opened;
-  if (auto room = check_free_space(options_.path.parent_path()); !room)
-    return room;
+    MUSTER_TRY(open());
+  MUSTER_TRY(check_free_space(options_.path.parent_path()));
   while (!lines.empty()) {
     const auto room =
         options_.bytes_max > size_ ? options_.bytes_max - size_ : 0;
     const auto piece = lines_within(lines, room);
     if (piece.size() > room && size_ != 0) {
-      if (auto turned = turn(); !turned)
-        return turned;
+      MUSTER_TRY(turn());
       // A failed rename must not let the file grow without limit.
       if (size_ != 0)
         return fail(errc::internal, "cannot move " + options_.path.string());
       continue;
     }
-    if (auto done = append(piece); !done)
-      return done;
+    MUSTER_TRY(append(piece));
     lines.remove_prefix(piece.size());
   }
   return {};

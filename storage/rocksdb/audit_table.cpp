@@ -189,29 +189,22 @@ std::uint64_t audit_table::next_id(std::uint64_t time_ms) {
 }
 
 result<void> audit_table::add(std::span<pb::AuditRecord> records) {
-  if (auto opened = open(); !opened)
-    return opened;
-  if (auto room = check_free_space(directory_); !room)
-    return room;
+  MUSTER_TRY(open());
+  MUSTER_TRY(check_free_space(directory_));
   rocksdb::WriteBatch batch;
   std::map<std::string, pb::AuditCounts> hours;
   std::string value;
   for (auto& one : records) {
     one.set_id(next_id(one.time_ms()));
     one.SerializeToString(&value);
-    if (auto done = checked(batch.Put(record_key(one.id()), value), "write to");
-        !done)
-      return done;
+    MUSTER_TRY(checked(batch.Put(record_key(one.id()), value), "write to"));
     const auto [hour, is_new] = hours.try_emplace(hour_key(one.id()));
     if (is_new && db_->Get({}, hour->first, &value).ok())
       hour->second.ParseFromString(value);
     count_in(hour->second, one);
   }
   for (const auto& [key, counts] : hours)
-    if (auto done =
-            checked(batch.Put(key, counts.SerializeAsString()), "write to");
-        !done)
-      return done;
+    MUSTER_TRY(checked(batch.Put(key, counts.SerializeAsString()), "write to"));
   return checked(db_->Write({}, &batch), "write to");
 }
 
@@ -226,8 +219,7 @@ bool audit_table::has_hour_before(std::uint64_t id) const {
 }
 
 result<void> audit_table::forget_before(wall_time first) {
-  if (auto opened = open(); !opened)
-    return opened;
+  MUSTER_TRY(open());
   const auto end = id_at(first) / per_hour * per_hour;
   const auto begin_key = record_key(0);
   const auto end_key = record_key(end);
@@ -235,12 +227,10 @@ result<void> audit_table::forget_before(wall_time first) {
   const rocksdb::Slice from{begin_key};
   const rocksdb::Slice until{end_key};
   auto* family = db_->DefaultColumnFamily();
-  if (auto done =
-          checked(rocksdb::DeleteFilesInRange(db_.get(), family, &from, &until,
-                                              /*include_end=*/false),
-                  "clean");
-      !done)
-    return done;
+  MUSTER_TRY(
+      checked(rocksdb::DeleteFilesInRange(db_.get(), family, &from, &until,
+                                          /*include_end=*/false),
+              "clean"));
   if (!has_hour_before(end))
     return {};
   rocksdb::WriteBatch batch;
@@ -255,8 +245,7 @@ result<void> audit_table::forget_before(wall_time first) {
 result<void>
 audit_table::visit(wall_time first, wall_time last,
                    const std::function<bool(const pb::AuditRecord&)>& each) {
-  if (auto opened = open(); !opened)
-    return opened;
+  MUSTER_TRY(open());
   const auto begin = record_key(id_at(first));
   // Include all IDs of the last millisecond.
   const auto end = record_key(id_at(last) + (per_ms - 1));

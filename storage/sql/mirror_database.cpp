@@ -117,8 +117,7 @@ mirror_database::mirror_database(const char* product, opener open,
     : product_(product), open_(std::move(open)), partitions_(partitions) {}
 
 result<void> mirror_database::connect() {
-  if (auto admitted = breaker_.admit(); !admitted)
-    return admitted;
+  MUSTER_TRY(breaker_.admit());
   auto made = guarded(open_);
   if (made) {
     link_ = std::move(*made);

@@ -61,8 +61,7 @@ result<void> check_set(std::uint64_t set, std::string_view what) {
 }
 
 result<void> check_known(const pb::Command& command) {
-  if (auto fine = check_set(command.command_set(), "the command"); !fine)
-    return fine;
+  MUSTER_TRY(check_set(command.command_set(), "the command"));
   if (!has_unknown_body(command))
     return {};
   return fail(errc::failed_precondition,

@@ -42,9 +42,7 @@ result<void> check_inner(const Message& message, const FieldDescriptor* field,
                ? check(access.GetMessage(message, field), depth)
                : result<void>{};
   for (int n = 0; n < access.FieldSize(message, field); ++n)
-    if (auto fine = check(access.GetRepeatedMessage(message, field, n), depth);
-        !fine)
-      return fine;
+    MUSTER_TRY(check(access.GetRepeatedMessage(message, field, n), depth));
   return {};
 }
 
@@ -61,8 +59,7 @@ result<void> check(const Message& message, int depth) {
       fine = check_text(message, field);
     else if (field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE)
       fine = check_inner(message, field, depth + 1);
-    if (!fine)
-      return fine;
+    MUSTER_TRY(fine);
   }
   return {};
 }

@@ -140,8 +140,7 @@ result<void> config_seed::import_all(initial_import& cluster,
       record.mutable_config()->set_create_time_ms(time_ms);
       record.mutable_config()->set_modify_time_ms(time_ms);
     }
-    if (auto done = cluster.add(std::move(record)); !done)
-      return done;
+    MUSTER_TRY(cluster.add(std::move(record)));
   }
   MUSTER_TRY(cluster.finish());
   return cluster.set_marker(seed_done_marker, "done");

@@ -254,8 +254,7 @@ result<void> mirror_rounds::compare_requested(const std::string& cluster) {
         [this](std::size_t p) { return can_compare(p); });
     if (!step)
       break;
-    if (auto done = write(cluster, step->partition, &step->progress); !done)
-      return done;
+    MUSTER_TRY(write(cluster, step->partition, &step->progress));
     with_.requests.finish_step(std::move(*step));
   }
   return {};
@@ -304,8 +303,7 @@ result<void> mirror_rounds::attach(const std::string& cluster) {
   for (std::size_t p = 0; p < partitions_.size(); ++p)
     see_cursor(p, (*cursors)[p]);
   if (leads(0))
-    if (auto sent = with_.database.send_heartbeat(); !sent)
-      return sent;
+    MUSTER_TRY(with_.database.send_heartbeat());
   return count_pending();
 }
 
@@ -318,8 +316,7 @@ result<void> mirror_rounds::write_changes(const std::string& cluster,
     watch_cursor(p, began);
     if (!is_behind(p) || (p == 0 && partitions_[0].current_at.load() >= began))
       continue;
-    if (auto done = write(cluster, p); !done)
-      return done;
+    MUSTER_TRY(write(cluster, p));
   }
   return {};
 }

@@ -87,8 +87,7 @@ public:
     console::add_bookmark_redirects(served_, s.server.context_path, signpost);
     http_ = std::make_unique<http::server>(
         with_other_apis(), parts_.node, parts_.pool, served_, parts_.metrics);
-    if (auto started = http_->start(); !started)
-      return started;
+    MUSTER_TRY(http_->start());
     if (s.console.has_page) {
       console_.open(parts_, products_, console_page(parts_, products_));
       signpost->port = console_.port();

@@ -192,8 +192,7 @@ public:
   result<void> prepare_open() override {
     for (const auto& each : modules_) {
       started_.push_back(each.api);
-      if (auto done = each.api->start(parts_.modules->context); !done)
-        return done;
+      MUSTER_TRY(each.api->start(parts_.modules->context));
     }
     return {};
   }
@@ -203,12 +202,10 @@ public:
       if (port.spec->kind == frontend::port_kind::custom)
         continue;
       const bool is_http = port.spec->kind == frontend::port_kind::http;
-      if (auto opened = is_http ? open_http(port) : open_grpc(port); !opened)
-        return opened;
+      MUSTER_TRY(is_http ? open_http(port) : open_grpc(port));
     }
     for (auto* each : started_)
-      if (auto done = each->on_listening(parts_.modules->context); !done)
-        return done;
+      MUSTER_TRY(each->on_listening(parts_.modules->context));
     return {};
   }
 

@@ -42,8 +42,7 @@ struct stored_authority {
     const auto fresh =
         runtime::tls_credentials::from_authority(authority, host, token);
     MUSTER_TRY(fresh);
-    if (auto done = directory.store_note(authority_note, authority); !done)
-      return done;
+    MUSTER_TRY(directory.store_note(authority_note, authority));
     credentials->renew(**fresh);
     text = std::make_shared<const std::string>(authority);
     return {};

@@ -181,8 +181,7 @@ result<void> choose_replicas(survivor& found) {
     if (best > 0)
       chosen = best - 1;
     if (!chosen) {
-      if (auto fine = check_replay(found.stores->logs(), own); !fine)
-        return fine;
+      MUSTER_TRY(check_replay(found.stores->logs(), own));
       continue;
     }
     const auto& from = found.sources[*chosen];
@@ -288,13 +287,11 @@ result<void> convert_survivor(const survivor& found,
   if (done)
     done =
         stores.directory().store_note(record_note, record.SerializeAsString());
-  if (!done)
-    return done;
+  MUSTER_TRY(done);
   const auto replicas = adopt_chosen(found);
   MUSTER_TRY(replicas);
   done = detach_replicas(stores.logs(), stores.tables(), *replicas, record);
-  if (!done)
-    return done;
+  MUSTER_TRY(done);
   // The node's next start syncs the directory before it serves.
   std::error_code problem;
   std::filesystem::remove(path / recovery_note, problem);

@@ -141,8 +141,7 @@ result<void> replay_log(raft::log_store& logs, raft::state_store& tables,
     MUSTER_TRY(last);
     at = last->index;
     batch->set_applied(partition, *last);
-    if (auto done = batch->commit(); !done)
-      return done;
+    MUSTER_TRY(batch->commit());
   }
   return {};
 }
@@ -190,8 +189,7 @@ result<void> advance_tables(raft::log_store& logs, raft::state_store& tables,
                             const pb::MembershipRecord& cluster,
                             const raft::log_position& first) {
   try {
-    if (auto done = replay_log(logs, tables, replica); !done)
-      return done;
+    MUSTER_TRY(replay_log(logs, tables, replica));
     const auto batch = tables.begin();
     if (replica.partition == partition_id{0})
       replace_cluster_rows(batch->of(replica.partition), cluster);
@@ -204,10 +202,8 @@ result<void> advance_tables(raft::log_store& logs, raft::state_store& tables,
 
 result<void> restart_log(raft::log_store& logs, partition_id partition,
                          const raft::snapshot_meta& start) {
-  if (auto done = logs.begin_anew(partition); !done)
-    return done;
-  if (auto done = logs.compact(partition, start); !done)
-    return done;
+  MUSTER_TRY(logs.begin_anew(partition));
+  MUSTER_TRY(logs.compact(partition, start));
   const raft::append_batch term{
       partition, raft::hard_state{start.last.term, node_id{}}, {}};
   return logs.append({&term, 1});
@@ -287,8 +283,7 @@ result<void> detach_replicas(raft::log_store& logs, raft::state_store& tables,
         !done)
       return in_partition(each.partition, done.error());
   // Until this is done, the logs may be the only durable copy of a write.
-  if (auto done = tables.flush(); !done)
-    return done;
+  MUSTER_TRY(tables.flush());
   for (const auto& each : replicas)
     if (const auto done = restart_log(logs, each.partition, start); !done)
       return in_partition(each.partition, done.error());

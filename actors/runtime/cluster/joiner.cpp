@@ -319,8 +319,7 @@ result<void> joiner_state::store_founders(const cluster::discovery_step& step) {
   auto secured = step.what == cluster::discovery_step::action::adopt
                      ? take_authority(step.source)
                      : create_authority();
-  if (!secured)
-    return secured;
+  MUSTER_TRY(secured);
   auto record = std::make_shared<pb::MembershipRecord>();
   std::string names;
   for (const auto& each : step.founders) {
@@ -330,8 +329,7 @@ result<void> joiner_state::store_founders(const cluster::discovery_step& step) {
     *founder.mutable_address() = each.address();
   }
   if (const auto& remember = parts_->options.remember_founders; remember)
-    if (auto done = remember(*record); !done)
-      return done;
+    MUSTER_TRY(remember(*record));
   spdlog::info("founding a new cluster with the members {}", names);
   parts_->context.founders = std::move(record);
   return {};

@@ -18,9 +18,7 @@ result<void> service_watchers::add(const api::watch_service& watch,
                   rules_.push_bytes_per_second, now)});
   const auto& who = watch.who;
   const auto before = size();
-  if (auto added = state_->hub.watch({who.target, who.token}, only_name);
-      !added)
-    return added;
+  MUSTER_TRY(state_->hub.watch({who.target, who.token}, only_name));
   if (size() > before)
     state_->newcomers.push_back({who.target, {who.token}});
   if (naming::selects_all(watch.clusters))

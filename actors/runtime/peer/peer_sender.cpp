@@ -286,8 +286,7 @@ result<void> peer_sender_state::read_hello(link& l, const peer_hello& m,
   }
   const auto known = parts_->cluster();
   const auto own = parts_->hello();
-  if (auto fine = check_hello(in, own, l.peer.id, known.get()); !fine)
-    return fine;
+  MUSTER_TRY(check_hello(in, own, l.peer.id, known.get()));
   const auto directories = parts_->directories();
   if (const auto refusal =
           cluster::check_process(in, own, {known.get(), directories.get()}))

@@ -79,8 +79,7 @@ result<void> check_chain(SSL_CTX* with, const tls_files& files,
 result<void> check_own(SSL_CTX* with, const tls_files& files,
                        const std::string& host) {
   for (const auto* side : {"ssl_server", "ssl_client"})
-    if (auto fine = check_chain(with, files, side); !fine)
-      return fine;
+    MUSTER_TRY(check_chain(with, files, side));
   auto* own = SSL_CTX_get0_certificate(with);
   if (!bears_role(*own))
     return wrong_certificate(

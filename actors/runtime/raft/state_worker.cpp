@@ -191,8 +191,7 @@ bool state_worker_state::apply_all() {
     pending all;
     all.batch = parts_->tables.begin();
     for (const auto& w : works)
-      if (auto done = apply(all, *w.work); !done)
-        return done;
+      MUSTER_TRY(apply(all, *w.work));
     return finish(all);
   };
   try {
@@ -230,9 +229,7 @@ result<void> state_worker_state::apply(pending& to, apply_work& work) {
     return true;
   });
   if (first > from->index.next())
-    if (auto done = catch_up(to, work.partition, log_index{first.value - 1});
-        !done)
-      return done;
+    MUSTER_TRY(catch_up(to, work.partition, log_index{first.value - 1}));
   return apply_entries(to, work.partition, work.entries, work.waiting);
 }
 
@@ -247,11 +244,9 @@ result<void> state_worker_state::catch_up(pending& to, partition_id partition,
     if (entries->empty())
       return fail(errc::data_loss,
                   "committed entries are missing from the Raft log");
-    if (auto done = apply_entries(to, partition, *entries, nobody); !done)
-      return done;
+    MUSTER_TRY(apply_entries(to, partition, *entries, nobody));
     // Commit in portions, so that a long log is never held in memory at once.
-    if (auto done = finish(to); !done)
-      return done;
+    MUSTER_TRY(finish(to));
   }
   return {};
 }
@@ -298,10 +293,8 @@ state_worker_state::apply_entries(pending& to, partition_id partition,
       ++next;
     }
     if (command.has_compare_tables() && parts_->compare)
-      if (auto fine = compare(to, partition, {e.term, e.index},
-                              command.compare_tables());
-          !fine)
-        return fine;
+      MUSTER_TRY(
+          compare(to, partition, {e.term, e.index}, command.compare_tables()));
   }
   to.batch->set_applied(partition, last);
   applied_[partition] = last;
@@ -326,8 +319,7 @@ result<void> state_worker_state::compare(pending& to, partition_id partition,
                                          const pb::CompareTables& asked) {
   to.batch->set_applied(partition, at);
   applied_[partition] = at;
-  if (auto done = finish(to); !done)
-    return done;
+  MUSTER_TRY(finish(to));
   auto tables = parts_->tables.export_group(partition);
   MUSTER_TRY(tables);
   parts_->compare({partition, std::make_shared<const pb::CompareTables>(asked),
@@ -336,8 +328,7 @@ result<void> state_worker_state::compare(pending& to, partition_id partition,
 }
 
 result<void> state_worker_state::finish(pending& all) {
-  if (auto done = all.batch->commit(); !done)
-    return done;
+  MUSTER_TRY(all.batch->commit());
   for (const auto& e : std::exchange(all.events, {}))
     publish(e);
   all.traced.clear();
@@ -463,8 +454,7 @@ result<void> state_worker_state::replace(const install_tables& m) {
   applied_.erase(m.partition);
   finders_.erase(m.partition);
   forget_configs(m.partition);
-  if (auto done = m.rows->finish(m.meta); !done)
-    return done;
+  MUSTER_TRY(m.rows->finish(m.meta));
   return parts_->logs.compact(m.partition, m.meta);
 }
 

@@ -84,8 +84,7 @@ result<void> password_checker::enter(const password_digest& id,
                                      password_check_request& what,
                                      answer& then) {
   const auto same = open_.find(id);
-  if (auto room = check_queue_capacity(same == open_.end()); !room)
-    return room;
+  MUSTER_TRY(check_queue_capacity(same == open_.end()));
   ++callers_;
   if (same != open_.end()) {
     same->second->callers.push_back(std::move(then));

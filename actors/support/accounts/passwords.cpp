@@ -107,8 +107,7 @@ bool verify_password(const std::string& password, const std::string& hash,
 
 result<void> check_password(std::string_view password,
                             const password_policy& policy) {
-  if (auto fine = check_bytes(password); !fine)
-    return fine;
+  MUSTER_TRY(check_bytes(password));
   const auto length = std::ranges::count_if(password, [](char c) {
     return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; // a lead byte
   });

@@ -89,8 +89,7 @@ result<claims_ptr> tokens::read(std::string_view token, wall_time now) const {
   auto says = seen.find(id_, token);
   if (!says) {
     auto verified = verify(token);
-    if (!verified)
-      return verified;
+    MUSTER_TRY(verified);
     says = std::move(*verified);
     seen.keep(id_, token, says);
   }

@@ -80,13 +80,10 @@ result<void> read_files(SSL_CTX* into, const pem_files& files,
                         const pem_names& names) {
   const bool is_store = files.may_be_store && is_binary(files.certificate);
   if (!files.ca.empty())
-    if (auto fine = check_readable(names.ca, files.ca); !fine)
-      return fine;
-  if (auto fine = check_readable(names.certificate, files.certificate); !fine)
-    return fine;
+    MUSTER_TRY(check_readable(names.ca, files.ca));
+  MUSTER_TRY(check_readable(names.certificate, files.certificate));
   if (!is_store)
-    if (auto fine = check_readable(names.key, files.key); !fine)
-      return fine;
+    MUSTER_TRY(check_readable(names.key, files.key));
   if (!files.ca.empty()
       && SSL_CTX_load_verify_locations(into, files.ca.c_str(), nullptr) != 1)
     return wrong(names.ca, files.ca + " contains no PEM certificate");

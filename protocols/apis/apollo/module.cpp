@@ -158,11 +158,9 @@ public:
                    "reaches port {} can read the releases of an application "
                    "that has no enabled access key",
                    context.http_port);
-    if (auto started = clients_.start(
-            context.jobs.node,
-            {context.address, context.http_port, own.service_url}, *shared_);
-        !started)
-      return started;
+    MUSTER_TRY(clients_.start(
+        context.jobs.node,
+        {context.address, context.http_port, own.service_url}, *shared_));
     auto mirror = start_nacos_sync(context.jobs, *shared_, own.mirror_namespace,
                                    *context.metrics);
     MUSTER_TRY(mirror);

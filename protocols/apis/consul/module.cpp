@@ -282,8 +282,7 @@ public:
     auto allowed = probing::networks::parse(own.check_networks);
     MUSTER_TRY(allowed);
     parts_->redirect_networks = std::move(*allowed);
-    if (auto joined = join_datacenters(context); !joined)
-      return joined;
+    MUSTER_TRY(join_datacenters(context));
     // Read now, so that the first login does not do it on an I/O thread.
     if (own.acl_enabled)
       outbound::trust_store::of_system();

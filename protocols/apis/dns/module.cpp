@@ -52,8 +52,7 @@ public:
     if (context.settings.of<api_settings>().prefers_zone)
       zones.near_zone = context.zone;
     for (auto* each : context.all_modules)
-      if (auto added = each->add_dns_zone(context, zones); !added)
-        return added;
+      MUSTER_TRY(each->add_dns_zone(context, zones));
     if (context.is_strict)
       for (auto& each : zones.all)
         each = without_metadata(std::move(each));

@@ -353,8 +353,7 @@ awaitable<response> show_logger(context& c) {
 }
 
 result<void> set_log_level(const context& c) {
-  if (auto fine = check_logger(c.request); !fine)
-    return fine;
+  MUSTER_TRY(check_logger(c.request));
   const auto order = order_of(c.request);
   MUSTER_TRY(order);
   std::optional<error> wrong;

@@ -68,8 +68,7 @@ private:
     turn().set_topic(asked.topic());
     turn().set_group(asked.groupid());
     turn().set_member(draw_member());
-    if (auto fine = memory_domain::check(change_); !fine)
-      return fine;
+    MUSTER_TRY(memory_domain::check(change_));
     return listen();
   }
 

@@ -80,8 +80,7 @@ result<void> request::check_params() const {
 }
 
 result<void> request::read_params(common::params& into) const {
-  if (auto done = into.parse(query); !done)
-    return done;
+  MUSTER_TRY(into.parse(query));
   switch (form_kind()) {
   case form::urlencoded:
     return into.parse(body);

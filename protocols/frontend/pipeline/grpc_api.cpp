@@ -357,8 +357,7 @@ result<void> grpc_call::admit(verdict found) {
 }
 
 result<void> grpc_call::admit_stream(verdict found) {
-  if (auto admitted = admit(std::move(found)); !admitted)
-    return admitted;
+  MUSTER_TRY(admit(std::move(found)));
   if (const auto& traffic = api_->with.traffic) {
     auto place = method_.counts_as_connection ? traffic->connect(address)
                                               : traffic->hold();

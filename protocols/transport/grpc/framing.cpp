@@ -117,8 +117,7 @@ result<void> message_reader::hold(std::size_t bytes) {
 }
 
 result<void> message_reader::store(std::string_view piece) {
-  if (auto held = hold(piece.size()); !held)
-    return held;
+  MUSTER_TRY(hold(piece.size()));
   // Doubling would copy a message of a few frames twice. A client must still
   // send an eighth of the memory that it makes the server reserve.
   if (kept_.size() + piece.size() > kept_.capacity()

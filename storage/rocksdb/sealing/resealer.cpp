@@ -223,8 +223,7 @@ resealer::~resealer() {
 
 result<void> resealer::renew(const key_ring& ring) {
   const std::lock_guard lock{mutex_};
-  if (auto done = with_.keys.add(with_.directory, ring); !done)
-    return done;
+  MUSTER_TRY(with_.keys.add(with_.directory, ring));
   renewed_ = true;
   wake_.notify_all();
   return {};
@@ -274,8 +273,7 @@ result<void> resealer::sweep(sealed_family family, const std::string& id) {
     } while (with_.keys.has_earlier_users());
     auto done = when_flushed(
         family, [&](const database& in) { return files.step(in); });
-    if (!done)
-      return done;
+    MUSTER_TRY(done);
     if (with_.keys.unreadable != unreadable)
       return fail(errc::data_loss, broken_seal);
   }

@@ -124,9 +124,7 @@ result<void> seals::settle(const data_dir& directory) {
 }
 
 result<void> seals::store(const data_dir& directory, keys_in_use next) {
-  if (auto done = directory.store_note(note_name, note_text(salt_, next));
-      !done)
-    return done;
+  MUSTER_TRY(directory.store_note(note_name, note_text(salt_, next)));
   const std::lock_guard lock{mutex_};
   publish_locked(std::move(next));
   return {};

@@ -33,8 +33,7 @@ result<void> backup_cut::with_each(
   for (const auto& each : members_)
     answers.push_back(std::async(std::launch::async, ask, std::cref(each)));
   for (auto& each : answers)
-    if (auto done = each.get(); !done)
-      return done;
+    MUSTER_TRY(each.get());
   return {};
 }
 
@@ -111,8 +110,7 @@ result<void> backup_cut::pin_all() {
 /// Retries, because writes logged before the hold can still commit during it.
 result<void> backup_cut::pin_until_proven(steady_time latest) {
   for (milliseconds pause{2};; pause *= 2) {
-    if (auto pinned = pin_all(); !pinned)
-      return pinned;
+    MUSTER_TRY(pin_all());
     about_.time_ms = to_unix_ms(system_clock().wall());
     const auto after = members_.front().client.survey();
     MUSTER_TRY(after);

@@ -149,8 +149,7 @@ login_files::logins_listing(const host_port& member) const {
 result<std::optional<saved_login>>
 login_files::find_for_cluster(const host_port& node) const {
   auto own = find(node);
-  if (!own)
-    return own;
+  MUSTER_TRY(own);
   std::error_code ignored;
   for (const auto& [other, login] : logins_listing(node))
     // A login without TLS never replaces one with TLS.
@@ -168,8 +167,7 @@ result<void> login_files::forget_member(const host_port& node) const {
     // The file's time decides which login is the newest.
     std::error_code ignored;
     const auto written = fs::last_write_time(file_of(other), ignored);
-    if (auto saved = save(other, login); !saved)
-      return saved;
+    MUSTER_TRY(save(other, login));
     fs::last_write_time(file_of(other), written, ignored);
   }
   return {};
@@ -177,8 +175,7 @@ result<void> login_files::forget_member(const host_port& node) const {
 
 result<void> login_files::save(const host_port& node,
                                const saved_login& login) const {
-  if (auto there = make_folder(folder_); !there)
-    return there;
+  MUSTER_TRY(make_folder(folder_));
   json::object fields{{"username", login.user}, {"accessToken", login.token}};
   if (login.ca)
     fields["ca"] = *login.ca;

@@ -310,8 +310,7 @@ result<node_client> node_client::open(const node_options& wanted,
   std::vector<node_client> all;
   for (const auto& address : addresses_in(wanted.node)) {
     auto one = open_one({address, wanted.ca}, as_user);
-    if (!one)
-      return one;
+    MUSTER_TRY(one);
     all.push_back(std::move(*one));
   }
   if (all.size() == 1)

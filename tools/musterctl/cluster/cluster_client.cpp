@@ -135,8 +135,7 @@ result<member_table> cluster_client::confirmed_members() {
         table && table->confirmed)
       return table;
   }
-  if (!first)
-    return first;
+  MUSTER_TRY(first);
   return fail(errc::unavailable, "partition 0 has no leader");
 }
 

@@ -63,8 +63,7 @@ public:
                                && !batch_.records(0).has_role();
     if (follows_users || bytes_ >= imports::batch_bytes
         || batch_.records_size() == imports::batch_records_max)
-      if (auto done = flush(); !done)
-        return done;
+      MUSTER_TRY(flush());
     if (wanted_.overwrite)
       one.set_policy(record::OVERWRITE);
     // In Muster, this user name may belong to a different person.
@@ -88,8 +87,7 @@ public:
 
   /// Sends the rest, and names the configs that the source does not have.
   result<void> finish() {
-    if (auto done = flush(); !done)
-      return done;
+    MUSTER_TRY(flush());
     configs_.try_emplace(std::string(public_namespace));
     for (const auto& [space, known] : configs_) {
       pb::ImportBatch question;

@@ -60,8 +60,7 @@ result<std::string> print_bootstrap(const xds_request& wanted) {
     file.ca_file = std::filesystem::absolute(wanted.at.ca).string();
   if (!wanted.user.empty()) {
     const auto password = read_password("Password of " + wanted.user + ": ");
-    if (!password)
-      return password;
+    MUSTER_TRY(password);
     file.authorization =
         "Basic " + encode(base64::plain, wanted.user + ":" + *password);
   }
@@ -136,8 +135,7 @@ result<std::string> print_status(const node_client& node,
 
 result<std::string> print_check(const xds_request& wanted) {
   const auto content = read_file(wanted.rule_file);
-  if (!content)
-    return content;
+  MUSTER_TRY(content);
   const auto node = node_client::of_user(wanted.at);
   MUSTER_TRY(node);
   const auto name = std::filesystem::path(wanted.rule_file).filename().string();

@@ -36,12 +36,8 @@ result<void> check_role(std::string_view name) {
 template <class Command>
 result<void> check_permission(const Command& command) {
   constexpr std::array<std::string_view, 3> actions{"r", "w", "rw"};
-  if (auto fine = check_role(command.role()); !fine)
-    return fine;
-  if (auto fine =
-          check_name(command.resource(), resource_bytes_max, "resource");
-      !fine)
-    return fine;
+  MUSTER_TRY(check_role(command.role()));
+  MUSTER_TRY(check_name(command.resource(), resource_bytes_max, "resource"));
   if (std::ranges::find(actions, command.action()) == actions.end())
     return fail(errc::invalid_argument, "action must be r, w or rw");
   return {};
@@ -53,15 +49,12 @@ result<void> account_domain::check(const pb::UserPut& command) {
   if (!pb::UserPut::Mode_IsValid(command.mode()))
     return fail(errc::invalid_argument,
                 "unknown mode for creating or updating a user");
-  if (auto fine = check_user(command.name()); !fine)
-    return fine;
+  MUSTER_TRY(check_user(command.name()));
   if (command.mode() == pb::UserPut::FIRST_ADMIN
       && command.password_hash().empty())
     return missing("password");
-  if (auto fine = check_size(command.password_hash(), password_hash_bytes_max,
-                             "hash of the password");
-      !fine)
-    return fine;
+  MUSTER_TRY(check_size(command.password_hash(), password_hash_bytes_max,
+                        "hash of the password"));
   return check_size(command.source(), source_bytes_max, "source");
 }
 
@@ -70,14 +63,12 @@ result<void> account_domain::check(const pb::UserRemove& command) {
 }
 
 result<void> account_domain::check(const pb::RoleBind& command) {
-  if (auto fine = check_role(command.role()); !fine)
-    return fine;
+  MUSTER_TRY(check_role(command.role()));
   return check_user(command.user());
 }
 
 result<void> account_domain::check(const pb::RoleUnbind& command) {
-  if (auto fine = check_role(command.role()); !fine)
-    return fine;
+  MUSTER_TRY(check_role(command.role()));
   return check_size(command.user(), user_bytes_max, "username");
 }
 
@@ -90,26 +81,20 @@ result<void> account_domain::check(const pb::PermissionRemove& command) {
 }
 
 result<void> account_domain::check(const pb::SecretDraw& command) {
-  if (auto fine = check_name(command.name(), secret_name_bytes_max,
-                             "name of the secret");
-      !fine)
-    return fine;
+  MUSTER_TRY(
+      check_name(command.name(), secret_name_bytes_max, "name of the secret"));
   return check_name(command.value(), secret_bytes_max, "secret");
 }
 
 result<void> account_domain::check(const pb::UserAdopt& command) {
-  if (auto fine = check_user(command.name()); !fine)
-    return fine;
-  if (auto fine = check_name(command.source(), source_bytes_max, "source");
-      !fine)
-    return fine;
+  MUSTER_TRY(check_user(command.name()));
+  MUSTER_TRY(check_name(command.source(), source_bytes_max, "source"));
   const auto& managed = command.managed_roles();
   if (managed.size() > managed_roles_max)
     return fail(errc::invalid_argument,
                 "more than " + std::to_string(managed_roles_max) + " roles");
   for (const auto& role : managed)
-    if (auto fine = check_role(role); !fine)
-      return fine;
+    MUSTER_TRY(check_role(role));
   for (const auto& role : command.roles())
     if (std::ranges::find(managed, role) == managed.end())
       return fail(errc::invalid_argument,

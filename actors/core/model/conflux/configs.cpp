@@ -193,8 +193,7 @@ result<void> create(work& on, const cx::Change::Create& what) {
   if (const auto quota = tenant->quotas().configs();
       quota != 0 && tenant->configs() >= quota)
     return over_quota(errc::resource_exhausted, *tenant, quota, " configs");
-  if (auto fine = check_webhook(on, given); !fine)
-    return fine;
+  MUSTER_TRY(check_webhook(on, given));
 
   edit it{std::nullopt, {}, std::move(*tenant)};
   it.tenant.set_configs(it.tenant.configs() + 1);
@@ -208,8 +207,7 @@ result<void> create(work& on, const cx::Change::Create& what) {
   if (given.has_approval())
     *config.mutable_approval() = given.approval();
   config.set_created_ms(on.time_ms);
-  if (auto stored = store_version(on, it, what.first()); !stored)
-    return stored;
+  MUSTER_TRY(store_version(on, it, what.first()));
   config.add_rules()->set_version(1);
   release(on, config, 1, {});
   save(on, it);
@@ -219,8 +217,7 @@ result<void> create(work& on, const cx::Change::Create& what) {
 result<void> add_version(work& on, const cx::Change::AddVersion& what) {
   auto it = open(on, what.config());
   MUSTER_TRY(it);
-  if (auto stored = store_version(on, *it, what.version()); !stored)
-    return stored;
+  MUSTER_TRY(store_version(on, *it, what.version()));
   save(on, *it);
   return {};
 }
@@ -236,10 +233,7 @@ result<void> act(work& on, const cx::Change::Act& what) {
   auto plan = what.plan();
   if (plan.publish().has_fresh()) {
     auto& publish = *plan.mutable_publish();
-    if (auto stored =
-            store_version(on, *it, std::move(*publish.mutable_fresh()));
-        !stored)
-      return stored;
+    MUSTER_TRY(store_version(on, *it, std::move(*publish.mutable_fresh())));
     publish.set_version(it->config.latest_version());
   }
   if (!it->config.approval().is_required())
@@ -271,8 +265,7 @@ result<void> configure(work& on, const cx::Change::Configure& what) {
     *it->config.mutable_retention() = what.retention();
   if (what.has_approval()) {
     *it->config.mutable_approval() = what.approval();
-    if (auto fine = check_webhook(on, it->config); !fine)
-      return fine;
+    MUSTER_TRY(check_webhook(on, it->config));
   }
   it->config.set_updated_ms(on.time_ms);
   save(on, *it);

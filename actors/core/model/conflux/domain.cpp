@@ -36,8 +36,7 @@ constexpr int retention_rules_max = 8;
 
 result<void> all(std::initializer_list<result<void>> checks) {
   for (const auto& fine : checks)
-    if (!fine)
-      return fine;
+    MUSTER_TRY(fine);
   return {};
 }
 
@@ -228,8 +227,7 @@ result<void> check_condition(const work& on, const Change& change) {
 }
 
 result<void> dispatch(work& on, const Change& change) {
-  if (auto holds = check_condition(on, change); !holds)
-    return holds;
+  MUSTER_TRY(check_condition(on, change));
   switch (change.what_case()) {
   case Change::kCreate:
     return create(on, change.create());
@@ -290,8 +288,7 @@ result<void> dispatch_once(work& on, const Change& change) {
     on.out.set_is_repeated(true);
     return {};
   }
-  if (auto done = dispatch(on, change); !done)
-    return done;
+  MUSTER_TRY(dispatch(on, change));
   cx::Remembered row;
   row.set_request_hash(change.request_hash());
   row.set_time_ms(on.time_ms);

@@ -150,8 +150,7 @@ result<void> decide(work& on, const cx::Change::Decide& what) {
   if (!row)
     return fail(errc::not_found,
                 "there is no proposal " + to_string(what.proposal()));
-  if (auto fine = check_decision(on, *row, what.to()); !fine)
-    return fine;
+  MUSTER_TRY(check_decision(on, *row, what.to()));
   const auto done =
       what.to() == Proposal::EXECUTED ? execute(on, *row) : result<void>{};
   if (done)

@@ -30,10 +30,8 @@ result<void> check_word(std::string_view what, std::string_view text,
 }
 
 result<void> check_label(const Label& label) {
-  if (auto fine = check_word("the name of a label", label.name(),
-                             label_name_bytes_max, "_-./");
-      !fine)
-    return fine;
+  MUSTER_TRY(check_word("the name of a label", label.name(),
+                        label_name_bytes_max, "_-./"));
   const auto& value = label.value();
   const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
   if (value.empty() || value.size() > label_value_bytes_max || !is_utf8(value)
@@ -57,8 +55,7 @@ result<void> check_name(const pb::conflux::Name& name) {
        {check_part("tenant", name.tenant()), check_part("app", name.app()),
         check_word("env", name.env(), part_bytes_max, "_-"),
         check_word("name", name.name(), name_bytes_max, "_-.")})
-    if (!fine)
-      return fine;
+    MUSTER_TRY(fine);
   return {};
 }
 
@@ -67,8 +64,7 @@ result<void> check_labels(const label_list& labels) {
     return fail(errc::invalid_argument,
                 "a rule has at most " + std::to_string(labels_max) + " labels");
   for (int i = 0; i < labels.size(); ++i) {
-    if (auto fine = check_label(labels[i]); !fine)
-      return fine;
+    MUSTER_TRY(check_label(labels[i]));
     for (int k = 0; k < i; ++k)
       if (same_label_name(labels[k].name(), labels[i].name()))
         return fail(errc::invalid_argument,
@@ -87,8 +83,7 @@ result<void> check_rules(const rule_list& rules) {
     if (rule.labels().empty() && &rule != default_rule(rules))
       return fail(errc::invalid_argument,
                   "only one rule can be without labels");
-    if (auto fine = check_labels(rule.labels()); !fine)
-      return fine;
+    MUSTER_TRY(check_labels(rule.labels()));
   }
   return {};
 }

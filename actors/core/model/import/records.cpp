@@ -132,10 +132,8 @@ result<void> check(const record& one) {
   if (one.what_case() == record::WHAT_NOT_SET
       || !record::Policy_IsValid(one.policy()))
     return fail(errc::invalid_argument, "unknown record type");
-  if (auto fine = check_key(one); !fine)
-    return fine;
-  if (auto fine = model::check_texts(one); !fine)
-    return fine;
+  MUSTER_TRY(check_key(one));
+  MUSTER_TRY(model::check_texts(one));
   if (one.has_config())
     return check_digest(one.config());
   if (one.has_gray())

@@ -49,8 +49,7 @@ std::uint64_t count_of(const state_reader& state, table_id counts,
 // -- values -------------------------------------------------------------------
 
 result<void> check_write(const Write& write) {
-  if (auto fine = memory::check_key(write.user(), write.key()); !fine)
-    return fine;
+  MUSTER_TRY(memory::check_key(write.user(), write.key()));
   return memory::check_value(write.value());
 }
 
@@ -59,8 +58,7 @@ result<void> check_consumed(const Consumed& consumed) {
   if (through.topic().empty() || through.partition() < 0)
     return missing("topic and partition");
   for (const auto& item : consumed.records())
-    if (auto fine = check_write(item.write()); !fine)
-      return fine;
+    MUSTER_TRY(check_write(item.write()));
   return {};
 }
 
@@ -126,19 +124,15 @@ result<void> check_topic(const std::string& topic) {
 }
 
 result<void> check_append(const Append& append) {
-  if (auto fine = check_topic(append.topic()); !fine)
-    return fine;
+  MUSTER_TRY(check_topic(append.topic()));
   const auto& key = append.entry().key();
   if (!key.empty())
-    if (auto fine = memory::check_name("key", key, memory::key_bytes_max);
-        !fine)
-      return fine;
+    MUSTER_TRY(memory::check_name("key", key, memory::key_bytes_max));
   return memory::check_value(append.entry().value());
 }
 
 result<void> check_turn(const Turn& turn) {
-  if (auto fine = check_topic(turn.topic()); !fine)
-    return fine;
+  MUSTER_TRY(check_topic(turn.topic()));
   if (turn.member() == 0)
     return missing("member");
   return memory::check_name("groupId", turn.group());

@@ -60,8 +60,7 @@ result<void> check_name(std::string_view what, std::string_view name,
 }
 
 result<void> check_key(std::string_view user, std::string_view key) {
-  if (auto fine = check_name("userId", user); !fine)
-    return fine;
+  MUSTER_TRY(check_name("userId", user));
   return check_name("key", key, key_bytes_max);
 }
 

@@ -100,10 +100,8 @@ connection::~connection() {
 }
 
 result<void> connection::open(const server_address& to) {
-  if (auto reached = socket_.connect(to.host, to.port); !reached)
-    return reached;
-  if (auto done = prepare(to); !done)
-    return done;
+  MUSTER_TRY(socket_.connect(to.host, to.port));
+  MUSTER_TRY(prepare(to));
   if (to.is_ldaps)
     return secure();
   return how_.values.start_tls ? start_tls() : result<void>{};

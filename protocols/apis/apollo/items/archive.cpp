@@ -273,8 +273,7 @@ result<archive> read_archive(std::string_view zip, const ap::Place& cluster) {
         if (name.size() != 3)
           return refuse("Invalid file path in ZIP.");
         auto piece = read_namespace(name, content);
-        if (!piece)
-          return piece;
+        MUSTER_TRY(piece);
         const auto& at = piece->filled().place();
         if (!same_letters(at.app(), cluster.app()) || at.env() != cluster.env()
             || !same_letters(at.cluster(), cluster.cluster()))

@@ -119,8 +119,7 @@ result<item_list> items_of_text(std::string_view format, std::string_view text,
   result<item_list> out;
   if (format == "properties") {
     out = lines_of(text);
-    if (!out)
-      return out;
+    MUSTER_TRY(out);
   } else {
     auto& content = *out->Add();
     content.set_key(model::apollo::content_key);

@@ -157,8 +157,7 @@ result<api::member> newcomer_of(const api::node& node,
 }
 
 result<void> admit_change(const call& by, cluster_act wants) {
-  if (auto authorized = admit(by, wants); !authorized)
-    return authorized;
+  MUSTER_TRY(admit(by, wants));
   if (by.node.facts().standalone)
     return fail(
         errc::failed_precondition,

@@ -107,8 +107,7 @@ public:
       file_ = std::move(*opened);
     }
     if (!from.kms_url.empty())
-      if (auto taken = take_kms(from); !taken)
-        return taken;
+      MUSTER_TRY(take_kms(from));
     if (file_ || kms_)
       thread_.emplace(1);
     if (from.default_kek.empty()) {
@@ -238,8 +237,7 @@ private:
 
   /// Runs `job` on the sealer's thread.
   result<void> post(const std::string& kek, std::function<void()> job) {
-    if (auto there = has_holder(kek); !there)
-      return there;
+    MUSTER_TRY(has_holder(kek));
     ++posting_;
     const bool is_running = !is_stopped_;
     if (is_running)

@@ -252,8 +252,7 @@ awaitable<result<void>> collect_all(const job_round& round,
     for (const auto& config : page->configs()) {
       if (round.is_superseded())
         co_return fail(errc::cancelled, "the node was stopped");
-      if (auto done = co_await collect_in(round, config, sum); !done)
-        co_return done;
+      MUSTER_CO_TRY(co_await collect_in(round, config, sum));
     }
     what.set_from(page->next());
   } while (!what.from().empty());

@@ -75,8 +75,7 @@ json::object nacos_view(const pb::Config& config) {
 awaitable<result<pb::Found>> read_config(const call& by, pb::Read what) {
   auto found = co_await read(by.node, by.meta, std::move(what),
                              consistency::linearizable);
-  if (!found)
-    co_return found;
+  MUSTER_CO_TRY(found);
   if (found->configs().empty())
     co_return fail(errc::not_found, "there is no such config");
   MUSTER_CO_TRY(

@@ -105,8 +105,7 @@ awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
   *what.mutable_name() = it.name;
   auto found = co_await read(by.node, by.meta, std::move(what),
                              consistency::linearizable);
-  if (!found)
-    co_return found;
+  MUSTER_CO_TRY(found);
   MUSTER_CO_TRY(admit(by, act::write, it.name, tenant_in(*found)));
   MUSTER_CO_TRY(co_await examine_schema(it.wanted.schema()));
   MUSTER_CO_TRY(co_await examine_webhook(by, it));

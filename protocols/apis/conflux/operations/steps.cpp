@@ -50,17 +50,13 @@ result<void> admit_to(const call& by, const json::object& asked, act wants,
     return fail(errc::not_found,
                 "there is no config " + std::to_string(named.id()));
   const auto& name = is_there ? found.configs(0).name() : named.name();
-  if (auto admitted = admit(by, wants, name, tenant_in(found)); !admitted)
-    return admitted;
+  MUSTER_TRY(admit(by, wants, name, tenant_in(found)));
   if (!is_there)
     return fail(errc::not_found, "there is no config " + path_text(name));
   if (!value_at(asked, "if_etag").is_null()) {
     const auto etag = given::text(asked, "if_etag");
     MUSTER_TRY(etag);
-    if (auto holds =
-            model::releases_domain::check_etag(found.configs(0), *etag);
-        !holds)
-      return holds;
+    MUSTER_TRY(model::releases_domain::check_etag(found.configs(0), *etag));
   }
   return check_same_name(asked, name);
 }

@@ -97,8 +97,7 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
     const bool is_there = found && !found->tenants().empty();
     const auto authorized =
         admit(by, act::read, *name, is_there ? &found->tenants(0) : nullptr);
-    if (!authorized)
-      co_return authorized;
+    MUSTER_CO_TRY(authorized);
   }
   // The periodic check may have run while the tenants were read.
   if (access_->caller().who != caller.who)

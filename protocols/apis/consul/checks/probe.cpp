@@ -235,8 +235,7 @@ result<probes::request> request_of(const pb::CheckRecord& check,
   const auto& probe = check.probe();
   auto out = check.type() == "http" ? http_request_of(probe)
                                     : socket_request_of(check);
-  if (!out)
-    return out;
+  MUSTER_TRY(out);
   out->timeout =
       probe.timeout_ms() == 0 ? default_timeout : span_of(probe.timeout_ms());
   out->tls.server_name = probe.tls_server_name();

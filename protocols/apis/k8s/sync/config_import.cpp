@@ -196,8 +196,7 @@ awaitable<result<void>> config_import::reconcile(frontend::job_round& round) {
   }
   for (const auto& [object, is_by_event] : changed) {
     read_object(object, is_by_event);
-    if (auto goes_on = co_await yield(round); !goes_on)
-      co_return goes_on;
+    MUSTER_CO_TRY(co_await yield(round));
   }
   for (; !due_.empty(); due_.erase(due_.begin())) {
     // A list that has just arrived is still unread, so its configs would seem
@@ -208,15 +207,13 @@ awaitable<result<void>> config_import::reconcile(frontend::job_round& round) {
         co_await settle(round, due_.begin()->first, due_.begin()->second);
     if (done)
       done = co_await yield(round);
-    if (!done)
-      co_return done;
+    MUSTER_CO_TRY(done);
   }
   if (compared != lists())
     co_return result<void>{};
   const auto gone = stored().removable(compared);
   for (const auto& id : gone)
-    if (auto done = co_await remove(round, id); !done)
-      co_return done;
+    MUSTER_CO_TRY(co_await remove(round, id));
   co_return result<void>{};
 }
 

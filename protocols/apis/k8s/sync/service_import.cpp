@@ -333,8 +333,7 @@ awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
     // A failed write must not turn a deletion that was watched into a guess.
     if (done)
       done = co_await flush(round, due);
-    if (!done)
-      co_return done;
+    MUSTER_CO_TRY(done);
   }
   // A newer list has caused another round, which knows all that is missing.
   // Only all lists together show whether most objects are missing.
@@ -345,8 +344,7 @@ awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
     batch_.add_instances()->set_object(id);
     if (batch_.instances_size() < batch_instances_min)
       continue;
-    if (auto done = co_await flush(round, listed_); !done)
-      co_return done;
+    MUSTER_CO_TRY(co_await flush(round, listed_));
   }
   co_return co_await flush(round, listed_);
 }

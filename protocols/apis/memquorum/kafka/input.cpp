@@ -291,8 +291,7 @@ private:
       return {};
     level_at_ = now + level_every;
     for (auto& [partition, its] : mine_)
-      if (auto done = level(its); !done)
-        return done;
+      MUSTER_TRY(level(its));
     return {};
   }
 

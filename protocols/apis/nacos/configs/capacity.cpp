@@ -168,8 +168,7 @@ awaitable<result<void>> acquire_slot(common::call_scope by, key_view key,
                                      const model::quota::limits& quotas,
                                      pb::QuotaChange& write) {
   for (;;) {
-    if (const auto fine = check_time(by); !fine)
-      co_return fine;
+    MUSTER_CO_TRY(check_time(by));
     const auto usage = co_await current_usage(by, key);
     MUSTER_CO_TRY(usage);
     if (usage->exists()) {

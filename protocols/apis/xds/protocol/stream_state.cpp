@@ -41,8 +41,7 @@ void stream_state::begin_steps() {
 
 result<void> stream_state::advance(steady_time now, const response_sink& send) {
   for (auto& each : subscriptions_)
-    if (auto done = each.apply_edits(names_); !done)
-      return done;
+    MUSTER_TRY(each.apply_edits(names_));
   if (!latest_)
     return {};
   if (!clusters_requested_at_ && of(resource_type::cluster).is_active())

@@ -191,8 +191,7 @@ awaitable<bool> feed::load_rules(frontend::job_round& round) {
 }
 
 awaitable<result<void>> feed::load_namespace(std::string space) {
-  if (auto done = co_await load_stored_versions(space); !done)
-    co_return done;
+  MUSTER_CO_TRY(co_await load_stored_versions(space));
   auto read = co_await read_rule_configs(context_.node, space,
                                          namespace_named(space).revisions,
                                          next_.settings->domain_suffix);
@@ -227,8 +226,7 @@ awaitable<result<void>> feed::load_stored_versions(std::string space) {
       if (auto read = read_stored(key, each.second.body))
         version = std::make_shared<const rule_document>(std::move(*read));
     };
-    if (auto ran = co_await common::offload(std::move(work)); !ran)
-      co_return ran;
+    MUSTER_CO_TRY(co_await common::offload(std::move(work)));
     state.rules.set_stored(key.use.value(), key.name, std::move(version));
     state.version_indexes[key] = each.second.index;
   }

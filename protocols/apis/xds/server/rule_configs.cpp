@@ -75,8 +75,7 @@ struct config_reader {
       if (row.op() != "U" || size > namespace_size_max)
         break;
       result<rule_document> read;
-      if (auto ran = co_await parse(row.content(), 0, read); !ran)
-        co_return ran;
+      MUSTER_CO_TRY(co_await parse(row.content(), 0, read));
       if (!read)
         continue;
       size += size_of(*read);
@@ -98,8 +97,7 @@ struct config_reader {
       if (row.op() == "D")
         break;
       result<rule_document> read;
-      if (auto ran = co_await parse(row.content(), revision, read); !ran)
-        co_return ran;
+      MUSTER_CO_TRY(co_await parse(row.content(), revision, read));
       if (read)
         of.last_valid = std::move(*read);
       of.was_never_valid = !read && row.op() == "I";
@@ -120,9 +118,7 @@ struct config_reader {
     if (!values.rows().empty()) {
       const auto& row = values.rows(0);
       to.revisions[data_id] = row.revision();
-      if (auto ran = co_await parse(row.content(), row.revision(), made.read);
-          !ran)
-        co_return ran;
+      MUSTER_CO_TRY(co_await parse(row.content(), row.revision(), made.read));
     } else if (!values.is_too_much()) { // it was deleted meanwhile
       to.revisions.erase(data_id);
       co_return result<void>{};
@@ -132,9 +128,7 @@ struct config_reader {
       made.read =
           fail(errc::resource_exhausted, std::string(namespace_size_message));
     else if (!made.read)
-      if (auto done = co_await find_last_valid(made, to.revisions[data_id]);
-          !done)
-        co_return done;
+      MUSTER_CO_TRY(co_await find_last_valid(made, to.revisions[data_id]));
     to.size += made.read         ? size_of(*made.read)
                : made.last_valid ? size_of(*made.last_valid)
                                  : 0;

@@ -67,8 +67,7 @@ result<void> write_partition(frame_writer& to, partition_id partition,
       return fail(errc::data_loss, "rows of partition "
                                        + std::to_string(partition.value)
                                        + " were corrupted in transit");
-    if (auto added = to.add(*part); !added)
-      return added;
+    MUSTER_TRY(to.add(*part));
   }
   return {};
 }
@@ -80,8 +79,7 @@ result<void> read_partition(frame_reader& from, const raft::log_position& at,
     MUSTER_TRY(part);
     if (part->empty() || !sink.take(*part))
       return from.damaged("rows are missing or cannot be read");
-    if (auto filled = sink.fill(rows); !filled)
-      return filled;
+    MUSTER_TRY(sink.fill(rows));
   }
   return rows.finish({at, {}});
 }

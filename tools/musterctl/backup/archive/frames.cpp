@@ -104,12 +104,10 @@ result<void> frame_writer::add(std::string_view bytes) {
 }
 
 result<void> frame_writer::finish() {
-  if (auto marked = add(""); !marked)
-    return marked;
+  MUSTER_TRY(add(""));
   if (std::fflush(file_.get()) != 0 || ::fsync(::fileno(file_.get())) != 0)
     return system_failure(path_, "cannot write");
-  if (auto is_free = check_free(path_); !is_free)
-    return is_free;
+  MUSTER_TRY(check_free(path_));
   if (std::rename(temporary_.c_str(), path_.c_str()) != 0)
     return system_failure(temporary_, "cannot rename");
   file_.reset();
@@ -168,8 +166,7 @@ result<std::string_view> frame_reader::get_checked(std::size_t length) {
 
 result<std::string_view> frame_reader::next() {
   auto length = get_checked(number_bytes);
-  if (!length)
-    return length;
+  MUSTER_TRY(length);
   if (number_of(*length) > frame_bytes_max)
     return damaged("a frame is too long");
   return get_checked(number_of(*length));

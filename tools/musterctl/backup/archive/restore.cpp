@@ -37,8 +37,7 @@ public:
                    std::string_view value) override {
     // Rows must be imported in the order of their tables.
     if (table > suspension_domain::records)
-      if (auto done = add_suspension(); !done)
-        return done;
+      MUSTER_TRY(add_suspension());
     return model::is_of_former_cluster(table, key)
                    || table == suspension_domain::records
                ? result<void>{}
@@ -46,14 +45,11 @@ public:
   }
 
   result<void> finish(const raft::snapshot_meta& meta) override {
-    if (auto done = add_suspension(); !done)
-      return done;
+    MUSTER_TRY(add_suspension());
     auto alone = meta;
     alone.members.voters.push_back(stores_.owner().node);
-    if (auto done = rows_->finish(alone); !done)
-      return done;
-    if (auto done = stores_.logs().compact(partition_, alone); !done)
-      return done;
+    MUSTER_TRY(rows_->finish(alone));
+    MUSTER_TRY(stores_.logs().compact(partition_, alone));
     // Terms in a log must never decrease.
     const raft::append_batch term{
         partition_, raft::hard_state{meta.last.term, node_id{}}, {}};
@@ -114,14 +110,12 @@ result<void> fill(const fs::path& directory, const fs::path& file,
 
 result<void> move_up(const fs::path& directory) {
   // A node may have been started there while the archive was checked.
-  if (auto empty = check_empty(directory, unfinished); !empty)
-    return empty;
+  MUSTER_TRY(check_empty(directory, unfinished));
   for (const char* name : {"db", "tables", "IDENTITY"}) {
     const auto from = directory / unfinished / name;
     if (std::rename(from.c_str(), (directory / name).c_str()) != 0)
       return system_failure(from, "cannot move");
-    if (auto synced = sync_directory(directory); !synced)
-      return synced;
+    MUSTER_TRY(sync_directory(directory));
   }
   return {};
 }
@@ -132,8 +126,7 @@ result<summary> restore(const fs::path& file, const fs::path& directory,
                         original_cluster original) {
   MUSTER_TRY(check_empty(directory));
   auto checked = read(file);
-  if (!checked)
-    return checked;
+  MUSTER_TRY(checked);
   const bool is_new = ::mkdir(directory.c_str(), S_IRWXU) == 0;
   if (!is_new && errno != EEXIST)
     return system_failure(directory, "cannot create the directory");

@@ -192,8 +192,7 @@ result<std::string> reconciler::ask(const ctl::node_client& node,
                      "cluster's Secret";
     return fail(errc::unauthenticated, login_failure_);
   }
-  if (!token)
-    return token;
+  MUSTER_TRY(token);
   login_failure_.clear();
   // The token goes into a header.
   if (!std::ranges::all_of(*token, [](char c) { return c > ' ' && c < 127; }))

@@ -38,8 +38,7 @@ result<void> check_list(const char* name, const Texts& all) {
     return refuse(std::string(name) + " has more than "
                   + std::to_string(domain::entries_max) + " entries");
   for (const auto& one : all)
-    if (auto fine = check_texts({{name, one}}); !fine)
-      return fine;
+    MUSTER_TRY(check_texts({{name, one}}));
   return {};
 }
 
@@ -77,8 +76,7 @@ result<void> check_token(const acc::UserToken& one) {
        {check_list("operations", scope.operations()),
         check_list("appIds", scope.apps()), check_list("envs", scope.envs()),
         check_list("namespaces", parts)})
-    if (!fine)
-      return fine;
+    MUSTER_TRY(fine);
   return check_texts({{"userId", one.user()},
                       {"name", one.name()},
                       {"tokenPrefix", one.prefix()},
@@ -98,29 +96,24 @@ pb::UserPut account_of(const Change::PutUser& what) {
 result<void> check_change(const Change& what) {
   switch (what.what_case()) {
   case Change::kMakeConsumer:
-    if (auto fine = check_list("roles", what.make_consumer().roles()); !fine)
-      return fine;
+    MUSTER_TRY(check_list("roles", what.make_consumer().roles()));
     return check_consumer(what.make_consumer());
   case Change::kDeleteConsumer:
     return check_texts({{"appId", what.delete_consumer()}});
   case Change::kConsumerRoles:
-    if (auto fine = check_list("roles", what.consumer_roles().roles()); !fine)
-      return fine;
+    MUSTER_TRY(check_list("roles", what.consumer_roles().roles()));
     return check_texts({{"token", what.consumer_roles().token()}});
   case Change::kUserRoles:
-    if (auto fine = check_list("userIds", what.user_roles().users()); !fine)
-      return fine;
+    MUSTER_TRY(check_list("userIds", what.user_roles().users()));
     return check_texts({{"role", what.user_roles().role()}});
   case Change::kPutUser:
-    if (auto fine = account_domain::check(account_of(what.put_user())); !fine)
-      return fine;
+    MUSTER_TRY(account_domain::check(account_of(what.put_user())));
     return check_texts({{"userDisplayName", what.put_user().display_name()},
                         {"email", what.put_user().email()}});
   case Change::kMakeToken:
     return check_token(what.make_token());
   case Change::kEndToken:
-    if (auto fine = check_token(what.end_token().successor()); !fine)
-      return fine;
+    MUSTER_TRY(check_token(what.end_token().successor()));
     return check_texts({{"userId", what.end_token().owner()}});
   default:
     return missing("change");
@@ -220,8 +213,7 @@ result<void> put_user(work& on, const apply_step& step,
     return refuse("user already exists for userName:" + what.name());
   if (!known && !what.is_new())
     return no_such_user(what.name());
-  if (auto fine = check_reach(on.state, what); !fine)
-    return fine;
+  MUSTER_TRY(check_reach(on.state, what));
   if (what.is_new() || what.has_password_hash()) {
     auto done = account_domain::apply(
         {step.time_ms, step.partition, step.index, on.state}, account_of(what));
@@ -354,8 +346,7 @@ apollo::make_consumer(work& on, pb::apollo::access::Consumer wanted) {
 
 result<void> apollo_access_domain::check(const change& what) {
   using namespace apollo::callers;
-  if (auto fine = check_texts({{"operator", what.by().user()}}); !fine)
-    return fine;
+  MUSTER_TRY(check_texts({{"operator", what.by().user()}}));
   return check_change(what);
 }
 

@@ -145,8 +145,7 @@ result<void> bring_app(work& on, const ap::App& wanted, env_list envs) {
   for (const auto& env : envs) {
     ap::Cluster first;
     *first.mutable_place() = place_of(env, wanted.app(), default_cluster);
-    if (auto entered = bring_cluster(on, first); !entered)
-      return entered;
+    MUSTER_TRY(bring_cluster(on, first));
   }
   return {};
 }
@@ -258,8 +257,7 @@ std::vector<ap::Item> synced_into(const state_reader& state,
 
 result<void> try_import(const state_reader& state,
                         const ap::items::Read::Trial& trial) {
-  if (auto fits = check_import(trial.bring()); !fits)
-    return fits;
+  MUSTER_TRY(check_import(trial.bring()));
   draft_state draft(state);
   work on{draft, 1, trial.by()};
   Changed unused;

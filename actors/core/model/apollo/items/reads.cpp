@@ -83,8 +83,7 @@ void show_lock(const state_reader& state, const ap::Namespace& in, Found& out) {
 
 result<void> compare(const state_reader& state, const ap::items::Sync& sync,
                      Found& out) {
-  if (auto fits = check_sync(sync); !fits)
-    return fits;
+  MUSTER_TRY(check_sync(sync));
   for (const auto& place : sync.targets()) {
     auto& difference = *out.add_differences();
     *difference.mutable_target() = place;

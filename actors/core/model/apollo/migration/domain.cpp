@@ -81,8 +81,7 @@ public:
     for (const auto& unit : what_.units())
       take(unit);
     if (what_.has_piece())
-      if (auto done = add(what_.piece()); !done)
-        return done;
+      MUSTER_TRY(add(what_.piece()));
     if (what_.sweeps()) {
       drop_stage();
       sweep();
@@ -178,8 +177,7 @@ private:
       done = add_rows(*stage, *head.mutable_branch(), piece.branch());
     if (done)
       done = add_histories(*stage, piece);
-    if (!done)
-      return done;
+    MUSTER_TRY(done);
     stages::put(on_.state, stage_key(env_), *stage);
     return piece.is_last() ? finish(*stage) : done;
   }

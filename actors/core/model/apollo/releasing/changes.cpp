@@ -51,8 +51,7 @@ public:
       : on_(on), what_(what), out_(out) {}
 
   result<void> run() {
-    if (auto found = find(); !found)
-      return found;
+    MUSTER_TRY(find());
     switch (what_.what_case()) {
     case rp::Change::kPublish:
       return publish(what_.publish());
@@ -112,8 +111,7 @@ private:
   }
 
   result<void> publish(const rp::Change::Publish& how) {
-    if (auto seen = check_four_eyes(on_, subject(), how.note()); !seen)
-      return seen;
+    MUSTER_TRY(check_four_eyes(on_, subject(), how.note()));
     auto values = values_to_release(on_.state, subject());
     if (!is_gray())
       return give(release_main(on_, main_, std::move(values), how.note(),
@@ -136,8 +134,7 @@ private:
   result<void> check_rollback(const rp::Change::Rollback& how) {
     if (how.has_to() && how.to() == how.release())
       return refuse("current release equal to target release");
-    if (auto active = check_active(how.release()); !active)
-      return active;
+    MUSTER_TRY(check_active(how.release()));
     // Apollo would abandon an older release and report success, with no effect
     // on clients.
     if (how.release() != subject().release())
@@ -149,8 +146,7 @@ private:
   }
 
   result<void> roll_back(const rp::Change::Rollback& how) {
-    if (auto fine = check_rollback(how); !fine)
-      return fine;
+    MUSTER_TRY(check_rollback(how));
     auto& of = subject();
     std::vector<std::uint64_t> ids; // the last one stays active
     each_active(on_.state, of, [&](std::uint64_t id, std::string_view) {
@@ -223,8 +219,7 @@ private:
     // The branch's lock also applies, because a merge releases its unreleased
     // edits.
     for (const auto* row : {&main_, &branch_})
-      if (auto seen = check_four_eyes(on_, *row, how.note()); !seen)
-        return seen;
+      MUSTER_TRY(check_four_eyes(on_, *row, how.note()));
     MUSTER_TRY(change_items(on_, main_, keyed_items(on_.state, branch_), {},
                             edited_by::merging));
     const auto name = std::string(main_.branch());

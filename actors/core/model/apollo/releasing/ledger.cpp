@@ -167,8 +167,7 @@ result<ap::Release> release_main(work& on, ap::Namespace& main,
   what.context += (what.context.empty() ? "" : ",") + emergency_member(note);
   main.clear_locked_by();
   auto made = add_release(on, main, main, std::move(row), note, what);
-  if (!made)
-    return made;
+  MUSTER_TRY(made);
   MUSTER_TRY(
       rebase(on, main, note, ap::History::MASTER_NORMAL_RELEASE_MERGE_TO_GRAY));
   announce(on, main);

@@ -102,8 +102,7 @@ result<void> create_app(work& on, const st::NewApp& wanted, env_list envs) {
   const auto& app = wanted.app();
   if (!wanted.may_exist() || !app_named(on.state, app.app())) {
     MUSTER_TRY(make_app(on, app, {}));
-    if (auto fits = check_described(app, wanted.is_owner_known()); !fits)
-      return fits;
+    MUSTER_TRY(check_described(app, wanted.is_owner_known()));
     const std::vector<std::string> masters(wanted.masters().begin(),
                                            wanted.masters().end());
     grant_masters(on, app.app(), masters);
@@ -112,18 +111,15 @@ result<void> create_app(work& on, const st::NewApp& wanted, env_list envs) {
   }
   auto secret = wanted.secrets().begin();
   for (const auto& env : envs)
-    if (auto done = enter(on, place_of(env, app.app()), *secret++); !done)
-      return done;
+    MUSTER_TRY(enter(on, place_of(env, app.app()), *secret++));
   return {};
 }
 
 result<void> update_app(work& on, ap::App wanted) {
   const auto was = app_named(on.state, wanted.app());
   MUSTER_TRY(was);
-  if (auto fits = check_app(wanted); !fits)
-    return fits;
-  if (auto fits = check_described(wanted, true); !fits)
-    return fits;
+  MUSTER_TRY(check_app(wanted));
+  MUSTER_TRY(check_described(wanted, true));
   wanted.set_id(was->id());
   wanted.set_app(was->app());
   // Apollo takes the email from the user record, so callers omit it.

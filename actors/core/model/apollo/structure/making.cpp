@@ -132,8 +132,7 @@ result<void> structure::check_app(const ap::App& wanted) {
                                      {"orgName", &wanted.org_name()},
                                      {"ownerName", &wanted.owner_name()},
                                      {"ownerEmail", &wanted.owner_email()}})
-    if (auto fits = check_size(member, *text); !fits)
-      return fits;
+    MUSTER_TRY(check_size(member, *text));
   return {};
 }
 

@@ -210,8 +210,7 @@ awaitable<result<void>> scan_history(common::call_scope by,
   what.set_kind(question::EXCESS);
   what.mutable_cursor()->set_from(prefix);
   for (std::size_t scanned = 0; scanned < scanned_rows_max;) {
-    if (const auto fine = check_time(by); !fine)
-      co_return fine;
+    MUSTER_CO_TRY(check_time(by));
     const auto found = co_await stored.read<model::config_admin_domain>(
         what, frontend::consistency::local);
     MUSTER_CO_TRY(found);
