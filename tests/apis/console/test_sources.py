@@ -33,16 +33,18 @@ def test_files_are_formatted() -> None:
 
 def test_each_text_has_a_chinese_translation() -> None:
     shared = {english: words for folder in SHARED for english, words in chinese()[folder].items()}
-    first: dict[str, str] = {}
+    first: dict[str, Path] = {}
     wrong = []
     for folder, own in chinese().items():
         used = texts_in(folder)
         wrong += [f"{folder.name} lacks {each!r}" for each in sorted(used - {*own, *shared})]
+        if folder.name == "lib":
+            used = used.union(*map(texts_in, chinese()))
         wrong += [f"{folder.name} does not use {each!r}" for each in sorted(set(own) - used)]
         for english, words in own.items():
             if set(re.findall(r"{\w+}", english)) != set(re.findall(r"{\w+}", words)):
                 wrong.append(f"{folder.name}: {english!r} has other values in Chinese")
             # The page has one dictionary for all folders that it has loaded.
-            if first.setdefault(english, words) != words:
-                wrong.append(f"{folder.name}: {english!r} is {first[english]!r} elsewhere")
+            if first.setdefault(english, folder) != folder:
+                wrong.append(f"{folder.name}: {english!r} is repeated; keep it only in lib/zh.js")
     assert not wrong, "\n".join(wrong)

@@ -1,6 +1,6 @@
 // Shows the page that the URL names, and switches pages when it changes.
 import { messageOf } from "./lib/api.js";
-import { fill, h } from "./lib/dom.js";
+import { anchor, fill, h } from "./lib/dom.js";
 import { confirmDiscard, hasDraft } from "./lib/drafts.js";
 import { refresh } from "./lib/live.js";
 import { Page } from "./lib/page.js";
@@ -26,7 +26,7 @@ const deadEnd = (title, hint) => ({
   /** @param {Page} page */
   show(page) {
     page.head(title);
-    const back = h("a", { href: "#/" }, t("Go to the start page"));
+    const back = anchor("#/", t("Go to the start page"));
     fill(page.body, h("p", { class: "card empty" }, hint, " ", back));
   },
 });

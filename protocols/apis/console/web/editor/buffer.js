@@ -1,4 +1,5 @@
 // The text, undo history, keys and toolbar of one editor.
+import { inRow } from "../lib/blocks.js";
 import { button, fill, h } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { appearance, languageOf } from "./appearance.js";
@@ -86,7 +87,7 @@ export class Buffer {
     this.view.dom.addEventListener("input", (event) => event.stopPropagation());
     this.view.dom.addEventListener("pointerdown", () => this.view.setTabFocusMode(false));
     const find = button(t("Find and replace"), () => cm.openSearchPanel(this.view));
-    const toolbar = h("div", { class: "row" }, this.#hint, find, this.#fullScreen);
+    const toolbar = inRow(this.#hint, find, this.#fullScreen);
     element.onkeydown = (event) => {
       if (event.key === "Escape" && !event.defaultPrevented && this.#escape())
         event.preventDefault();

@@ -1,4 +1,5 @@
 // Shows two versions in CodeMirror's merge view.
+import { inRow } from "../lib/blocks.js";
 import { badge, fill, h } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { appearance, languageOf } from "./appearance.js";
@@ -57,9 +58,7 @@ export function showDiff(element, { before, after, format, firstLine }) {
   const sum = (/** @type {"added" | "removed"} */ kind) =>
     blocks.reduce((count, block) => count + block[kind], 0);
   const isEndChanged = original && doc && lacksEnd[0] !== lacksEnd[1];
-  const summary = h(
-    "div",
-    { class: "row" },
+  const summary = inRow(
     badge(t("Lines added: {count}", { count: sum("added") }), "good"),
     badge(t("Lines removed: {count}", { count: sum("removed") }), "bad"),
     isEndChanged && h("small", {}, t("Only one version ends with a line break.")),

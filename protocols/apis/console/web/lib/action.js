@@ -1,17 +1,18 @@
 // Every change is made in a dialog that shows the inputs, the effect, and the
 // equivalent commands.
 import { call, messageOf } from "./api.js";
+import { errorNotice, notice, stack } from "./blocks.js";
 import { commandBox } from "./commands.js";
 import { button, fill, h, text, toast } from "./dom.js";
 import { confirmDiscard, protectDraft } from "./drafts.js";
 import { Editor } from "./editor.js";
-import { field, valuesOf } from "./form.js";
+import { field, onSubmit, valuesOf } from "./form.js";
 import { refresh } from "./live.js";
 import { gate } from "./rights.js";
 import { isProduction, loadSpaces, productionBadge, spaceLabel } from "./spaces.js";
 import { t } from "./words.js";
 
-/** @typedef {import("./dom.js").Child} Child */
+/** @import { Child } from "./dom.js" */
 /** @typedef {Record<string, string>} Entered */
 
 /**
@@ -64,7 +65,7 @@ export function inform(title, ...content) {
     { class: "buttons" },
     button(t("Close"), () => box.close()),
   );
-  const box = dialog(title, h("div", { class: "stack" }, ...content, close));
+  const box = dialog(title, stack(...content, close));
   return box;
 }
 
@@ -161,12 +162,10 @@ export function openAction(action) {
     if (event instanceof InputEvent || event.target instanceof Editor) fill(problem);
     showCommands();
   });
-  form.addEventListener("submit", async (event) => {
-    event.preventDefault();
+  onSubmit(form, async (entered) => {
     if (confirm.ariaDisabled === "true") return;
     confirm.ariaDisabled = "true";
     fill(problem);
-    const entered = valuesOf(form);
     try {
       const request = action.request(entered);
       const data = await (action.perform?.(request, entered) ?? call(request));
@@ -179,7 +178,7 @@ export function openAction(action) {
       action.onDone?.(data, entered);
     } catch (error) {
       const tone = error instanceof Caution ? "warn" : "bad";
-      fill(problem, h("p", { class: `notice ${tone}` }, messageOf(error)));
+      fill(problem, notice(messageOf(error), tone));
       buttons.scrollIntoView({ block: "nearest" });
     }
     confirm.ariaDisabled = null;
@@ -205,6 +204,16 @@ export const actionButton = (label, need, make, attributes) =>
   );
 
 /**
+ * A button that sends a fixed request once the user confirms it.
+ * @type {(label: string, request: import("./rights.js").Need, make: () => Omit<Action, "request">) => HTMLElement}
+ */
+export const requestButton = (label, request, make) =>
+  actionButton(label, request, () => ({ ...make(), request: () => request }));
+
+/** The members of an action that deletes something, or that cannot be undone. */
+export const destructive = (confirm = t("Delete")) => ({ confirm, isDangerous: true });
+
+/**
  * A button whose dialog needs something from the server first.
  * @param {string} label
  * @param {() => Promise<() => unknown>} prepare returns the function that opens
@@ -216,9 +225,7 @@ export function lateButton(label, prepare, attributes) {
     if (made.ariaDisabled) return;
     made.ariaDisabled = "true";
     const address = location.hash;
-    const open = await prepare().catch(
-      (why) => () => inform(label, h("p", { class: "notice bad" }, messageOf(why))),
-    );
+    const open = await prepare().catch((why) => () => inform(label, errorNotice(why)));
     made.ariaDisabled = null;
     if (location.hash === address) open();
   };

@@ -4,7 +4,7 @@ import { button, fill, h, toast } from "./dom.js";
 import { session } from "./session.js";
 import { t } from "./words.js";
 
-/** @typedef {import("./api.js").Call} Call */
+/** @import { Call } from "./api.js" */
 /**
  * A shell word. `{shell}` is written unquoted, for a variable or a pipe. False
  * is omitted.
@@ -89,7 +89,7 @@ const fieldsOf = (call, flag) =>
 const needsFile = ({ body = "", isBodySecret }) => isBodySecret || body.length > inlineMax;
 
 /** @param {Call} call */
-export function curlLine(call) {
+function curlLine(call) {
   const { method = "GET", body, upload, saveAs } = call;
   const file = upload?.name.replace(/[\\"]/g, "\\$&");
   return line([
@@ -147,23 +147,24 @@ export async function copy(source) {
   toast(t("Copied."));
 }
 
+/**
+ * A command with its copy button.
+ * @param {string | undefined} command
+ * @param {string} label of the button, for screen readers
+ * @param {string} [tool]
+ */
+export function copyable(command, label, tool) {
+  const code = h("pre", { tabindex: 0, dir: "ltr", "data-tool": tool }, command);
+  const copyButton = button(t("Copy"), () => copy(code), { "aria-label": label });
+  return { code, row: h("div", {}, code, copyButton) };
+}
+
+/** @param {string} tool */
+const toolCommand = (tool) => copyable("", t("Copy the {tool} command", { tool }), tool);
+
 /** Both commands, each with a copy button. It is collapsed at first. */
 export function commandBox() {
-  /** @param {string} tool */
-  const one = (tool) => {
-    const code = h("pre", { tabindex: 0, dir: "ltr", "data-tool": tool });
-    const label = t("Copy the {tool} command", { tool });
-    return {
-      code,
-      row: h(
-        "div",
-        {},
-        code,
-        button(t("Copy"), () => copy(code), { "aria-label": label }),
-      ),
-    };
-  };
-  const [musterctl, curl] = [one("musterctl"), one("curl")];
+  const [musterctl, curl] = [toolCommand("musterctl"), toolCommand("curl")];
   const title = h("summary", {}, t("Equivalent commands"));
   return {
     element: h("details", { class: "commands" }, title, musterctl.row, curl.row),

@@ -1,7 +1,8 @@
 // With Consul ACLs enabled, Consul data needs a token in addition to the login.
 import { messageOf } from "./api.js";
-import { badge, button, fill, h } from "./dom.js";
-import { field, valuesOf } from "./form.js";
+import { inlineRow, paragraph } from "./blocks.js";
+import { anchor, badge, button, fill, h } from "./dom.js";
+import { field, onSubmit } from "./form.js";
 import { gate } from "./rights.js";
 import { changeCookie, session } from "./session.js";
 import { t } from "./words.js";
@@ -20,7 +21,7 @@ export function tagBadges(tags) {
   const all = tags.map((tag) => Object.assign(badge(tag), { title: tag, dir: "auto" }));
   // A tag can be longer than the screen is wide.
   for (const one of all) one.style.cssText = "overflow: hidden; text-overflow: ellipsis";
-  return h("span", { class: "row" }, all);
+  return inlineRow(all);
 }
 
 /**
@@ -38,7 +39,7 @@ export function consulTokenBar(hidden) {
       t("You see the Consul data that your token allows."),
       forget,
       !location.hash.startsWith("#/accounts") &&
-        gate(h("a", { href: "#/accounts/tokens" }, "Consul ACL"), aclReader),
+        gate(anchor("#/accounts/tokens", "Consul ACL"), aclReader),
     );
   }
   const problem = h("span", { role: "alert" });
@@ -49,10 +50,9 @@ export function consulTokenBar(hidden) {
     h("button", {}, t("Use this token")),
     problem,
   );
-  const form = h("form", { class: "notice stack tight" }, hidden && h("p", {}, hidden), controls);
-  form.addEventListener("submit", (event) => {
-    event.preventDefault();
-    changeCookie("POST", "consul-token", { token: valuesOf(form).token.trim() }).catch((error) =>
+  const form = h("form", { class: "notice stack tight" }, hidden && paragraph(hidden), controls);
+  onSubmit(form, ({ token }) => {
+    changeCookie("POST", "consul-token", { token: token.trim() }).catch((error) =>
       fill(problem, messageOf(error)),
     );
   });

@@ -1,5 +1,5 @@
 // Shows how two texts differ.
-import { h } from "./dom.js";
+import { notice } from "./blocks.js";
 import { loadEditorFor } from "./editor.js";
 import { t } from "./words.js";
 
@@ -35,5 +35,5 @@ customElements.define("diff-view", DiffView);
  */
 export const differences = (before, after, format = "text", firstLine = 1) =>
   before === after
-    ? h("p", { class: "notice" }, t("The contents are the same."))
+    ? notice(t("The contents are the same."))
     : new DiffView({ before, after, format, firstLine });

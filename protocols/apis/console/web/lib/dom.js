@@ -80,6 +80,23 @@ export const badge = (label, tone = "plain") => h("span", { class: `badge ${tone
 export const button = (label, onclick, attributes = {}) =>
   h("button", { type: "button", onclick, ...attributes }, label);
 
+/** @param {string | null} value user text that its cell may cut off */
+export const withTooltip = (value) => h("bdi", { title: value }, value);
+
+/** @type {(href: string, ...children: Child[]) => HTMLAnchorElement} */
+export const anchor = (href, ...children) => h("a", { href }, ...children);
+
+/** @param {string[][]} options the value and label of each */
+export const optionElements = (options) =>
+  options.map(([value, label]) => h("option", { value }, label));
+
+/** The attributes of a page's main button. */
+export const primary = { class: "primary" };
+
+/** @type {(label: string, href: string, classes?: string) => HTMLAnchorElement} */
+export const linkButton = (label, href, classes = "") =>
+  h("a", { class: `button ${classes}`.trim(), href }, label);
+
 /**
  * A box with a heading.
  * @param {Child} title
@@ -123,5 +140,20 @@ export function debounce(milliseconds, work) {
   return () => {
     clearTimeout(timer);
     timer = setTimeout(work, milliseconds);
+  };
+}
+
+/**
+ * Skips identical updates, which would take the focus and the selection, and
+ * which a screen reader would announce again.
+ * @template Data
+ * @param {(data: Data) => unknown} draw
+ */
+export function whenChanged(draw) {
+  let last = "";
+  return (/** @type {Data} */ data) => {
+    const now = JSON.stringify(data);
+    if (now !== last) draw(data);
+    last = now;
   };
 }

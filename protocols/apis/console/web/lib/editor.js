@@ -1,5 +1,6 @@
 // The text editor. CodeMirror is loaded only when a page shows one, or a diff.
-import { fill, h } from "./dom.js";
+import { notice } from "./blocks.js";
+import { fill } from "./dom.js";
 import { useSheet } from "./styles.js";
 import { t, useWords } from "./words.js";
 
@@ -22,10 +23,7 @@ export async function loadEditorFor(element) {
     const module = await loadEditor();
     return element.isConnected ? module : null;
   } catch {
-    fill(
-      element,
-      h("p", { class: "notice bad" }, t("The editor could not be loaded. Reload the page.")),
-    );
+    fill(element, notice(t("The editor could not be loaded. Reload the page."), "bad"));
     return null;
   }
 }

@@ -1,5 +1,5 @@
 // Fields with their labels.
-import { debounce, dress, h } from "./dom.js";
+import { debounce, dress, h, optionElements } from "./dom.js";
 import { Editor } from "./editor.js";
 
 /**
@@ -20,11 +20,7 @@ let fields = 0;
 /** @param {Field} wanted */
 function controlOf({ type = "text", value, options }) {
   const control = options
-    ? h(
-        "select",
-        {},
-        options.map(([key, label]) => h("option", { value: key }, label)),
-      )
+    ? h("select", {}, optionElements(options))
     : h("input", { type, spellcheck: "false", autocomplete: "off", dir: "auto" });
   if (control instanceof HTMLInputElement && type === "checkbox")
     control.checked = value === "true";
@@ -54,6 +50,13 @@ export function field(wanted) {
   const label = h("label", { for: control.id }, wanted.label);
   return h("div", { class: `field ${wanted.type ?? ""}` }, label, control, hint);
 }
+
+/** @type {(form: HTMLElement, handle: (entered: Record<string, string>) => unknown) => void} */
+export const onSubmit = (form, handle) =>
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    handle(valuesOf(form));
+  });
 
 /**
  * Returns the values of all fields in an element, by name.
@@ -89,4 +92,45 @@ export function filters(page, wanted, onChange) {
   form.addEventListener("submit", (event) => event.preventDefault());
   onChange(valuesOf(form));
   return form;
+}
+
+/** @type {(name: string, label: string, placeholder?: string) => Field} */
+export const searchField = (name, label, placeholder) => ({
+  name,
+  label,
+  type: "search",
+  attributes: { placeholder },
+});
+
+/** @type {(name: string, label: string, value?: string) => Field} */
+export const checkboxField = (name, label, value) => ({ name, label, type: "checkbox", value });
+
+/** @type {(name: string, label: string, value: string, rows: number, format?: string) => HTMLElement} */
+export const textViewer = (name, label, value, rows, format) =>
+  editorField({ name, label, value, format, attributes: { readonly: true, rows } });
+
+/**
+ * Filters a list whose rows are all in the browser. It ignores case.
+ * @template Row
+ * @param {{show: (rows: Row[]) => void}} list
+ * @param {(row: Row) => string[]} textsOf
+ */
+export function localSearch(list, textsOf) {
+  /** @type {Row[] | undefined} */
+  let allRows;
+  let term = "";
+  const matches = (/** @type {Row} */ row) => textsOf(row).join("\n").toLowerCase().includes(term);
+  const draw = () => allRows && list.show(allRows.filter(matches));
+  return {
+    /** @param {Row[]} rows */
+    show(rows) {
+      allRows = rows;
+      draw();
+    },
+    /** @param {string} typed */
+    search(typed) {
+      term = typed.toLowerCase();
+      draw();
+    },
+  };
 }

@@ -1,10 +1,11 @@
 // Merges a draft with someone else's change. The user decides each conflict in
 // a dialog, so conflict markers can never be published.
 import { dialog } from "./action.js";
+import { paragraph } from "./blocks.js";
 import { differences } from "./diff_view.js";
 import { button, h } from "./dom.js";
 import { loadEditor } from "./editor.js";
-import { field, valuesOf } from "./form.js";
+import { field, onSubmit, valuesOf } from "./form.js";
 import { t } from "./words.js";
 
 /**
@@ -27,7 +28,7 @@ function choose(conflicts) {
   const form = h(
     "form",
     { class: "stack" },
-    h("p", {}, t("You both changed these lines. Theirs are marked − and yours +.")),
+    paragraph(t("You both changed these lines. Theirs are marked − and yours +.")),
     conflicts.length > 1 && forAll,
     conflicts.map(({ line, mine, theirs }, at) => [
       field({
@@ -49,9 +50,7 @@ function choose(conflicts) {
   box.classList.add("wide");
   return new Promise((resolve) => {
     box.addEventListener("close", () => resolve(null));
-    form.addEventListener("submit", (event) => {
-      event.preventDefault();
-      const chosen = valuesOf(form);
+    onSubmit(form, (chosen) => {
       resolve(
         conflicts.map(({ mine, theirs }, at) => ({ mine, theirs })[chosen[at]] ?? theirs + mine),
       );

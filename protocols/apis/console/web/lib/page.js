@@ -1,13 +1,15 @@
 // The object that the frame passes to a page's module. URLs have the form
 // `#/area/sub?name=value`.
 import { given } from "./api.js";
+import { stack } from "./blocks.js";
 import { fill, h } from "./dom.js";
 import { protectDraft } from "./drafts.js";
 import { watch } from "./live.js";
 import { gate } from "./rights.js";
 import { chooseSpace, spacedAreas } from "./spaces.js";
+import { t } from "./words.js";
 
-/** @typedef {import("./dom.js").Child} Child */
+/** @import { Child } from "./dom.js" */
 
 /**
  * @param {string} path `configs`, `configs/edit`
@@ -24,7 +26,7 @@ export class Page {
   #tools = h("div", { class: "tools" });
   #problems = h("div", { role: "alert" });
   /** For the module to fill. */
-  body = h("div", { class: "stack" });
+  body = stack();
   element = h(
     "div",
     {},
@@ -148,3 +150,20 @@ export const tabs = (label, all) =>
       return one.need ? gate(link, one.need) : link;
     }),
   );
+
+/** @param {Child[]} children */
+export const breadcrumb = (...children) =>
+  h("nav", { class: "row dim", "aria-label": t("Breadcrumb") }, ...children);
+
+/**
+ * For watches that replace each other. Each call of the returned function aborts
+ * the previous call's signal, and returns a new one.
+ */
+export function signalSequence() {
+  let controller = new AbortController();
+  return () => {
+    controller.abort();
+    controller = new AbortController();
+    return controller.signal;
+  };
+}

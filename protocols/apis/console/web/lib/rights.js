@@ -57,6 +57,12 @@ export function may(need) {
 }
 
 /**
+ * Like `may`, but it sends no request while authentication is disabled.
+ * @param {Need} need
+ */
+export const isAllowed = async (need) => !session.asksWho || may(need);
+
+/**
  * Shows an element only while the request would be authorized.
  * @template {HTMLElement} Shown
  * @param {Shown} element
@@ -75,7 +81,7 @@ export function gate(element, need) {
 }
 
 /** Checks the permissions for all elements on the page again. */
-export function regate() {
+function regate() {
   for (const element of document.querySelectorAll("[data-gate]")) {
     const need = gates.get(element);
     if (need && element instanceof HTMLElement) gate(element, need);

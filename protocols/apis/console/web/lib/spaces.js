@@ -122,3 +122,11 @@ export const spaceOptions = (...more) =>
     id,
     isProduction(id) ? `${spaceLabel(id)} · ${t("Production")}` : spaceLabel(id),
   ]);
+
+/** @param {string} value is offered even if it was never created */
+export const spaceField = (value) => ({
+  name: "namespace",
+  label: t("Namespace"),
+  options: spaceOptions(value),
+  value,
+});

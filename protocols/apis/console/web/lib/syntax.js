@@ -1,5 +1,6 @@
 // Checks an editor's text while the user types.
 import { call, messageOf } from "./api.js";
+import { notice, warningNotice } from "./blocks.js";
 import { button, debounce, fill, h } from "./dom.js";
 import { duplicateKey } from "./duplicates.js";
 import { t } from "./words.js";
@@ -48,14 +49,10 @@ async function validate(form) {
 /** @param {Verdict} verdict */
 export function noticeOf({ valid, line, cause = "" }) {
   if (line && valid !== false) return h("p", { class: "notice warn row" }, h("span", {}, cause));
-  if (valid) return h("p", { class: "notice good" }, t("The syntax is valid."));
+  if (valid) return notice(t("The syntax is valid."), "good");
   if (valid === undefined)
     return cause
-      ? h(
-          "p",
-          { class: "notice warn" },
-          t("The syntax was not checked: {problem}", { problem: cause }),
-        )
+      ? warningNotice(t("The syntax was not checked: {problem}", { problem: cause }))
       : null;
   const words = line
     ? t("Syntax error in line {line}: {cause}", { line: String(line), cause })
@@ -76,10 +73,10 @@ export function syntaxStatus(editor, check) {
     const verdict = await check(content);
     if (number !== checks || content !== editor.value) return verdict;
     const { line } = verdict;
-    const notice = noticeOf(verdict);
-    if (line) notice?.append(button(t("Go to line"), () => editor.goTo(line)));
+    const message = noticeOf(verdict);
+    if (line) message?.append(button(t("Go to line"), () => editor.goTo(line)));
     editor.markError(verdict);
-    if (notice?.textContent !== element.textContent) fill(element, notice);
+    if (message?.textContent !== element.textContent) fill(element, message);
     return verdict;
   }
   const checkSoon = debounce(400, () => element.isConnected && checkNow());

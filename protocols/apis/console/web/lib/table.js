@@ -1,6 +1,7 @@
 // Tables. An unchanged row keeps its element, so that focus and selection
 // survive new data.
 import { call, messageOf } from "./api.js";
+import { scrollBox } from "./blocks.js";
 import { button, debounce, fill, h, text, toast } from "./dom.js";
 import { t } from "./words.js";
 
@@ -27,6 +28,9 @@ const loading = () => h("span", { class: "loading" }, t("Loading…"));
  * @property {Column<Row>[]} columns
  * @property {Selection<Row>} [selection] adds a column of checkboxes
  */
+
+/** @type {<Row>(cell: Column<Row>["cell"], width?: string) => Column<Row>} */
+export const actionsColumn = (cell, width) => ({ title: t("Actions"), cell, width });
 
 /**
  * Servers cannot sort, so sorting and "Select all" need all rows of a paged
@@ -283,6 +287,15 @@ export function table({ label, empty, columns, selection }) {
 const pageOf = (source, data) =>
   source.read?.(data) ?? { total: data.totalCount, rows: data.pageItems };
 
+/**
+ * A source's `request` for a list that takes Nacos' paging parameters.
+ * @type {(path: string, query: import("./api.js").Values) => Source<unknown>["request"]}
+ */
+export const pagedRequest = (path, query) => (pageNo, pageSize) => ({
+  path,
+  query: { ...query, pageNo, pageSize },
+});
+
 const rowHeight = 40;
 const pageSize = 100;
 const spareRows = 8;
@@ -328,13 +341,7 @@ export class LongTable {
     this.#what = boxes ? { ...what, columns: [boxes, ...what.columns] } : what;
     this.#head = new Head(this.#what.columns, () => this.#sort());
     this.#grid = h("table", { "aria-label": what.label }, this.#head.element, this.#rows.element);
-    const attributes = {
-      class: "table long",
-      tabindex: 0,
-      role: "group",
-      "aria-label": what.label,
-    };
-    this.#view = h("div", attributes, fill(this.#extent, this.#grid), this.#note);
+    this.#view = scrollBox("table long", what.label, fill(this.#extent, this.#grid), this.#note);
     this.#view.addEventListener("scroll", () => this.#scrolled(), { passive: true });
     addEventListener("resize", () => this.#scrolled(), { signal: page.signal });
     this.element = h("div", { class: "stack tight" }, this.#view, this.#count);

@@ -5,14 +5,13 @@ import { call, messageOf } from "./api.js";
 import { differences } from "./diff_view.js";
 import { debounce, fill, h } from "./dom.js";
 import { Editor } from "./editor.js";
-import { field, valuesOf } from "./form.js";
+import { checkboxField, field, valuesOf } from "./form.js";
 import { mergeInto } from "./merge.js";
 import { checkSyntax, syntaxStatus } from "./syntax.js";
 import { t } from "./words.js";
 
-/** @typedef {import("./action.js").Action} Action */
-/** @typedef {import("./action.js").Entered} Entered */
-/** @typedef {import("./api.js").Call} Call */
+/** @import { Action, Entered } from "./action.js" */
+/** @import { Call } from "./api.js" */
 
 /**
  * @template Base
@@ -49,7 +48,7 @@ class TextDraft {
   /** @type {string | undefined} the text of a failed save, which may have been applied */
   #sent;
   #diff = h("div");
-  #anyway = field({ name: "anyway", type: "checkbox", label: t("Save despite the error") });
+  #anyway = field(checkboxField("anyway", t("Save despite the error")));
   #compareSoon = debounce(200, () => this.#compare());
 
   /** @param {TextEdit<Base>} edit */

@@ -1,6 +1,7 @@
 // The frame around every page: navigation, language, theme and the logged-in
 // user.
-import { button, fill, h, text } from "../lib/dom.js";
+import { warningNotice } from "../lib/blocks.js";
+import { anchor, button, fill, h, text } from "../lib/dom.js";
 import { confirmDiscard, hasDraft } from "../lib/drafts.js";
 import { connection } from "../lib/live.js";
 import { gate } from "../lib/rights.js";
@@ -139,7 +140,7 @@ document.body.prepend(header, nav, stale, main);
 connection.addEventListener("up", () => fill(stale));
 connection.addEventListener("down", () => {
   const lost = t("The node is not responding. This page may be out of date. Retrying…");
-  if (!stale.firstChild) fill(stale, h("p", { class: "notice warn" }, lost));
+  if (!stale.firstChild) fill(stale, warningNotice(lost));
 });
 
 /** On a narrow screen the navigation is one scrolling row, which this expands. */
@@ -160,7 +161,7 @@ nav.addEventListener("click", ({ target }) => {
 
 /** @param {Area} one */
 function linkTo({ name, label, need }) {
-  const link = h("a", { href: `#/${name}` }, icon(name), label);
+  const link = anchor(`#/${name}`, icon(name), label);
   return need ? gate(link, need) : link;
 }
 

@@ -2,11 +2,12 @@
 // first administrator.
 import { dialog } from "../lib/action.js";
 import { call, messageOf } from "../lib/api.js";
+import { notice, paragraph, stack, warningNotice } from "../lib/blocks.js";
 import { commandBox } from "../lib/commands.js";
 import { consulTokenBar, lacksToken } from "../lib/consul.js";
 import { button, fill, h } from "../lib/dom.js";
 import { confirmDiscard } from "../lib/drafts.js";
-import { field, valuesOf } from "../lib/form.js";
+import { field, onSubmit } from "../lib/form.js";
 import { refresh } from "../lib/live.js";
 import { may } from "../lib/rights.js";
 import {
@@ -28,12 +29,11 @@ function formFor(label, work, ...parts) {
   const problem = h("div", { role: "alert" });
   const send = h("button", { class: "primary" }, label);
   const form = h("form", { class: "stack login" }, ...parts, problem, send);
-  form.addEventListener("submit", (event) => {
-    event.preventDefault();
+  onSubmit(form, (entered) => {
     fill(problem);
-    work(valuesOf(form)).catch((error) => {
+    work(entered).catch((error) => {
       const said = error.status === 403 ? t("Incorrect username or password.") : messageOf(error);
-      fill(problem, h("p", { class: "notice bad" }, said));
+      fill(problem, notice(said, "bad"));
     });
   });
   return form;
@@ -68,7 +68,7 @@ function firstAdminForm() {
       const { username } = await call(firstAdmin(entered.password));
       await changeCookie("POST", "session", { username, password: entered.password });
     },
-    h("p", {}, t("There are no accounts yet. Choose a password for the administrator, nacos.")),
+    paragraph(t("There are no accounts yet. Choose a password for the administrator, nacos.")),
     password("password", t("Password"), "new-password"),
     password("again", t("Confirm password"), "new-password"),
     commands.element,
@@ -95,8 +95,7 @@ function loginForm(target) {
   return form;
 }
 
-const expiryNotice = () =>
-  hasExpired() && h("p", { class: "notice warn" }, t("Your login has expired."));
+const expiryNotice = () => hasExpired() && warningNotice(t("Your login has expired."));
 
 /**
  * Hides the page until the same user has logged in again.
@@ -109,7 +108,7 @@ export function coverPage(owner, signal, discard) {
     mustLogIn() || (session.asksWho && owner.asksWho && session.user !== owner.user);
   if (signal.aborted || document.querySelector("dialog.cover")) return;
   if (!isAway()) return refresh();
-  const body = h("div", { class: "stack" });
+  const body = stack();
   const box = dialog(t("Log in"), body);
   box.classList.add("cover");
   const draw = () => {
@@ -118,7 +117,7 @@ export function coverPage(owner, signal, discard) {
         user: owner.user || "…",
       });
       const leave = button(t("Discard my changes"), () => confirmDiscard() && discard());
-      fill(body, expiryNotice(), h("p", {}, kept), loginForm("_blank"), leave);
+      fill(body, expiryNotice(), paragraph(kept), loginForm("_blank"), leave);
     } else if (owner.consul?.token && lacksToken()) {
       // A login clears the Consul token, and the draft may need it.
       fill(
@@ -152,9 +151,7 @@ export function show(page) {
   // Strict mode lets no anonymous caller create the first administrator.
   const hint = t("There is no administrator. Set security.initial-admin-password and restart.");
   may(firstAdmin("")).then((allowed) =>
-    allowed
-      ? fill(page.body, firstAdminForm())
-      : fill(page.body, h("p", { class: "notice warn" }, hint), loginForm()),
+    allowed ? fill(page.body, firstAdminForm()) : fill(page.body, warningNotice(hint), loginForm()),
   );
   return page.body;
 }

@@ -11,7 +11,6 @@ export default {
   Locks: "锁",
   "MCP and agents": "MCP 与智能体",
   Backup: "备份",
-  Datacenters: "数据中心",
   Accounts: "账户",
   "Audit log": "审计日志",
   Cluster: "集群",
@@ -50,7 +49,6 @@ export default {
   "Page not found": "页面不存在",
   "This page cannot be shown": "无法显示此页面",
   "Continue without a token": "不使用令牌继续",
-  "Discard my changes": "放弃修改",
   "Your login has expired.": "登录已过期。",
   "Your unsaved changes are kept. Log in as {user} to continue.":
     "未保存的修改已保留。请以 {user} 的身份登录以继续。",

@@ -1,16 +1,24 @@
 // Consul's ACL tokens, roles and policies.
-import { actionButton, inform, openAction } from "../../lib/action.js";
-import { call, messageOf, nullIfMissing } from "../../lib/api.js";
+import { actionButton, destructive, inform, openAction } from "../../lib/action.js";
+import { call, nullIfMissing } from "../../lib/api.js";
+import {
+  dimmed,
+  errorNotice,
+  inRow,
+  inlineRow,
+  notice,
+  paragraph,
+  stack,
+} from "../../lib/blocks.js";
 import { consulTokenBar } from "../../lib/consul.js";
-import { button, facts, h } from "../../lib/dom.js";
-import { field, filters } from "../../lib/form.js";
+import { anchor, button, facts, h, primary, withTooltip } from "../../lib/dom.js";
+import { checkboxField, field, filters, localSearch, searchField } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { gate, may } from "../../lib/rights.js";
 import { session } from "../../lib/session.js";
-import { LongTable } from "../../lib/table.js";
+import { LongTable, actionsColumn } from "../../lib/table.js";
 import { textAction } from "../../lib/text_action.js";
 import { moment, t } from "../../lib/words.js";
-import { whole } from "./lists.js";
 import { secretBox, shellAdvice } from "./secret.js";
 
 /**
@@ -41,14 +49,12 @@ async function admit(page, path) {
     const off = t(
       "Consul ACLs are disabled. To use tokens, roles and policies, set consul.acl.enabled=true on all nodes.",
     );
-    page.body.append(h("p", { class: "notice" }, off));
+    page.body.append(notice(off));
     return false;
   }
   page.body.append(consulTokenBar() ?? "");
   if (await may({ path, acl: { Resource: "acl", Access: "read" } })) return true;
-  page.body.append(
-    h("p", { class: "dim" }, t("This page requires a Consul token with permission to read ACLs.")),
-  );
+  page.body.append(dimmed(t("This page requires a Consul token with permission to read ACLs.")));
   return false;
 }
 
@@ -109,18 +115,12 @@ function withUsage(acl, all) {
 
 /** @param {Used} used */
 const usageOf = ({ ID: uses, usage: { tokens, roles } }) =>
-  h(
-    "span",
-    { class: "row" },
+  inlineRow(
     tokens > 0 &&
-      h("a", { href: href("accounts/tokens", { uses }) }, t("Tokens: {count}", { count: tokens })),
+      anchor(href("accounts/tokens", { uses }), t("Tokens: {count}", { count: tokens })),
     tokens > 0 && roles > 0 && "·",
     roles > 0 &&
-      h(
-        "a",
-        { href: href("accounts/consul-roles", { uses }) },
-        t("Roles: {count}", { count: roles }),
-      ),
+      anchor(href("accounts/consul-roles", { uses }), t("Roles: {count}", { count: roles })),
     tokens + roles === 0 && h("span", { class: "dim" }, t("Unused")),
   );
 
@@ -134,18 +134,13 @@ const usageOf = ({ ID: uses, usage: { tokens, roles } }) =>
  * @returns {(rows: Row[], acl: Acl) => void} takes all rows
  */
 function searchable(page, table, textsOf) {
-  /** @type {Row[] | null} */
-  let all = null;
-  let wanted = "";
-  const fits = (/** @type {Row} */ row) => textsOf(row).join("\n").toLowerCase().includes(wanted);
-  const draw = () => all && table.show(all.filter(fits));
-  const search = filters(page, [{ name: "search", label: t("Search"), type: "search" }], (now) => {
-    wanted = now.search.toLowerCase();
-    draw();
-  });
+  const results = localSearch(table, textsOf);
+  const search = filters(page, [searchField("search", t("Search"))], (entered) =>
+    results.search(entered.search),
+  );
   const id = page.param("uses");
   const scope = h("span");
-  const clear = h("a", { href: href(`accounts/${page.sub}`) }, t("Show all"));
+  const clear = anchor(href(`accounts/${page.sub}`), t("Show all"));
   page.body.append(
     search,
     h("p", { class: "notice row", hidden: !id }, scope, clear),
@@ -155,8 +150,7 @@ function searchable(page, table, textsOf) {
     const uses = resolver(acl);
     const name = [...acl.policies, ...acl.roles].find((one) => one.ID === id)?.Name ?? id;
     scope.textContent = t("Showing only those that use {name}.", { name });
-    all = id ? rows.filter((row) => uses(row).includes(id)) : rows;
-    draw();
+    results.show(id ? rows.filter((row) => uses(row).includes(id)) : rows);
   };
 }
 
@@ -186,7 +180,7 @@ function grantsOf(holder) {
 function linkPicker(title, all, current) {
   const boxes = all.map(({ ID, Name }) => {
     const value = String(current?.some((one) => one.ID === ID));
-    return field({ name: ID, type: "checkbox", label: Name, value });
+    return field(checkboxField(ID, Name, value));
   });
   const list = h("div", { role: "group", "aria-label": title }, boxes);
   list.style.cssText = "max-height: 170px; overflow: auto";
@@ -211,7 +205,7 @@ const keptOf = ({ ServiceIdentities, NodeIdentities, TemplatedPolicies, Local } 
 
 // -- Tokens -------------------------------------------------------------------
 
-/** @typedef {import("../../lib/action.js").Action} Action */
+/** @import { Action } from "../../lib/action.js" */
 /**
  * @typedef {{id: string, description: string, grants: string, made: string, expires: string,
  *   Policies?: Link[], Roles?: Link[], kept: object}} Token
@@ -251,7 +245,7 @@ function showToken(token) {
   const path = tokenPath(token.id);
   const secret = secretBox(async () => (await call({ path })).SecretID);
   // Consul reveals secrets only to tokens with write permission.
-  const rest = h("div", { class: "stack" }, secret, shellAdvice("CONSUL_HTTP_TOKEN"));
+  const rest = stack(secret, shellAdvice("CONSUL_HTTP_TOKEN"));
   inform(t("Consul token"), factsOf(token), gate(rest, writing("GET", path)));
 }
 
@@ -312,9 +306,8 @@ function putToken(acl, token) {
  */
 const deleteToken = (token) => ({
   title: t("Delete token"),
-  confirm: t("Delete"),
-  isDangerous: true,
-  about: [factsOf(token), h("p", {}, t("Requests with this token will be rejected."))],
+  ...destructive(),
+  about: [factsOf(token), paragraph(t("Requests with this token will be rejected."))],
   request: () => ({ method: "DELETE", path: tokenPath(token.id) }),
   success: t("The token was deleted."),
 });
@@ -325,9 +318,7 @@ const deleteToken = (token) => ({
  * @param {() => Acl} acl
  */
 const tokenButtons = (token, own, acl) =>
-  h(
-    "div",
-    { class: "row" },
+  inRow(
     button(t("Details"), () => showToken(token)),
     actionButton(t("Edit"), writing("PUT", tokenPath(token.id)), () => putToken(acl(), token)),
     !isBuiltIn(token.id) &&
@@ -349,10 +340,10 @@ export async function showTokens(page) {
     columns: [
       {
         title: t("Description"),
-        cell: (row) => whole(row.description || row.id),
+        cell: (row) => withTooltip(row.description || row.id),
         sortBy: (row) => row.description,
       },
-      { title: t("Policies and roles"), isMinor: true, cell: (row) => whole(row.grants) },
+      { title: t("Policies and roles"), isMinor: true, cell: (row) => withTooltip(row.grants) },
       {
         title: t("Expires"),
         isMinor: true,
@@ -360,12 +351,12 @@ export async function showTokens(page) {
         cell: (row) => row.expires,
         sortBy: (row) => row.expires,
       },
-      { title: t("Actions"), width: "220px", cell: (row) => tokenButtons(row, own, () => acl) },
+      actionsColumn((row) => tokenButtons(row, own, () => acl), "220px"),
     ],
   });
   const take = searchable(page, tokens, (row) => [row.description, row.id, row.grants]);
   const need = writing("PUT", "/v1/acl/token");
-  const add = actionButton(t("New token"), need, () => putToken(acl), { class: "primary" });
+  const add = actionButton(t("New token"), need, () => putToken(acl), primary);
   watchAcl(page, (now) => {
     acl = now;
     take(acl.tokens.map(tokenOf), acl);
@@ -416,10 +407,9 @@ function putRole(acl, role) {
  */
 const deleteRole = (role) => ({
   title: t("Delete {name}", { name: role.Name }),
-  confirm: t("Delete"),
-  isDangerous: true,
+  ...destructive(),
   about: [
-    h("p", {}, t("Tokens that have this role lose its permissions immediately.")),
+    paragraph(t("Tokens that have this role lose its permissions immediately.")),
     usageOf(role),
   ],
   request: () => ({ method: "DELETE", path: rolePath(role) }),
@@ -433,9 +423,7 @@ export async function showConsulRoles(page) {
   let acl;
   /** @param {Role} role */
   const buttonsOf = (role) =>
-    h(
-      "div",
-      { class: "row" },
+    inRow(
       actionButton(t("Edit"), writing("PUT", rolePath(role)), () => putRole(acl, role)),
       actionButton(t("Delete"), writing("DELETE", rolePath(role)), () => deleteRole(role)),
     );
@@ -444,16 +432,19 @@ export async function showConsulRoles(page) {
     label: t("Consul roles"),
     empty: t("No roles found. A role gives the same policies to several tokens."),
     columns: [
-      { title: t("Name"), cell: (row) => whole(row.Name), sortBy: (row) => row.Name },
-      { title: t("Policies"), isMinor: true, cell: (row) => whole(grantsOf(row)) },
+      { title: t("Name"), cell: (row) => withTooltip(row.Name), sortBy: (row) => row.Name },
+      { title: t("Policies"), isMinor: true, cell: (row) => withTooltip(grantsOf(row)) },
       { title: t("Used by"), width: "120px", cell: usageOf, sortBy: (row) => row.usage.tokens },
-      { title: t("Actions"), width: "145px", cell: buttonsOf },
+      actionsColumn(buttonsOf, "145px"),
     ],
   });
   const take = searchable(page, roles, (row) => [row.Name, row.Description, grantsOf(row)]);
-  const add = actionButton(t("New role"), writing("PUT", "/v1/acl/role"), () => putRole(acl), {
-    class: "primary",
-  });
+  const add = actionButton(
+    t("New role"),
+    writing("PUT", "/v1/acl/role"),
+    () => putRole(acl),
+    primary,
+  );
   watchAcl(page, (now) => {
     acl = now;
     take(withUsage(acl, acl.roles), acl);
@@ -479,8 +470,7 @@ const putPolicy = (policy) =>
   textAction({
     title: policy ? t("Policy {name}", { name: policy.Name }) : t("New policy"),
     confirm: t("Save policy"),
-    about:
-      policy && h("p", {}, t("Changes apply immediately to all tokens that have this policy.")),
+    about: policy && paragraph(t("Changes apply immediately to all tokens that have this policy.")),
     fields: [
       { name: "Name", label: t("Name"), value: policy?.Name, required: true },
       { name: "Description", label: t("Description"), value: policy?.Description },
@@ -511,10 +501,9 @@ const putPolicy = (policy) =>
  */
 const deletePolicy = (policy) => ({
   title: t("Delete policy {name}", { name: policy.Name }),
-  confirm: t("Delete"),
-  isDangerous: true,
+  ...destructive(),
   about: [
-    h("p", {}, t("Tokens and roles that have this policy lose its permissions immediately.")),
+    paragraph(t("Tokens and roles that have this policy lose its permissions immediately.")),
     usageOf(policy),
   ],
   request: () => ({ method: "DELETE", path: policyPath(policy) }),
@@ -536,18 +525,13 @@ const showPolicy = ({ Name, Description, Rules }) =>
  */
 const withRules = (policy, then) => () =>
   call({ path: policyPath(policy) }).then(then, (why) =>
-    inform(
-      t("Policy {name}", { name: policy.Name }),
-      h("p", { class: "notice bad" }, messageOf(why)),
-    ),
+    inform(t("Policy {name}", { name: policy.Name }), errorNotice(why)),
   );
 
 /** @param {Policy} policy */
 function policyButtons(policy) {
   const edit = withRules(policy, (now) => openAction(putPolicy(now)));
-  return h(
-    "div",
-    { class: "row" },
+  return inRow(
     button(t("Rules"), withRules(policy, showPolicy)),
     !isBuiltIn(policy.ID) && [
       gate(button(t("Edit"), edit), writing("PUT", policyPath(policy))),
@@ -561,17 +545,15 @@ export async function showPolicies(page) {
   if (!(await admit(page, "/v1/acl/policies")) || page.signal.aborted) return;
   page.head(
     t("Consul ACL"),
-    actionButton(t("New policy"), writing("PUT", "/v1/acl/policy"), () => putPolicy(), {
-      class: "primary",
-    }),
+    actionButton(t("New policy"), writing("PUT", "/v1/acl/policy"), () => putPolicy(), primary),
   );
   /** @type {LongTable<Policy>} */
   const policies = new LongTable(page, {
     label: t("Consul policies"),
     empty: t("No policies found."),
     columns: [
-      { title: t("Name"), cell: (row) => whole(row.Name), sortBy: (row) => row.Name },
-      { title: t("Description"), isMinor: true, cell: (row) => whole(row.Description) },
+      { title: t("Name"), cell: (row) => withTooltip(row.Name), sortBy: (row) => row.Name },
+      { title: t("Description"), isMinor: true, cell: (row) => withTooltip(row.Description) },
       {
         title: t("Used by"),
         isMinor: true,
@@ -579,7 +561,7 @@ export async function showPolicies(page) {
         cell: usageOf,
         sortBy: (row) => row.usage.tokens,
       },
-      { title: t("Actions"), width: "200px", cell: policyButtons },
+      actionsColumn(policyButtons, "200px"),
     ],
   });
   const take = searchable(page, policies, (row) => [row.Name, row.Description]);

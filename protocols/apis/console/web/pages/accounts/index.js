@@ -1,5 +1,6 @@
 // The user's own account, other accounts, and Consul's ACLs.
 import { actionButton } from "../../lib/action.js";
+import { paragraph } from "../../lib/blocks.js";
 import { fill, h } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
 import { may } from "../../lib/rights.js";
@@ -44,9 +45,7 @@ const firstAdmin = () =>
   passwordAction({
     title: t("Create administrator"),
     confirm: t("Create administrator"),
-    about: h(
-      "p",
-      {},
+    about: paragraph(
       t("There are no accounts yet. Choose a password for the administrator, nacos."),
     ),
     request: () => ({ method: "POST", path: `${auth}/user/admin` }),
@@ -60,7 +59,7 @@ function switchedOff() {
   return h(
     "div",
     { class: "notice warn stack tight" },
-    h("p", {}, t("Authentication is disabled, so anyone can do anything here. To enable it:")),
+    paragraph(t("Authentication is disabled, so anyone can do anything here. To enable it:")),
     h(
       "ol",
       { class: "stack tight" },

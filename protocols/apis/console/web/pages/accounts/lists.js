@@ -1,6 +1,7 @@
 // Code shared by the lists of users, roles and permissions.
 import { call } from "../../lib/api.js";
 import { fill, h } from "../../lib/dom.js";
+import { pagedRequest } from "../../lib/table.js";
 import { auth } from "./passwords.js";
 
 /** The server does not allow assigning, revoking or changing this role. */
@@ -11,16 +12,8 @@ export const adminRole = "ROLE_ADMIN";
  * @param {Record<string, string>} filter parts of names
  * @returns {(pageNo: number, pageSize: number) => import("../../lib/api.js").Call}
  */
-export const pagesOf = (kind, filter) => (pageNo, pageSize) => ({
-  path: `${auth}/${kind}/list`,
-  query: { ...filter, search: "blur", pageNo, pageSize },
-});
-
-/**
- * Shows user text in a cell that may truncate it.
- * @param {string} value
- */
-export const whole = (value) => h("bdi", { title: value }, value);
+export const pagesOf = (kind, filter) =>
+  pagedRequest(`${auth}/${kind}/list`, { ...filter, search: "blur" });
 
 /**
  * A field that suggests existing names. Place `list` next to it.

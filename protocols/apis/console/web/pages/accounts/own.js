@@ -1,7 +1,8 @@
 // The logged-in user's account.
 import { actionButton, inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
-import { badge, card, facts, h, text } from "../../lib/dom.js";
+import { inRow, paragraph } from "../../lib/blocks.js";
+import { badge, card, facts, text } from "../../lib/dom.js";
 import { session, sessionEvents } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
@@ -19,9 +20,7 @@ function issueToken() {
   return {
     title: t("Token for scripts"),
     confirm: t("Issue a token"),
-    about: h(
-      "p",
-      {},
+    about: paragraph(
       t("The token has all your permissions until it expires or you change your password."),
     ),
     fields: [
@@ -54,9 +53,7 @@ export function showOwn(page) {
   ];
   const empty = t("You have no permissions yet. Ask an administrator to grant them.");
   const permissions = table({ label: t("My permissions"), empty, columns });
-  const everything = h(
-    "p",
-    {},
+  const everything = paragraph(
     badge(t("Administrator"), "good"),
     " ",
     t("You have all permissions."),
@@ -78,8 +75,8 @@ export function showOwn(page) {
     card(
       text(user),
       isFromElsewhere(user) &&
-        h("p", {}, t("Your password is managed by your organization's identity provider.")),
-      h("div", { class: "row" }, buttons),
+        paragraph(t("Your password is managed by your organization's identity provider.")),
+      inRow(buttons),
     ),
     card(t("My permissions"), everything, permissions.element),
   );

@@ -1,12 +1,12 @@
 // Actions that set a password. Their commands use a variable instead of the
 // password.
 import { call } from "../../lib/api.js";
-import { h, toast } from "../../lib/dom.js";
+import { paragraph } from "../../lib/blocks.js";
+import { toast } from "../../lib/dom.js";
 import { changeCookie, session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 
-/** @typedef {import("../../lib/action.js").Action} Action */
-/** @typedef {import("../../lib/action.js").Entered} Entered */
+/** @import { Action, Entered } from "../../lib/action.js" */
 
 export const auth = "/nacos/v3/auth";
 
@@ -71,9 +71,7 @@ export function newPassword(username) {
   return passwordAction({
     title: t("New password for {user}", { user: username }),
     confirm: t("Set password"),
-    about: h(
-      "p",
-      {},
+    about: paragraph(
       isOwn
         ? t(
             "All your tokens are revoked, including those in scripts and other browsers. You stay logged in here.",

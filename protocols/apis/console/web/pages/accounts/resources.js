@@ -1,6 +1,7 @@
 // Composes the resource of a permission from choices. It can also be typed.
 import { call } from "../../lib/api.js";
-import { debounce, fill, h } from "../../lib/dom.js";
+import { stack } from "../../lib/blocks.js";
+import { debounce, fill, h, optionElements } from "../../lib/dom.js";
 import { field, valuesOf } from "../../lib/form.js";
 import { loadSpaces, spaceOptions } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
@@ -107,7 +108,7 @@ export function resourcePicker() {
   });
   const [group, entry] = [patternField("group", t("Group")), patternField("entry", t("Name"))];
   const scope = h("div", { class: "filters" }, space, group.element, entry.element);
-  const choices = h("div", { class: "stack" }, kind, scope);
+  const choices = stack(kind, scope);
   const resource = field({
     name: "resource",
     label: t("Resource"),
@@ -147,10 +148,7 @@ export function resourcePicker() {
   });
   loadSpaces().then(() => {
     const options = [...spaceOptions("public"), ["*", t("All namespaces")]];
-    fill(
-      controlOf(space),
-      options.map(([value, label]) => h("option", { value }, label)),
-    ).value = "public";
+    fill(controlOf(space), optionElements(options)).value = "public";
   });
   return [choices, resource, unmatched];
 }

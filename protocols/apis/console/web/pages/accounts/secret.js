@@ -1,5 +1,5 @@
 // A secret is added to the document only when the user asks for it.
-import { messageOf } from "../../lib/api.js";
+import { errorNotice, paragraph } from "../../lib/blocks.js";
 import { copy } from "../../lib/commands.js";
 import { button, fill, h } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
@@ -22,7 +22,7 @@ export function secretBox(get) {
       shown.hidden = secret === false;
       fill(toggle, shown.hidden ? t("Show secret") : t("Hide secret"));
     } catch (error) {
-      fill(problem, h("p", { class: "notice bad" }, messageOf(error)));
+      fill(problem, errorNotice(error));
     }
   });
   return h("div", { class: "commands" }, h("div", {}, toggle), shown, problem);
@@ -33,9 +33,7 @@ export function secretBox(get) {
  * @param {string} variable
  */
 export const shellAdvice = (variable) => [
-  h(
-    "p",
-    {},
+  paragraph(
     t(
       "The commands in this console read the token from {variable}. Run this, then paste the token:",
       {
@@ -43,5 +41,5 @@ export const shellAdvice = (variable) => [
       },
     ),
   ),
-  h("p", {}, h("code", {}, `read -rs ${variable} && export ${variable}`)),
+  paragraph(h("code", {}, `read -rs ${variable} && export ${variable}`)),
 ];

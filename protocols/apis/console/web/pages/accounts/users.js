@@ -1,11 +1,12 @@
 // Users, their roles, and the permissions of roles.
-import { actionButton } from "../../lib/action.js";
-import { badge, facts, h } from "../../lib/dom.js";
-import { field, filters } from "../../lib/form.js";
+import { actionButton, destructive } from "../../lib/action.js";
+import { inRow, paragraph } from "../../lib/blocks.js";
+import { anchor, badge, facts, primary, withTooltip } from "../../lib/dom.js";
+import { checkboxField, field, filters, searchField } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
-import { LongTable } from "../../lib/table.js";
+import { LongTable, actionsColumn } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
-import { adminRole, nameField, pagesOf, whole } from "./lists.js";
+import { adminRole, nameField, pagesOf } from "./lists.js";
 import { resourceMistake, roleMistake, warningOf } from "./mistakes.js";
 import { auth, isArgument, isFromElsewhere, newPassword, passwordAction } from "./passwords.js";
 import { resourcePicker } from "./resources.js";
@@ -20,7 +21,7 @@ const addUser = () =>
   passwordAction({
     title: t("New user"),
     confirm: t("Add user"),
-    about: h("p", {}, t("A new user has no access until you assign a role that has permissions.")),
+    about: paragraph(t("A new user has no access until you assign a role that has permissions.")),
     fields: [
       {
         name: "username",
@@ -45,11 +46,8 @@ const addUser = () =>
  */
 const deleteUser = (username) => ({
   title: t("Delete user {user}", { user: username }),
-  confirm: t("Delete"),
-  isDangerous: true,
-  about: h(
-    "p",
-    {},
+  ...destructive(),
+  about: paragraph(
     t("The user's roles and tokens are revoked immediately. The roles keep their permissions."),
   ),
   request: () => ({ method: "DELETE", path: userPath, query: { username } }),
@@ -59,9 +57,7 @@ const deleteUser = (username) => ({
 
 /** @param {User} user */
 const buttonsOf = ({ username, hasToStay }) =>
-  h(
-    "div",
-    { class: "row" },
+  inRow(
     !isFromElsewhere(username) &&
       actionButton(t("New password"), { method: "PUT", path: userPath }, () =>
         newPassword(username),
@@ -74,23 +70,23 @@ const buttonsOf = ({ username, hasToStay }) =>
 export function showUsers(page) {
   page.head(
     t("Accounts"),
-    actionButton(t("New user"), { method: "POST", path: userPath }, addUser, { class: "primary" }),
+    actionButton(t("New user"), { method: "POST", path: userPath }, addUser, primary),
   );
   /** @type {LongTable<User>} */
   const users = new LongTable(page, {
     label: t("Users"),
     empty: t("No users found."),
     columns: [
-      { title: t("User"), cell: (row) => whole(row.username) },
+      { title: t("User"), cell: (row) => withTooltip(row.username) },
       {
         title: t("Roles"),
         isMinor: true,
         cell: ({ username, isAdmin }) =>
           isAdmin
             ? badge(t("Administrator"), "good")
-            : h("a", { href: href("accounts/roles", { username }) }, t("Show roles")),
+            : anchor(href("accounts/roles", { username }), t("Show roles")),
       },
-      { title: t("Actions"), width: "215px", cell: buttonsOf },
+      actionsColumn(buttonsOf, "215px"),
     ],
   });
   /** @type {Set<string> | null} */
@@ -116,7 +112,7 @@ export function showUsers(page) {
     admins = new Set(data.pageItems.map((/** @type {User} */ row) => row.username));
     load();
   });
-  const search = filters(page, [{ name: "username", label: t("User"), type: "search" }], (now) => {
+  const search = filters(page, [searchField("username", t("User"))], (now) => {
     filter = { username: now.username };
     load();
   });
@@ -125,7 +121,7 @@ export function showUsers(page) {
 
 // -- Roles --------------------------------------------------------------------
 
-/** @typedef {import("../../lib/action.js").Action} Action */
+/** @import { Action } from "../../lib/action.js" */
 /** @typedef {{role: string, username: string}} Binding */
 
 const rolePath = `${auth}/role`;
@@ -137,7 +133,7 @@ function giveRole() {
     title: t("Assign a role"),
     confirm: t("Assign role"),
     about: [
-      h("p", {}, t("Enter a new name to create a role. A new role has no permissions.")),
+      paragraph(t("Enter a new name to create a role. A new role has no permissions.")),
       roles.list,
       users.list,
     ],
@@ -156,19 +152,14 @@ function giveRole() {
  */
 const takeRole = ({ role, username }) => ({
   title: t("Revoke role"),
-  confirm: t("Revoke role"),
-  isDangerous: true,
+  ...destructive(t("Revoke role")),
   about: [
     facts([
       [t("Role"), role],
       [t("User"), username],
     ]),
-    h("p", {}, t("The user loses the permissions of this role immediately.")),
-    field({
-      name: "all",
-      type: "checkbox",
-      label: t("Revoke it from all users and delete its permissions"),
-    }),
+    paragraph(t("The user loses the permissions of this role immediately.")),
+    field(checkboxField("all", t("Revoke it from all users and delete its permissions"))),
   ],
   request: ({ all }) => ({
     method: "DELETE",
@@ -186,9 +177,7 @@ const takeRole = ({ role, username }) => ({
 export function showRoles(page) {
   page.head(
     t("Accounts"),
-    actionButton(t("Assign a role"), { method: "POST", path: rolePath }, giveRole, {
-      class: "primary",
-    }),
+    actionButton(t("Assign a role"), { method: "POST", path: rolePath }, giveRole, primary),
   );
   /** @type {LongTable<Binding>} */
   const bindings = new LongTable(page, {
@@ -200,24 +189,20 @@ export function showRoles(page) {
         cell: ({ role }) =>
           role === adminRole
             ? role
-            : h("a", { href: href("accounts/permissions", { role }) }, whole(role)),
+            : anchor(href("accounts/permissions", { role }), withTooltip(role)),
       },
-      { title: t("User"), cell: (row) => whole(row.username) },
-      {
-        title: t("Actions"),
-        width: "90px",
-        cell: (row) =>
+      { title: t("User"), cell: (row) => withTooltip(row.username) },
+      actionsColumn(
+        (row) =>
           row.role !== adminRole &&
           actionButton(t("Revoke"), { method: "DELETE", path: rolePath }, () => takeRole(row)),
-      },
+        "90px",
+      ),
     ],
   });
   const search = filters(
     page,
-    [
-      { name: "role", label: t("Role"), type: "search" },
-      { name: "username", label: t("User"), type: "search" },
-    ],
+    [searchField("role", t("Role")), searchField("username", t("User"))],
     (filter) => bindings.load({ request: pagesOf("role", filter) }),
   );
   page.body.append(search, bindings.element);
@@ -289,15 +274,14 @@ function addPermission(searchedRole) {
  */
 const removePermission = (permission) => ({
   title: t("Remove permission"),
-  confirm: t("Remove"),
-  isDangerous: true,
+  ...destructive(t("Remove")),
   about: [
     facts([
       [t("Role"), permission.role],
       [t("Resource"), permission.resource],
       [t("Access"), accessName(permission.action)],
     ]),
-    h("p", {}, t("All users with this role lose the permission immediately.")),
+    paragraph(t("All users with this role lose the permission immediately.")),
   ],
   request: () => ({ method: "DELETE", path: permissionPath, query: permission }),
   musterctl: () => commandOf("remove", permission),
@@ -312,9 +296,7 @@ export function showPermissions(page) {
       t("New permission"),
       { method: "POST", path: permissionPath },
       () => addPermission(page.param("role")),
-      {
-        class: "primary",
-      },
+      primary,
     ),
   );
   /** @type {LongTable<Permission>} */
@@ -322,20 +304,19 @@ export function showPermissions(page) {
     label: t("Permissions"),
     empty: t("No permissions found."),
     columns: [
-      { title: t("Role"), width: "22%", cell: (row) => whole(row.role) },
-      { title: t("Resource"), cell: (row) => whole(row.resource) },
-      { title: t("Access"), width: "20%", cell: (row) => whole(accessName(row.action)) },
-      {
-        title: t("Actions"),
-        width: "100px",
-        cell: (row) =>
+      { title: t("Role"), width: "22%", cell: (row) => withTooltip(row.role) },
+      { title: t("Resource"), cell: (row) => withTooltip(row.resource) },
+      { title: t("Access"), width: "20%", cell: (row) => withTooltip(accessName(row.action)) },
+      actionsColumn(
+        (row) =>
           actionButton(t("Remove"), { method: "DELETE", path: permissionPath }, () =>
             removePermission(row),
           ),
-      },
+        "100px",
+      ),
     ],
   });
-  const search = filters(page, [{ name: "role", label: t("Role"), type: "search" }], (filter) =>
+  const search = filters(page, [searchField("role", t("Role"))], (filter) =>
     permissions.load({ request: pagesOf("permission", filter) }),
   );
   page.body.append(search, permissions.element);

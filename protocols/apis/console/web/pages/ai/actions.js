@@ -1,8 +1,9 @@
 // Creates and edits MCP servers and their versions.
 import { actionButton, dialogButton } from "../../lib/action.js";
 import { call, nullIfMissing } from "../../lib/api.js";
-import { h } from "../../lib/dom.js";
-import { field } from "../../lib/form.js";
+import { warningNotice } from "../../lib/blocks.js";
+import { primary } from "../../lib/dom.js";
+import { checkboxField, field } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { gate } from "../../lib/rights.js";
 import { textAction } from "../../lib/text_action.js";
@@ -18,7 +19,7 @@ import {
 } from "./definition.js";
 import { definitionFields } from "./fields.js";
 
-/** @typedef {import("./definition.js").Base} Base */
+/** @import { Base } from "./definition.js" */
 /** @typedef {Partial<import("../../lib/text_action.js").TextEdit<Base>>} Overrides */
 
 /**
@@ -59,12 +60,7 @@ function serverAction(namespace, fixed, edit) {
   const offersLatest = stored && !(isEdit && stored.versionDetail?.is_latest);
   const latest =
     offersLatest &&
-    field({
-      name: "latest",
-      type: "checkbox",
-      label: t("Make it the latest version"),
-      value: String(!isEdit),
-    });
+    field(checkboxField("latest", t("Make it the latest version"), String(!isEdit)));
   return { ...action, about: [edit.notice, definitionFields(action.editor, fixed, latest)] };
 }
 
@@ -90,7 +86,7 @@ export function createButton(namespace, name) {
     title,
     { method: "POST", path: mcpPath, form: { namespaceId: namespace, mcpName: name } },
     () => serverAction(namespace, [], { title, base: { content: "" }, content }),
-    { class: "primary" },
+    primary,
   );
 }
 
@@ -116,9 +112,7 @@ function addVersion(base) {
     content: format(copy),
     notice:
       groupName === ownGroup &&
-      h(
-        "p",
-        { class: "notice warn" },
+      warningNotice(
         t("The endpoints of {name} are deleted together with that version.", { name: serviceName }),
       ),
     async perform(request, content) {

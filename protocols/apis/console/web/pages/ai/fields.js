@@ -7,7 +7,7 @@ import { t } from "../../lib/words.js";
 import { commandPath, joinArguments, splitArguments } from "./command.js";
 import { format, isLocal, parse } from "./definition.js";
 
-/** @typedef {import("./definition.js").Definition} Definition */
+/** @import { Definition } from "./definition.js" */
 /**
  * `name` is the path of the member. Without a dot, it is below `commandPath`.
  * @typedef {import("../../lib/form.js").Field & {isShown?: (definition: Definition) => boolean}} Member
@@ -23,6 +23,14 @@ const isRemote = (definition) => !hasCommand(definition);
 /** @type {(type: string) => (definition: Definition) => boolean} */
 const hasEndpoint = (type) => (definition) =>
   isRemote(definition) && definition.endpointSpecification?.type === type;
+
+/** @type {(type: string, name: string, label: string) => Member} */
+const endpointMember = (type, name, label) => ({
+  name: `${endpoint}.data.${name}`,
+  label,
+  required: true,
+  isShown: hasEndpoint(type),
+});
 
 /** @returns {Member[]} */
 const members = () => [
@@ -44,30 +52,15 @@ const members = () => [
     ],
     isShown: isRemote,
   },
-  {
-    name: `${endpoint}.data.address`,
-    label: t("Address"),
-    required: true,
-    isShown: hasEndpoint("DIRECT"),
-  },
-  {
-    name: `${endpoint}.data.port`,
-    label: t("Port"),
-    required: true,
-    isShown: hasEndpoint("DIRECT"),
-  },
+  endpointMember("DIRECT", "address", t("Address")),
+  endpointMember("DIRECT", "port", t("Port")),
   {
     name: `${endpoint}.data.groupName`,
     label: t("Group"),
     attributes: { placeholder: "DEFAULT_GROUP" },
     isShown: hasEndpoint("REF"),
   },
-  {
-    name: `${endpoint}.data.serviceName`,
-    label: t("Service"),
-    required: true,
-    isShown: hasEndpoint("REF"),
-  },
+  endpointMember("REF", "serviceName", t("Service")),
   { name: `${server}.remoteServerConfig.exportPath`, label: t("Path"), isShown: isRemote },
   { name: "command", label: t("Command"), attributes: { placeholder: "npx" }, isShown: hasCommand },
   {

@@ -1,15 +1,16 @@
 // The registries of MCP servers and A2A agents.
-import { actionButton } from "../../lib/action.js";
-import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
-import { href, tabs } from "../../lib/page.js";
-import { chosenSpace, spaceOptions, spaceTag } from "../../lib/spaces.js";
-import { LongTable, table } from "../../lib/table.js";
+import { destructive, requestButton } from "../../lib/action.js";
+import { inRow, paragraph, warningNotice } from "../../lib/blocks.js";
+import { anchor, badge, card, facts, fill, h, text } from "../../lib/dom.js";
+import { filters, searchField } from "../../lib/form.js";
+import { breadcrumb, href, tabs } from "../../lib/page.js";
+import { chosenSpace, spaceField, spaceTag } from "../../lib/spaces.js";
+import { LongTable, actionsColumn, pagedRequest, table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { createButton, editButtons } from "./actions.js";
 import { mcpPath } from "./definition.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
+/** @import { Page } from "../../lib/page.js" */
 /** @typedef {{version: string, date: string, isLatest: boolean}} Version */
 
 /**
@@ -87,8 +88,7 @@ function showList(page, kind) {
   const columns = [
     {
       title: t("Name"),
-      cell: ({ name, namespace }) =>
-        h("a", { href: href(kind.route, { namespace, name }) }, text(name)),
+      cell: ({ name, namespace }) => anchor(href(kind.route, { namespace, name }), text(name)),
     },
     {
       title: t("Latest version"),
@@ -107,11 +107,7 @@ function showList(page, kind) {
     empty: t("Nothing found. Applications register here with the Nacos AiService."),
     columns,
   });
-  /** @type {import("../../lib/form.js").Field[]} */
-  const fields = [
-    { name: "namespace", label: t("Namespace"), options: spaceOptions(first), value: first },
-    { name: "search", label: t("Name"), type: "search" },
-  ];
+  const fields = [spaceField(first), searchField("search", t("Name"))];
   const form = filters(page, fields, (entered) => {
     const query = {
       namespaceId: entered.namespace,
@@ -123,10 +119,7 @@ function showList(page, kind) {
       kind.route === "ai" && createButton(entered.namespace, entered.search.trim()),
     );
     list.load({
-      request: (pageNo, pageSize) => ({
-        path: `${kind.path}/list`,
-        query: { ...query, pageNo, pageSize },
-      }),
+      request: pagedRequest(`${kind.path}/list`, query),
       read: (data) => ({
         total: data.totalCount,
         rows: objects(data.pageItems).map((row) => ({ ...row, namespace: query.namespaceId })),
@@ -151,13 +144,11 @@ function deleteButton(kind, { namespace, name }, version, next) {
   const query = { namespaceId: namespace, [kind.parameter]: name, version: version || null };
   /** @type {import("../../lib/api.js").Call} */
   const request = { method: "DELETE", path: kind.path, query };
-  return actionButton(version ? t("Delete") : t("Delete all versions"), request, () => ({
+  return requestButton(version ? t("Delete") : t("Delete all versions"), request, () => ({
     title: `${version ? t("Delete") : t("Delete all versions")} · ${name} ${version}`,
-    confirm: t("Delete"),
-    isDangerous: true,
+    ...destructive(),
     namespace,
-    about: h("p", {}, t("Clients will no longer find it in the registry.")),
-    request: () => request,
+    about: paragraph(t("Clients will no longer find it in the registry.")),
     success: t("It was deleted from the registry."),
     onDone: () => location.replace(next),
   }));
@@ -173,25 +164,22 @@ function versionTable(kind, entry) {
     {
       title: t("Version"),
       cell: ({ version, isLatest }) =>
-        h(
-          "div",
-          { class: "row" },
-          h("a", { href: href(kind.route, { ...entry, version }) }, text(version)),
+        inRow(
+          anchor(href(kind.route, { ...entry, version }), text(version)),
           isLatest && badge(t("Latest version"), "good"),
         ),
     },
     { title: t("Registered"), cell: (row) => moment(row.date) },
-    {
-      title: t("Actions"),
-      cell: ({ version, isOnly }) =>
+    actionsColumn(
+      ({ version, isOnly }) =>
         deleteButton(
           kind,
           entry,
           version,
           href(kind.route, isOnly ? { namespace: entry.namespace } : entry),
         ),
-      width: "100px",
-    },
+      "100px",
+    ),
   ];
   const list = table({ label: t("Versions"), empty: "", columns });
   /** @param {unknown} all */
@@ -260,13 +248,13 @@ function showEntry(page, kind) {
     versions.element,
     h("details", { class: "card" }, h("summary", {}, t("Full definition")), source),
   );
-  const trail = [h("a", { href: back }, kind.label), "›", spaceTag(entry.namespace)];
+  const trail = [anchor(back, kind.label), "›", spaceTag(entry.namespace)];
   page.head(
     text(entry.name),
     kind.route === "ai" && editButtons(page, entry),
     deleteButton(kind, entry, "", back),
   );
-  fill(page.body, h("nav", { class: "row dim", "aria-label": t("Breadcrumb") }, trail), content);
+  fill(page.body, breadcrumb(trail), content);
 
   /** @param {any} found */
   function draw(found) {
@@ -277,8 +265,8 @@ function showEntry(page, kind) {
         [t("Version"), plain(found.version)],
         [kind.typeTitle, plain(kind.typeOf(found))],
       ]),
-      found.enabled === false && h("p", { class: "notice warn" }, t("This server is disabled.")),
-      found.description && h("p", {}, text(plain(found.description))),
+      found.enabled === false && warningNotice(t("This server is disabled.")),
+      found.description && paragraph(text(plain(found.description))),
     );
     abilities.show(kind.abilitiesOf(found));
     endpoints.show(kind.endpointsOf(found));

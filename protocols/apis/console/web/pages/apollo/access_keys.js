@@ -1,14 +1,15 @@
 // The keys with which an application's clients sign their requests.
-import { dialogButton } from "../../lib/action.js";
+import { destructive, dialogButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { inRow, paragraph } from "../../lib/blocks.js";
 import { copy } from "../../lib/commands.js";
-import { badge, button, fill, h, text } from "../../lib/dom.js";
+import { anchor, badge, button, fill, h, primary, text } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
-import { table } from "../../lib/table.js";
+import { actionsColumn, table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { reviewed } from "./changes.js";
-import { inRow, missingKeyNotice } from "./parts.js";
+import { missingKeyNotice } from "./parts.js";
 import { pathOf, placeOf, trail, whereOf, write } from "./place.js";
 
 /** @typedef {{id: number, secret: string, enabled: boolean, mode: number, dataChangeCreatedTime: string}} Key */
@@ -81,8 +82,7 @@ function actionsOf(owner, key) {
   const remove = () =>
     changeKey(owner, key, {
       title,
-      confirm: t("Delete"),
-      isDangerous: true,
+      ...destructive(),
       request: () => write("DELETE", keysAt(owner, key.id)),
       success: t("Deleted."),
     });
@@ -117,16 +117,14 @@ export function showAccessKeys(page) {
       { title: t("Secret"), cell: secretOf, width: "38%" },
       { title: t("State"), cell: stateCell },
       { title: t("Created"), cell: (key) => moment(key.dataChangeCreatedTime), isMinor: true },
-      { title: t("Actions"), cell: (key) => actionsOf(owner, key) },
+      actionsColumn((key) => actionsOf(owner, key)),
     ],
   });
   const createKey = () => ({
     ...whereOf(owner),
     title: t("Create access key"),
     confirm: t("Create"),
-    about: h(
-      "p",
-      {},
+    about: paragraph(
       session.apolloRequiresKey
         ? t("A new key is disabled. Enforce it before clients use it.")
         : t("A new key is disabled. Give it to all clients before you enforce it."),
@@ -134,13 +132,13 @@ export function showAccessKeys(page) {
     request: () => write("POST", keysAt(owner)),
     success: t("Created."),
   });
-  const create = dialogButton(t("Create access key"), createKey, { class: "primary" });
+  const create = dialogButton(t("Create access key"), createKey, primary);
   const [envTabs, notice] = [h("div"), h("div", { hidden: true })];
   create.hidden = list.element.hidden = true;
   page.head(t("Access keys"), create);
   fill(
     page.body,
-    trail(h("a", { href: href("apollo/app", owner) }, text(app))),
+    trail(anchor(href("apollo/app", owner), text(app))),
     envTabs,
     notice,
     list.element,

@@ -2,16 +2,17 @@
 // namespaces.
 import { dialogButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
-import { badge, fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
-import { href, tabs } from "../../lib/page.js";
+import { inlineRow, stack, warningNotice } from "../../lib/blocks.js";
+import { anchor, badge, fill, linkButton, primary, text } from "../../lib/dom.js";
+import { filters, localSearch, searchField } from "../../lib/form.js";
+import { href, signalSequence, tabs } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { LongTable, table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { associateNamespace, createApp, createCluster, createNamespace } from "./creating.js";
 import { clusterLabel, clustersIn, pathOf, placeOf, trail } from "./place.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
+/** @import { Page } from "../../lib/page.js" */
 /** @typedef {{appId: string, name: string, orgName?: string, ownerName?: string}} App */
 
 /**
@@ -32,7 +33,7 @@ function ifPermitted(page, path, element) {
 /** @param {Page} page */
 export function showApps(page) {
   /** @param {App} one */
-  const link = (one) => h("a", { href: href("apollo/app", { app: one.appId }) }, text(one.appId));
+  const link = (one) => anchor(href("apollo/app", { app: one.appId }), text(one.appId));
   /** @type {LongTable<App>} */
   const list = new LongTable(page, {
     label: t("Apollo apps"),
@@ -44,23 +45,14 @@ export function showApps(page) {
       { title: t("Owner"), cell: (one) => one.ownerName, isMinor: true },
     ],
   });
-  /** @type {App[] | undefined} */
-  let all;
-  let wanted = "";
-  /** @param {App} one */
-  const fits = (one) => `${one.appId}\n${one.name}`.toLowerCase().includes(wanted);
-  const draw = () => all && list.show(all.filter(fits));
-  /** @type {import("../../lib/form.js").Field} */
-  const search = { name: "search", label: t("App ID or name contains"), type: "search" };
-  const form = filters(page, [search], (values) => {
-    wanted = values.search.trim().toLowerCase();
-    draw();
-  });
-  const create = dialogButton(t("Create app"), createApp, { class: "primary" });
+  const results = localSearch(list, (app) => [app.appId, app.name]);
+  const fields = [searchField("search", t("App ID or name contains"))];
+  const form = filters(page, fields, ({ search }) => results.search(search.trim()));
+  const create = dialogButton(t("Create app"), createApp, primary);
   const permission = pathOf("system", "roles", "create-application");
   page.head(t("Apollo apps"), ifPermitted(page, permission, create));
   fill(page.body, form, list.element);
-  page.watch({ path: pathOf("apps") }, (now) => ((all = now), draw()));
+  page.watch({ path: pathOf("apps") }, results.show);
 }
 
 /**
@@ -72,7 +64,7 @@ function namespacesOf(page, where, signal) {
   /** @typedef {import("./details.js").Version} Row */
   /** @param {Row} row */
   const link = ({ namespaceName: name }) =>
-    h("a", { href: href("apollo/items", { ...where, name }) }, text(name));
+    anchor(href("apollo/items", { ...where, name }), text(name));
   /** @param {Row} row */
   const kindOf = ({ isPublic, extendInfo }) => {
     if (!isPublic) return t("Private");
@@ -101,45 +93,31 @@ function namespacesOf(page, where, signal) {
 /** @param {Page} page */
 export function showApp(page) {
   const app = page.param("app");
-  const about = h("div", { class: "stack" });
-  const tools = h("span", { class: "row" });
-  let until = new AbortController();
+  const about = stack();
+  const tools = inlineRow();
+  const nextSignal = signalSequence();
   /** @param {{env: string, clusters: string[]}[]} envs */
   function take(envs) {
-    until.abort();
-    until = new AbortController();
+    const signal = nextSignal();
     const all = clustersIn(envs).map((cluster) => ({ app, ...cluster }));
     const inEnv = all.filter((one) => one.env === page.param("env"));
     const shown = inEnv.find((one) => one.cluster === page.param("cluster")) ?? inEnv[0] ?? all[0];
     if (!shown)
-      return fill(
-        about,
-        h("p", { class: "notice warn" }, t("This application does not exist in any environment.")),
-      );
+      return fill(about, warningNotice(t("This application does not exist in any environment.")));
     const envNames = envs.map(({ env }) => env);
     fill(
       tools,
-      h(
-        "a",
-        { class: "button", href: href("apollo/keys", { app, env: shown.env }) },
-        t("Access keys"),
-      ),
+      linkButton(t("Access keys"), href("apollo/keys", { app, env: shown.env })),
       dialogButton(t("Create cluster"), () => createCluster(shown)),
       dialogButton(t("Associate public namespace"), () => associateNamespace(shown)),
-      dialogButton(t("Create namespace"), () => createNamespace(shown, envNames), {
-        class: "primary",
-      }),
+      dialogButton(t("Create namespace"), () => createNamespace(shown, envNames), primary),
     );
     const links = all.map((one) => ({
       label: clusterLabel(one),
       href: href("apollo/app", one),
       isCurrent: one === shown,
     }));
-    fill(
-      about,
-      tabs(t("Environments and clusters"), links),
-      namespacesOf(page, shown, until.signal),
-    );
+    fill(about, tabs(t("Environments and clusters"), links), namespacesOf(page, shown, signal));
   }
   // The role that has this permission has those of all the tools.
   page.head(text(app), ifPermitted(page, pathOf("apps", app, "permissions", "AssignRole"), tools));

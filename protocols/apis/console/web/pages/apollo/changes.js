@@ -1,16 +1,16 @@
 // Shows changes as diffs, and makes a change only if its diff is still true.
 import { sameContent } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { stack } from "../../lib/blocks.js";
 import { differences } from "../../lib/diff_view.js";
 import { fill, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 import { whereOf } from "./place.js";
 import { formatOf, lineText } from "./text.js";
 
-/** @typedef {import("../../lib/action.js").Action} Action */
-/** @typedef {import("../../lib/action.js").Entered} Entered */
-/** @typedef {import("./details.js").Snapshot} Snapshot */
-/** @typedef {import("./text.js").Line} Line */
+/** @import { Action, Entered } from "../../lib/action.js" */
+/** @import { Snapshot } from "./details.js" */
+/** @import { Line } from "./text.js" */
 /** @typedef {{title?: string, before: string, after: string, format?: string}} Diff */
 
 /**
@@ -62,7 +62,7 @@ export const diffView = ({ title, before, after, format }) =>
  * @returns {Action}
  */
 export function reviewed(state, load, review) {
-  const belowFields = h("div", { class: "stack" });
+  const belowFields = stack();
   let shown = "";
   /** @param {Entered} entered */
   function redrawIfChanged(entered) {

@@ -1,23 +1,24 @@
 // Compares a namespace across environments and clusters.
 import { dialogButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
-import { badge, fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
-import { href } from "../../lib/page.js";
+import { inRow, stack, warningNotice } from "../../lib/blocks.js";
+import { anchor, badge, fill, h, text } from "../../lib/dom.js";
+import { checkboxField, filters } from "../../lib/form.js";
+import { href, signalSequence } from "../../lib/page.js";
 import { productionBadge } from "../../lib/spaces.js";
 import { Selection } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { diffOf, diffView } from "./changes.js";
 import { Snapshot, detailsAt, overlay, valuesIn } from "./details.js";
-import { filterField, inRow, itemTable, matches, valueView, warning } from "./parts.js";
+import { filterField, itemTable, matches, valueView } from "./parts.js";
 import { around, clusterLabel, clustersIn, pathOf, placeOf, whereOf } from "./place.js";
 import { hiddenNotice } from "./sources.js";
 import { synchronize } from "./synchronize.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
-/** @typedef {import("../../lib/form.js").Field} Field */
-/** @typedef {import("./place.js").Place} Place */
-/** @typedef {import("./text.js").Line} Line */
+/** @import { Field } from "../../lib/form.js" */
+/** @import { Page } from "../../lib/page.js" */
+/** @import { Place } from "./place.js" */
+/** @import { Line } from "./text.js" */
 /** @typedef {{key: string, values: (string | undefined)[]}} Row */
 /** @typedef {Record<string, string>} Options */
 
@@ -35,7 +36,7 @@ function rowsOf(lists, { filter, equal }) {
 const columnOf = ({ place }, index) => ({
   title: clusterLabel(place),
   head: inRow(
-    h("a", { href: href("apollo/items", place) }, clusterLabel(place)),
+    anchor(href("apollo/items", place), clusterLabel(place)),
     whereOf(place).isProduction && productionBadge(),
   ),
   cell({ values }) {
@@ -139,12 +140,8 @@ export async function showComparison(page) {
     .filter((other) => clusterLabel(other) !== clusterLabel(place));
   const paramOf = (/** @type {Place} */ { env, cluster }) => `${env}.${cluster}`;
   /** @type {(other: Place, index: number) => Field} */
-  const checkboxOf = (other, index) => ({
-    name: paramOf(other),
-    label: clusterLabel(other),
-    type: "checkbox",
-    value: String(index < 3),
-  });
+  const checkboxOf = (other, index) =>
+    checkboxField(paramOf(other), clusterLabel(other), String(index < 3));
   /** @type {Field[]} */
   const fields = [
     filterField(),
@@ -156,21 +153,27 @@ export async function showComparison(page) {
         ["served", t("What clients get")],
       ],
     },
-    { name: "equal", label: t("Show equal values"), type: "checkbox" },
+    checkboxField("equal", t("Show equal values")),
     ...others.map(checkboxOf),
   ];
-  const result = h("div", { class: "stack" });
+  const result = stack();
   const selected = { rows: [] };
-  let until = new AbortController();
+  const nextSignal = signalSequence();
   const form = filters(page, fields, (options) => {
-    until.abort();
-    until = new AbortController();
+    const signal = nextSignal();
     const chosen = others.filter((other) => options[paramOf(other)] === "true");
     if (chosen.length === 0 || chosen.length > othersMax)
-      return fill(result, warning(t("Choose 1 to {count} other clusters.", { count: othersMax })));
-    watchAll(page, [place, ...chosen], until.signal, (snapshots, errors) => {
+      return fill(
+        result,
+        warningNotice(t("Choose 1 to {count} other clusters.", { count: othersMax })),
+      );
+    watchAll(page, [place, ...chosen], signal, (snapshots, errors) => {
       const isComparable = snapshots.length > 1 && snapshots[0].place === place;
-      fill(result, errors.map(warning), isComparable && comparison(snapshots, options, selected));
+      fill(
+        result,
+        errors.map(warningNotice),
+        isComparable && comparison(snapshots, options, selected),
+      );
     });
   });
   fill(page.body, around(page, place), form, result);

@@ -1,12 +1,12 @@
 // The dialogs that create applications, clusters and namespaces.
 import { call } from "../../lib/api.js";
-import { h } from "../../lib/dom.js";
+import { paragraph } from "../../lib/blocks.js";
 import { href } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 import { operator, pathOf, whereOf, write } from "./place.js";
 
-/** @typedef {import("../../lib/action.js").Action} Action */
+/** @import { Action } from "../../lib/action.js" */
 /** @typedef {{app: string, env: string, cluster: string}} Cluster */
 
 const creating = () => ({ confirm: t("Create"), success: t("Created.") });
@@ -30,7 +30,7 @@ export async function createApp() {
   return {
     ...creating(),
     title: t("Create app"),
-    about: h("p", {}, t("It gets a default cluster with an empty namespace in every environment.")),
+    about: paragraph(t("It gets a default cluster with an empty namespace in every environment.")),
     fields: [
       nameField("appId", t("App ID")),
       { name: "name", label: t("Name"), required: true },
@@ -50,7 +50,7 @@ export const createCluster = ({ app, env }) => ({
   ...creating(),
   ...whereOf({ app, env }),
   title: t("Create cluster"),
-  about: h("p", {}, t("Its clients get the default cluster's values until you publish in it.")),
+  about: paragraph(t("Its clients get the default cluster's values until you publish in it.")),
   fields: [nameField("name", t("Name")), { name: "comment", label: t("Comment") }],
   request: (entered) =>
     write("POST", pathOf("envs", env, "apps", app, "clusters"), { ...entered, appId: app }),
@@ -108,7 +108,7 @@ export async function associateNamespace(shown) {
     ...creating(),
     ...whereOf(shown),
     title: t("Associate public namespace"),
-    about: h("p", {}, t("Clients inherit its values, and you can override them in this cluster.")),
+    about: paragraph(t("Clients inherit its values, and you can override them in this cluster.")),
     fields: [{ name: "name", label: t("Namespace"), options }],
     request: ({ name }) =>
       write("POST", pathOf("namespaces"), [

@@ -3,8 +3,8 @@ import { call } from "../../lib/api.js";
 import { t } from "../../lib/words.js";
 import { pathAt, write } from "./place.js";
 
-/** @typedef {import("./place.js").Place} Place */
-/** @typedef {import("./text.js").Line} Line */
+/** @import { Place } from "./place.js" */
+/** @import { Line } from "./text.js" */
 /** @typedef {{clientAppId: string, clientIpList: string[], clientLabelList: string[]}} Rule */
 /**
  * @typedef {Line & {type: number, dataChangeLastModifiedBy?: string,
@@ -44,7 +44,7 @@ import { pathAt, write } from "./place.js";
 export const detailsAt = (place) => ({ path: pathAt(place, "details") });
 
 /** @param {Version} version */
-export const savedItems = (version) => version.items.filter((item) => !item.extendInfo.isDeleted);
+const savedItems = (version) => version.items.filter((item) => !item.extendInfo.isDeleted);
 
 /** @param {Release | undefined} release */
 export const linesOf = (release) =>

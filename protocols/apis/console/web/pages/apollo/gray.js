@@ -1,6 +1,7 @@
 // A namespace's gray branch: its rules, its items and the instances that read
 // it.
 import { dialogButton } from "../../lib/action.js";
+import { paragraph } from "../../lib/blocks.js";
 import { fill, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 import { Snapshot, detailsAt } from "./details.js";
@@ -15,7 +16,7 @@ const createBranch = (place) => ({
   ...whereOf(place),
   title: t("Create gray branch"),
   confirm: t("Create"),
-  about: h("p", {}, t("Clients see no change until you add a rule and publish the branch.")),
+  about: paragraph(t("Clients see no change until you add a rule and publish the branch.")),
   request: () => write("POST", pathAt(place, "branches")),
   success: t("Created."),
 });

@@ -1,14 +1,13 @@
 // The rules that select the clients of a gray branch.
-import { dialogButton } from "../../lib/action.js";
+import { destructive, dialogButton } from "../../lib/action.js";
+import { inRow, paragraph } from "../../lib/blocks.js";
 import { h } from "../../lib/dom.js";
-import { table } from "../../lib/table.js";
+import { actionsColumn, table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { reviewedChange } from "./changes.js";
-import { inRow } from "./parts.js";
 
-/** @typedef {import("./details.js").Rule} Rule */
-/** @typedef {import("./details.js").Snapshot} Snapshot */
-/** @typedef {import("../../lib/action.js").Entered} Entered */
+/** @import { Entered } from "../../lib/action.js" */
+/** @import { Rule, Snapshot } from "./details.js" */
 
 /** @param {Rule} rule */
 export const ruleText = ({ clientAppId, clientIpList, clientLabelList }) =>
@@ -43,7 +42,7 @@ function changeRules(branch, replaced, replacementOf, action) {
   const textOf = (/** @type {Rule[]} */ rules = []) => rules.map(ruleText).join("\n");
   return reviewedChange(branch, {
     ...action,
-    about: h("p", {}, t("Rules take effect at once if the branch has been published.")),
+    about: paragraph(t("Rules take effect at once if the branch has been published.")),
     diffs: (state, entered) => [
       { before: textOf(state.version.ruleItems), after: textOf(rulesAfter(state, entered)) },
     ],
@@ -92,7 +91,7 @@ function editRule(branch, rule) {
 export function rulesView() {
   /** @type {Snapshot} */
   let branch;
-  const deletion = { title: t("Delete rule"), confirm: t("Delete"), isDangerous: true };
+  const deletion = { title: t("Delete rule"), ...destructive() };
   /** @param {{rule: Rule, canEdit: boolean}} row */
   const actions = ({ rule, canEdit }) =>
     canEdit &&
@@ -107,7 +106,7 @@ export function rulesView() {
       { title: t("App ID"), cell: ({ rule }) => rule.clientAppId },
       { title: t("Client addresses"), cell: ({ rule }) => rule.clientIpList.join(", ") },
       { title: t("Client labels"), cell: ({ rule }) => rule.clientLabelList.join(", ") },
-      { title: t("Actions"), cell: actions, width: "31%" },
+      actionsColumn(actions, "31%"),
     ],
   });
   const add = dialogButton(t("Add rule"), () => editRule(branch));

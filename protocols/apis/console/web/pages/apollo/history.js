@@ -1,13 +1,15 @@
 // The history of a namespace's items, or of one of them.
-import { card, fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
+import { inRow, notice, stack } from "../../lib/blocks.js";
+import { card, fill, text } from "../../lib/dom.js";
+import { checkboxField, filters, searchField } from "../../lib/form.js";
+import { signalSequence } from "../../lib/page.js";
 import { moment, t } from "../../lib/words.js";
 import { diffOf, diffView } from "./changes.js";
-import { inRow, pageLinks, pageNumberOf, pageSize } from "./parts.js";
+import { pageLinks, pageNumberOf, pageSize } from "./parts.js";
 import { appFirstPathAt, around, pathAt, placeOf } from "./place.js";
 
-/** @typedef {import("./place.js").Place} Place */
-/** @typedef {import("./text.js").Line} Line */
+/** @import { Place } from "./place.js" */
+/** @import { Line } from "./text.js" */
 /** @typedef {{changeSets: string, dataChangeCreatedBy: string, dataChangeCreatedTime: string}} Commit */
 
 /** @param {Place} place */
@@ -30,15 +32,14 @@ function commitView(place, commit, key) {
 /** @param {import("../../lib/page.js").Page} page */
 export function showHistory(page) {
   const place = placeOf(page);
-  const list = h("div", { class: "stack" });
-  const say = (/** @type {string} */ message) => fill(list, h("p", { class: "notice" }, message));
+  const list = stack();
+  const say = (/** @type {string} */ message) => fill(list, notice(message));
   /** @type {string | undefined} empty if there is none */
   let branch;
-  let until = new AbortController();
+  const nextSignal = signalSequence();
   function load() {
     if (branch === undefined) return;
-    until.abort();
-    until = new AbortController();
+    const signal = nextSignal();
     const cluster = page.param("gray") === "true" ? branch : place.cluster;
     if (!cluster) return say(t("This namespace has no gray branch."));
     const query = { key: page.param("key"), page: pageNumberOf(page), size: pageSize };
@@ -51,13 +52,9 @@ export function showHistory(page) {
       if (commits.length === 0) say(t("No changes found."));
       list.append(inRow(pageLinks(page, commits.length)));
     };
-    page.watch({ path: commitsAt({ ...place, cluster }), query }, draw, { signal: until.signal });
+    page.watch({ path: commitsAt({ ...place, cluster }), query }, draw, { signal });
   }
-  /** @type {import("../../lib/form.js").Field[]} */
-  const fields = [
-    { name: "key", label: t("Exact key"), type: "search" },
-    { name: "gray", label: t("Gray branch"), type: "checkbox" },
-  ];
+  const fields = [searchField("key", t("Exact key")), checkboxField("gray", t("Gray branch"))];
   const form = filters(page, fields, load);
   form.addEventListener("input", () => page.remember({ page: "" }));
   page.head(text(place.name));

@@ -1,13 +1,14 @@
 // The clients that have recently read a namespace, by the release that they have.
+import { inRow } from "../../lib/blocks.js";
 import { badge, fill, h, text } from "../../lib/dom.js";
+import { signalSequence } from "../../lib/page.js";
 import { LongTable } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { Snapshot, detailsAt } from "./details.js";
-import { inRow } from "./parts.js";
 import { around, pathOf, placeOf } from "./place.js";
 import { sourceLink } from "./sources.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
+/** @import { Page } from "../../lib/page.js" */
 
 /**
  * @typedef {{ip: string, appId: string, clusterName: string, dataCenter?: string,
@@ -42,7 +43,7 @@ export function instancesView(page, isGray) {
   const { app: appId, env, name: namespaceName } = placeOf(page);
   /** @type {import("./details.js").Release | undefined} */
   let release;
-  let until = new AbortController();
+  const nextSignal = signalSequence();
   const title = isGray ? t("Instances of the gray branch") : t("Instances of the main version");
   const current = instanceTable(page, title, () =>
     inRow(badge(t("In effect"), "good"), text(release?.name)),
@@ -56,8 +57,7 @@ export function instancesView(page, isGray) {
   function show(version) {
     if (version?.release?.id === release?.id) return;
     release = version?.release;
-    until.abort();
-    until = new AbortController();
+    const signal = nextSignal();
     element.hidden = !release;
     outdated.element.hidden = true;
     if (!version || !release) return current.show([]);
@@ -76,7 +76,7 @@ export function instancesView(page, isGray) {
       outdated.element.hidden = rows.length === 0;
       outdated.show(rows);
     };
-    page.watch({ path, query }, draw, { signal: until.signal });
+    page.watch({ path, query }, draw, { signal });
   }
   return { element, show };
 }

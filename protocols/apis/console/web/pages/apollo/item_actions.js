@@ -1,5 +1,7 @@
 // The dialogs that change the items of a namespace or its gray branch.
+import { destructive } from "../../lib/action.js";
 import { Refusal, call, messageOf } from "../../lib/api.js";
+import { paragraph } from "../../lib/blocks.js";
 import { h } from "../../lib/dom.js";
 import { duplicateKey } from "../../lib/duplicates.js";
 import { field } from "../../lib/form.js";
@@ -10,7 +12,7 @@ import { commitsAt } from "./history.js";
 import { operator, pathAt, whereOf, write } from "./place.js";
 import { LineError, formatOf, lineText, parseText } from "./text.js";
 
-/** @typedef {import("./details.js").Snapshot} Snapshot */
+/** @import { Snapshot } from "./details.js" */
 
 /** The item type that Apollo's portal calls JSON. */
 const jsonType = 3;
@@ -19,7 +21,7 @@ const jsonType = 3;
 const saving = ({ place, isGray }) => ({
   ...whereOf(place, isGray),
   confirm: t("Save"),
-  about: h("p", {}, t("Clients do not see changes until you publish them.")),
+  about: paragraph(t("Clients do not see changes until you publish them.")),
   success: t("Saved, not yet published."),
 });
 
@@ -208,16 +210,14 @@ export const deleteItem = (snapshot, key) =>
   reviewedChange(snapshot, {
     ...saving(snapshot),
     title: t("Delete {key}", { key }),
-    confirm: t("Delete"),
-    isDangerous: true,
+    ...destructive(),
     diffs: ({ place, items }) => [diffOf(place, only(items, key), [])],
     request: (state) => state.write("DELETE", itemPath(key)),
   });
 
 const revoking = () => ({
-  confirm: t("Revoke change"),
-  isDangerous: true,
-  about: h("p", {}, t("This restores what was last published. Clients see no change.")),
+  ...destructive(t("Revoke change")),
+  about: paragraph(t("This restores what was last published. Clients see no change.")),
   success: t("Restored to the last release."),
 });
 

@@ -1,8 +1,10 @@
 // Lists the items of a namespace or its gray branch, with the inherited values.
 import { dialogButton } from "../../lib/action.js";
-import { badge, fill, h, text } from "../../lib/dom.js";
+import { inRow, stack, warningNotice } from "../../lib/blocks.js";
+import { badge, fill, h, linkButton, primary, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
+import { actionsColumn } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { Snapshot, detailsAt } from "./details.js";
 import {
@@ -13,22 +15,14 @@ import {
   revokeAll,
   revokeItem,
 } from "./item_actions.js";
-import {
-  filterField,
-  inRow,
-  itemTable,
-  matches,
-  missingKeyNotice,
-  valueView,
-  warning,
-} from "./parts.js";
+import { filterField, itemTable, matches, missingKeyNotice, valueView } from "./parts.js";
 import { around, placeOf } from "./place.js";
 import { publish } from "./publishing.js";
 import { fallbackNotice, hiddenNotice, sourceLink } from "./sources.js";
 import { formatOf } from "./text.js";
 
-/** @typedef {import("./details.js").Item} Item */
-/** @typedef {import("./place.js").Place} Place */
+/** @import { Item } from "./details.js" */
+/** @import { Place } from "./place.js" */
 /**
  * It has all that its cells show, because a table redraws only changed rows.
  * @typedef {import("./text.js").Line & {item?: Item, inherited?: Snapshot["inherited"][0],
@@ -89,11 +83,7 @@ function actionsCell(current, { key, item, inherited, canModify }) {
       !isDeleted && dialogButton(t("Edit"), () => editItem(current(), item)),
       !isDeleted && dialogButton(t("Delete"), () => deleteItem(current(), key)),
     ],
-    h(
-      "a",
-      { class: "button", href: href("apollo/history", { ...place, key, gray: isGray || null }) },
-      t("History"),
-    ),
+    linkButton(t("History"), href("apollo/history", { ...place, key, gray: isGray || null })),
     canModify && isModified && dialogButton(t("Revoke change"), () => revokeItem(current(), key)),
   );
 }
@@ -110,14 +100,18 @@ function noticesOf(snapshot) {
   const { nacosDataId: name, branch } = main;
   return [
     name &&
-      warning(t("This namespace follows the Nacos config {name}. Change it there.", { name })),
+      warningNotice(
+        t("This namespace follows the Nacos config {name}. Change it there.", { name }),
+      ),
     missingKeyNotice(main.hasEnabledAccessKey),
     fallbackNotice(snapshot),
     hiddenNotice(main),
     !isGray &&
       branch?.release &&
       !!branch.ruleItems?.length &&
-      warning(t("Clients that match the gray rules get the gray branch instead of these values.")),
+      warningNotice(
+        t("Clients that match the gray rules get the gray branch instead of these values."),
+      ),
   ];
 }
 
@@ -141,11 +135,7 @@ export function itemsView(page) {
       },
       { title: t("Value"), cell: (row) => valueCell(place, row) },
       { title: t("Changed by"), cell: authorCell, width: "150px", isMinor: true },
-      {
-        title: t("Actions"),
-        cell: (row) => actionsCell(() => snapshot, row),
-        width: "min(210px, 30vw)",
-      },
+      actionsColumn((row) => actionsCell(() => snapshot, row), "min(210px, 30vw)"),
     ]),
   });
   const draw = () =>
@@ -153,14 +143,14 @@ export function itemsView(page) {
   const add = dialogButton(t("Add item"), () => addItem(snapshot));
   const edit = dialogButton(t("Edit as text"), () => editAsText(snapshot));
   const revoke = dialogButton(t("Revoke all changes"), () => revokeAll(snapshot));
-  const release = dialogButton(t("Publish"), () => publish(snapshot), { class: "primary" });
+  const release = dialogButton(t("Publish"), () => publish(snapshot), primary);
   const tools = h("span", { class: "row", hidden: true }, add, edit, release);
   const [notices, pending] = [h("div", { class: "stack", hidden: true }), h("span")];
   const unpublished = h("p", { class: "notice warn row linked", hidden: true }, pending, revoke);
   const form = filters(page, [filterField()], draw);
   return {
     tools,
-    element: h("div", { class: "stack" }, notices, unpublished, form, list.element),
+    element: stack(notices, unpublished, form, list.element),
     /** @param {Snapshot} latest */
     show(latest) {
       snapshot = latest;

@@ -1,26 +1,20 @@
 // Elements that several Apollo pages use.
-import { fill, h, text } from "../../lib/dom.js";
+import { stack, warningNotice } from "../../lib/blocks.js";
+import { fill, h, linkButton, text } from "../../lib/dom.js";
+import { searchField } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 
-/** @typedef {import("../../lib/action.js").Action} Action */
-
 export const pageSize = 10;
 const rowsMax = 500;
-
-/** @param {import("../../lib/dom.js").Child[]} children */
-export const inRow = (...children) => h("div", { class: "row" }, ...children);
-
-/** @param {string} message */
-export const warning = (message) => h("p", { class: "notice warn" }, message);
 
 /** @param {boolean} hasEnabledKey */
 export const missingKeyNotice = (hasEnabledKey) =>
   session.apolloRequiresKey &&
   !hasEnabledKey &&
-  warning(
+  warningNotice(
     t(
       "This application's clients get 401: strict mode requires an access key, and none is enabled in this environment.",
     ),
@@ -29,8 +23,7 @@ export const missingKeyNotice = (hasEnabledKey) =>
 /** @type {(value: string, tag?: "div" | "del") => HTMLElement} */
 export const valueView = (value, tag = "div") => h(tag, { class: "item-value" }, text(value));
 
-/** @returns {import("../../lib/form.js").Field} */
-export const filterField = () => ({ name: "filter", label: t("Filter items"), type: "search" });
+export const filterField = () => searchField("filter", t("Filter items"));
 
 /** @type {(line: import("./text.js").Line, filter: string) => boolean} */
 export const matches = ({ key, value, comment = "" }, filter) =>
@@ -45,7 +38,7 @@ export function itemTable(layout) {
   const list = table(layout);
   const notice = h("p", { class: "notice", hidden: true });
   return {
-    element: h("div", { class: "stack" }, notice, list.element),
+    element: stack(notice, list.element),
     /** @param {Row[]} rows */
     show(rows) {
       const counts = { count: rowsMax, total: rows.length };
@@ -69,7 +62,7 @@ export function pageLinks(page, count) {
   const params = Object.fromEntries(page.params);
   /** @type {(to: number, label: string) => HTMLElement} */
   const link = (to, label) =>
-    h("a", { class: "button", href: href(`apollo/${page.sub}`, { ...params, page: to }) }, label);
+    linkButton(label, href(`apollo/${page.sub}`, { ...params, page: to }));
   return [
     number > 0 && link(number - 1, t("Newer")),
     count === pageSize && link(number + 1, t("Older")),

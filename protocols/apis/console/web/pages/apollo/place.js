@@ -1,6 +1,6 @@
 // A namespace's location in the page's URL and in the Open API.
-import { h, text } from "../../lib/dom.js";
-import { href, tabs } from "../../lib/page.js";
+import { anchor, h, text } from "../../lib/dom.js";
+import { breadcrumb, href, tabs } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { productionBadge } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
@@ -78,10 +78,8 @@ export const write = (method, path, json, query) => ({
 
 /** @param {import("../../lib/dom.js").Child[]} steps */
 export const trail = (...steps) =>
-  h(
-    "nav",
-    { class: "row dim", "aria-label": t("Breadcrumb") },
-    h("a", { href: href("apollo") }, t("Apollo apps")),
+  breadcrumb(
+    anchor(href("apollo"), t("Apollo apps")),
     steps.flat(2).flatMap((step) => ["›", step]),
   );
 
@@ -105,7 +103,7 @@ export function around(page, place) {
     href: href(`apollo/${sub}`, place),
     isCurrent: sub === page.sub,
   }));
-  const up = h("a", { href: href("apollo/app", { app, env, cluster }) }, text(app));
+  const up = anchor(href("apollo/app", { app, env, cluster }), text(app));
   const mark = whereOf(place).isProduction && [" ", productionBadge()];
   return [
     trail(up, h("span", {}, text(env), mark), text(cluster)),

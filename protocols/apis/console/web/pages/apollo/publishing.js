@@ -1,6 +1,8 @@
 // The dialogs that change what clients get.
+import { destructive } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
-import { h } from "../../lib/dom.js";
+import { paragraph, warningNotice } from "../../lib/blocks.js";
+import { checkboxField } from "../../lib/form.js";
 import { moment, t } from "../../lib/words.js";
 import { diffOf, reviewedChange } from "./changes.js";
 import { Snapshot } from "./details.js";
@@ -13,8 +15,7 @@ import { fallbackNotice } from "./sources.js";
 async function releaseFields({ place }, suffix) {
   const { isEmergencyPublishAllowed } = await call({ path: pathAt(place, "lock") });
   const title = `${moment(Date.now()).replace(/\D/g, "")}-${suffix}`;
-  /** @type {import("../../lib/form.js").Field} */
-  const emergency = { name: "isEmergencyPublish", label: t("Emergency publish"), type: "checkbox" };
+  const emergency = checkboxField("isEmergencyPublish", t("Emergency publish"));
   return [
     { name: "releaseTitle", label: t("Release title"), value: title, required: true },
     { name: "releaseComment", label: t("Release comment") },
@@ -58,12 +59,12 @@ export async function mergeBranch(branch) {
     title: t("Merge and publish"),
     confirm: t("Merge and publish"),
     about: [
-      h("p", {}, effect),
-      branch.main.extendInfo.itemModifiedCnt > 0 && h("p", { class: "notice warn" }, obstacle),
+      paragraph(effect),
+      branch.main.extendInfo.itemModifiedCnt > 0 && warningNotice(obstacle),
     ],
     fields: [
       ...(await releaseFields(branch, "merge")),
-      { name: "deleteBranch", label: t("Delete the branch"), type: "checkbox", value: "true" },
+      checkboxField("deleteBranch", t("Delete the branch"), "true"),
     ],
     diffs: (state) => [
       diffOf(state.place, servedByMain(state), state.afterPublish, t("What clients get")),
@@ -80,9 +81,8 @@ export async function mergeBranch(branch) {
 export const abandonBranch = (branch) =>
   reviewedChange(branch, {
     title: t("Abandon branch"),
-    confirm: t("Abandon branch"),
-    isDangerous: true,
-    about: h("p", {}, t("Its clients return to the main version. This cannot be undone.")),
+    ...destructive(t("Abandon branch")),
+    about: paragraph(t("Its clients return to the main version. This cannot be undone.")),
     diffs: (state) => [
       diffOf(state.place, state.served, servedByMain(state), audienceOf(state)),
       diffOf(state.place, state.items, [], t("Branch items")),

@@ -1,15 +1,16 @@
 // A namespace's release history, with comparison and rollback.
-import { inform, openAction } from "../../lib/action.js";
+import { destructive, inform, openAction } from "../../lib/action.js";
 import { call, messageOf } from "../../lib/api.js";
+import { inRow, paragraph } from "../../lib/blocks.js";
 import { badge, button, fill, h, text, toast } from "../../lib/dom.js";
-import { table } from "../../lib/table.js";
+import { actionsColumn, table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { diffOf, diffView, reviewed } from "./changes.js";
 import { Snapshot, detailsAt } from "./details.js";
 import { pageLinks, pageNumberOf, pageSize } from "./parts.js";
 import { appFirstPathAt, around, operator, pathOf, placeOf, whereOf } from "./place.js";
 
-/** @typedef {import("./place.js").Place} Place */
+/** @import { Place } from "./place.js" */
 /**
  * @typedef {object} Line
  * @property {string} clusterName
@@ -58,7 +59,7 @@ async function compare(place, row) {
   // A branch's first release is compared with its namespace's release.
   const base = row.branchName === row.clusterName ? 0 : row.operationContext.baseReleaseId;
   const shown = await difference(place, row.previousReleaseId || base || 0, row.releaseId);
-  const comment = row.releaseComment ? h("p", {}, text(row.releaseComment)) : null;
+  const comment = row.releaseComment ? paragraph(text(row.releaseComment)) : null;
   return inform(row.releaseTitle, comment, diffView(shown)).classList.add("wide");
 }
 
@@ -77,9 +78,8 @@ async function rollBack(place, row) {
   const action = reviewed(await load(), load, {
     title: t("Roll back to {title}", { title: row.releaseTitle }),
     ...whereOf(place),
-    confirm: t("Roll back"),
-    isDangerous: true,
-    about: h("p", {}, effect, " ", items),
+    ...destructive(t("Roll back")),
+    about: paragraph(effect, " ", items),
     diffs: (diff) => [diff],
     // The server rejects this if there has been another release meanwhile.
     request: ({ id }) => ({
@@ -99,9 +99,7 @@ function buttonsOf(place, row) {
     button(label, () => work(place, row).catch((error) => toast(messageOf(error))));
   const isThere = row.configuration !== undefined;
   const isEarlier = row.branchName === row.clusterName && row.releaseId < row.inEffect;
-  return h(
-    "div",
-    { class: "row" },
+  return inRow(
     isThere && row.releaseId !== row.previousReleaseId && one(t("Compare"), compare),
     row.canRelease &&
       isThere &&
@@ -116,9 +114,7 @@ const releaseOf = (row) =>
   h(
     "div",
     {},
-    h(
-      "div",
-      { class: "row" },
+    inRow(
       row.configuration !== undefined && text(row.releaseTitle),
       row.releaseId > 0 && row.releaseId === row.inEffect && badge(t("In effect"), "good"),
       row.isReleaseAbandoned && badge(t("Abandoned"), "bad"),
@@ -135,10 +131,10 @@ export function showReleases(page) {
     columns: [
       { title: t("Release"), cell: releaseOf },
       { title: t("Changed by"), cell: (row) => row.operator, width: "20%", isMinor: true },
-      { title: t("Actions"), cell: (row) => buttonsOf(place, row), width: "40%" },
+      actionsColumn((row) => buttonsOf(place, row), "40%"),
     ],
   });
-  const turns = h("div", { class: "row" });
+  const turns = inRow();
   /** @type {Line[] | undefined} */
   let lines;
   let [inEffect, canRelease] = [0, false];

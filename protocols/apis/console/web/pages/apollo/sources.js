@@ -1,25 +1,26 @@
 // Says where the values that clients get come from.
-import { fill, h, text } from "../../lib/dom.js";
+import { notice, stack, warningNotice } from "../../lib/blocks.js";
+import { anchor, fill, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
-import { href } from "../../lib/page.js";
+import { href, signalSequence } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 import { detailsAt, valuesIn } from "./details.js";
-import { filterField, itemTable, matches, missingKeyNotice, valueView, warning } from "./parts.js";
+import { filterField, itemTable, matches, missingKeyNotice, valueView } from "./parts.js";
 import { around, placeOf } from "./place.js";
 
-/** @typedef {import("./details.js").Release} Release */
+/** @import { Release } from "./details.js" */
 
 /** @type {(place: import("./place.js").Place, release: Release, sub?: string) => HTMLElement} */
 export function sourceLink(place, { appId: app, clusterName: cluster, isGray }, sub) {
   const target = href(`apollo/${sub ?? (isGray ? "gray" : "items")}`, { ...place, app, cluster });
-  return h("a", { href: target }, text(`${app} › ${cluster}`), isGray && ` › ${t("Gray branch")}`);
+  return anchor(target, text(`${app} › ${cluster}`), isGray && ` › ${t("Gray branch")}`);
 }
 
 /** @param {import("./details.js").Snapshot} snapshot */
 export const fallbackNotice = ({ fallback }) =>
   fallback &&
-  warning(
+  warningNotice(
     t(
       "This cluster has no release, so its clients get that of the default cluster. The first release here replaces all of those values. To keep them, synchronize them from the default cluster first.",
     ),
@@ -28,7 +29,7 @@ export const fallbackNotice = ({ fallback }) =>
 /** @param {import("./details.js").Details} details */
 export const hiddenNotice = ({ servedReleases }) =>
   servedReleases.some((release) => !release.id) &&
-  warning(t("Clients also get values that you do not have permission to read."));
+  warningNotice(t("Clients also get values that you do not have permission to read."));
 
 /**
  * Shows what the config service returns to one client.
@@ -46,32 +47,27 @@ export function showClientView(page) {
       { title: t("Release"), cell: (row) => row.source.name, width: "20%", isMinor: true },
     ],
   });
-  const notices = h("div", { class: "stack" });
+  const notices = stack();
   const fields = [
     filterField(),
     { name: "ip", label: t("Client address") },
     { name: "label", label: t("Client label") },
     { name: "dataCenter", label: t("Data center") },
   ];
-  let until = new AbortController();
+  const nextSignal = signalSequence();
   const form = filters(page, fields, ({ filter, ...query }) => {
-    until.abort();
-    until = new AbortController();
+    const signal = nextSignal();
     /** @param {import("./details.js").Details} details */
     const draw = (details) => {
       const rejection = missingKeyNotice(details.hasEnabledAccessKey);
       const signedOnly =
         session.apolloRequiresKey &&
-        h(
-          "p",
-          { class: "notice" },
-          t("In strict mode, only clients with an access key get these values."),
-        );
+        notice(t("In strict mode, only clients with an access key get these values."));
       fill(notices, rejection || [signedOnly, hiddenNotice(details)]);
       list.element.hidden = !!rejection;
       list.show(valuesIn(details.servedReleases).filter((line) => matches(line, filter)));
     };
-    page.watch({ ...detailsAt(place), query }, draw, { signal: until.signal });
+    page.watch({ ...detailsAt(place), query }, draw, { signal });
   });
   page.head(text(place.name));
   fill(page.body, around(page, place), form, notices, list.element);

@@ -1,11 +1,11 @@
 // Copies items to the same namespace in other environments and clusters.
-import { h } from "../../lib/dom.js";
+import { paragraph } from "../../lib/blocks.js";
 import { t } from "../../lib/words.js";
 import { diffOf, reviewed } from "./changes.js";
 import { clusterLabel, labelOf, pathAt, whereOf, write } from "./place.js";
 
-/** @typedef {import("./details.js").Snapshot} Snapshot */
-/** @typedef {import("./text.js").Line} Line */
+/** @import { Snapshot } from "./details.js" */
+/** @import { Line } from "./text.js" */
 
 /** @type {(target: Snapshot, copied: Line[]) => import("./changes.js").Diff[]} */
 function diffsIn({ place, items }, copied) {
@@ -36,11 +36,7 @@ export function synchronize(source, targets, keys) {
     where: targets.map((target) => labelOf(target.place)).join(", "),
     isProduction: targets.some((target) => whereOf(target.place).isProduction),
     confirm: t("Synchronize"),
-    about: h(
-      "p",
-      {},
-      t("This copies saved values and comments. It deletes and publishes nothing."),
-    ),
+    about: paragraph(t("This copies saved values and comments. It deletes and publishes nothing.")),
     diffs: (states) => states.flatMap((target) => diffsIn(target, syncItems)),
     // The path names a target, so that permission to read the source is enough.
     request: (states) =>

@@ -1,13 +1,13 @@
 // Exports the records that match the filters as a CSV file.
 import { inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
-import { h } from "../../lib/dom.js";
+import { paragraph } from "../../lib/blocks.js";
 import { downloadCsv } from "../../lib/download.js";
 import { t } from "../../lib/words.js";
 import { isoTimeOf, missingNotice, path } from "./records.js";
 
-/** @typedef {import("./records.js").Entry} Entry */
-/** @typedef {import("../../lib/api.js").Values} Values */
+/** @import { Values } from "../../lib/api.js" */
+/** @import { Entry } from "./records.js" */
 
 const recordsMax = 10000;
 const pageSize = 1000;
@@ -68,9 +68,7 @@ async function collect(query) {
 export const downloadRecords = (query) => ({
   title: t("Download as CSV"),
   confirm: t("Download"),
-  about: h(
-    "p",
-    {},
+  about: paragraph(
     t(
       "Exports up to {most} of the newest matching records, with times in UTC. The commands return JSON, {size} records per pageNo.",
       { most: recordsMax, size: pageSize },
@@ -92,6 +90,6 @@ export const downloadRecords = (query) => ({
         written,
       },
     );
-    inform(t("The export is incomplete"), missing.map(missingNotice), isCut && h("p", {}, said));
+    inform(t("The export is incomplete"), missing.map(missingNotice), isCut && paragraph(said));
   },
 });

@@ -1,8 +1,9 @@
 // The audit logs of all members.
 import { actionButton } from "../../lib/action.js";
+import { dimmed } from "../../lib/blocks.js";
 import { button, fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
-import { LongTable } from "../../lib/table.js";
+import { filters, searchField } from "../../lib/form.js";
+import { LongTable, pagedRequest } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { downloadRecords } from "./csv.js";
 import {
@@ -15,25 +16,15 @@ import {
   showRecord,
 } from "./records.js";
 
-/** @typedef {import("./records.js").Entry} Entry */
+/** @import { Entry } from "./records.js" */
 
 /** @returns {import("../../lib/form.js").Field[]} */
 function fields() {
   const time = /** @type {const} */ ({ type: "datetime-local", attributes: { step: 1 } });
   return [
     { name: "operation", label: t("Operation"), options: [["", t("All")], ...operations()] },
-    {
-      name: "user",
-      label: t("User"),
-      type: "search",
-      attributes: { placeholder: t("Full name") },
-    },
-    {
-      name: "resource",
-      label: t("Resource"),
-      type: "search",
-      attributes: { placeholder: t("Part of the name") },
-    },
+    searchField("user", t("User"), t("Full name")),
+    searchField("resource", t("Resource"), t("Part of the name")),
     { name: "from", label: t("Start time"), ...time },
     { name: "to", label: t("End time"), ...time },
   ];
@@ -112,7 +103,7 @@ export function show(page) {
   const search = filters(page, fields(), (entered) => {
     const asked = (query = queryOf(entered));
     records.load({
-      request: (pageNo, pageSize) => ({ path, query: { ...asked, pageNo, pageSize } }),
+      request: pagedRequest(path, asked),
       read,
     });
   });
@@ -120,5 +111,5 @@ export function show(page) {
   const whose = t("Requests received by all current members. Times are in {zone}.", { zone });
   records.element.classList.add("audit");
   search.classList.add("audit");
-  fill(page.body, h("p", { class: "dim" }, whose), search, missing, cut, records.element);
+  fill(page.body, dimmed(whose), search, missing, cut, records.element);
 }

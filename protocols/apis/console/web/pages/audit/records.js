@@ -1,6 +1,7 @@
 // Queries and displays audit records.
 import { inform } from "../../lib/action.js";
-import { badge, facts, h } from "../../lib/dom.js";
+import { warningNotice } from "../../lib/blocks.js";
+import { badge, facts } from "../../lib/dom.js";
 import { count, moment, t } from "../../lib/words.js";
 
 /** @typedef {Record<string, any>} Entry an API record */
@@ -41,13 +42,11 @@ export function missingNotice({ address, reason, message }) {
     disabled: t("The member keeps no audit log (audit.enabled)."),
     "no-response": t("The member did not respond, or its release is too old for this search."),
   }[reason];
-  return h(
-    "p",
-    { class: "notice warn" },
+  return warningNotice([
     t("The records of {address} are missing.", { address }),
     " ",
     cause ?? message,
-  );
+  ]);
 }
 
 /** @param {Entry} record */

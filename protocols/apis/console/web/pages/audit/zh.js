@@ -1,16 +1,10 @@
 export default {
   "Part of the name": "名称的一部分",
-  All: "全部",
   "Audit record": "审计记录",
   "Claimed address": "请求自报的地址",
   "Connected from": "来源 IP",
-  Create: "创建",
-  Delete: "删除",
-  Details: "详情",
-  Download: "下载",
   "Download as CSV": "下载 CSV",
   "End time": "结束时间",
-  Failed: "失败",
   "The file contains the newest {written} records. For older records, choose an earlier end time.":
     "文件只包含最新的 {written} 条记录。如需更早的记录，请选择更早的结束时间。",
   Login: "登录",
@@ -23,7 +17,6 @@ export default {
   Occurrences: "重复次数",
   Request: "请求",
   "Request ID": "请求 ID",
-  Resource: "资源",
   "Start time": "开始时间",
   "Status code": "状态码",
   Succeeded: "成功",
@@ -34,7 +27,6 @@ export default {
   "Full name": "完整名称",
   "Older records were not searched. Choose an earlier end time to find them.":
     "还有更早的记录未被搜索，选择更早的结束时间即可找到。",
-  Time: "时间",
   "Trace ID": "Trace ID",
   Update: "更新",
   "Requests received by all current members. Times are in {zone}.":

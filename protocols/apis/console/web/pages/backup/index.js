@@ -1,8 +1,9 @@
 // The commands that back up and restore this cluster. There is no download:
 // musterctl reads each partition from a member that has it, and builds the
 // archive itself.
-import { copy } from "../../lib/commands.js";
-import { button, card, fill, h } from "../../lib/dom.js";
+import { dimmed, paragraph, warningNotice } from "../../lib/blocks.js";
+import { copyable } from "../../lib/commands.js";
+import { card, fill, h } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
 import { moment, t } from "../../lib/words.js";
 
@@ -11,13 +12,7 @@ import { moment, t } from "../../lib/words.js";
  * @param {string} [line]
  */
 function step(about, line) {
-  const code = h("pre", { tabindex: 0, dir: "ltr" }, line);
-  const row = h(
-    "div",
-    {},
-    code,
-    button(t("Copy"), () => copy(code), { "aria-label": `${t("Copy")} ${line}` }),
-  );
+  const { row } = copyable(line, `${t("Copy")} ${line}`);
   return h("li", {}, about, line && h("div", { class: "commands" }, row));
 }
 
@@ -79,27 +74,23 @@ const restoreSteps = (file) =>
 /** @param {import("../../lib/page.js").Page} page */
 export function show(page) {
   const file = `muster-${moment(Date.now()).slice(0, 16).replace(" ", "-").replace(":", "")}.archive`;
-  const note = (/** @type {string} */ said, tone = "dim") => h("p", { class: tone }, said);
   page.head(t("Backup"));
   fill(
     page.body,
     card(
       t("Create a backup"),
       backupSteps(file),
-      !session.asksWho && note(t("If apollo.admin-token is set, pass that token in APOLLO_TOKEN.")),
+      !session.asksWho &&
+        dimmed(t("If apollo.admin-token is set, pass that token in APOLLO_TOKEN.")),
     ),
     card(
       t("What an archive contains"),
-      note(
+      paragraph(
         t(
           "It contains all stored data of all APIs, including history and accounts. Clients register ephemeral instances again.",
         ),
-        "",
       ),
-      note(
-        t("Treat an archive as a secret. It is not encrypted and contains tokens."),
-        "notice warn",
-      ),
+      warningNotice(t("Treat an archive as a secret. It is not encrypted and contains tokens.")),
     ),
     card(
       t("What to back up separately"),
@@ -111,9 +102,8 @@ export function show(page) {
     ),
     card(
       t("Restore a backup"),
-      note(
+      warningNotice(
         t("A restore creates a new cluster. Everything written after the backup is lost."),
-        "notice warn",
       ),
       restoreSteps(file),
     ),

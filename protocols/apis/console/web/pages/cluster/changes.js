@@ -1,10 +1,12 @@
 // Membership changes: when they are possible and what they do.
+import { destructive } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { paragraph, warningNotice } from "../../lib/blocks.js";
 import { fill, h } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 
-/** @typedef {import("../../lib/action.js").Action} Action */
+/** @import { Action } from "../../lib/action.js" */
 /**
  * @typedef {object} Member
  * @property {string} address
@@ -64,11 +66,7 @@ function warningFor(member, all) {
   const staying = othersThan(member, all).length;
   return (
     staying < 3 &&
-    h(
-      "p",
-      { class: "notice warn" },
-      t("Remaining voters: {staying}. If one of them fails, writes stop.", { staying }),
-    )
+    warningNotice(t("Remaining voters: {staying}. If one of them fails, writes stop.", { staying }))
   );
 }
 
@@ -100,17 +98,13 @@ export function add(all) {
     title: t("Add a node"),
     confirm: t("Add node"),
     about: [
-      h(
-        "p",
-        {},
+      paragraph(
         t(
           "Start the node with an empty data directory, the same settings as the other nodes, and the join token or its own certificate. With --join it adds itself; only a node with a fixed member list must be added here.",
         ),
       ),
-      h("p", {}, start),
-      h(
-        "p",
-        {},
+      paragraph(start),
+      paragraph(
         t(
           "The node copies its share of the partitions, then becomes a voter and can be elected leader. The cluster keeps serving clients.",
         ),
@@ -142,9 +136,7 @@ export const drain = (member, all) => ({
   title: t("Drain {address}", { address: member.address }),
   confirm: t("Drain"),
   about: [
-    h(
-      "p",
-      {},
+    paragraph(
       t(
         "The node hands over its voter roles ({votes}) and leader roles ({leads}) but remains a member. You can then stop or reactivate it.",
         { votes: member.votes, leads: member.leads },
@@ -163,9 +155,7 @@ export const drain = (member, all) => ({
 export const takeBack = ({ address }) => ({
   title: t("Reactivate {address}", { address }),
   confirm: t("Reactivate"),
-  about: h(
-    "p",
-    {},
+  about: paragraph(
     t(
       "The member catches up, then becomes a voter and leader in its share of the partitions again.",
     ),
@@ -188,20 +178,16 @@ export const adviceToMove = (others) =>
  */
 export const remove = (member, all) => ({
   title: t("Remove {address}", { address: member.address }),
-  confirm: t("Remove"),
-  isDangerous: true,
+  ...destructive(t("Remove")),
   about: [
-    h(
-      "p",
-      {},
+    paragraph(
       t(
         "Other members take over its partitions ({held}). It then leaves the cluster and can be stopped. It cannot be added again until the removal is complete.",
         { held: member.held },
       ),
     ),
     member.wish === "active" && member.entered && warningFor(member, all),
-    member.address === session.address &&
-      h("p", { class: "notice warn" }, adviceToMove(othersThan(member, all))),
+    member.address === session.address && warningNotice(adviceToMove(othersThan(member, all))),
   ],
   ...change("remove", () => member.address),
   success: t("The removal has started."),

@@ -3,7 +3,7 @@ import { session } from "../../lib/session.js";
 import { moment, t } from "../../lib/words.js";
 import { adviceToMove, mayGo } from "./changes.js";
 
-/** @typedef {import("./changes.js").Member} Member */
+/** @import { Member } from "./changes.js" */
 /**
  * @typedef {object} Survey
  * @property {number} groups
@@ -15,45 +15,39 @@ import { adviceToMove, mayGo } from "./changes.js";
 
 /**
  * @param {Member} member
- * @returns {Remark[]}
+ * @returns {Remark | null}
  */
 function courseOf({ address, wish, state, entered, drained, held, votes, leads }) {
   if (wish === "leaving")
-    return [["", t("{address} is being removed. Replicas left: {held}.", { address, held })]];
+    return ["", t("{address} is being removed. Replicas left: {held}.", { address, held })];
   if (drained)
-    return [["good", t("{address} is drained. You can stop or reactivate it.", { address })]];
+    return ["good", t("{address} is drained. You can stop or reactivate it.", { address })];
   if (wish === "draining")
     return [
-      [
-        "",
-        t("{address} is being drained. Voter roles left: {votes}; leader roles left: {leads}.", {
-          address,
-          votes,
-          leads,
-        }),
-      ],
+      "",
+      t("{address} is being drained. Voter roles left: {votes}; leader roles left: {leads}.", {
+        address,
+        votes,
+        leads,
+      }),
     ];
   if (!entered)
     return [
-      [
-        "",
-        t(
-          "{address} has not joined yet. Start it with --join {member} and the join token or its own certificate.",
-          { address, member: session.address },
-        ),
-      ],
+      "",
+      t(
+        "{address} has not joined yet. Start it with --join {member} and the join token or its own certificate.",
+        { address, member: session.address },
+      ),
     ];
   if (state === "STARTING" || (state === "UP" && votes === 0))
     return [
-      [
-        "",
-        t("{address} is not a voter yet. Replicas so far: {held}.", {
-          address,
-          held,
-        }),
-      ],
+      "",
+      t("{address} is not a voter yet. Replicas so far: {held}.", {
+        address,
+        held,
+      }),
     ];
-  return [];
+  return null;
 }
 
 /**
@@ -117,7 +111,7 @@ export function remarker() {
     const all = [...advice, ...troubleOf(survey)];
     // Without partition 0, no change makes progress and the counts mean little.
     if (!confirmed) return all;
-    all.push(...members.flatMap(courseOf));
+    all.push(...members.map(courseOf).filter((remark) => remark !== null));
     for (const address of gone)
       all.push(["good", t("{address} is no longer a member. You can stop it.", { address })]);
     return all;

@@ -1,8 +1,9 @@
 // The members of the cluster.
 import { actionButton } from "../../lib/action.js";
-import { badge, card, fill, h, text } from "../../lib/dom.js";
+import { dimmed, inRow, notice, paragraph } from "../../lib/blocks.js";
+import { badge, card, fill, h, primary, text } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
-import { table } from "../../lib/table.js";
+import { actionsColumn, table } from "../../lib/table.js";
 import { count, moment, t } from "../../lib/words.js";
 import { add, drain, mayGo, remove, requests, takeBack } from "./changes.js";
 import { remarker } from "./course.js";
@@ -11,7 +12,7 @@ import { partitionCard } from "./partitions.js";
 // For a test with more partitions than a test cluster has.
 export { partitionCard };
 
-/** @typedef {import("./changes.js").Member} Member */
+/** @import { Member } from "./changes.js" */
 /** @typedef {Member & {isChangeable: boolean, mayGo: boolean}} Row */
 
 /** @param {Member} member */
@@ -46,9 +47,7 @@ function wishOf({ wish, drained }) {
  */
 function buttonsOf(row, all) {
   if (!row.isChangeable || row.wish === "leaving") return null;
-  return h(
-    "div",
-    { class: "row" },
+  return inRow(
     row.wish === "draining" && actionButton(t("Reactivate"), requests.add, () => takeBack(row)),
     row.wish === "active" &&
       row.entered &&
@@ -60,12 +59,7 @@ function buttonsOf(row, all) {
 
 /** @param {Row} row */
 const nameOf = (row) => [
-  h(
-    "div",
-    { class: "row" },
-    text(row.address),
-    row.address === session.address && badge(t("Serves this page")),
-  ),
+  inRow(text(row.address), row.address === session.address && badge(t("Serves this page"))),
   h("div", { class: "row narrow" }, stateOf(row), wishOf(row)),
   h(
     "small",
@@ -88,24 +82,22 @@ const columns = (all) => [
     title: t("State"),
     isMinor: true,
     width: "15%",
-    cell: (row) => h("div", { class: "row" }, stateOf(row)),
+    cell: (row) => inRow(stateOf(row)),
   },
   { title: t("Desired state"), isMinor: true, width: "12%", cell: wishOf },
   { title: t("Replicas"), isMinor: true, width: "8%", cell: (row) => count(row.held) },
   { title: t("Voter"), isMinor: true, width: "8%", cell: (row) => count(row.votes) },
   { title: t("Leader"), isMinor: true, width: "8%", cell: (row) => count(row.leads) },
-  { title: t("Actions"), cell: (row) => buttonsOf(row, all) },
+  actionsColumn((row) => buttonsOf(row, all)),
 ];
 
 function alone() {
   const join = `musterd … --join ${session.address},HOST2,HOST3 --join-token TOKEN`;
   /** @type {(said: string, line: string) => HTMLElement} */
-  const step = (said, line) => h("li", {}, h("p", {}, said), h("code", {}, line));
+  const step = (said, line) => h("li", {}, paragraph(said), h("code", {}, line));
   return card(
     t("This node is standalone"),
-    h(
-      "p",
-      {},
+    paragraph(
       t(
         "It can become the first member of a cluster and keep its data. All members need the same secret join token, such as the output of openssl rand -hex 16.",
       ),
@@ -137,11 +129,11 @@ export function show(page) {
   const list = table({ label: t("Members"), empty: "", columns: columns(() => members) });
   list.element.classList.add("members");
   const remarks = h("div", { class: "stack tight", role: "status" });
-  const summary = h("p", { class: "dim" });
+  const summary = dimmed();
   const tools = h(
     "div",
     { hidden: true },
-    actionButton(t("Add a node"), requests.add, () => add(members), { class: "primary" }),
+    actionButton(t("Add a node"), requests.add, () => add(members), primary),
   );
   const remarksOf = remarker();
   page.head(t("Cluster"), tools);
@@ -159,7 +151,7 @@ export function show(page) {
       ),
     );
     list.show(members.map((one) => ({ ...one, isChangeable, mayGo: mayGo(one, members) })));
-    const now = remarksOf(survey).map(([tone, said]) => h("p", { class: `notice ${tone}` }, said));
+    const now = remarksOf(survey).map(([tone, said]) => notice(said, tone));
     // Skip identical updates, which a screen reader would announce again.
     if (now.map((one) => one.textContent).join("") !== remarks.textContent) fill(remarks, now);
   });

@@ -1,5 +1,6 @@
 // Which member has which role in which partition, with the members grouped by
 // zone. It is a table, so screen readers can read it too.
+import { scrollBox, warningNotice } from "../../lib/blocks.js";
 import { badge, card, fill, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 
@@ -85,7 +86,7 @@ const warningsOf = (all) =>
       zone: zoneName(zone),
       list,
     });
-    return h("p", { class: "notice warn" }, said);
+    return warningNotice(said);
   });
 
 /**
@@ -129,11 +130,7 @@ const legend = (all) =>
 /** @param {import("../../lib/page.js").Page} page */
 export function partitionCard(page) {
   const label = t("Partitions");
-  const view = h(
-    "div",
-    { class: "partitions roles", role: "group", tabindex: 0, "aria-label": label },
-    t("Loading…"),
-  );
+  const view = scrollBox("partitions roles", label, t("Loading…"));
   const notes = h("div", { class: "stack tight" });
   let shown = "";
   /** @param {Status} status */

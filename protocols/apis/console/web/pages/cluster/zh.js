@@ -1,10 +1,8 @@
 export default {
   "A member can be drained or removed only while a majority of the remaining members is reachable.":
     "只有留下的成员过半可达时，才能排空或移除成员。",
-  Actions: "操作",
   "Add a node": "添加节点",
   "Add node": "添加",
-  Address: "地址",
   Down: "离线",
   Drain: "排空",
   "Drain {address}": "排空 {address}",
@@ -13,7 +11,6 @@ export default {
   "Draining has started.": "已开始排空。",
   "Not joined": "等待加入",
   "HOST:PORT of its main port": "主端口的 HOST:PORT",
-  Replicas: "副本",
   "Replicas: {held}, voter: {votes}, leader: {leads}": "副本 {held}，投票 {votes}，Leader {leads}",
   Isolated: "已隔离",
   "The member catches up, then becomes a voter and leader in its share of the partitions again.":
@@ -23,7 +20,6 @@ export default {
   "The node hands over its voter roles ({votes}) and leader roles ({leads}) but remains a member. You can then stop or reactivate it.":
     "它会把投票权（{votes} 个）和 Leader 身份（{leads} 个）交给其他成员，但仍是集群成员。之后可以停机，也可以恢复。",
   "This node is already a member.": "该节点已经是集群成员。",
-  Leader: "Leader",
   Leaving: "移除中",
   Member: "成员",
   Members: "成员",
@@ -37,12 +33,9 @@ export default {
     "自 {since} 起没有 Leader 的分区：{partitions}。这些分区无法写入。",
   "Partitions without a leader: {partitions}. They cannot accept writes.":
     "没有 Leader 的分区：{partitions}。这些分区无法写入。",
-  Remove: "移除",
-  "Remove {address}": "移除 {address}",
   "Serves this page": "提供本页面",
   "Start each additional node with an empty data directory:": "用空的数据目录启动其余每个节点：",
   Starting: "启动中",
-  State: "状态",
   Suspicious: "可疑",
   Reactivate: "恢复",
   "Reactivate {address}": "恢复 {address}",
@@ -68,7 +61,6 @@ export default {
   "{address} is no longer a member. You can stop it.": "{address} 已不是集群成员，可以停机。",
   Learner: "Learner",
   "Majority in one zone": "多数派在同一可用区",
-  "No leader": "没有 Leader",
   "No zone": "未设置可用区",
   Partition: "分区",
   Partitions: "分区",

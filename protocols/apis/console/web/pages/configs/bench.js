@@ -1,6 +1,7 @@
 // The editing area: the editor, the server's syntax check, and the cover for
 // encrypted content.
 import { inform } from "../../lib/action.js";
+import { warningNotice } from "../../lib/blocks.js";
 import { button, fill, h, toast } from "../../lib/dom.js";
 import { Editor } from "../../lib/editor.js";
 import { mergeInto } from "../../lib/merge.js";
@@ -9,7 +10,7 @@ import { t } from "../../lib/words.js";
 import { changes, veil } from "./changes.js";
 import { isEncrypted } from "./names.js";
 
-/** @typedef {import("./names.js").Config} Config */
+/** @import { Config } from "./names.js" */
 /** @typedef {{key: import("./names.js").Key, type: string, isEncrypted: boolean}} Subject */
 
 export class Bench {
@@ -102,10 +103,8 @@ export class Bench {
     if (!this.content.trim()) throw new Error(t("The content must not be empty."));
     const verdict = await this.#status.checkNow();
     const asTyped = t("The server does not encrypt this content. It is stored exactly as entered.");
-    const notice = this.#subject?.isEncrypted
-      ? h("p", { class: "notice warn" }, asTyped)
-      : noticeOf(verdict);
+    const syntaxNotice = this.#subject?.isEncrypted ? warningNotice(asTyped) : noticeOf(verdict);
     const isDangerous = verdict.valid === false || !!verdict.line;
-    return { notice, isDangerous, confirm: isDangerous ? t("Publish anyway") : t("Publish") };
+    return { syntaxNotice, isDangerous, confirm: isDangerous ? t("Publish anyway") : t("Publish") };
   }
 }

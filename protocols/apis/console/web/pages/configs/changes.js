@@ -4,7 +4,7 @@ import { button, fill, h } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 import { isEncrypted } from "./names.js";
 
-/** @typedef {import("./names.js").Version} Version */
+/** @import { Version } from "./names.js" */
 
 /**
  * A placeholder for an encrypted value, which is added to the document only on

@@ -1,10 +1,11 @@
 // Compares a config, or all configs of a namespace, with another namespace.
 import { inform } from "../../lib/action.js";
 import { call, messageOf } from "../../lib/api.js";
+import { dimmed, errorNotice, inRow, notice, stack, warningNotice } from "../../lib/blocks.js";
 import { badge, button, fill, h } from "../../lib/dom.js";
 import { field, filters, valuesOf } from "../../lib/form.js";
-import { chosenSpace, loadSpaces, spaceLabel, spaceOptions } from "../../lib/spaces.js";
-import { LongTable } from "../../lib/table.js";
+import { chosenSpace, loadSpaces, spaceField, spaceLabel, spaceOptions } from "../../lib/spaces.js";
+import { LongTable, actionsColumn } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
 import { cloning } from "./manage.js";
@@ -13,8 +14,7 @@ import { nameColumns } from "./rows.js";
 import { allOf, covers, finds, scopesOf } from "./scopes.js";
 import { backToList, formalOf, lateAction, nameFilters } from "./subject.js";
 
-/** @typedef {import("./names.js").Key} Key */
-/** @typedef {import("./names.js").Config} Config */
+/** @import { Config, Key } from "./names.js" */
 /**
  * @typedef {Config & {state: number, here: string, there: string}} Row `state`
  *   is an index into `statesOf`
@@ -46,7 +46,7 @@ const otherField = (own, value = spaceOptions().find(([id]) => id !== own)?.[0] 
  */
 export function openComparison(key, other) {
   const choice = field(otherField(key.namespaceId, other));
-  const shown = h("div", { class: "stack" });
+  const shown = stack();
   const draw = async () => {
     const there = valuesOf(choice).with;
     const spaces = [key.namespaceId, there];
@@ -56,11 +56,11 @@ export function openComparison(key, other) {
       (both) => [
         ...spaces.map((id, at) => {
           const absent = t("This config does not exist in {name}.", { name: spaceLabel(id) });
-          return !both[at] && h("p", { class: "notice warn" }, absent);
+          return !both[at] && warningNotice(absent);
         }),
         changes(key, spaces.map(spaceLabel).join(" → "), both[0], both[1]),
       ],
-      (why) => h("p", { class: "notice bad" }, messageOf(why)),
+      errorNotice,
     );
     if (there === valuesOf(choice).with) fill(shown, parts);
   };
@@ -116,9 +116,7 @@ async function compared({ namespace: here, with: there, group, dataId }) {
  */
 function columnsOf(onCloned) {
   const actionsOf = (/** @type {Row} */ row) =>
-    h(
-      "div",
-      { class: "row" },
+    inRow(
       button(t("Compare"), () =>
         openComparison({ ...keyIn(row), namespaceId: row.here }, row.there),
       ),
@@ -140,7 +138,7 @@ function columnsOf(onCloned) {
       sortBy: (row) => row.state,
       width: "32%",
     },
-    { title: t("Actions"), cell: actionsOf, width: "var(--actions)" },
+    actionsColumn(actionsOf, "var(--actions)"),
   ];
 }
 
@@ -165,17 +163,16 @@ export async function show(page) {
     if (own !== turn) return;
     const isFailed = typeof found === "string";
     list.show(isFailed ? [] : found.rows);
-    if (isFailed) return fill(summary, h("p", { class: "notice bad" }, found));
+    if (isFailed) return fill(summary, notice(found, "bad"));
     const sums = statesOf(typed.namespace, typed.with).map(([label, tone], state) =>
       badge(`${label}: ${count(found.rows.filter((row) => row.state === state).length)}`, tone),
     );
     const partial = t("Only configs that you can read in both namespaces are compared.");
     return fill(summary, sums, found.isPartial && h("small", {}, partial));
   }
-  const own = { name: "namespace", label: t("Namespace"), options: spaceOptions(namespace) };
   const other = otherField(namespace, page.param("with") || undefined);
-  const form = filters(page, [{ ...own, value: namespace }, other, ...nameFilters()], load);
+  const form = filters(page, [spaceField(namespace), other, ...nameFilters()], load);
   const hint = t("The main versions are compared by the MD5 of their content.");
-  const parts = [form, h("p", { class: "dim" }, hint), summary, list.element];
+  const parts = [form, dimmed(hint), summary, list.element];
   fill(page.body, h("div", { class: "stack lists" }, parts));
 }

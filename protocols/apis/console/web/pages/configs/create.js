@@ -1,14 +1,16 @@
 // The page that creates a config.
+import { dialogButton } from "../../lib/action.js";
+import { inRow } from "../../lib/blocks.js";
 import { fill, h } from "../../lib/dom.js";
-import { lateButton, openAction } from "../../lib/action.js";
 import { field, valuesOf } from "../../lib/form.js";
+import { isAllowed } from "../../lib/rights.js";
 import { chosenSpace, spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
 import { Bench } from "./bench.js";
 import { changes } from "./changes.js";
 import { isEncrypted, keyOf, linkTo, types, writing } from "./names.js";
 import { publishing, remarkFields, setValues } from "./publish.js";
-import { isAllowed, withRights } from "./subject.js";
+import { withRights } from "./subject.js";
 
 /** @param {string} dataId */
 function typeByEnding(dataId) {
@@ -25,18 +27,17 @@ function typeByEnding(dataId) {
 async function review(page, key, bench, { type, desc, configTags, appName }) {
   if (!key.dataId || !key.groupName) throw new Error(t("A config needs a data ID and a group."));
   const version = { content: bench.content };
-  const { notice, ...judged } = await bench.judgement();
-  return () =>
-    openAction({
-      ...publishing(key, null, version, { type, desc, configTags, appName }),
-      ...judged,
-      title: t("Publish {name}", { name: key.dataId }),
-      about: [notice, changes(key, t("Content"), null, version)],
-      onDone() {
-        page.hasDraft = () => false;
-        location.replace(linkTo("edit", key));
-      },
-    });
+  const { syntaxNotice, ...judged } = await bench.judgement();
+  return {
+    ...publishing(key, null, version, { type, desc, configTags, appName }),
+    ...judged,
+    title: t("Publish {name}", { name: key.dataId }),
+    about: [syntaxNotice, changes(key, t("Content"), null, version)],
+    onDone() {
+      page.hasDraft = () => false;
+      location.replace(linkTo("edit", key));
+    },
+  };
 }
 
 /** @param {import("../../lib/page.js").Page} page */
@@ -56,7 +57,10 @@ export function show(page) {
     return { namespaceId, groupName: entered.groupName.trim(), dataId: entered.dataId.trim() };
   };
   const prepare = () => review(page, key(), bench, valuesOf(form));
-  const publish = lateButton(t("Review and publish"), prepare, { class: "primary", hidden: true });
+  const publish = dialogButton(t("Review and publish"), prepare, {
+    class: "primary",
+    hidden: true,
+  });
   const refusal = h("p", { class: "dim", role: "status" });
   const decide = async () => {
     const asked = key();
@@ -79,5 +83,5 @@ export function show(page) {
   withRights(page, decide);
   page.head(t("New config"));
   const trail = h("p", { class: "trail" }, t("Namespace"), spaceTag(namespaceId));
-  fill(page.body, trail, form, bench.element, h("div", { class: "row" }, publish, refusal));
+  fill(page.body, trail, form, bench.element, inRow(publish, refusal));
 }

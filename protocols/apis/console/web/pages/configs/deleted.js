@@ -1,11 +1,12 @@
 // The deleted configs of a namespace, as far as its history reaches.
 import { dialogButton } from "../../lib/action.js";
 import { call, messageOf } from "../../lib/api.js";
+import { inRow, warningNotice } from "../../lib/blocks.js";
 import { button, fill, h } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { gate } from "../../lib/rights.js";
-import { chosenSpace, loadSpaces, spaceOptions } from "../../lib/spaces.js";
-import { LongTable, Selection } from "../../lib/table.js";
+import { chosenSpace, loadSpaces, spaceField } from "../../lib/spaces.js";
+import { LongTable, Selection, actionsColumn } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { historyPath, rollingBack } from "./history.js";
 import { anywhere, keyIn, linkTo, writing } from "./names.js";
@@ -42,7 +43,7 @@ const columns = () => [
  */
 function selectionTools(listed, reload) {
   const hint = h("span", { class: "dim" }, t("Select configs to restore them together."));
-  const bar = h("div", { class: "row" }, hint);
+  const bar = inRow(hint);
   const size = h("strong", { role: "status" });
   const restore = dialogButton(t("Restore selected"), () => restoringAll(selection.rows, reload));
   const extend = button(t("Add those deleted at the same time"), () => {
@@ -89,7 +90,7 @@ export async function show(page) {
   const list = new LongTable(page, {
     label: t("Deleted configs"),
     empty: t("No deleted configs found. A config is listed here until its history expires."),
-    columns: [...columns(), { title: t("Actions"), cell: restore, width: "104px" }],
+    columns: [...columns(), actionsColumn(restore, "104px")],
     selection,
   });
   /** @type {import("../../lib/api.js").Values} */
@@ -108,10 +109,9 @@ export async function show(page) {
     list.element.hidden = !!found.problem;
     list.show(rows);
     const cut = t("The list is incomplete. Search by data ID or by the exact name of a group.");
-    fill(note, !found.isComplete && h("p", { class: "notice warn" }, found.problem ?? cut));
+    fill(note, !found.isComplete && warningNotice(found.problem ?? cut));
   }
-  const space = { name: "namespace", label: t("Namespace"), options: spaceOptions(namespace) };
-  const form = filters(page, [{ ...space, value: namespace }, ...nameFilters()], (typed) =>
+  const form = filters(page, [spaceField(namespace), ...nameFilters()], (typed) =>
     load({
       namespaceId: typed.namespace,
       groupName: typed.group.trim(),

@@ -1,10 +1,11 @@
 // The formal version of a config, and the draft of its next one.
-import { lateButton, openAction } from "../../lib/action.js";
-import { badge, button, facts, fill, h, text } from "../../lib/dom.js";
+import { dialogButton, lateButton } from "../../lib/action.js";
+import { inRow, notice, stack } from "../../lib/blocks.js";
+import { badge, button, facts, fill, h, linkButton, primary, text } from "../../lib/dom.js";
 import { confirmDiscard } from "../../lib/drafts.js";
 import { field } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
-import { gate } from "../../lib/rights.js";
+import { gate, isAllowed } from "../../lib/rights.js";
 import { sessionEvents } from "../../lib/session.js";
 import { loadSpaces, watchSpaces } from "../../lib/spaces.js";
 import { moment, t } from "../../lib/words.js";
@@ -14,10 +15,10 @@ import { reachCard } from "./listeners.js";
 import { cloneTargets, cloning, deleting } from "./manage.js";
 import { isEncrypted, keyOf, linkTo, writing } from "./names.js";
 import { changedRemarks, publishing, remarkFields, remarksOf, setValues } from "./publish.js";
-import { around, formalOf, graysOf, isAllowed, lateAction, withRights } from "./subject.js";
+import { around, formalOf, graysOf, lateAction, withRights } from "./subject.js";
 
-/** @typedef {import("./names.js").Config} Config */
-/** @typedef {import("./publish.js").Remarks} Remarks */
+/** @import { Config } from "./names.js" */
+/** @import { Remarks } from "./publish.js" */
 
 class Workplace {
   /** @type {Config | null} what the server has */
@@ -39,7 +40,7 @@ class Workplace {
   #facts = h("div");
   #alert = h("div", { role: "alert" });
   #alerted = "";
-  #buttons = h("div", { class: "row" });
+  #buttons = inRow();
   #sheet = h(
     "div",
     { class: "stack", hidden: true },
@@ -48,16 +49,19 @@ class Workplace {
     this.#buttons,
     this.#facts,
   );
-  element = h("div", { class: "stack" }, this.#alert, this.#sheet);
+  element = stack(this.#alert, this.#sheet);
   #key;
   #publish;
 
   /** @param {import("../../lib/page.js").Page} page */
   constructor(page) {
     const key = (this.#key = keyOf(page));
-    const publish = lateAction(t("Review and publish"), writing(key), () => this.#publishing(), {
-      class: "primary",
-    });
+    const publish = lateAction(
+      t("Review and publish"),
+      writing(key),
+      () => this.#publishing(),
+      primary,
+    );
     this.#publish = h("span", {}, publish);
     const discard = button(t("Discard my changes"), () => confirmDiscard() && this.#reset());
     fill(this.#buttons, this.#publish, discard, badge(t("Not published yet"), "warn"));
@@ -162,10 +166,7 @@ class Workplace {
     const absent = t(
       "This config does not exist. If it was deleted, you can restore it from its history.",
     );
-    fill(
-      this.#alert,
-      isOvertaken ? this.#overtaken() : state !== "" && h("p", { class: "notice" }, absent),
-    );
+    fill(this.#alert, isOvertaken ? this.#overtaken() : state !== "" && notice(absent));
   }
 
   #overtaken() {
@@ -183,13 +184,13 @@ class Workplace {
     const base = this.#base;
     const remarks = this.#remarksNow();
     const version = this.#version();
-    const { notice, ...judged } = await this.#bench.judgement();
+    const { syntaxNotice, ...judged } = await this.#bench.judgement();
     return {
       ...publishing(this.#key, base, version, remarks),
       ...judged,
       title: t("Publish {name}", { name: this.#key.dataId }),
       about: [
-        notice,
+        syntaxNotice,
         changedRemarks(remarksOf(base), remarks),
         changes(this.#key, t("Current version → your draft"), base, version),
       ],
@@ -208,7 +209,7 @@ export function show(page) {
   const tools = h("div", { class: "tools" });
   const grays = h("p", { class: "notice", hidden: true });
   const asGray = gate(
-    h("a", { class: "button writes", href: linkTo("gray", key) }, t("New gray release")),
+    linkButton(t("New gray release"), linkTo("gray", key), "writes"),
     writing(key),
   );
   page.head(text(key.dataId), tools);
@@ -222,11 +223,8 @@ export function show(page) {
     const [{ openComparison }] = await Promise.all([import("./compare.js"), loadSpaces()]);
     return () => openComparison(key);
   });
-  const openCloning = async () => {
-    const action = await cloning([{ ...key, id: present?.id ?? "" }]);
-    return () => openAction(action);
-  };
-  const clone = lateButton(t("Clone"), openCloning, { hidden: true });
+  const cloneAction = () => cloning([{ ...key, id: present?.id ?? "" }]);
+  const clone = dialogButton(t("Clone"), cloneAction, { hidden: true });
   const onDone = () => location.assign(href("configs", { namespace: key.namespaceId }));
   const removal = async () => ({ ...(await deleting(key)), onDone });
   const remove = lateAction(t("Delete"), writing(key), removal, { class: "writes" });

@@ -5,8 +5,7 @@ import { debounce } from "../../lib/dom.js";
 import { configPath } from "./names.js";
 import { finds } from "./scopes.js";
 
-/** @typedef {import("./names.js").Key} Key */
-/** @typedef {import("./names.js").Config} Config */
+/** @import { Config, Key } from "./names.js" */
 /** @typedef {{rows: Config[], cut: string[], problems: string[], isWhole: boolean}} Gathered */
 
 /**

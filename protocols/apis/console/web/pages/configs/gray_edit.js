@@ -2,18 +2,19 @@
 // active one.
 import { sameContent } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { inRow, warningNotice } from "../../lib/blocks.js";
 import { facts, fill, h, text } from "../../lib/dom.js";
 import { field, valuesOf } from "../../lib/form.js";
+import { isAllowed } from "../../lib/rights.js";
 import { t } from "../../lib/words.js";
 import { Bench } from "./bench.js";
 import { changes } from "./changes.js";
 import { ruleForm, ruleKinds, ruleOf } from "./gray_rules.js";
 import { configPath, isEncrypted, keyOf, linkTo, writing } from "./names.js";
 import { secretFields } from "./publish.js";
-import { around, formalOf, grayOf, isAllowed, lateAction } from "./subject.js";
+import { around, formalOf, grayOf, lateAction } from "./subject.js";
 
-/** @typedef {import("./names.js").Key} Key */
-/** @typedef {import("./names.js").Config} Config */
+/** @import { Config, Key } from "./names.js" */
 
 /** @param {import("./gray_rules.js").Gray | null} gray */
 function ruleFields(gray) {
@@ -71,7 +72,7 @@ async function releasing(key, origin, bench, entered) {
   const rule = ruleForm(entered);
   if (!rule.grayRuleExp || !rule.grayName) throw new Error(t("Fill in the rule first."));
   const version = { content: bench.content, encryptedDataKey: origin?.encryptedDataKey || null };
-  const [{ notice, ...judged }, formal, running] = await Promise.all([
+  const [{ syntaxNotice, ...judged }, formal, running] = await Promise.all([
     bench.judgement(),
     call(formalOf(key)),
     call(grayOf(key, rule.grayName)),
@@ -88,8 +89,8 @@ async function releasing(key, origin, bench, entered) {
     namespace: key.namespaceId,
     isWide: true,
     about: [
-      notice,
-      replaces && h("p", { class: "notice warn" }, replaces),
+      syntaxNotice,
+      replaces && warningNotice(replaces),
       facts([[ruleKinds()[rule.grayType].label, rule.grayRuleExp]]),
       running
         ? changes(key, t("Current gray release → your draft"), running, version)
@@ -139,9 +140,7 @@ export async function show(page) {
   };
   const make = async () => ({ ...(await releasing(key, origin, bench, valuesOf(form))), onDone });
   const overtaken = h("div", { role: "alert" });
-  const publish = h(
-    "div",
-    { class: "row" },
+  const publish = inRow(
     lateAction(t("Review and publish"), writing(key), make, { class: "primary writes" }),
   );
   let latest = origin;

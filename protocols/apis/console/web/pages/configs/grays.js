@@ -1,9 +1,10 @@
 // The gray releases of a config, in evaluation order.
-import { actionButton, inform, lateButton, openAction } from "../../lib/action.js";
+import { actionButton, destructive, inform, lateButton, openAction } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
-import { badge, fill, h, text } from "../../lib/dom.js";
+import { dimmed, inRow, paragraph } from "../../lib/blocks.js";
+import { badge, fill, h, linkButton, text } from "../../lib/dom.js";
 import { gate } from "../../lib/rights.js";
-import { table } from "../../lib/table.js";
+import { actionsColumn, table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
 import { ruleKinds, ruleOf } from "./gray_rules.js";
@@ -13,9 +14,9 @@ import { publishing, remarksOf } from "./publish.js";
 import { checkUnchanged } from "./review.js";
 import { around, formalOf, grayOf, graysOf, lateAction } from "./subject.js";
 
-/** @typedef {import("./names.js").Key} Key */
-/** @typedef {import("./gray_rules.js").Gray} Gray */
-/** @typedef {import("../../lib/action.js").Action} Action */
+/** @import { Action } from "../../lib/action.js" */
+/** @import { Gray } from "./gray_rules.js" */
+/** @import { Key } from "./names.js" */
 
 /**
  * @param {Key} key
@@ -40,11 +41,8 @@ async function besideFormal(key, name) {
 const stopping = (key, name, first = "") => ({
   title: t("Stop gray release {name}", { name }),
   namespace: key.namespaceId,
-  confirm: t("Stop"),
-  isDangerous: true,
-  about: h(
-    "p",
-    {},
+  ...destructive(t("Stop")),
+  about: paragraph(
     first,
     " ",
     t("Its clients receive the next matching gray release, or the main version."),
@@ -69,7 +67,7 @@ async function promoting(key, name) {
     title: t("Promote gray release {name}", { name }),
     confirm: t("Publish"),
     about: [
-      h("p", {}, t("Step 1 of 2: its content becomes the main version. Then you can stop it.")),
+      paragraph(t("Step 1 of 2: its content becomes the main version. Then you can stop it.")),
       shown,
     ],
     perform: (request) =>
@@ -100,14 +98,9 @@ function buttonsOf(key, { grayName: name }) {
     const { shown } = await besideFormal(key, name);
     return () => inform(t("Gray {name}", { name }), shown).classList.add("wide");
   };
-  return h(
-    "div",
-    { class: "row" },
+  return inRow(
     lateButton(t("Compare"), compare),
-    gate(
-      h("a", { class: "button writes", href: linkTo("gray", key, { name }) }, t("Edit")),
-      writing(key),
-    ),
+    gate(linkButton(t("Edit"), linkTo("gray", key, { name }), "writes"), writing(key)),
     lateAction(t("Promote"), writing(key), () => promoting(key, name), { class: "writes" }),
     actionButton(t("Stop"), writing(key), () => stopping(key, name), { class: "writes" }),
   );
@@ -116,9 +109,7 @@ function buttonsOf(key, { grayName: name }) {
 /** @param {Gray} gray */
 function ruleCell(gray) {
   const { type, expr, priority } = ruleOf(gray);
-  return h(
-    "div",
-    { class: "row" },
+  return inRow(
     badge(ruleKinds()[type]?.label ?? type),
     h("code", {}, text(expr)),
     type === "tagv2" && h("small", {}, t("priority {priority}", { priority })),
@@ -141,21 +132,15 @@ export function show(page) {
         width: "184px",
         isMinor: true,
       },
-      { title: t("Actions"), cell: (gray) => buttonsOf(key, gray), width: "30%" },
+      actionsColumn((gray) => buttonsOf(key, gray), "30%"),
     ],
   });
-  const create = h(
-    "a",
-    { class: "button primary writes", href: linkTo("gray", key) },
-    t("New gray release"),
-  );
+  const create = linkButton(t("New gray release"), linkTo("gray", key), "primary writes");
   page.head(text(key.dataId), gate(create, writing(key)));
   fill(
     page.body,
     around(page, key, "grays"),
-    h(
-      "p",
-      { class: "dim" },
+    dimmed(
       t(
         "A client receives the first gray release whose rule matches it, or the main version if none does.",
       ),

@@ -3,8 +3,9 @@
 // that its change produced.
 import { inform, lateButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { inRow, paragraph } from "../../lib/blocks.js";
 import { badge, facts, fill, h, text } from "../../lib/dom.js";
-import { LongTable } from "../../lib/table.js";
+import { LongTable, actionsColumn } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
 import { configCommand, keyOf, writing } from "./names.js";
@@ -19,7 +20,7 @@ import {
 import { checkUnchanged } from "./review.js";
 import { around, formalOf, grayOf, lateAction } from "./subject.js";
 
-/** @typedef {import("./names.js").Key} Key */
+/** @import { Key } from "./names.js" */
 /**
  * @typedef {object} Row
  * @property {string} id
@@ -117,7 +118,7 @@ async function comparison(key, row) {
   });
   return () => {
     const title = t("Change to {name}", { name: key.dataId });
-    const tools = op === "U" && h("div", { class: "row" }, undo);
+    const tools = op === "U" && inRow(undo);
     const box = inform(title, factsOf(row, held), shown, tools);
     box.classList.add("wide");
     undo.addEventListener("click", () => box.close());
@@ -161,7 +162,7 @@ async function republishing(key, row, held) {
     isWide: true,
     about: [
       factsOf(row, held),
-      h("p", {}, t("The version below is published again."), " ", withIt),
+      paragraph(t("The version below is published again."), " ", withIt),
       present && !held.grayName && changedRemarks(remarksOf(present), remarksIn(held)),
       changes(key, t("Current version → restored version"), present, held),
     ],
@@ -214,9 +215,7 @@ function kindOf(row) {
 export function show(page) {
   const key = keyOf(page);
   const buttonsOf = (/** @type {Row} */ row) =>
-    h(
-      "div",
-      { class: "row" },
+    inRow(
       lateButton(t("Compare"), () => comparison(key, row)),
       row.isCurrent
         ? badge(t("In effect"), "good")
@@ -238,7 +237,7 @@ export function show(page) {
       },
       { title: t("Changed by"), cell: (row) => row.srcUser ?? "–", width: "20%", isMinor: true },
       { title: t("Source address"), cell: (row) => row.srcIp, width: "20%", isMinor: true },
-      { title: t("Actions"), cell: buttonsOf, width: "236px" },
+      actionsColumn(buttonsOf, "236px"),
     ],
   });
   page.head(text(key.dataId));

@@ -1,29 +1,30 @@
 // The namespace tree, the search and its results.
-import { badge, button, fill, h } from "../../lib/dom.js";
-import { filters, valuesOf } from "../../lib/form.js";
-import { href } from "../../lib/page.js";
-import { gate } from "../../lib/rights.js";
+import { dimmed, inRow, notice, stack, warningNotice } from "../../lib/blocks.js";
+import { anchor, badge, button, fill, h, linkButton } from "../../lib/dom.js";
+import { filters, searchField, valuesOf } from "../../lib/form.js";
+import { href, signalSequence } from "../../lib/page.js";
+import { gate, isAllowed } from "../../lib/rights.js";
 import { session, sessionEvents } from "../../lib/session.js";
 import { chosenSpace, isUncreated, spaceLabel, spaceTag, watchSpaces } from "../../lib/spaces.js";
-import { LongTable } from "../../lib/table.js";
+import { LongTable, pagedRequest } from "../../lib/table.js";
+import { fits } from "../../lib/wildcards.js";
 import { t } from "../../lib/words.js";
 import { gather } from "./gather.js";
 import { anywhere, configPath, types } from "./names.js";
 import { columns, selectionTools } from "./rows.js";
-import { allOf, covers, fits, scopesOf } from "./scopes.js";
+import { allOf, covers, scopesOf } from "./scopes.js";
 import { federationStatus, homeNotice } from "./source.js";
-import { isAllowed, nameFilters } from "./subject.js";
+import { nameFilters } from "./subject.js";
 import { Tree } from "./tree.js";
 
-/** @typedef {import("./names.js").Key} Key */
-/** @typedef {import("./names.js").Config} Config */
+/** @import { Config, Key } from "./names.js" */
 
 /** @returns {import("../../lib/form.js").Field[]} */
 const searchFields = () => [
   ...nameFilters(),
-  { name: "app", label: t("Application"), type: "search" },
-  { name: "content", label: t("Content"), type: "search" },
-  { name: "tags", label: t("Tags"), type: "search" },
+  searchField("app", t("Application")),
+  searchField("content", t("Content")),
+  searchField("tags", t("Tags")),
   {
     name: "type",
     label: t("Format"),
@@ -38,13 +39,13 @@ class Finder {
   #typed = {};
   /** @type {Map<string, string>} the home datacenters of read-only namespaces */
   #homes = new Map();
-  #place = h("div", { class: "row" });
+  #place = inRow();
   #placeShown = "";
   #home = h("div", { hidden: true });
   #tools = selectionTools(this.#place);
   #turn = 0;
   #shown = "";
-  #until = new AbortController();
+  #nextSignal = signalSequence();
   #notes = h("div", { class: "stack notes", role: "status" });
   #page;
   #tree;
@@ -68,7 +69,7 @@ class Finder {
     });
     const bar = h("div", { class: "list-bar" }, this.#place, this.#tools.element);
     const parts = [this.#home, this.#form, bar, this.#notes, this.#table.element];
-    const found = h("div", { class: "stack" }, parts);
+    const found = stack(parts);
     this.element = h("div", { class: "finder" }, this.#tree.element, found);
   }
 
@@ -114,8 +115,8 @@ class Finder {
     fill(
       this.#place,
       name,
-      h("a", { href: href("configs/compare", params) }, t("Compare namespaces")),
-      h("a", { href: href("configs/deleted", params) }, t("Deleted configs")),
+      anchor(href("configs/compare", params), t("Compare namespaces")),
+      anchor(href("configs/deleted", params), t("Deleted configs")),
     );
   }
 
@@ -191,8 +192,7 @@ class Finder {
     const search = JSON.stringify([wanted, scopes, rest, writable, mayClone]);
     if (search === this.#shown) return;
     this.#shown = search;
-    this.#until.abort();
-    this.#until = new AbortController();
+    const searchSignal = this.#nextSignal();
     fill(this.#notes);
     const isOne = scopes.length === 1 && covers(wanted, scopes[0]);
     const exporting = isOne && this.#exportButton({ ...scopes[0], ...rest });
@@ -206,18 +206,15 @@ class Finder {
       }));
     if (isOne)
       return this.#table.load({
-        request: (pageNo, pageSize) => ({
-          path: `${configPath}/list`,
-          query: { ...scopes[0], ...rest, pageNo, pageSize },
-        }),
+        request: pagedRequest(`${configPath}/list`, { ...scopes[0], ...rest }),
         read(data) {
           if (exporting) exporting.hidden = data.totalCount === 0;
           return { total: data.totalCount, rows: rowsOf(data.pageItems) };
         },
       });
     this.#table.show([]);
-    fill(this.#notes, h("p", { class: "dim" }, t("Searching…")));
-    const signal = AbortSignal.any([this.#until.signal, this.#page.signal]);
+    fill(this.#notes, dimmed(t("Searching…")));
+    const signal = AbortSignal.any([searchSignal, this.#page.signal]);
     gather(this.#page, { wanted, scopes, rest }, signal, (found) => {
       this.#table.show(rowsOf(found.rows));
       this.#showNotes(found);
@@ -234,9 +231,9 @@ class Finder {
     );
     fill(
       this.#notes,
-      !isWhole && h("p", { class: "dim" }, t("Searching…")),
-      cut.length > 0 && h("p", { class: "notice warn" }, more),
-      problems.map((problem) => h("p", { class: "notice bad" }, problem)),
+      !isWhole && dimmed(t("Searching…")),
+      cut.length > 0 && warningNotice(more),
+      problems.map((problem) => notice(problem, "bad")),
     );
   }
 
@@ -260,7 +257,7 @@ class Finder {
     const address = href("configs/new", { namespace: scope.namespaceId, group });
     return [
       gate(button(t("Import"), open), { method: "POST", path: `${configPath}/import`, query }),
-      h("a", { class: "button primary", href: address }, t("New config")),
+      linkButton(t("New config"), address, "primary"),
     ];
   }
 }

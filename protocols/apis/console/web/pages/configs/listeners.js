@@ -1,4 +1,5 @@
 // A config's listeners, and the version that each has according to its MD5.
+import { dimmed } from "../../lib/blocks.js";
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { LongTable } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
@@ -136,7 +137,7 @@ export function whoGetsWhat(page, key) {
   const hint = t(
     "The version is based on the MD5 that the client last reported, which can take the Python SDK up to five minutes. Only one client is shown per address.",
   );
-  return [reach(page, key, take, true), h("p", { class: "dim" }, hint), rows.element];
+  return [reach(page, key, take, true), dimmed(hint), rows.element];
 }
 
 /** @param {import("../../lib/page.js").Page} page */

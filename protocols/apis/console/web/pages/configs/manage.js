@@ -1,6 +1,7 @@
 // Deletes and clones configs.
-import { placeOf } from "../../lib/action.js";
+import { destructive, placeOf } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { paragraph } from "../../lib/blocks.js";
 import { facts, fill, h } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
 import {
@@ -18,18 +19,15 @@ import { allOf, scopesOf } from "./scopes.js";
 import { formalOf, nameList } from "./subject.js";
 
 /** @typedef {import("./names.js").Key & {id: string}} Named */
-/** @typedef {import("../../lib/action.js").Action} Action */
+/** @import { Action } from "../../lib/action.js" */
 
 /** @param {Named[]} all */
 export const selectedList = (all) =>
   nameList(t("Selected: {count}", { count: all.length }), all.map(fullName));
 
 const deletion = () => ({
-  confirm: t("Delete"),
-  isDangerous: true,
-  about: h(
-    "p",
-    {},
+  ...destructive(),
+  about: paragraph(
     t(
       "Listeners are notified of the deletion, and gray releases continue. You can undo this under “Deleted configs”.",
     ),

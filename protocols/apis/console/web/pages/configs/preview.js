@@ -1,12 +1,13 @@
 // Lets an import or a clone write only what its dialog has shown.
-import { Refusal, messageOf } from "../../lib/api.js";
+import { Refusal } from "../../lib/api.js";
+import { dimmed, errorNotice, stack } from "../../lib/blocks.js";
 import { debounce, facts, fill, h } from "../../lib/dom.js";
 import { isUncreated } from "../../lib/spaces.js";
 import { count, t } from "../../lib/words.js";
 import { reviewOf } from "./review.js";
 import { nameList } from "./subject.js";
 
-/** @typedef {import("../../lib/api.js").Call} Call */
+/** @import { Call } from "../../lib/api.js" */
 /**
  * @typedef {{group: string, dataId: string, itemName?: string}} Item
  * @typedef {{succCount: number, skipCount?: number, failData?: Item[], skipData?: Item[], unrecognizedData?: Item[]}} Receipt
@@ -27,7 +28,7 @@ export const outcome = (receipt) => [
 ];
 
 export class Preview {
-  #review = h("div", { class: "stack" });
+  #review = stack();
   #partial = h("div", { class: "stack", hidden: true });
   element = h("div", { class: "stack config-preview" }, this.#review, this.#partial);
   /** @type {Transfer | undefined} */
@@ -56,7 +57,7 @@ export class Preview {
     this.#digest = "";
     this.#partial.hidden = true;
     this.#allowConfirming(!transfer);
-    fill(this.#review, transfer && h("p", { class: "dim" }, t("Loading…")));
+    fill(this.#review, transfer && dimmed(t("Loading…")));
     this.#loadSoon();
   }
 
@@ -89,7 +90,7 @@ export class Preview {
     if (!transfer) return;
     const { digest, parts } = await this.#fetch(transfer).catch((error) => ({
       digest: "",
-      parts: h("p", { class: "notice bad" }, messageOf(error)),
+      parts: errorNotice(error),
     }));
     if (transfer !== this.#transfer) return;
     this.#digest = digest;

@@ -7,7 +7,7 @@ import { t } from "../../lib/words.js";
 import { configCommand, configPath, isEncrypted, options, types } from "./names.js";
 import { formalOf } from "./subject.js";
 
-/** @typedef {import("./names.js").Config} Config */
+/** @import { Config } from "./names.js" */
 /** @typedef {Record<"type" | "desc" | "configTags" | "appName", string>} Remarks */
 
 /** As `casMd5`, this value allows only creating a new config. */

@@ -1,5 +1,6 @@
 // Restores many deleted configs in one dialog.
 import { messageOf } from "../../lib/api.js";
+import { stack } from "../../lib/blocks.js";
 import { fill, h } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 import { heldBy, rollbackOf } from "./history.js";
@@ -8,7 +9,7 @@ import { callGuarded, nobodysMd5 } from "./publish.js";
 import { reviewOf } from "./review.js";
 import { nameList } from "./subject.js";
 
-/** @typedef {import("./deleted.js").Row} Row */
+/** @import { Row } from "./deleted.js" */
 
 /** A browser opens six connections, and the page needs some for itself. */
 const parallelRequests = 4;
@@ -48,7 +49,7 @@ async function restoreEach(rows, progress) {
  * @returns {Promise<import("../../lib/action.js").Action>}
  */
 export async function restoringAll(rows, onAttempt) {
-  const review = h("div", { class: "stack" }, await reviewRows(rows));
+  const review = stack(await reviewRows(rows));
   let pending = rows;
   const hint = t("Each config is restored by its own request. The commands show the first one.");
   return {

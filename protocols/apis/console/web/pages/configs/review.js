@@ -1,5 +1,6 @@
 // Shows what a write of one or many configs will change.
-import { call, messageOf } from "../../lib/api.js";
+import { call } from "../../lib/api.js";
+import { dimmed, errorNotice, stack, warningNotice } from "../../lib/blocks.js";
 import { badge, fill, h } from "../../lib/dom.js";
 import { count, t } from "../../lib/words.js";
 import { changes } from "./changes.js";
@@ -58,7 +59,7 @@ async function changesOf({ key, target, load }) {
           t("The encrypted data key is different."));
   const title = t("{name}: current version → new version", { name: fullName(key) });
   return [
-    warning && h("p", { class: "notice warn" }, warning),
+    warning && warningNotice(warning),
     changes(key, title, before, after),
     before && changedRemarks(remarksOf(before), remarksOf({ ...before, ...after })),
   ];
@@ -75,16 +76,14 @@ export async function reviewOf(writes, policy = "OVERWRITE") {
   const list = h("select", { size: 10, "aria-label": t("Configs to review") });
   const label = t("Filter these configs");
   const filter = h("input", { type: "search", placeholder: label, "aria-label": label });
-  const pane = h("div", { class: "stack" });
+  const pane = stack();
   /** @type {Write[]} */
   let listed = [];
   const showChosen = async () => {
     const write = listed[list.selectedIndex];
-    fill(pane, h("p", { class: "dim" }, write ? t("Loading…") : t("No configs found.")));
+    fill(pane, dimmed(write ? t("Loading…") : t("No configs found.")));
     if (!write) return;
-    const parts = await changesOf(write).catch((error) =>
-      h("p", { class: "notice bad" }, messageOf(error)),
-    );
+    const parts = await changesOf(write).catch(errorNotice);
     if (write === listed[list.selectedIndex]) fill(pane, parts);
   };
   const showList = () => {

@@ -1,8 +1,8 @@
 // The columns of the list of configs, and the actions on one row or on several.
 import { dialogButton, lateButton } from "../../lib/action.js";
-import { badge, button, fill, h, text } from "../../lib/dom.js";
+import { anchor, badge, button, fill, h, text, withTooltip } from "../../lib/dom.js";
 import { spaceTag } from "../../lib/spaces.js";
-import { Selection } from "../../lib/table.js";
+import { Selection, actionsColumn } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { cloning, deleting, deletingAll } from "./manage.js";
 import { linkTo } from "./names.js";
@@ -14,13 +14,10 @@ const actionsOf = (row) =>
   h(
     "div",
     { class: "row row-actions" },
-    h("a", { href: linkTo("history", row) }, t("History")),
+    anchor(linkTo("history", row), t("History")),
     row.mayClone && dialogButton(t("Clone"), () => cloning([row])),
     row.mayWrite && dialogButton(t("Delete"), () => deleting(row)),
   );
-
-/** @param {string | null} name may be cut off in its cell */
-const withTooltip = (name) => h("bdi", { title: name }, name);
 
 /**
  * The columns that all lists of configs start with.
@@ -71,7 +68,7 @@ export const columns = () => [
     width: "116px",
     isMinor: true,
   },
-  { title: t("Actions"), cell: actionsOf, width: "172px", isMinor: true },
+  { ...actionsColumn(actionsOf, "172px"), isMinor: true },
 ];
 
 /**

@@ -3,26 +3,10 @@
 // server decides whether they are allowed.
 import { may } from "../../lib/rights.js";
 import { session } from "../../lib/session.js";
+import { fits, fitsAnyCase } from "../../lib/wildcards.js";
 import { configPath } from "./names.js";
 
 /** @typedef {import("./names.js").Key} Key with `*` for any characters */
-
-/**
- * @param {string} pattern
- * @param {string} name
- */
-export function fits(pattern, name) {
-  const [front, ...parts] = pattern.split("*");
-  const back = parts.pop();
-  if (back === undefined) return name === front;
-  let at = front.length;
-  for (const part of parts) {
-    at = name.indexOf(part, at);
-    if (at < 0) return false;
-    at += part.length;
-  }
-  return name.startsWith(front) && name.endsWith(back) && at <= name.length - back.length;
-}
 
 /**
  * @param {Key} pattern
@@ -30,9 +14,6 @@ export function fits(pattern, name) {
  */
 export const covers = (pattern, key) =>
   fits(pattern.groupName, key.groupName) && fits(pattern.dataId, key.dataId);
-
-/** @type {typeof fits} */
-export const fitsAnyCase = (pattern, name) => fits(pattern.toLowerCase(), name.toLowerCase());
 
 /**
  * Like the server's `ignoreCase`, under which a group without `*` stays exact.

@@ -1,5 +1,5 @@
 // Configs that cannot be changed here, and links to where they can.
-import { h } from "../../lib/dom.js";
+import { anchor, h } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
 import { gate } from "../../lib/rights.js";
 import { session } from "../../lib/session.js";
@@ -8,15 +8,15 @@ import { t } from "../../lib/words.js";
 export const federationStatus = { path: "/muster/v1/federation/status" };
 
 /** @type {(words: string, link: HTMLElement | false) => HTMLElement} */
-const notice = (words, link) =>
+const readOnlyNotice = (words, link) =>
   h("p", { class: "notice warn row" }, h("strong", {}, t("Read-only")), h("span", {}, words), link);
 
 /** @param {string} name of the namespace's home datacenter */
 export const homeNotice = (name) =>
-  notice(
+  readOnlyNotice(
     t("This namespace is a copy. Change its configs in the datacenter {name}.", { name }),
     session.hasFederation &&
-      gate(h("a", { href: href("datacenters") }, t("Show the datacenters")), federationStatus),
+      gate(anchor(href("datacenters"), t("Show the datacenters")), federationStatus),
   );
 
 /**
@@ -24,7 +24,7 @@ export const homeNotice = (name) =>
  * @param {import("./names.js").Key} key
  */
 function sourceLink(manager, { namespaceId, groupName, dataId }) {
-  const link = (/** @type {string} */ to) => h("a", { href: to }, t("Open the source"));
+  const link = (/** @type {string} */ to) => anchor(to, t("Open the source"));
   if (manager === "Kubernetes")
     return session.hasKubernetes && gate(link(href("k8s")), { path: "/muster/v1/k8s/status" });
   if (manager === "Apollo") {
@@ -46,7 +46,7 @@ export function sourceNotice(key, reason) {
   const [, manager, owner] = /managed by (\w+): change (.*)/.exec(reason) ?? [];
   if (!manager) return homeNotice(/datacenter,? ([^:]+)/.exec(reason)?.[1] ?? "");
   const source = manager === "Kubernetes" ? `${manager} (${owner})` : manager;
-  return notice(
+  return readOnlyNotice(
     t("This config is a copy that {source} manages. Change it there.", { source }),
     sourceLink(manager, key),
   );

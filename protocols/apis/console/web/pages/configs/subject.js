@@ -1,16 +1,17 @@
 // Code shared by the pages of one config.
 import { dialogButton } from "../../lib/action.js";
-import { fill, h, text } from "../../lib/dom.js";
+import { anchor, fill, h, linkButton, text } from "../../lib/dom.js";
+import { searchField } from "../../lib/form.js";
 import { href, tabs } from "../../lib/page.js";
-import { gate, may } from "../../lib/rights.js";
-import { session, sessionEvents } from "../../lib/session.js";
+import { gate } from "../../lib/rights.js";
+import { sessionEvents } from "../../lib/session.js";
 import { spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
 import { configPath, linkTo } from "./names.js";
 import { sourceNotice } from "./source.js";
 
-/** @typedef {import("./names.js").Key} Key */
-/** @typedef {import("../../lib/page.js").Page} Page */
+/** @import { Page } from "../../lib/page.js" */
+/** @import { Key } from "./names.js" */
 
 /**
  * The breadcrumb, the tabs, and the notice of a read-only copy. The style sheet
@@ -24,9 +25,9 @@ export function around(page, key, current) {
   const trail = h(
     "nav",
     { class: "trail", "aria-label": t("Namespace and group") },
-    h("a", { href: href("configs", { namespace }) }, spaceTag(namespace)),
+    anchor(href("configs", { namespace }), spaceTag(namespace)),
     h("span", { class: "dim", "aria-hidden": "true" }, "/"),
-    h("a", { href: href("configs", { namespace, in: groupName }) }, text(groupName)),
+    anchor(href("configs", { namespace, in: groupName }), text(groupName)),
   );
   const parts = [
     ["edit", t("Details")],
@@ -60,13 +61,11 @@ export function nameList(title, all = [], namesShown = 200) {
   return all.length > 0 && h("section", {}, h("h3", {}, title), list);
 }
 
-export const backToList = () =>
-  h("a", { class: "button", href: href("configs") }, t("Back to the list"));
+export const backToList = () => linkButton(t("Back to the list"), href("configs"));
 
-/** @returns {import("../../lib/form.js").Field[]} */
 export const nameFilters = () => [
-  { name: "dataId", label: t("Data ID"), type: "search" },
-  { name: "group", label: t("Group"), type: "search" },
+  searchField("dataId", t("Data ID")),
+  searchField("group", t("Group")),
 ];
 
 /**
@@ -86,9 +85,6 @@ export const grayOf = (key, grayName) => ({
   path: `${configPath}/gray`,
   query: { ...key, grayName },
 });
-
-/** @param {import("../../lib/rights.js").Need} need */
-export const isAllowed = async (need) => !session.asksWho || may(need);
 
 /**
  * Runs `work` now, and whenever the user's permissions may have changed.

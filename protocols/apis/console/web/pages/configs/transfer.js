@@ -1,10 +1,11 @@
 // Imports and exports archives.
 import { inform, openAction } from "../../lib/action.js";
 import { transfer, unwrap } from "../../lib/api.js";
+import { dimmed, paragraph } from "../../lib/blocks.js";
 import { facts, fill, h } from "../../lib/dom.js";
 import { download } from "../../lib/download.js";
-import { field } from "../../lib/form.js";
-import { may } from "../../lib/rights.js";
+import { checkboxField, field } from "../../lib/form.js";
+import { isAllowed } from "../../lib/rights.js";
 import { session } from "../../lib/session.js";
 import { bytes, t } from "../../lib/words.js";
 import { policyField, selectedList } from "./manage.js";
@@ -18,7 +19,7 @@ const uploadMax = 23 * 2 ** 20;
 
 function meter() {
   const bar = h("progress", { "aria-label": t("Progress") });
-  const words = h("p", { class: "dim" });
+  const words = dimmed();
   const element = h("div", { hidden: true }, bar, words);
   return {
     element,
@@ -96,7 +97,7 @@ export function openExport(search) {
     "--tags": configTags,
   });
   const about = [
-    h("p", {}, t("Exports the main versions of all matching configs as a ZIP archive.")),
+    paragraph(t("Exports the main versions of all matching configs as a ZIP archive.")),
     facts(conditions.filter(([, value]) => value)),
   ];
   exportArchive(search, about, search.ignoreCase || type ? undefined : flags);
@@ -136,21 +137,16 @@ async function upload(request, file, progress) {
   return unwrap(status, await content.text());
 }
 
-/** @returns {import("../../lib/form.js").Field[]} */
 const importChoices = () => [
   policyField(),
-  {
-    name: "validate",
-    label: t("Import nothing if any config has a syntax error"),
-    type: "checkbox",
-  },
+  checkboxField("validate", t("Import nothing if any config has a syntax error")),
 ];
 
 /** @param {{namespaceId: string, groupName: string}} place */
 export async function openImport({ namespaceId, groupName: group }) {
   const path = `${configPath}/import`;
   // A user with permission for only one group must name that group.
-  const isFree = !session.asksWho || (await may({ method: "POST", path, query: { namespaceId } }));
+  const isFree = await isAllowed({ method: "POST", path, query: { namespaceId } });
   const groupName = isFree ? undefined : group;
   const chooser = field({
     name: "file",

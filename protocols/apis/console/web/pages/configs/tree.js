@@ -1,9 +1,10 @@
 // The namespaces, and the groups of the selected one.
 import { button, fill, h, text } from "../../lib/dom.js";
+import { signalSequence } from "../../lib/page.js";
 import { isProduction, productionBadge } from "../../lib/spaces.js";
+import { fitsAnyCase } from "../../lib/wildcards.js";
 import { count, t } from "../../lib/words.js";
 import { configPath } from "./names.js";
-import { fitsAnyCase } from "./scopes.js";
 
 /**
  * @typedef {{id: string, name: string, count: number | null}} Branch `count` is
@@ -21,7 +22,7 @@ export class Tree {
   #groups = [];
   /** @type {Place} */
   #place = { namespace: "", group: "", groupPattern: "*" };
-  #until = new AbortController();
+  #nextSignal = signalSequence();
   /**
    * Buttons are reused for new data, which preserves the focus and a click in
    * progress.
@@ -55,8 +56,7 @@ export class Tree {
 
   /** @param {string} namespaceId */
   #watchGroups(namespaceId) {
-    this.#until.abort();
-    const { signal } = (this.#until = new AbortController());
+    const signal = this.#nextSignal();
     this.#groups = [];
     if (namespaceId === "*") return;
     const take = (/** @type {any} */ groups) => {

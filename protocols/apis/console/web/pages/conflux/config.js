@@ -1,7 +1,8 @@
 // The page of one config.
 import { call } from "../../lib/api.js";
-import { badge, button, card, fill, h, text } from "../../lib/dom.js";
-import { href } from "../../lib/page.js";
+import { dimmed, notice, stack, warningNotice } from "../../lib/blocks.js";
+import { anchor, badge, button, card, fill, h, primary, text } from "../../lib/dom.js";
+import { breadcrumb, href } from "../../lib/page.js";
 import { moment, t } from "../../lib/words.js";
 import { editButton } from "./edit.js";
 import { problemOf } from "./loading.js";
@@ -10,9 +11,8 @@ import { proposalList } from "./proposals.js";
 import { resolver, ruleTable } from "./rules.js";
 import { versionTable } from "./versions.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
-/** @typedef {import("./names.js").Config} Config */
-/** @typedef {import("./names.js").Shown} Shown */
+/** @import { Page } from "../../lib/page.js" */
+/** @import { Config, Shown } from "./names.js" */
 
 /** @param {Config} config */
 function summaryOf(config) {
@@ -20,7 +20,7 @@ function summaryOf(config) {
   const { next_default: next, mirror_note: note } = config;
   const trail = [{ tenant }, { tenant, app }, { tenant, app, env }].flatMap((params) => [
     "›",
-    h("a", { href: href("conflux", params) }, Object.values(params).at(-1)),
+    anchor(href("conflux", params), Object.values(params).at(-1)),
   ]);
   const promotion =
     next &&
@@ -29,16 +29,9 @@ function summaryOf(config) {
       time: moment(next.at),
     });
   return [
-    h(
-      "nav",
-      { class: "row dim", "aria-label": t("Breadcrumb") },
-      h("a", { href: href("conflux") }, "Conflux"),
-      trail,
-      badge(config.format),
-      marksOf(config),
-    ),
-    promotion && h("p", { class: "notice" }, promotion),
-    note && h("p", { class: "notice warn" }, t("Copy for Nacos clients: {note}", { note })),
+    breadcrumb(anchor(href("conflux"), "Conflux"), trail, badge(config.format), marksOf(config)),
+    promotion && notice(promotion),
+    note && warningNotice(t("Copy for Nacos clients: {note}", { note })),
   ];
 }
 
@@ -50,7 +43,7 @@ export async function showConfig(page) {
   const tools = h("span");
   page.head(text(name), refresh, tools);
   const shown = /** @type {Shown} */ ({ reload });
-  const [problem, summary] = [h("div", { role: "alert" }), h("div", { class: "stack" })];
+  const [problem, summary] = [h("div", { role: "alert" }), stack()];
   const [rules, versions, who] = [ruleTable(shown), versionTable(shown), resolver(shown)];
   const proposals = proposalList(false, reload);
   const pending = card(t("In review"), proposals.element);
@@ -60,7 +53,7 @@ export async function showConfig(page) {
     { class: "stack", hidden: true },
     summary,
     pending,
-    card(t("Release rules"), h("p", { class: "dim" }, order), rules.element),
+    card(t("Release rules"), dimmed(order), rules.element),
     who.element,
     card(t("Versions"), versions.element),
   );
@@ -73,7 +66,7 @@ export async function showConfig(page) {
     }
     const { config } = shown;
     fill(problem);
-    if (content.hidden) fill(tools, editButton(shown, {}, { class: "primary" }));
+    if (content.hidden) fill(tools, editButton(shown, {}, primary));
     fill(summary, summaryOf(config));
     content.hidden = false;
     pending.hidden = !config.approval_settings.required;

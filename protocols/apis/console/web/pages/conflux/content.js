@@ -2,15 +2,13 @@
 import { inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { fill, h } from "../../lib/dom.js";
-import { field } from "../../lib/form.js";
+import { field, textViewer } from "../../lib/form.js";
 import { t } from "../../lib/words.js";
 import { changes, veil } from "../configs/changes.js";
 import { later } from "./loading.js";
 import { pathOf, versionName } from "./names.js";
 
-/** @typedef {import("./names.js").Config} Config */
-/** @typedef {import("./names.js").Named} Named */
-/** @typedef {import("./names.js").Shown} Shown */
+/** @import { Config, Named, Shown } from "./names.js" */
 
 /**
  * @typedef {object} Content
@@ -51,19 +49,7 @@ export async function compare(of, from, to) {
  */
 async function contentOf(config, id) {
   const { content, format, is_encrypted } = await loadVersion(config, id);
-  const attributes = { readonly: true, rows: 16 };
-  const show = () =>
-    fill(
-      box,
-      field({
-        name: "content",
-        label: t("Content"),
-        type: "editor",
-        format,
-        value: content,
-        attributes,
-      }),
-    );
+  const show = () => fill(box, textViewer("content", t("Content"), content, 16, format));
   const box = h("div");
   return is_encrypted ? fill(box, veil(show)) : show();
 }

@@ -1,14 +1,15 @@
 // Creates a config, whose first version becomes its default release.
 import { openAction, placeOf as placeBanner } from "../../lib/action.js";
+import { inRow } from "../../lib/blocks.js";
 import { fill, h } from "../../lib/dom.js";
-import { field, valuesOf } from "../../lib/form.js";
+import { checkboxField, field, valuesOf } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
 import { schemaField } from "./edit.js";
 import { api, bannerOf } from "./names.js";
 
-/** @typedef {import("../../lib/action.js").Entered} Entered */
+/** @import { Entered } from "../../lib/action.js" */
 
 const formats = ["text", "json", "yaml", "toml", "xml", "ini", "properties"];
 
@@ -61,15 +62,9 @@ export function openCreation(place) {
     { class: "filters", oninput: () => showPlace() },
     nameFields(place).map(field),
   );
-  const protection = h(
-    "div",
-    { class: "row" },
-    field({ name: "encrypts", label: t("Encrypt the content"), type: "checkbox" }),
-    field({
-      name: "needsApproval",
-      label: t("Require approval for later releases"),
-      type: "checkbox",
-    }),
+  const protection = inRow(
+    field(checkboxField("encrypts", t("Encrypt the content"))),
+    field(checkboxField("needsApproval", t("Require approval for later releases"))),
   );
   const action = textAction({
     title: t("New config"),

@@ -12,11 +12,8 @@ import { problemOf } from "./loading.js";
 import { bannerOf, canaryField, clientsOf, isDefault, labelsIn, pathOf } from "./names.js";
 import { restrict } from "./permissions.js";
 
-/** @typedef {import("./content.js").Content} Content */
-/** @typedef {import("./names.js").Config} Config */
-/** @typedef {import("./names.js").Labels} Labels */
-/** @typedef {import("./names.js").Named} Named */
-/** @typedef {import("./names.js").Shown} Shown */
+/** @import { Content } from "./content.js" */
+/** @import { Config, Labels, Named, Shown } from "./names.js" */
 
 /** @typedef {Content & {config: Config}} Base */
 

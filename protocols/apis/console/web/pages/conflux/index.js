@@ -6,7 +6,7 @@ import { showConfig } from "./config.js";
 import { showConfigs, showProposals } from "./lists.js";
 import { forgetPermissions } from "./permissions.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
+/** @import { Page } from "../../lib/page.js" */
 
 /** @param {Page} page */
 export async function show(page) {

@@ -1,6 +1,7 @@
 // The pages that list configs and proposals.
-import { button, fill, h } from "../../lib/dom.js";
-import { filters, valuesOf } from "../../lib/form.js";
+import { inlineRow } from "../../lib/blocks.js";
+import { button, fill, primary } from "../../lib/dom.js";
+import { filters, localSearch, searchField, valuesOf } from "../../lib/form.js";
 import { href, tabs } from "../../lib/page.js";
 import { LongTable } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
@@ -9,8 +10,8 @@ import { pager } from "./loading.js";
 import { api, defaultVersion, isDefault, linkTo, marksOf, placeOf } from "./names.js";
 import { proposalList, statusNames } from "./proposals.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
-/** @typedef {import("./names.js").Config} Config */
+/** @import { Page } from "../../lib/page.js" */
+/** @import { Config } from "./names.js" */
 
 /** @param {Page} page */
 const sections = (page) =>
@@ -34,7 +35,7 @@ const configColumns = () => [
   { title: t("Released version"), cell: releasesOf, width: "160px", isMinor: true },
   {
     title: t("Protection"),
-    cell: (row) => h("span", { class: "row" }, marksOf(row)),
+    cell: (row) => inlineRow(marksOf(row)),
     isMinor: true,
   },
 ];
@@ -43,35 +44,27 @@ const configColumns = () => [
 export function showConfigs(page) {
   const empty = t("No configs match or are visible to you.");
   const list = new LongTable(page, { label: t("Configs"), empty, columns: configColumns() });
-  /** @type {Config[]} */
-  let all = [];
-  let search = "";
+  const results = localSearch(list, (config) => [`${placeOf(config)} / ${config.name}`]);
   /** @type {import("../../lib/api.js").Values} */
   let query = {};
-  const draw = () =>
-    list.show(all.filter((one) => `${placeOf(one)} / ${one.name}`.toLowerCase().includes(search)));
-  const pages = pager("configs", (/** @type {Config[]} */ rows) => {
-    all = rows;
-    draw();
-  });
+  const pages = pager("configs", results.show);
   const load = () => pages.load({ path: `${api}/mgt/configs`, query });
   const attributes = { placeholder: t("Exact name") };
-  /** @type {import("../../lib/form.js").Field[]} */
   const fields = [
-    { name: "search", label: t("Search"), type: "search" },
+    searchField("search", t("Search")),
     { name: "tenant", label: t("Tenant"), attributes },
     { name: "app", label: t("App"), attributes },
     { name: "env", label: t("Environment"), attributes },
   ];
   const form = filters(page, fields, (entered) => {
-    search = entered.search.trim().toLowerCase();
+    results.search(entered.search.trim());
     const [tenant, app, env] = [entered.tenant, entered.app, entered.env].map((one) => one.trim());
     const now = { tenant, app, env, limit: 1000 };
-    if (JSON.stringify(now) === JSON.stringify(query)) return draw();
+    if (JSON.stringify(now) === JSON.stringify(query)) return;
     query = now;
     load();
   });
-  const create = button(t("New config"), () => openCreation(valuesOf(form)), { class: "primary" });
+  const create = button(t("New config"), () => openCreation(valuesOf(form)), primary);
   page.head("Conflux", button(t("Refresh"), load), create);
   fill(page.body, sections(page), form, pages.problem, list.element, pages.more);
 }

@@ -1,5 +1,6 @@
 // Loads content and lists on request.
 import { call, messageOf } from "../../lib/api.js";
+import { notice, stack } from "../../lib/blocks.js";
 import { button, fill, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 
@@ -7,14 +8,14 @@ const rowsAtOnce = 100;
 const requestsAtOnce = 10;
 
 /** @param {unknown} error */
-export const problemOf = (error) => h("p", { class: "notice bad" }, text(messageOf(error)));
+export const problemOf = (error) => notice(text(messageOf(error)), "bad");
 
 /**
  * An element that is filled once its content has loaded.
  * @param {Promise<import("../../lib/dom.js").Child>} content
  */
 export function later(content) {
-  const box = h("div", { class: "stack" }, t("Loading…"));
+  const box = stack(t("Loading…"));
   content.catch(problemOf).then((shown) => fill(box, shown));
   return box;
 }

@@ -1,5 +1,5 @@
 // Conflux's records, and how the pages name them.
-import { badge, h, text } from "../../lib/dom.js";
+import { anchor, badge, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
 import { t } from "../../lib/words.js";
 
@@ -42,7 +42,7 @@ export const bannerOf = (of) => ({
 });
 /** @param {Named} of */
 export const linkTo = (of) =>
-  h("a", { href: href("conflux", { ...of.namespace, name: of.name }) }, text(of.name));
+  anchor(href("conflux", { ...of.namespace, name: of.name }), text(of.name));
 
 /** @param {number} id */
 export const versionName = (id) => t("Version {id}", { id: String(id) });

@@ -5,7 +5,7 @@ import { button } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
 import { api, bannerOf, partsOf } from "./names.js";
 
-/** @typedef {import("./names.js").Named} Named */
+/** @import { Named } from "./names.js" */
 
 /** @type {Map<string, Promise<boolean>>} */
 const permitted = new Map();

@@ -1,6 +1,7 @@
 // Releases that wait for approval, and the decisions on them.
 import { inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { inRow, paragraph, stack, warningNotice } from "../../lib/blocks.js";
 import { badge, h, text } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
@@ -9,10 +10,7 @@ import { later, pager } from "./loading.js";
 import { api, defaultVersion, linkTo, pathOf, placeOf, ruleLine } from "./names.js";
 import { publishButton } from "./permissions.js";
 
-/** @typedef {import("./names.js").Config} Config */
-/** @typedef {import("./names.js").Labels} Labels */
-/** @typedef {import("./names.js").Named} Named */
-/** @typedef {import("./names.js").Rule} Rule */
+/** @import { Config, Labels, Named, Rule } from "./names.js" */
 
 /**
  * @typedef {object} Plan
@@ -64,7 +62,7 @@ function planOf(plan) {
   return h(
     "div",
     {},
-    lines.map((line) => (line ? h("p", {}, text(line)) : null)),
+    lines.map((line) => (line ? paragraph(text(line)) : null)),
     plan.comment && h("small", {}, text(plan.comment)),
   );
 }
@@ -79,13 +77,13 @@ async function effectOf(one) {
   const { version_id, releases } = one.proposed_changes;
   const outdated = t("The rules have changed since this was proposed, so it will fail.");
   return [
-    config.revision !== one.base_revision && h("p", { class: "notice warn" }, outdated),
+    config.revision !== one.base_revision && warningNotice(outdated),
     releases
       ? h(
           "div",
           { class: "dim" },
           t("Current rules:"),
-          config.releases.map((rule) => h("p", {}, text(ruleLine(rule)))),
+          config.releases.map((rule) => paragraph(text(ruleLine(rule)))),
         )
       : await compare(one, defaultVersion(config), version_id),
   ];
@@ -142,9 +140,7 @@ function statusOf(one, reload) {
   const tones = /** @type {const} */ ({ PENDING: "warn", EXECUTED: "good", FAILED: "bad" });
   const tone = tones[/** @type {keyof tones} */ (one.status)];
   const steps = one.history.slice(1).map((step) => [step.actor, step.comment].filter(Boolean));
-  return h(
-    "div",
-    { class: "row" },
+  return inRow(
     badge(statusNames()[one.status], tone),
     one.status === "PENDING" && [
       decisionButton(one, "approve", reload),
@@ -164,17 +160,14 @@ export function proposalList(withConfig, reload) {
     {
       title: t("Proposal"),
       cell: (row) => [
-        h("p", {}, row.id, " ", withConfig && linkTo(row)),
+        paragraph(row.id, " ", withConfig && linkTo(row)),
         withConfig && h("small", {}, placeOf(row)),
       ],
     },
     { title: t("Proposed change"), cell: (row) => planOf(row.proposed_changes) },
     {
       title: t("Proposed by"),
-      cell: (row) => [
-        h("p", {}, text(row.proposer || "–")),
-        h("small", {}, moment(row.created_at)),
-      ],
+      cell: (row) => [paragraph(text(row.proposer || "–")), h("small", {}, moment(row.created_at))],
       width: "180px",
       isMinor: true,
     },
@@ -186,7 +179,7 @@ export function proposalList(withConfig, reload) {
   const list = table({ label: t("Proposals"), empty, columns });
   const pages = pager("proposals", (/** @type {Proposal[]} */ rows) => list.show(rows));
   return {
-    element: h("div", { class: "stack" }, pages.problem, list.element, pages.more),
+    element: stack(pages.problem, list.element, pages.more),
     /** @param {import("../../lib/api.js").Values} query */
     load(query) {
       return pages.load({ path: proposalsPath, query: { ...query, limit: 200 } });

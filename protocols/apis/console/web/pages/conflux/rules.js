@@ -1,8 +1,10 @@
 // The rules that decide which client gets which version.
+import { destructive } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { inRow, notice, paragraph, warningNotice } from "../../lib/blocks.js";
 import { card, fill, h, text } from "../../lib/dom.js";
-import { field, valuesOf } from "../../lib/form.js";
-import { table } from "../../lib/table.js";
+import { field, onSubmit, valuesOf } from "../../lib/form.js";
+import { actionsColumn, table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { compare } from "./content.js";
 import { editButton } from "./edit.js";
@@ -19,8 +21,7 @@ import {
 } from "./names.js";
 import { publishButton } from "./permissions.js";
 
-/** @typedef {import("./names.js").Rule} Rule */
-/** @typedef {import("./names.js").Shown} Shown */
+/** @import { Rule, Shown } from "./names.js" */
 
 /**
  * The parts that all changes to the rules share. The revision makes the server
@@ -81,13 +82,10 @@ const removeButton = (shown, rule) =>
     const others = releases.filter((one) => JSON.stringify(one) !== JSON.stringify(rule));
     return {
       title: `${t("Remove rule")} · ${name}`,
-      confirm: t("Remove rule"),
-      isDangerous: true,
+      ...destructive(t("Remove rule")),
       about: [
-        h("p", {}, text(ruleLine(rule))),
-        h(
-          "p",
-          { class: "notice warn" },
+        paragraph(text(ruleLine(rule))),
+        warningNotice(
           t("Its clients will get the next rule that matches, or no config if there is none."),
         ),
       ],
@@ -103,12 +101,10 @@ export function ruleTable(shown) {
     { title: t("Canary labels"), cell: (row) => clientsOf(row.labels) },
     { title: t("Version"), cell: (row) => row.version_id, width: "22%" },
     { title: t("Priority"), cell: (row) => row.priority, isMinor: true },
-    {
-      title: t("Actions"),
-      cell: (row) =>
-        h("div", { class: "row" }, editButton(shown, row.labels), removeButton(shown, row)),
-      width: "clamp(132px, 20vw, 200px)",
-    },
+    actionsColumn(
+      (row) => inRow(editButton(shown, row.labels), removeButton(shown, row)),
+      "clamp(132px, 20vw, 200px)",
+    ),
   ];
   const empty = t("There are no rules, so no client gets this config.");
   return table({ label: t("Release rules"), empty, columns });
@@ -134,7 +130,7 @@ export function resolver(shown) {
     const said = isDefault(rule)
       ? t("This client gets version {id}, the default release.", values)
       : t("This client gets version {id}, by the rule for {labels}.", values);
-    return h("p", { class: "notice good" }, said);
+    return notice(said, "good");
   }
   async function ask() {
     const own = ++asked;
@@ -142,9 +138,6 @@ export function resolver(shown) {
     if (own === asked) fill(result, said);
   }
   const form = h("form", { class: "filters" }, labels, h("button", {}, t("Find the version")));
-  form.addEventListener("submit", (event) => {
-    event.preventDefault();
-    ask();
-  });
+  onSubmit(form, ask);
   return { element: card(t("Who gets what"), form, result), update: () => asked > 0 && ask() };
 }

@@ -1,6 +1,7 @@
 // The list of a config's versions.
+import { inRow, paragraph, stack } from "../../lib/blocks.js";
 import { badge, button, h, text } from "../../lib/dom.js";
-import { table } from "../../lib/table.js";
+import { actionsColumn, table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 import { openVersion } from "./content.js";
 import { newVersionButton } from "./edit.js";
@@ -8,9 +9,7 @@ import { pager } from "./loading.js";
 import { isDefault } from "./names.js";
 import { releaseButton } from "./rules.js";
 
-/** @typedef {import("./names.js").Rule} Rule */
-/** @typedef {import("./names.js").Shown} Shown */
-/** @typedef {import("./names.js").Version} Version */
+/** @import { Rule, Shown, Version } from "./names.js" */
 
 /** @param {Shown} shown */
 export function versionTable(shown) {
@@ -20,9 +19,7 @@ export function versionTable(shown) {
     {
       title: t("Version"),
       cell: ({ id, rules }) =>
-        h(
-          "div",
-          { class: "row" },
+        inRow(
           id,
           rules.some(isDefault) && badge(t("Default"), "good"),
           !rules.every(isDefault) && badge(t("Canary"), "warn"),
@@ -31,22 +28,19 @@ export function versionTable(shown) {
     { title: t("Description"), cell: (row) => row.description },
     {
       title: t("Created by"),
-      cell: (row) => [h("p", {}, text(row.creator || "–")), h("small", {}, moment(row.created_at))],
+      cell: (row) => [paragraph(text(row.creator || "–")), h("small", {}, moment(row.created_at))],
       isMinor: true,
     },
-    {
-      title: t("Actions"),
-      cell: ({ id, previous }) =>
-        h(
-          "div",
-          { class: "row" },
+    actionsColumn(
+      ({ id, previous }) =>
+        inRow(
           button(t("Content"), () => openVersion(shown, id, 0)),
           previous > 0 && button(t("Diff"), () => openVersion(shown, id, previous)),
           newVersionButton(shown, id),
           releaseButton(shown, id),
         ),
-      width: "clamp(104px, 28vw, 360px)",
-    },
+      "clamp(104px, 28vw, 360px)",
+    ),
   ];
   const list = table({ label: t("Versions"), empty: "", columns });
   const pages = pager("versions", (/** @type {Version[]} */ all) => {
@@ -60,6 +54,6 @@ export function versionTable(shown) {
   });
   return {
     ...pages,
-    element: h("div", { class: "stack" }, pages.problem, list.element, pages.more),
+    element: stack(pages.problem, list.element, pages.more),
   };
 }

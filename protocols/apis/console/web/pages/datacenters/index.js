@@ -1,7 +1,8 @@
 // The links to other datacenters, and the homes of namespaces.
-import { actionButton } from "../../lib/action.js";
-import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
-import { table } from "../../lib/table.js";
+import { requestButton } from "../../lib/action.js";
+import { paragraph, warningNotice } from "../../lib/blocks.js";
+import { badge, card, facts, fill, h, text, whenChanged } from "../../lib/dom.js";
+import { actionsColumn, table } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
 
 /**
@@ -39,18 +40,15 @@ const duration = (ms) => (ms < 1000 ? `${ms} ms` : `${count(Math.round(ms / 1000
 function promoteButton({ namespace, home }) {
   /** @type {import("../../lib/api.js").Call} */
   const request = { method: "POST", path: "/muster/v1/federation/promote", query: { namespace } };
-  return actionButton(t("Move here"), request, () => ({
+  return requestButton(t("Move here"), request, () => ({
     title: t("Move the home of {namespace} here", { namespace }),
     confirm: t("Move"),
-    about: h(
-      "p",
-      {},
+    about: paragraph(
       t(
         "{home} stops taking writes, and this datacenter takes them once it has all earlier ones. The link must be up.",
         { home },
       ),
     ),
-    request: () => request,
     // musterctl would parse such a name as an option.
     musterctl: () =>
       namespace.startsWith("-") ? undefined : { words: ["federation", "promote", namespace] },
@@ -80,7 +78,7 @@ function homeTable(own) {
       title: t("Configs here"),
       cell: (row) => (row.home === own() && !row.movingTo ? t("Writable") : t("Read-only")),
     },
-    { title: t("Actions"), cell: (row) => (row.home === own() ? "" : promoteButton(row)) },
+    actionsColumn((row) => (row.home === own() ? "" : promoteButton(row))),
   ];
   const empty = t("No configs are exported or followed.");
   return table({ label: t("Homes of namespaces"), empty, columns });
@@ -89,8 +87,11 @@ function homeTable(own) {
 /** @param {import("../../lib/page.js").Page} page */
 export function show(page) {
   let own = "";
-  let shownSummary = "";
   const summary = h("div", { class: "stack tight" });
+  const showSummary = whenChanged(
+    (/** @type {[[string, string][], string[]]} */ [pairs, warnings]) =>
+      fill(summary, facts(pairs), warnings.map(text).map(warningNotice)),
+  );
   const links = linkTable();
   const homes = homeTable(() => own);
 
@@ -106,12 +107,7 @@ export function show(page) {
       [t("Exported services"), status.services.join(", ") || "–"],
       [t("Conflicts"), String(status.conflicts ?? "–")],
     ];
-    // An identical update would take the selection.
-    const now = JSON.stringify([pairs, status.warnings]);
-    if (now === shownSummary) return;
-    shownSummary = now;
-    const warnings = status.warnings.map((one) => h("p", { class: "notice warn" }, text(one)));
-    fill(summary, facts(pairs), warnings);
+    showSummary([pairs, status.warnings]);
   }
 
   page.head(t("Datacenters"));

@@ -1,4 +1,5 @@
 // What callers without credentials can do on each port of this node.
+import { dimmed, notice, warningNotice } from "../../lib/blocks.js";
 import { fill, h } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
@@ -39,13 +40,13 @@ export function show(page) {
     { node: session.address },
   );
   page.head(t("Exposure report"));
-  fill(page.body, h("p", { class: "dim" }, about), summary, apis.element);
+  fill(page.body, dimmed(about), summary, apis.element);
   page.watch({ path: "/muster/v1/cluster/exposure" }, (/** @type {Report} */ report) => {
     fill(
       summary,
       h("h2", {}, t("Security mode: {mode}", { mode: report.mode })),
-      report.warnings.map((warning) => h("p", { class: "notice warn" }, warning)),
-      report.warnings.length === 0 && h("p", { class: "notice good" }, t("No warnings.")),
+      report.warnings.map(warningNotice),
+      report.warnings.length === 0 && notice(t("No warnings."), "good"),
     );
     apis.show(report.apis);
   });

@@ -1,11 +1,13 @@
 // The sync with Kubernetes, by cluster and task.
-import { card, fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
+import { dimmed, paragraph, stack, warningNotice } from "../../lib/blocks.js";
+import { card, fill, h, text, whenChanged } from "../../lib/dom.js";
+import { filters, searchField } from "../../lib/form.js";
+import { signalSequence } from "../../lib/page.js";
 import { moment, t } from "../../lib/words.js";
 import { formerNotice, heldIn, heldNotice } from "./prune.js";
 import { detailCard, labelOf, taskTable } from "./tasks.js";
 
-/** @typedef {import("./tasks.js").Cluster} Cluster */
+/** @import { Cluster } from "./tasks.js" */
 
 /**
  * @typedef {object} Status
@@ -15,21 +17,6 @@ import { detailCard, labelOf, taskTable } from "./tasks.js";
  */
 
 const path = "/muster/v1/k8s/status";
-
-/**
- * Skips identical updates, which would take the focus and the selection, and
- * which a screen reader would announce again.
- * @template Data
- * @param {(data: Data) => unknown} draw
- */
-function whenChanged(draw) {
-  let last = "";
-  return (/** @type {Data} */ data) => {
-    const now = JSON.stringify(data);
-    if (now !== last) draw(data);
-    last = now;
-  };
-}
 
 /** @param {Status} status */
 const warningsOf = ({ running, clusters, formerClusters = [] }) => ({
@@ -41,9 +28,7 @@ const warningsOf = ({ running, clusters, formerClusters = [] }) => ({
 /** @param {ReturnType<typeof warningsOf>} warnings */
 const warningNotices = ({ running, held, formerClusters }) => [
   !running &&
-    h(
-      "p",
-      { class: "notice warn" },
+    warningNotice(
       t(
         "No member runs the sync at the moment. Either there is no leader, or the settings select nothing to sync.",
       ),
@@ -62,26 +47,26 @@ const errorOf = ({ name, state, lastError }) =>
   };
 
 /** @param {ReturnType<typeof errorOf>} error */
-const errorNotice = (error) =>
+const lastErrorNotice = (error) =>
   error &&
   h(
     "div",
     // The last error is still reported after the task has recovered.
     { class: error.isCurrent ? "notice bad" : "notice past" },
-    h("p", {}, t("{task}: last error at {time}", { task: error.task, time: error.time })),
+    paragraph(t("{task}: last error at {time}", { task: error.task, time: error.time })),
     h("pre", {}, text(error.message)),
   );
 
 /** @param {Cluster} cluster */
 function clusterView({ name, tasks }) {
   const title = t("Cluster {cluster}", { cluster: name });
-  const server = h("p", { class: "dim" });
+  const server = dimmed();
   const states = taskTable(title);
   const errors = h("div", { class: "stack tight errors" });
   const details = tasks.map((task) => detailCard(name, task));
   const showServer = whenChanged((/** @type {string} */ line) => fill(server, line));
   const showErrors = whenChanged((/** @type {ReturnType<typeof errorOf>[]} */ all) =>
-    fill(errors, all.map(errorNotice)),
+    fill(errors, all.map(lastErrorNotice)),
   );
   return {
     summary: card(title, server, states.element, errors),
@@ -99,8 +84,8 @@ function clusterView({ name, tasks }) {
 /** @param {import("../../lib/page.js").Page} page */
 export function show(page) {
   const warnings = h("div", { class: "stack tight", role: "status" });
-  const summaries = h("div", { class: "stack" });
-  const details = h("div", { class: "stack" });
+  const summaries = stack();
+  const details = stack();
   const showWarnings = whenChanged((/** @type {ReturnType<typeof warningsOf>} */ now) =>
     fill(warnings, warningNotices(now)),
   );
@@ -124,20 +109,15 @@ export function show(page) {
     form.hidden = !running;
   }
 
-  let watching = new AbortController();
-  /** @type {import("../../lib/form.js").Field} */
-  const search = {
-    name: "filter",
-    label: t("Filter objects and problems"),
-    type: "search",
-    attributes: { placeholder: t("Part of a name or message") },
-  };
+  const nextSignal = signalSequence();
+  const search = searchField(
+    "filter",
+    t("Filter objects and problems"),
+    t("Part of a name or message"),
+  );
   const form = filters(page, [search], (entered) => {
-    watching.abort();
-    watching = new AbortController();
-    page.watch({ path, query: { filter: entered.filter.trim() } }, draw, {
-      signal: watching.signal,
-    });
+    const signal = nextSignal();
+    page.watch({ path, query: { filter: entered.filter.trim() } }, draw, { signal });
   });
   form.hidden = true;
   page.head("Kubernetes");

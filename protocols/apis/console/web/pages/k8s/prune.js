@@ -1,5 +1,6 @@
 // Notices about imports that stay until an operator confirms their removal.
-import { actionButton } from "../../lib/action.js";
+import { destructive, requestButton } from "../../lib/action.js";
+import { paragraph } from "../../lib/blocks.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 import { isOfConfigs } from "./tasks.js";
@@ -11,17 +12,15 @@ import { isOfConfigs } from "./tasks.js";
 function pruneNotice(cluster, { message, label, about, success }) {
   /** @type {import("../../lib/api.js").Call} */
   const request = { method: "POST", path: "/muster/v1/k8s/prune", query: { cluster } };
-  const prune = actionButton(label, request, () => ({
+  const prune = requestButton(label, request, () => ({
     title: t("Prune cluster {cluster}", { cluster }),
-    confirm: t("Remove"),
-    isDangerous: true,
-    about: h("p", {}, about),
-    request: () => request,
+    ...destructive(t("Remove")),
+    about: paragraph(about),
     // musterctl would parse such a name as an option.
     musterctl: () => (cluster.startsWith("-") ? undefined : { words: ["k8s", "prune", cluster] }),
     success,
   }));
-  return h("div", { class: "notice warn prune" }, h("p", {}, message), prune);
+  return h("div", { class: "notice warn prune" }, paragraph(message), prune);
 }
 
 /** @param {import("./tasks.js").Cluster} cluster */

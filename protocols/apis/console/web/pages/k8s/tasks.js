@@ -1,4 +1,5 @@
 // The tasks of the sync: their states, and the objects and problems of each.
+import { dimmed, scrollBox } from "../../lib/blocks.js";
 import { badge, card, fill, h } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
@@ -64,14 +65,6 @@ export function taskTable(label) {
 }
 
 /**
- * A long list scrolls, so that it does not push the other tasks out of sight.
- * @param {string} label
- * @param {HTMLElement} list
- */
-const scrolling = (label, list) =>
-  h("div", { class: "scrolling", tabindex: 0, role: "group", "aria-label": label }, list);
-
-/**
  * @param {string} cluster
  * @param {Task} task
  */
@@ -97,15 +90,16 @@ export function detailCard(cluster, task) {
   const [itemLabel, problemLabel] = [t("Synced objects"), t("Problems")];
   const items = table({ label: itemLabel, empty: t("No objects found."), columns: itemColumns });
   const problems = table({ label: problemLabel, empty: "", columns: problemColumns });
-  const [itemLimit, problemLimit] = [h("p", { class: "dim" }), h("p", { class: "dim" })];
+  const [itemLimit, problemLimit] = [dimmed(), dimmed()];
+  // A long list scrolls, so that it does not push the other tasks out of sight.
   const problemPart = h(
     "div",
     { class: "stack tight problems" },
-    scrolling(problemLabel, problems.element),
+    scrollBox("scrolling", problemLabel, problems.element),
     problemLimit,
   );
   return {
-    element: card(title, problemPart, scrolling(itemLabel, items.element), itemLimit),
+    element: card(title, problemPart, scrollBox("scrolling", itemLabel, items.element), itemLimit),
     /** @param {Task} now */
     show(now) {
       problems.show(now.problems);

@@ -1,7 +1,8 @@
 // The actions on keys. Every write names the version that it expects (`cas`).
-import { actionButton } from "../../lib/action.js";
+import { actionButton, destructive, requestButton } from "../../lib/action.js";
 import { call, nullIfMissing } from "../../lib/api.js";
-import { h } from "../../lib/dom.js";
+import { paragraph } from "../../lib/blocks.js";
+import { h, primary } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
@@ -80,7 +81,7 @@ export function createButton(begun) {
       success: t("The key was created."),
       onDone: (_, { key }) => location.assign(keyHref(key)),
     });
-  return actionButton(t("New key"), needFor("PUT", begun), action, { class: "primary" });
+  return actionButton(t("New key"), needFor("PUT", begun), action, primary);
 }
 
 /**
@@ -95,7 +96,7 @@ export const editButton = (key, current) =>
       confirm: t("Save"),
       namespace: spaceOf(key),
       about: [
-        entry.Session && h("p", {}, t("A session holds the lock on this key and will keep it.")),
+        entry.Session && paragraph(t("A session holds the lock on this key and will keep it.")),
         h("div", { class: "filters" }, field(formatField())),
       ],
       label: t("Value"),
@@ -117,10 +118,9 @@ export const deleteButton = (key, current) =>
     const { ModifyIndex: cas, Session } = current();
     return {
       title: t("Delete {name}", { name: key }),
-      confirm: t("Delete"),
+      ...destructive(),
       namespace: spaceOf(key),
-      isDangerous: true,
-      about: Session && h("p", {}, t("A session holds the lock on this key and will lose it.")),
+      about: Session && paragraph(t("A session holds the lock on this key and will lose it.")),
       request: () => ({ method: "DELETE", path: pathOf(key), query: { cas } }),
       success: t("The key was deleted."),
       onDone: () => location.assign(folderHref(folderOf(key))),
@@ -132,19 +132,15 @@ export function deleteFolderButton(folder) {
   /** @type {import("../../lib/api.js").Call} */
   const request = { method: "DELETE", path: pathOf(folder), query: { recurse: true } };
   const need = { ...request, acl: ruleFor(folder, "write-prefix") };
-  return actionButton(t("Delete folder"), need, () => ({
+  return requestButton(t("Delete folder"), need, () => ({
     title: t("Delete {name}", { name: folder }),
     namespace: spaceOf(folder),
-    confirm: t("Delete"),
-    isDangerous: true,
-    about: h(
-      "p",
-      {},
+    ...destructive(),
+    about: paragraph(
       t(
         "All keys in this folder and its subfolders are deleted, including those hidden by the search.",
       ),
     ),
-    request: () => request,
     success: t("The folder was deleted."),
     onDone: () => location.assign(folderHref(folderOf(folder))),
   }));

@@ -1,7 +1,9 @@
 // The keys and folders in a folder.
+import { notice } from "../../lib/blocks.js";
 import { consulTokenBar, lacksToken } from "../../lib/consul.js";
-import { fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
+import { anchor, fill, h, text } from "../../lib/dom.js";
+import { filters, searchField } from "../../lib/form.js";
+import { signalSequence } from "../../lib/page.js";
 import { LongTable } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { createButton, deleteFolderButton } from "./actions.js";
@@ -18,9 +20,8 @@ function columns(folder) {
   const kindOf = (name) => (isFolder(name) ? t("Folder") : configOf(name) ? t("Config") : t("Key"));
   /** @param {string} name */
   const link = (name) =>
-    h(
-      "a",
-      { href: isFolder(name) ? folderHref(name) : keyHref(name) },
+    anchor(
+      isFolder(name) ? folderHref(name) : keyHref(name),
       name === folder ? t("(the folder's own key)") : text(name.slice(folder.length)),
     );
   return [
@@ -49,27 +50,25 @@ export function showFolder(page) {
   const list = new LongTable(page, { label: t("Consul KV"), empty, columns: columns(folder) });
   const canDelete = folder !== "" && isReachable(folder) && !configOf(folder);
   const deletion = h("span", { hidden: true }, canDelete && deleteFolderButton(folder));
-  let until = new AbortController();
+  const nextSignal = signalSequence();
   /** @param {string[]} names */
   const take = (names) => {
     list.show(names);
     deletion.hidden = !canDelete || names.length === 0;
   };
-  /** @type {import("../../lib/form.js").Field} */
-  const search = { name: "search", label: t("Name begins with"), type: "search" };
+  const search = searchField("search", t("Name begins with"));
   const form = filters(page, [search], (values) => {
     const prefix = folder + values.search;
     const isPlain = isReachable(prefix);
     const canCreate = isPlain && (configOf(prefix)?.length ?? 3) === 3;
     page.head(folder ? text(folder) : t("Consul KV"), deletion, canCreate && createButton(prefix));
-    until.abort();
-    until = new AbortController();
+    const signal = nextSignal();
     const isFlat = prefix.slice(reachOf(prefix).length).includes("/");
     page.watch(
       { path: pathOf(reachOf(prefix)), query: { keys: true, separator: isFlat ? null : "/" } },
       (names) => take(isPlain ? names : below(names, prefix)),
       {
-        signal: until.signal,
+        signal,
         onRefusal(why) {
           take([]);
           return why.status === 404;
@@ -82,7 +81,7 @@ export function showFolder(page) {
     page.body,
     folder && trail(folder),
     consulTokenBar(t("Consul ACLs hide the keys that anonymous users cannot read.")),
-    configOf(folder) && h("p", { class: "notice" }, ofConfigs),
+    configOf(folder) && notice(ofConfigs),
     form,
     list.element,
   );

@@ -1,15 +1,16 @@
 // One key: its value and its lock holder.
+import { dimmed, notice, stack, warningNotice } from "../../lib/blocks.js";
 import { consulTokenBar } from "../../lib/consul.js";
-import { button, card, facts, fill, h, text } from "../../lib/dom.js";
+import { anchor, button, card, facts, fill, h, text } from "../../lib/dom.js";
 import { download } from "../../lib/download.js";
-import { href } from "../../lib/page.js";
+import { href, signalSequence } from "../../lib/page.js";
 import { bytes, t } from "../../lib/words.js";
 import { deleteButton, editButton } from "./actions.js";
 import { isEncrypted, isReachable, pathOf, reachOf, trail } from "./names.js";
 import { bytesOf, textOf } from "./values.js";
 
-/** @typedef {import("./actions.js").Entry} Entry */
-/** @typedef {import("../../lib/page.js").Page} Page */
+/** @import { Page } from "../../lib/page.js" */
+/** @import { Entry } from "./actions.js" */
 
 /**
  * Shows the session that holds a lock, or only its ID if the user cannot read
@@ -18,19 +19,19 @@ import { bytesOf, textOf } from "./values.js";
  */
 function lockHolder(page) {
   const element = h("span", {}, t("Not locked"));
-  let [shown, until] = ["", new AbortController()];
+  let shown = "";
+  const nextSignal = signalSequence();
   /** @param {string} id empty if there is none */
   function follow(id) {
     if (id === shown) return;
-    until.abort();
-    [shown, until] = [id, new AbortController()];
+    shown = id;
     fill(element, id || t("Not locked"));
     /** @param {{Name: string, Node: string}[]} found */
     const name = ([one]) => {
-      const link = one && h("a", { href: href("sessions/one", { id }) }, text(one.Name || id));
+      const link = one && anchor(href("sessions/one", { id }), text(one.Name || id));
       fill(element, link ? [link, " · ", text(one.Node)] : id);
     };
-    const how = { signal: until.signal, onRefusal: () => true };
+    const how = { signal: nextSignal(), onRefusal: () => true };
     if (id) page.watch({ path: `/v1/session/info/${id}` }, name, how);
   }
   return { element, follow };
@@ -42,10 +43,9 @@ function lockHolder(page) {
  */
 function valueView(value, isHidden) {
   const shown = textOf(value);
-  if (isHidden) return h("p", { class: "dim" }, t("This value is hidden because it is encrypted."));
-  if (shown === null)
-    return h("p", { class: "dim" }, t("This value is binary. Download it to view it."));
-  if (shown === "") return h("p", { class: "dim" }, t("This value is empty."));
+  if (isHidden) return dimmed(t("This value is hidden because it is encrypted."));
+  if (shown === null) return dimmed(t("This value is binary. Download it to view it."));
+  if (shown === "") return dimmed(t("This value is empty."));
   return h("pre", { dir: "auto", "data-value": true }, shown);
 }
 
@@ -67,7 +67,7 @@ export function showKey(page) {
     canChange && deleteButton(key, current),
   ].map((control) => h("span", { hidden: true }, control));
   const lock = lockHolder(page);
-  const about = h("div", { class: "stack" });
+  const about = stack();
 
   /** @param {Entry | undefined} now */
   function take(now) {
@@ -78,7 +78,7 @@ export function showKey(page) {
     edit.hidden = !entry || isEncrypted(key) || textOf(value) === null;
     deletion.hidden = !entry;
     lock.follow(entry?.Session ?? "");
-    if (!entry) return fill(about, h("p", { class: "notice warn" }, t("This key does not exist.")));
+    if (!entry) return fill(about, warningNotice(t("This key does not exist.")));
     const all = facts([
       [t("Size"), bytes(value.length)],
       [t("Flags"), String(entry.Flags)],
@@ -94,7 +94,7 @@ export function showKey(page) {
     page.body,
     trail(key),
     consulTokenBar(t("Consul ACLs hide the keys that anonymous users cannot read.")),
-    !canChange && h("p", { class: "notice" }, odd),
+    !canChange && notice(odd),
     about,
   );
   page.watch(

@@ -1,6 +1,6 @@
 // Key names and their form in URLs.
-import { h, text } from "../../lib/dom.js";
-import { href } from "../../lib/page.js";
+import { anchor, text } from "../../lib/dom.js";
+import { breadcrumb, href } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { t } from "../../lib/words.js";
 
@@ -63,12 +63,10 @@ export const keyHref = (key) => href("kv/key", { key });
  * @param {string} key
  */
 export const trail = (key) =>
-  h(
-    "nav",
-    { class: "row dim", "aria-label": t("Breadcrumb") },
-    h("a", { href: folderHref("") }, t("Consul KV")),
+  breadcrumb(
+    anchor(folderHref(""), t("Consul KV")),
     [...key.matchAll(/[^/]*\//g)].flatMap(({ 0: name, index }) => [
       "›",
-      h("a", { href: folderHref(key.slice(0, index) + name) }, text(name)),
+      anchor(folderHref(key.slice(0, index) + name), text(name)),
     ]),
   );

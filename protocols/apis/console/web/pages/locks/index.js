@@ -1,10 +1,11 @@
 // The Nacos locks of a namespace.
-import { actionButton } from "../../lib/action.js";
-import { badge, fill, h } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
-import { href } from "../../lib/page.js";
-import { chosenSpace, spaceOptions } from "../../lib/spaces.js";
-import { LongTable } from "../../lib/table.js";
+import { destructive, requestButton } from "../../lib/action.js";
+import { paragraph } from "../../lib/blocks.js";
+import { anchor, badge, fill, h } from "../../lib/dom.js";
+import { filters, localSearch, searchField } from "../../lib/form.js";
+import { href, signalSequence } from "../../lib/page.js";
+import { chosenSpace, spaceField } from "../../lib/spaces.js";
+import { LongTable, actionsColumn } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
 
 /**
@@ -30,13 +31,11 @@ function releaseButton({ namespace, key, owner, fenceToken }) {
   const warning = t("The holder {owner} is not notified, so it may keep working.", {
     owner: owner || "–",
   });
-  return actionButton(t("Unlock"), request, () => ({
+  return requestButton(t("Unlock"), request, () => ({
     title: t("Release the lock {key}", { key }),
-    confirm: t("Unlock"),
-    isDangerous: true,
+    ...destructive(t("Unlock")),
     namespace,
-    about: h("p", {}, warning),
-    request: () => request,
+    about: paragraph(warning),
     success: t("The lock was released."),
   }));
 }
@@ -54,11 +53,7 @@ const columns = () => [
       row.state === "expired" ? badge(t("Expired")) : moment(row.expiresAt).slice(11),
     width: "96px",
   },
-  {
-    title: t("Actions"),
-    cell: (row) => row.state === "locked" && releaseButton(row),
-    width: "92px",
-  },
+  actionsColumn((row) => row.state === "locked" && releaseButton(row), "92px"),
 ];
 
 /** @param {import("../../lib/page.js").Page} page */
@@ -68,28 +63,21 @@ export function show(page) {
   const list = new LongTable(page, { label: t("Locks"), empty, columns: columns() });
   const paging = h("p", { class: "row dim" });
   const first = chosenSpace(page);
-  /** @type {Lock[] | null} */
-  let all = null;
-  let search = "";
+  const results = localSearch(list, (lock) => [lock.key, lock.owner]);
   let shownSpace = "";
-  let until = new AbortController();
-  const draw = () =>
-    all &&
-    list.show(all.filter((one) => `${one.key}\n${one.owner}`.toLowerCase().includes(search)));
+  const nextSignal = signalSequence();
 
   /** @param {string} namespace */
   function follow(namespace) {
     if (shownSpace) page.remember({ after: "" });
     shownSpace = namespace;
-    until.abort();
-    until = new AbortController();
+    const signal = nextSignal();
     const after = page.param("after") || null;
     const link = (/** @type {string} */ label, from = "") =>
-      h("a", { href: href("locks", { namespace, after: from }) }, label);
+      anchor(href("locks", { namespace, after: from }), label);
     const take = (/** @type {Lock[]} */ rows) => {
-      all = rows;
       list.element.hidden = false;
-      draw();
+      results.show(rows);
       const next = rows[rowsMax - 1]?.key;
       fill(
         paging,
@@ -103,22 +91,14 @@ export function show(page) {
     page.watch(
       { path: "/nacos/v3/admin/core/lock/list", query: { namespaceId: namespace, after } },
       take,
-      {
-        signal: until.signal,
-        onRefusal: () => void (list.element.hidden = true),
-      },
+      { signal, onRefusal: () => void (list.element.hidden = true) },
     );
   }
 
-  /** @type {import("../../lib/form.js").Field[]} */
-  const fields = [
-    { name: "namespace", label: t("Namespace"), options: spaceOptions(first), value: first },
-    { name: "search", label: t("Key or holder"), type: "search" },
-  ];
+  const fields = [spaceField(first), searchField("search", t("Key or holder"))];
   const form = filters(page, fields, (entered) => {
-    search = entered.search.trim().toLowerCase();
-    if (entered.namespace === shownSpace) draw();
-    else follow(entered.namespace);
+    results.search(entered.search.trim());
+    if (entered.namespace !== shownSpace) follow(entered.namespace);
   });
   fill(page.body, form, list.element, paging);
 }

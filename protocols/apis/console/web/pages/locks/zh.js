@@ -2,13 +2,10 @@ export default {
   "A page has up to {count} locks. The search covers this page.":
     "每页最多 {count} 个锁，搜索仅限本页。",
   Acquired: "获取时间",
-  Actions: "操作",
   Expired: "已过期",
-  Expires: "过期时间",
   "Fencing token": "Fencing 令牌",
   "First page": "第一页",
   Holder: "持有者",
-  Key: "键",
   "Key or holder": "键或持有者",
   "Next page": "下一页",
   "No Nacos locks found. Consul's locks are listed with its sessions.":

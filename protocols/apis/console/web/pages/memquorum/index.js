@@ -1,16 +1,17 @@
 // MemQuorum's keys and shards.
-import { actionButton, inform, openAction } from "../../lib/action.js";
+import { actionButton, destructive, inform, openAction } from "../../lib/action.js";
 import { call, messageOf } from "../../lib/api.js";
-import { badge, button, card, fill, h, text } from "../../lib/dom.js";
-import { field, filters } from "../../lib/form.js";
-import { href, tabs } from "../../lib/page.js";
+import { inlineRow, notice, paragraph, stack } from "../../lib/blocks.js";
+import { badge, button, card, fill, h, primary, text } from "../../lib/dom.js";
+import { filters, searchField, textViewer } from "../../lib/form.js";
+import { href, signalSequence, tabs } from "../../lib/page.js";
 import { gate } from "../../lib/rights.js";
-import { LongTable, table } from "../../lib/table.js";
+import { LongTable, actionsColumn, table } from "../../lib/table.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
-/** @typedef {import("../../lib/api.js").Call} Call */
+/** @import { Call } from "../../lib/api.js" */
+/** @import { Page } from "../../lib/page.js" */
 /** @typedef {{userId: string, key: string}} Entry */
 
 const api = "/api/v1/memory";
@@ -56,7 +57,7 @@ const setAction = (userId, old) =>
     title: old?.key ?? t("Set a key"),
     confirm: t("Save"),
     where: whereOf(userId),
-    about: h("p", {}, t("MemQuorum keeps no history, so this cannot be undone.")),
+    about: paragraph(t("MemQuorum keeps no history, so this cannot be undone.")),
     fields: old ? [] : [{ name: "key", label: t("Key"), required: true }],
     label: t("Value"),
     base: { content: old?.value ?? "" },
@@ -81,10 +82,9 @@ const setAction = (userId, old) =>
 const deleteButton = (entry) =>
   actionButton(t("Delete"), requestTo("delete", { userId: entry.userId }), () => ({
     title: t("Delete the key {key}", entry),
-    confirm: t("Delete"),
-    isDangerous: true,
+    ...destructive(),
     where: whereOf(entry.userId),
-    about: h("p", {}, t("MemQuorum keeps no history, so this cannot be undone.")),
+    about: paragraph(t("MemQuorum keeps no history, so this cannot be undone.")),
     request: () => requestTo("delete", entry),
     perform,
     success: t("The key was deleted."),
@@ -93,7 +93,7 @@ const deleteButton = (entry) =>
 /** @param {Entry} entry */
 async function openValue(entry) {
   const { userId, key } = entry;
-  const view = h("div", { class: "stack" }, t("Loading…"));
+  const view = stack(t("Loading…"));
   const box = inform(key, view);
   try {
     const { found, value } = await perform(requestTo("get", entry));
@@ -102,8 +102,7 @@ async function openValue(entry) {
       box.close();
       openAction(setAction(userId, { key, value }));
     });
-    const attributes = { readonly: true, rows: 12 };
-    fill(view, field({ name: "value", label: t("Value"), type: "editor", value, attributes }));
+    fill(view, textViewer("value", t("Value"), value, 12));
     box.querySelector(".buttons")?.prepend(gate(edit, requestTo("set", { userId })));
   } catch (error) {
     fill(view, h("p", { class: "notice bad", role: "alert" }, messageOf(error)));
@@ -115,17 +114,14 @@ function keysOf(page) {
   /** @type {import("../../lib/table.js").Column<Entry>[]} */
   const columns = [
     { title: t("Key"), cell: (row) => row.key },
-    {
-      title: t("Actions"),
-      cell: (row) =>
-        h(
-          "span",
-          { class: "row" },
+    actionsColumn(
+      (row) =>
+        inlineRow(
           button(t("View"), () => openValue(row)),
           deleteButton(row),
         ),
-      width: "160px",
-    },
+      "160px",
+    ),
   ];
   const empty = t("This user has no keys that match.");
   const list = new LongTable(page, { label: t("Keys"), empty, columns });
@@ -133,29 +129,19 @@ function keysOf(page) {
   /** @param {string} said  @param {string} tone */
   const instead = (said, tone) => {
     list.element.hidden = true;
-    fill(note, h("p", { class: `notice ${tone}` }, said));
+    fill(note, notice(said, tone));
     return true;
   };
-  /** @type {import("../../lib/form.js").Field[]} */
   const fields = [
     { name: "user", label: t("User ID") },
-    {
-      name: "pattern",
-      label: t("Key pattern"),
-      type: "search",
-      attributes: { placeholder: "cart:*" },
-    },
+    searchField("pattern", t("Key pattern"), "cart:*"),
   ];
-  let until = new AbortController();
+  const nextSignal = signalSequence();
   const form = filters(page, fields, ({ user: userId, pattern }) => {
-    until.abort();
-    until = new AbortController();
+    const signal = nextSignal();
     const need = requestTo("set", { userId });
     const make = () => setAction(userId);
-    page.head(
-      "MemQuorum",
-      userId && actionButton(t("Set a key"), need, make, { class: "primary" }),
-    );
+    page.head("MemQuorum", userId && actionButton(t("Set a key"), need, make, primary));
     // The previous user's rows must not stay while the new ones load.
     instead(
       userId ? t("Loading…") : t("MemQuorum stores keys by user. Enter a user ID to see them."),
@@ -172,7 +158,7 @@ function keysOf(page) {
         list.element.hidden = false;
         list.show(keys.map((key) => ({ userId, key })));
       },
-      { signal: until.signal, onRefusal: (why) => instead(reasonOf(why), "bad") },
+      { signal, onRefusal: (why) => instead(reasonOf(why), "bad") },
     );
   });
   return [form, h("div", {}, note, list.element)];

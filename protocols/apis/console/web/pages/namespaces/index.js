@@ -1,7 +1,7 @@
 // Namespaces, which separate the configs and services of environments or teams.
-import { actionButton } from "../../lib/action.js";
-import { count, t } from "../../lib/words.js";
-import { badge, fill, h, text } from "../../lib/dom.js";
+import { actionButton, destructive } from "../../lib/action.js";
+import { dimmed, inRow, inlineRow, paragraph, warningNotice } from "../../lib/blocks.js";
+import { anchor, badge, fill, primary, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
 import {
   chooseSpace,
@@ -11,10 +11,11 @@ import {
   storedSpace,
   watchSpaces,
 } from "../../lib/spaces.js";
-import { table } from "../../lib/table.js";
+import { actionsColumn, table } from "../../lib/table.js";
+import { count, t } from "../../lib/words.js";
 
-/** @typedef {import("../../lib/action.js").Action} Action */
-/** @typedef {import("../../lib/spaces.js").Namespace} Namespace */
+/** @import { Action } from "../../lib/action.js" */
+/** @import { Namespace } from "../../lib/spaces.js" */
 
 const path = "/nacos/v3/console/core/namespace";
 
@@ -102,22 +103,15 @@ const editing = (space) => ({
 const deleting = ({ namespace: id, configCount }) => ({
   title: t("Delete namespace {id}", { id }),
   namespace: id,
-  confirm: t("Delete"),
-  isDangerous: true,
+  ...destructive(),
   about: [
-    h(
-      "p",
-      {},
+    paragraph(
       t(
         "Its configs and services are not deleted, and clients can still read them. While it has any, it is listed as not created.",
       ),
     ),
     configCount > 0 &&
-      h(
-        "p",
-        { class: "notice warn" },
-        t("Configs in this namespace: {count}", { count: configCount }),
-      ),
+      warningNotice(t("Configs in this namespace: {count}", { count: configCount })),
   ],
   request: () => ({ method: "DELETE", path, query: { namespaceId: id } }),
   musterctl: () => (id.startsWith("-") ? undefined : { words: ["namespace", "remove", id] }),
@@ -130,18 +124,14 @@ const buttonsOf = (space) =>
   space.isCreated === false
     ? actionButton(t("Create"), { method: "POST", path }, () => creating(space))
     : space.namespace !== "public" &&
-      h(
-        "div",
-        { class: "row" },
+      inRow(
         actionButton(t("Edit"), { method: "PUT", path }, () => editing(space)),
         actionButton(t("Delete"), { method: "DELETE", path }, () => deleting(space)),
       );
 
 /** @param {Namespace} space */
 const nameOf = ({ namespace, namespaceShowName, isCreated }) =>
-  h(
-    "span",
-    { class: "row" },
+  inlineRow(
     text(namespaceShowName),
     isProduction(namespace) && productionBadge(),
     isCreated === false && badge(t("Not created"), "warn"),
@@ -157,20 +147,18 @@ export function show(page) {
       { title: t("Name"), cell: nameOf },
       {
         title: t("Namespace ID"),
-        cell: ({ namespace }) => h("a", { href: href("configs", { namespace }) }, text(namespace)),
+        cell: ({ namespace }) => anchor(href("configs", { namespace }), text(namespace)),
       },
       { title: t("Description"), cell: descriptionOf, isMinor: true },
       { title: t("Configs"), cell: (one) => count(one.configCount), width: "84px" },
-      { title: t("Actions"), cell: buttonsOf, width: "22%" },
+      actionsColumn(buttonsOf, "22%"),
     ],
   });
-  const create = actionButton(t("New namespace"), { method: "POST", path }, creating, {
-    class: "primary",
-  });
+  const create = actionButton(t("New namespace"), { method: "POST", path }, creating, primary);
   page.head(t("Namespaces"), create);
   const about = t(
     "Namespaces separate the configs and services of environments or teams. The built-in namespace public cannot be edited or marked as production.",
   );
-  fill(page.body, h("p", { class: "dim" }, about), spaces.element);
+  fill(page.body, dimmed(about), spaces.element);
   watchSpaces(page, spaces.show);
 }

@@ -1,14 +1,15 @@
 // The nodes of Consul's catalog: the list, or one node.
-import { actionButton } from "../../lib/action.js";
+import { destructive, requestButton } from "../../lib/action.js";
+import { dimmed, inlineRow, paragraph, stack, warningNotice } from "../../lib/blocks.js";
 import { consulTokenBar, lacksToken, tagBadges } from "../../lib/consul.js";
-import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
+import { anchor, badge, card, facts, fill, h, text } from "../../lib/dom.js";
+import { checkboxField, filters, searchField } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
-import { LongTable } from "../../lib/table.js";
+import { LongTable, actionsColumn } from "../../lib/table.js";
 import { t, useWords } from "../../lib/words.js";
-import { checkView, statusBadge } from "../services/checks.js";
+import { checkView, severities, statusBadge } from "../services/checks.js";
 import { metadataCard } from "../services/metadata.js";
-import { hrefOf, inRow, keyInNacos } from "../services/parts.js";
+import { hrefOf, keyInNacos } from "../services/parts.js";
 
 /**
  * @typedef {import("../../lib/page.js").Page} Page
@@ -20,7 +21,6 @@ import { hrefOf, inRow, keyInNacos } from "../services/parts.js";
  */
 
 const checksMax = 50;
-const severities = ["critical", "warning", "passing"];
 
 const tokenBar = () =>
   consulTokenBar(t("Consul ACLs hide the nodes that anonymous users cannot read."));
@@ -43,12 +43,10 @@ function deregisterButton(name, label) {
       "The node is listed again if it is a running Muster member, or if Nacos instances have its address.",
     ),
   ];
-  return actionButton(label, { ...request, acl }, () => ({
+  return requestButton(label, { ...request, acl }, () => ({
     title: t("Deregister node {name}", { name }),
-    confirm: t("Deregister"),
-    isDangerous: true,
-    about: about.map((said) => h("p", {}, said)),
-    request: () => request,
+    ...destructive(t("Deregister")),
+    about: about.map((said) => paragraph(said)),
     success: t("The node was deregistered."),
     onDone: () => location.hash.startsWith(href("nodes/one")) && location.assign(href("nodes")),
   }));
@@ -56,7 +54,7 @@ function deregisterButton(name, label) {
 
 /** @param {Pick<Row, "critical" | "warning">} failing */
 const healthOf = ({ critical, warning }) =>
-  inRow(
+  inlineRow(
     critical > 0 && badge(t("{count} critical", { count: critical }), "bad"),
     warning > 0 && badge(t("{count} warning", { count: warning }), "warn"),
     critical + warning === 0 && badge(t("None failing"), "good"),
@@ -66,15 +64,13 @@ const healthOf = ({ critical, warning }) =>
 const nodeColumns = () => [
   {
     title: t("Name"),
-    cell: ({ name }) => h("a", { href: href("nodes/one", { name }) }, text(name)),
+    cell: ({ name }) => anchor(href("nodes/one", { name }), text(name)),
     sortBy: (row) => row.name,
   },
   { title: t("Address"), cell: (row) => row.address, sortBy: (row) => row.address, isMinor: true },
   { title: t("Checks"), cell: healthOf, width: "190px" },
   {
-    title: t("Actions"),
-    cell: (row) => deregisterButton(row.name, t("Deregister")),
-    width: "120px",
+    ...actionsColumn((row) => deregisterButton(row.name, t("Deregister")), "120px"),
     isMinor: true,
   },
 ];
@@ -114,10 +110,9 @@ function showAll(page) {
     const [hosts, ...checks] = data;
     if (data.every(Boolean)) list.show(rowsOf(hosts, checks.flat()).filter(fits));
   }
-  /** @type {import("../../lib/form.js").Field[]} */
   const fields = [
-    { name: "search", label: t("Name or address"), type: "search" },
-    { name: "failing", label: t("Only with failing checks"), type: "checkbox" },
+    searchField("search", t("Name or address")),
+    checkboxField("failing", t("Only with failing checks")),
   ];
   const form = filters(page, fields, ({ search, failing }) => {
     fits = (row) =>
@@ -148,7 +143,7 @@ function serviceLink({ Service: name, Port, Kind }) {
   const target = isShared
     ? hrefOf("service", keyInNacos(name))
     : href("services/catalog", { name });
-  return h("a", { href: target }, text(name));
+  return anchor(target, text(name));
 }
 
 /** @returns {import("../../lib/table.js").Column<Service & {status: string}>[]} */
@@ -178,11 +173,9 @@ const checksCard = (checks) =>
   card(
     t("Checks"),
     checks.slice(0, checksMax).map(checkView),
-    checks.length === 0 && h("p", { class: "dim" }, t("This node has no health checks.")),
+    checks.length === 0 && dimmed(t("This node has no health checks.")),
     checks.length > checksMax &&
-      h(
-        "p",
-        { class: "dim" },
+      dimmed(
         t("Showing {shown} of {total} checks, the failing ones first.", {
           shown: checksMax,
           total: checks.length,
@@ -197,7 +190,7 @@ function showOne(page) {
   const list = new LongTable(page, { label: t("Services"), empty, columns: serviceColumns() });
   const services = h("div", { hidden: true }, card(t("Services"), list.element));
   const tools = h("span", { hidden: true }, deregisterButton(name, t("Deregister node")));
-  const [about, rest] = [h("div"), h("div", { class: "stack" })];
+  const [about, rest] = [h("div"), stack()];
   /** @param {Host & {Services: Service[], Checks: Check[]}} host */
   function take(host) {
     const rank = (/** @type {Check} */ check) => severities.indexOf(check.Status);
@@ -218,7 +211,7 @@ function showOne(page) {
     fill(rest, checksCard(checks), metadataCard(host.Meta ?? {}));
   }
   page.head(text(name), tools);
-  const back = h("p", {}, h("a", { href: href("nodes") }, t("Consul nodes")));
+  const back = paragraph(anchor(href("nodes"), t("Consul nodes")));
   fill(page.body, back, tokenBar(), about, services, rest);
   page.watch({ path: `/v1/internal/ui/node/${encodeURIComponent(name)}` }, take, {
     onRefusal({ status }) {
@@ -227,7 +220,7 @@ function showOne(page) {
       );
       tools.hidden = services.hidden = true;
       fill(rest);
-      fill(about, status === 404 && h("p", { class: "notice warn" }, gone));
+      fill(about, status === 404 && warningNotice(gone));
       return status === 404;
     },
   });

@@ -1,7 +1,4 @@
 export default {
-  Actions: "操作",
-  Address: "地址",
-  Checks: "健康检查",
   "Consul ACLs hide the nodes that anonymous users cannot read.":
     "Consul ACL 会隐藏匿名用户无权读取的节点。",
   Deregister: "注销",
@@ -9,16 +6,12 @@ export default {
   "Deregister node {name}": "注销节点 {name}",
   "Its Consul services and checks are removed, and its sessions end.":
     "其 Consul 服务和健康检查将被删除，会话将结束。",
-  Name: "名称",
   "Name or address": "名称或地址",
   "No nodes are visible without a Consul token.": "未提供 Consul 令牌，没有可见的节点。",
-  "No nodes found.": "没有符合条件的节点。",
   "None failing": "没有异常",
   "Only with failing checks": "仅含异常检查的节点",
   "Showing {shown} of {total} checks, the failing ones first.":
     "共 {total} 项检查，显示 {shown} 项，异常的在前。",
-  State: "状态",
-  Tags: "标签",
   "The node is listed again if it is a running Muster member, or if Nacos instances have its address.":
     "如果它是运行中的 Muster 成员，或有 Nacos 实例使用其地址，该节点仍会出现在列表中。",
   "The node was deregistered.": "节点已注销。",

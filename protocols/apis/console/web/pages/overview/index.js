@@ -1,5 +1,6 @@
 // The cluster at a glance.
-import { badge, fill, h, text } from "../../lib/dom.js";
+import { inlineRow } from "../../lib/blocks.js";
+import { anchor, badge, fill, h, text, whenChanged } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
 import { gate, may } from "../../lib/rights.js";
 import { spaceLabel } from "../../lib/spaces.js";
@@ -12,8 +13,7 @@ import { chart, spanMs } from "./chart.js";
 import { problemsOf, withUnshared } from "./status.js";
 import { unhealthyHref, unhealthyLocator } from "./unhealthy.js";
 
-/** @typedef {import("./status.js").Status} Status */
-/** @typedef {import("./status.js").Figure} Figure */
+/** @import { Figure, Status } from "./status.js" */
 /** @typedef {{at: number, figures: import("./status.js").Figures[]}} Sample */
 
 /**
@@ -98,9 +98,7 @@ function nodeTable() {
       title: t("Node"),
       width: "clamp(170px, 22vw, 320px)",
       cell: (row) =>
-        h(
-          "span",
-          { class: "row" },
+        inlineRow(
           text(row.address),
           row.isLeader && badge(t("leader"), "good"),
           row.isSelf && badge(t("this node")),
@@ -123,7 +121,7 @@ function nodeTable() {
  */
 function areaLink(name, label) {
   const need = areas().find((area) => area.name === name)?.need;
-  const link = h("a", { href: href(name) }, label);
+  const link = anchor(href(name), label);
   return need ? gate(link, need) : link;
 }
 
@@ -176,9 +174,8 @@ function tiles() {
 function problemLine({ tone, text: message, cause }, unhealthyIn) {
   /** @param {string} [id] */
   const services = (id) =>
-    h(
-      "a",
-      { href: unhealthyHref(id) },
+    anchor(
+      unhealthyHref(id),
       id ? t("Show in {namespace}", { namespace: spaceLabel(id) }) : t("Show the services"),
     );
   return h(
@@ -205,7 +202,7 @@ function exposureLine(page) {
     fill(
       line,
       h("span", {}, t("Security mode: {mode}. Exposure warnings: {count}.", values)),
-      h("a", { href: href("exposure") }, t("Show the exposure report")),
+      anchor(href("exposure"), t("Show the exposure report")),
     ).hidden = false;
   };
   may(call).then((allowed) => allowed && !page.signal.aborted && page.watch(call, show));
@@ -233,7 +230,10 @@ export function show(page) {
   /** @type {import("../services/unshared.js").Unshared[]} */
   let unshared = [];
   let catalogError = "";
-  let shown = "";
+  const showProblems = whenChanged(
+    (/** @type {[import("./status.js").Problem[], string[]]} */ [found, unhealthyIn]) =>
+      fill(problems, ...found.map((problem) => problemLine(problem, unhealthyIn))),
+  );
   const draw = () => {
     const isFailing = unshared.some(({ Warning, Critical }) => Warning + Critical > 0);
     const unhealthyIn = isFailing ? [...new Set([...located, "public"])] : located;
@@ -242,15 +242,7 @@ export function show(page) {
     const found = problemsOf(whole, failingShare());
     if (catalogError) found.push({ tone: "warn", text: `Consul: ${catalogError}` });
     if (found.length === 0) found.push({ tone: "good", text: t("No problems detected.") });
-    // Skip identical updates, which a screen reader would announce every
-    // second.
-    const wanted = JSON.stringify([found, unhealthyIn]);
-    if (wanted === shown) return;
-    shown = wanted;
-    fill(
-      problems,
-      found.map((one) => problemLine(one, unhealthyIn)),
-    );
+    showProblems([found, unhealthyIn]);
   };
   const locate = unhealthyLocator(page.signal, (found) => {
     located = found;

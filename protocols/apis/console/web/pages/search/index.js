@@ -1,5 +1,6 @@
 // The results below the header's search box. It follows the ARIA combobox
 // pattern: the focus stays in the box while the arrow keys select a result.
+import { paragraph } from "../../lib/blocks.js";
 import { debounce, fill, h, text } from "../../lib/dom.js";
 import { spaceTag } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
@@ -36,7 +37,7 @@ class Results {
 
   restart() {
     this.#reset(this.#input.value.trim() !== "" && this.#input === document.activeElement);
-    fill(this.#status, h("p", {}, t("Searching…")));
+    fill(this.#status, paragraph(t("Searching…")));
     this.#searchSoon();
   }
 
@@ -59,7 +60,7 @@ class Results {
     if (sections.length === 0) notes.unshift(t("Nothing was found."));
     fill(
       this.#status,
-      notes.map((note) => h("p", {}, note)),
+      notes.map((note) => paragraph(note)),
     );
   }
 

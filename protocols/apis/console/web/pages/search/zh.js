@@ -2,7 +2,6 @@ export default {
   "All matches in {place}": "{place} 中的全部结果",
   "Consul keys with this prefix": "以此为前缀的 Consul 键",
   "Search results": "搜索结果",
-  "Searching…": "搜索中…",
   "Without a Consul token, ACLs may hide keys.": "未提供 Consul 令牌时，ACL 可能会隐藏部分键。",
   "Nothing was found.": "没有匹配项。",
   "all namespaces": "所有命名空间",

@@ -1,7 +1,8 @@
 // The actions on services and instances.
-import { actionButton } from "../../lib/action.js";
+import { actionButton, destructive, requestButton } from "../../lib/action.js";
 import { call, nullIfMissing } from "../../lib/api.js";
-import { h } from "../../lib/dom.js";
+import { paragraph } from "../../lib/blocks.js";
+import { primary } from "../../lib/dom.js";
 import { textAction } from "../../lib/text_action.js";
 import { t } from "../../lib/words.js";
 import { editable, metadataEditor, readMetadata } from "./metadata.js";
@@ -16,12 +17,10 @@ import {
   serviceRequest,
 } from "./parts.js";
 
-/** @typedef {import("../../lib/api.js").Call} Call */
-/** @typedef {import("../../lib/action.js").Action} Action */
-/** @typedef {import("../../lib/form.js").Field} Field */
-/** @typedef {import("./parts.js").Key} Key */
-/** @typedef {import("./parts.js").Instance} Instance */
-/** @typedef {import("./parts.js").Definition} Definition */
+/** @import { Action } from "../../lib/action.js" */
+/** @import { Call } from "../../lib/api.js" */
+/** @import { Field } from "../../lib/form.js" */
+/** @import { Definition, Instance, Key } from "./parts.js" */
 
 /** @param {Key} key */
 export const scopeOf = (key) => ({
@@ -43,17 +42,22 @@ export const overwriteGuard = (label, known) => (/** @type {unknown} */ current)
   );
 };
 
+/** @type {(name: string, label: string, value: number, max: number) => Field} */
+const numberField = (name, label, value, max) => ({
+  name,
+  label,
+  type: "number",
+  value: String(value),
+  required: true,
+  attributes: { min: 0, max, step: "any" },
+});
+
 /**
  * @param {number} threshold
  * @returns {Field}
  */
 const thresholdField = (threshold) => ({
-  name: "protectThreshold",
-  label: t("Protect threshold"),
-  type: "number",
-  value: String(threshold),
-  required: true,
-  attributes: { min: 0, max: 1, step: "any" },
+  ...numberField("protectThreshold", t("Protect threshold"), threshold, 1),
   hint: t(
     "0 to 1. If the share of healthy instances is at or below this value, clients receive all instances.",
   ),
@@ -111,7 +115,7 @@ export function createButton(begun) {
     onDone: (_, entered) => location.assign(hrefOf("service", keyIn(entered))),
   });
   const form = { ...begun, groupName, serviceName: begun.serviceName || "*" };
-  return actionButton(t("New service"), { ...target, form }, action, { class: "primary" });
+  return actionButton(t("New service"), { ...target, form }, action, primary);
 }
 
 /**
@@ -156,17 +160,13 @@ export function editServiceButton(key, current) {
 export function deleteServiceButton(key, isInList) {
   /** @type {Call} */
   const request = { method: "DELETE", path: `${api}/service`, query: key };
-  return actionButton(isInList ? t("Delete") : t("Delete service"), request, () => ({
+  return requestButton(isInList ? t("Delete") : t("Delete service"), request, () => ({
     title: t("Delete {name}", { name: key.serviceName }),
     ...scopeOf(key),
-    confirm: t("Delete"),
-    isDangerous: true,
-    about: h(
-      "p",
-      {},
+    ...destructive(),
+    about: paragraph(
       t("Its protect threshold, metadata and health check settings are also deleted."),
     ),
-    request: () => request,
     success: t("The service was deleted."),
     onDone: () => isInList || location.assign(listHref(key)),
   }));
@@ -249,16 +249,7 @@ export const editInstanceButton = (key, current) =>
       ...scopeOf(key),
       ...metadataEditor(),
       confirm: t("Save"),
-      fields: [
-        {
-          name: "weight",
-          label: t("Weight"),
-          type: "number",
-          value: String(opened.weight),
-          required: true,
-          attributes: { min: 0, max: 10000, step: "any" },
-        },
-      ],
+      fields: [numberField("weight", t("Weight"), opened.weight, 10000)],
       base: opened,
       load: () =>
         call(instanceRequest(key, opened.clusterName, addressOf(opened))).then(
@@ -292,7 +283,7 @@ export function trafficButton(key, current, enables) {
       title: `${label}: ${addressOf(instance)}`,
       ...scopeOf(key),
       confirm: label,
-      about: h("p", {}, about),
+      about: paragraph(about),
       request: () => patchRequest(key, instance, changes),
       musterctl: () => patchCommand(key, instance, changes),
       success: t("The instance was changed."),
@@ -323,9 +314,8 @@ export function removeButton(key, current) {
     return {
       title: t("Remove {address}", { address: addressOf(one) }),
       ...scopeOf(key),
-      confirm: t("Remove"),
-      isDangerous: true,
-      about: h("p", {}, about),
+      ...destructive(t("Remove")),
+      about: paragraph(about),
       request: () => ({ ...need, query: { ...placeOf(key, one), ephemeral } }),
       success: t("The instance was removed."),
       onDone: () => location.assign(hrefOf("service", key)),

@@ -1,28 +1,27 @@
 // Consul services whose instances Nacos does not list, such as those without a
 // port.
 import { inform } from "../../lib/action.js";
+import { dimmed, inlineRow } from "../../lib/blocks.js";
 import { consulTokenBar, lacksToken, tagBadges } from "../../lib/consul.js";
-import { button, fill, h, text } from "../../lib/dom.js";
+import { anchor, button, fill, h, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
-import { LongTable } from "../../lib/table.js";
+import { LongTable, actionsColumn } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
-import { entryView, statusBadge } from "./checks.js";
+import { entryView, severities, statusBadge } from "./checks.js";
 import { metadataCard } from "./metadata.js";
-import { healthBadges, inRow, keyInNacos, trail } from "./parts.js";
+import { healthBadges, keyInNacos, trail } from "./parts.js";
 import { watchUnshared } from "./unshared.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
-/** @typedef {import("./unshared.js").Unshared} Unshared */
-/** @typedef {import("./checks.js").Entry} Entry */
-
-const severities = ["critical", "warning", "passing"];
+/** @import { Page } from "../../lib/page.js" */
+/** @import { Entry } from "./checks.js" */
+/** @import { Unshared } from "./unshared.js" */
 
 const tokenBar = () =>
   consulTokenBar(t("Without a Consul token, services that only Consul lists can be missing."));
 
 /** @param {Unshared} service */
 const healthOf = ({ Total: ipCount, Critical, Warning: warningCount }) =>
-  inRow(healthBadges({ ipCount, availableCount: ipCount - Critical, warningCount }));
+  inlineRow(healthBadges({ ipCount, availableCount: ipCount - Critical, warningCount }));
 
 /**
  * Lists them, the failing ones first. It takes no room if there are none.
@@ -37,7 +36,7 @@ export function unsharedSection(page) {
     columns: [
       {
         title: label,
-        cell: ({ Name: name }) => h("a", { href: href("services/catalog", { name }) }, text(name)),
+        cell: ({ Name: name }) => anchor(href("services/catalog", { name }), text(name)),
       },
       { title: t("Healthy"), cell: healthOf, width: "50%" },
     ],
@@ -93,14 +92,13 @@ const instanceColumns = () => [
   },
   { title: t("Port"), cell: ({ Service }) => Service.Port || "–", width: "80px", isMinor: true },
   { title: t("Tags"), cell: ({ Service }) => tagBadges(Service.Tags), isMinor: true },
-  {
-    title: t("Actions"),
-    cell: (entry) =>
+  actionsColumn(
+    (entry) =>
       button(t("Checks"), () =>
         inform(entry.Service.ID, entryView(entry), metadataCard(entry.Service.Meta ?? {})),
       ),
-    width: "110px",
-  },
+    "110px",
+  ),
 ];
 
 /**
@@ -119,13 +117,7 @@ export function showCatalogService(page) {
   );
   const rank = (/** @type {Entry} */ entry) => severities.indexOf(statusOf(entry));
   page.head(text(name));
-  fill(
-    page.body,
-    trail(keyInNacos(name), false),
-    tokenBar(),
-    h("p", { class: "dim" }, about),
-    list.element,
-  );
+  fill(page.body, trail(keyInNacos(name), false), tokenBar(), dimmed(about), list.element);
   page.watch(
     { path: `/v1/health/service/${encodeURIComponent(name)}` },
     (/** @type {Entry[]} */ entries) => {

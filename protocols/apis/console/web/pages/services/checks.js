@@ -1,19 +1,20 @@
 // The reason for an instance's health: Nacos' last probe, or Consul's checks
 // with their output.
+import { dimmed, inlineRow, notice, stack } from "../../lib/blocks.js";
 import { consulTokenBar } from "../../lib/consul.js";
-import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
+import { anchor, badge, card, facts, fill, h, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { moment, t } from "../../lib/words.js";
-import { api, inRow, placeOf } from "./parts.js";
+import { api, placeOf } from "./parts.js";
 
-/** @typedef {import("./parts.js").Instance} Instance */
-/** @typedef {import("../../lib/dom.js").Child} Child */
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { Instance } from "./parts.js" */
 /** @typedef {{time: number, type: string, port: number, passed: boolean, cause: string, number: number}} Probe */
 /** @typedef {{Name: string, CheckID: string, Status: string, Type: string, Interval: string, Notes: string, Output: string, Node: string, ServiceID: string}} Check */
 
-/** @param {string} message */
-const note = (message) => h("p", { class: "dim" }, message);
+/** Consul's statuses, the worst first. */
+export const severities = ["critical", "warning", "passing"];
 
 /** @param {Probe} probe */
 function causeOf(probe) {
@@ -42,11 +43,13 @@ function causeOf(probe) {
  */
 function probeView({ checker, last, silentMembers }) {
   if (checker === "NONE")
-    return note(t("This instance is not probed. Its health is set manually."));
+    return dimmed(t("This instance is not probed. Its health is set manually."));
   if (!last && silentMembers.length > 0)
-    return note(t("No result: {members} did not respond.", { members: silentMembers.join(", ") }));
+    return dimmed(
+      t("No result: {members} did not respond.", { members: silentMembers.join(", ") }),
+    );
   if (!last)
-    return note(
+    return dimmed(
       t(
         "No probe has completed yet. Health checks may be disabled, or this address may not be allowed.",
       ),
@@ -58,7 +61,7 @@ function probeView({ checker, last, silentMembers }) {
       [t("Port"), String(last.port)],
       [t("Time"), moment(last.time)],
     ]),
-    !last.passed && h("p", { class: "notice bad" }, causeOf(last)),
+    !last.passed && notice(causeOf(last), "bad"),
   ];
 }
 
@@ -77,9 +80,9 @@ export function checkView(check) {
   return h(
     "div",
     { class: "stack tight" },
-    inRow(status, h("h3", {}, text(check.Name || check.CheckID)), how),
-    check.Notes && h("p", { class: "dim" }, text(check.Notes)),
-    check.Output ? h("pre", { dir: "auto" }, check.Output) : note(t("No output.")),
+    inlineRow(status, h("h3", {}, text(check.Name || check.CheckID)), how),
+    check.Notes && dimmed(text(check.Notes)),
+    check.Output ? h("pre", { dir: "auto" }, check.Output) : dimmed(t("No output.")),
   );
 }
 
@@ -92,8 +95,10 @@ export function checkView(check) {
 
 /** @param {Entry} entry */
 export const entryView = ({ Node: { Node: name }, Checks }) => [
-  facts([[t("Node"), h("a", { href: href("nodes/one", { name }) }, text(name))]]),
-  ...(Checks.length > 0 ? Checks.map(checkView) : [note(t("This instance has no health checks."))]),
+  facts([[t("Node"), anchor(href("nodes/one", { name }), text(name))]]),
+  ...(Checks.length > 0
+    ? Checks.map(checkView)
+    : [dimmed(t("This instance has no health checks."))]),
 ];
 
 /**
@@ -118,6 +123,24 @@ const filterFor = (id) =>
     .map(([node, service]) => `(Node.Node == ${node} and Service.ID == ${service})`)
     .join(" or ");
 
+/** @param {Instance} instance */
+function whyNoChecks({ kind }) {
+  if (kind === "beats")
+    return t("This instance is not probed. It is healthy as long as it sends heartbeats.");
+  if (kind === "connection")
+    return t("This instance is not probed. It stays registered as long as its SDK is connected.");
+  if (kind === "synced")
+    return t(
+      "This instance is not probed. It is healthy while Kubernetes reports it as ready, and only Kubernetes can remove it.",
+    );
+  return (
+    !session.consul &&
+    t(
+      "This instance has Consul health checks, but the console on this node does not show Consul data.",
+    )
+  );
+}
+
 /** @param {Instance} one */
 function whyUnlisted(one) {
   if (!one.enabled) return t("Consul does not list an instance that was taken offline.");
@@ -134,49 +157,24 @@ function whyUnlisted(one) {
  * @param {AbortSignal} signal ends the watch
  */
 export function checksCard(page, key, one, signal) {
-  const body = h("div", { class: "stack" }, note(t("Loading…")));
+  const body = stack(dimmed(t("Loading…")));
   /** @param {import("../../lib/api.js").Refusal} why */
   const onRefusal = (why) => {
     const lacksRight = why.status === 403 && one.door === "consul";
     const needed = t("To see its checks, your account needs read permission on consul/health.");
-    fill(body, note(lacksRight ? needed : why.message));
+    fill(body, dimmed(lacksRight ? needed : why.message));
     return true;
   };
+  const reason = whyNoChecks(one);
   if (one.kind === "persistent") {
     const probe = { path: `${api}/instance/probe`, query: placeOf(key, one) };
     page.watch(probe, (said) => fill(body, probeView(said)), { signal, onRefusal });
-  } else if (one.kind === "beats") {
-    fill(
-      body,
-      note(t("This instance is not probed. It is healthy as long as it sends heartbeats.")),
-    );
-  } else if (one.kind === "connection") {
-    fill(
-      body,
-      note(t("This instance is not probed. It stays registered as long as its SDK is connected.")),
-    );
-  } else if (one.kind === "synced") {
-    fill(
-      body,
-      note(
-        t(
-          "This instance is not probed. It is healthy while Kubernetes reports it as ready, and only Kubernetes can remove it.",
-        ),
-      ),
-    );
-  } else if (!session.consul) {
-    fill(
-      body,
-      note(
-        t(
-          "This instance has Consul health checks, but the console on this node does not show Consul data.",
-        ),
-      ),
-    );
+  } else if (reason) {
+    fill(body, dimmed(reason));
   } else {
     const path = `/v1/health/service/${encodeURIComponent(one.consulService ?? "")}`;
     /** @param {Entry[]} found */
-    const onData = ([entry]) => fill(body, entry ? entryView(entry) : note(whyUnlisted(one)));
+    const onData = ([entry]) => fill(body, entry ? entryView(entry) : dimmed(whyUnlisted(one)));
     page.watch({ path, query: { filter: filterFor(one.clientId) } }, onData, { signal, onRefusal });
   }
   return card(t("Checks"), one.door === "consul" && consulTokenBar(), body);

@@ -1,14 +1,15 @@
 // The clusters of a service, and how their persistent instances are probed.
 import { actionButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
+import { paragraph, stack } from "../../lib/blocks.js";
 import { card, fill, h } from "../../lib/dom.js";
 import { field } from "../../lib/form.js";
-import { table } from "../../lib/table.js";
+import { actionsColumn, table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { overwriteGuard, scopeOf } from "./actions.js";
 import { api, serviceRequest } from "./parts.js";
 
-/** @typedef {import("./parts.js").Key} Key */
+/** @import { Key } from "./parts.js" */
 /**
  * @typedef {object} Cluster
  * @property {string} clusterName
@@ -97,9 +98,7 @@ function editChecker(key, cluster) {
   const groups = new Map(
     Object.entries(checkerFields()).map(([type, fields]) => [
       type,
-      h(
-        "div",
-        { class: "stack" },
+      stack(
         fields.map((input) =>
           field({ ...input, value: stored[input.name]?.toString() ?? input.value }),
         ),
@@ -112,7 +111,7 @@ function editChecker(key, cluster) {
     title: t("Health checker of {name}", { name }),
     ...scopeOf(key),
     confirm: t("Save"),
-    about: h("p", {}, t("It probes only the persistent instances of this cluster.")),
+    about: paragraph(t("It probes only the persistent instances of this cluster.")),
     fields: [
       {
         name: "type",
@@ -157,12 +156,11 @@ export function clusterCard(key) {
       cell: (cluster) => portOf(cluster) || t("The instance's port"),
       isMinor: true,
     },
-    {
-      title: t("Actions"),
-      cell: (cluster) =>
+    actionsColumn(
+      (cluster) =>
         actionButton(t("Edit checker"), { ...target, form: key }, () => editChecker(key, cluster)),
-      width: "140px",
-    },
+      "140px",
+    ),
   ];
   const label = t("Health checkers for persistent instances");
   const list = table({ label, empty: "", columns });

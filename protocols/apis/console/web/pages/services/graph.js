@@ -1,6 +1,8 @@
 // Which services subscribe to which: a picture, and the same as a table.
-import { badge, fill, h, svg, text } from "../../lib/dom.js";
-import { field } from "../../lib/form.js";
+import { scrollBox } from "../../lib/blocks.js";
+import { anchor, badge, fill, h, svg, text } from "../../lib/dom.js";
+import { field, searchField } from "../../lib/form.js";
+import { signalSequence } from "../../lib/page.js";
 import { LongTable } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
 import { box, layOut } from "./graph_layout.js";
@@ -122,12 +124,7 @@ const idAt = (target) =>
  * @param {HTMLSelectElement} choice
  */
 function canvasFor(choice) {
-  const element = h("div", {
-    class: "dependencies",
-    role: "group",
-    tabindex: 0,
-    "aria-label": t("Dependency graph"),
-  });
+  const element = scrollBox("dependencies", t("Dependency graph"));
   /** @type {ReturnType<typeof picture> | null} */
   let drawn = null;
   let active = "";
@@ -157,7 +154,7 @@ function columns() {
   /** @type {(side: "from" | "to") => (edge: Edge) => Node} */
   const name = (side) => (edge) => {
     const [href, label] = [linkOf(edge[side], edge.namespaceId), text(labelOf(edge[side]))];
-    return href ? h("a", { href }, label) : label;
+    return href ? anchor(href, label) : label;
   };
   /** @param {Party} one */
   const state = (one) => badge(stateOf(one), one.groupName ? toneOf(one) : "plain");
@@ -222,12 +219,10 @@ export function showGraph(page) {
     list.show(edges);
   };
   const onRefusal = () => void (figure.hidden = cap.hidden = list.element.hidden = true);
-  let until = new AbortController();
-  /** @type {import("../../lib/form.js").Field} */
-  const filter = { name: "search", label: t("Name"), type: "search" };
+  const nextSignal = signalSequence();
+  const filter = searchField("search", t("Name"));
   const form = spaceFilters(page, [filter], ({ namespace: namespaceId, search }) => {
-    until.abort();
-    until = new AbortController();
+    const signal = nextSignal();
     /** @param {{subscriptions: Edge[], totalCount: number}} data */
     const take = ({ subscriptions, totalCount }) =>
       draw(
@@ -235,7 +230,7 @@ export function showGraph(page) {
         totalCount,
       );
     const request = { path: `${api}/service/subscriptions`, query: { namespaceId, search } };
-    page.watch(request, take, { signal: until.signal, onRefusal });
+    page.watch(request, take, { signal, onRefusal });
   });
   // It is not a filter, so it must not reload the data.
   choice.addEventListener("input", (event) => event.stopPropagation());

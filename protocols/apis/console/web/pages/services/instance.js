@@ -1,12 +1,14 @@
 // One instance: its state, the reason for it, and its metadata.
+import { warningNotice } from "../../lib/blocks.js";
 import { facts, fill, h, text } from "../../lib/dom.js";
+import { signalSequence } from "../../lib/page.js";
 import { t } from "../../lib/words.js";
 import { editInstanceButton, isRemovable, removeButton, trafficButton } from "./actions.js";
 import { checksCard } from "./checks.js";
 import { metadataCard } from "./metadata.js";
 import { doorBadges, instanceRequest, keyOf, kindOf, stateBadges, trail } from "./parts.js";
 
-/** @typedef {import("./parts.js").Instance} Instance */
+/** @import { Instance } from "./parts.js" */
 
 /** @param {Instance} one */
 function summary(one) {
@@ -42,7 +44,8 @@ export function showInstance(page) {
     removeButton(key, current),
   ].map((button) => h("span", { hidden: true }, button));
   const [about, checks, metadata] = [h("div"), h("div"), h("div")];
-  let checked = { of: "", until: new AbortController() };
+  let checked = "";
+  const nextSignal = signalSequence();
 
   /** @param {Instance | undefined} now */
   function take(now) {
@@ -51,16 +54,13 @@ export function showInstance(page) {
     disable.hidden = one?.enabled !== true;
     enable.hidden = one?.enabled !== false || one.inMaintenance === true;
     remove.hidden = !one || !isRemovable(one);
-    fill(
-      about,
-      one ? summary(one) : h("p", { class: "notice warn" }, t("This instance does not exist.")),
-    );
+    fill(about, one ? summary(one) : warningNotice(t("This instance does not exist.")));
     fill(metadata, one && metadataCard(one.metadata));
     const of = one ? `${one.kind} ${one.clientId} ${one.enabled} ${one.weight === 0}` : "";
-    if (of === checked.of) return;
-    checked.until.abort();
-    checked = { of, until: new AbortController() };
-    fill(checks, one && checksCard(page, key, one, checked.until.signal));
+    if (of === checked) return;
+    checked = of;
+    const signal = nextSignal();
+    fill(checks, one && checksCard(page, key, one, signal));
   }
 
   page.head(text(address), edit, disable, enable, remove);

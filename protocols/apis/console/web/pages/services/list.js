@@ -1,21 +1,15 @@
 // The services of a namespace.
-import { badge, fill, h, text } from "../../lib/dom.js";
-import { LongTable } from "../../lib/table.js";
+import { inlineRow } from "../../lib/blocks.js";
+import { anchor, badge, fill, h, text } from "../../lib/dom.js";
+import { searchField } from "../../lib/form.js";
+import { LongTable, actionsColumn, pagedRequest } from "../../lib/table.js";
+import { fitsAnyCase } from "../../lib/wildcards.js";
 import { count, t } from "../../lib/words.js";
 import { createButton, deleteServiceButton } from "./actions.js";
 import { unsharedSection } from "./catalog.js";
-import {
-  api,
-  doorBadges,
-  healthBadges,
-  hrefOf,
-  inRow,
-  keyInNacos,
-  spaceFilters,
-  views,
-} from "./parts.js";
+import { api, doorBadges, healthBadges, hrefOf, keyInNacos, spaceFilters, views } from "./parts.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
+/** @import { Page } from "../../lib/page.js" */
 /** @typedef {import("./parts.js").Summary & {namespaceId: string}} Row */
 
 /** @param {Row} row */
@@ -25,7 +19,7 @@ const keyOf = ({ namespaceId, groupName, name }) => ({ namespaceId, groupName, s
 const columns = () => [
   {
     title: t("Name"),
-    cell: (row) => h("a", { href: hrefOf("service", keyOf(row)) }, text(row.name)),
+    cell: (row) => anchor(hrefOf("service", keyOf(row)), text(row.name)),
     sortBy: (row) => row.name,
   },
   {
@@ -39,7 +33,7 @@ const columns = () => [
   {
     title: t("Healthy"),
     cell: (row) =>
-      inRow(
+      inlineRow(
         healthBadges(row),
         row.triggerFlag === "true" && h("span", { class: "minor" }, badge(t("Protected"), "warn")),
       ),
@@ -50,34 +44,24 @@ const columns = () => [
   },
   { title: t("Source"), cell: (row) => doorBadges(row.doors), width: "clamp(132px, 12vw, 196px)" },
   {
-    title: t("Actions"),
-    cell: (row) =>
-      inRow(
-        h("a", { href: hrefOf("subscribers", keyOf(row)) }, t("Subscribers")),
-        // The server deletes only services without instances.
-        row.ipCount === 0 && deleteServiceButton(keyOf(row), true),
-      ),
-    width: "184px",
+    ...actionsColumn(
+      (row) =>
+        inlineRow(
+          anchor(hrefOf("subscribers", keyOf(row)), t("Subscribers")),
+          // The server deletes only services without instances.
+          row.ipCount === 0 && deleteServiceButton(keyOf(row), true),
+        ),
+      "184px",
+    ),
     isMinor: true,
   },
 ];
 
 /**
  * Matches as the server does: anywhere and in any case, with `*` for any text.
- * @param {string} name
- * @param {string} pattern
+ * @type {(name: string, pattern: string) => boolean}
  */
-function matches(name, pattern) {
-  let from = 0;
-  return pattern
-    .trim()
-    .split("*")
-    .every((part) => {
-      const at = name.toLowerCase().indexOf(part.toLowerCase(), from);
-      from = at + part.length;
-      return at >= 0;
-    });
-}
+const matches = (name, pattern) => fitsAnyCase(`*${pattern.trim()}*`, name);
 
 /** @param {Page} page */
 export function showList(page) {
@@ -87,8 +71,8 @@ export function showList(page) {
   const list = new LongTable(page, { label: t("Services"), empty, columns: columns() });
   /** @type {import("../../lib/form.js").Field[]} */
   const fields = [
-    { name: "search", label: t("Name"), type: "search" },
-    { name: "group", label: t("Group"), type: "search" },
+    searchField("search", t("Name")),
+    searchField("group", t("Group")),
     {
       name: "health",
       label: t("Health"),
@@ -117,10 +101,7 @@ export function showList(page) {
         (!health || Warning + Critical > 0),
     );
     list.load({
-      request: (pageNo, pageSize) => ({
-        path: `${api}/service/list`,
-        query: { namespaceId, ...wanted, overview: true, pageNo, pageSize },
-      }),
+      request: pagedRequest(`${api}/service/list`, { namespaceId, ...wanted, overview: true }),
       read: (data) => ({
         total: data.totalCount,
         rows: data.pageItems.map((/** @type {Row} */ row) => ({ ...row, namespaceId })),

@@ -1,12 +1,13 @@
 // Metadata as users type it: one `name=value` per line. Text that does not fit
 // on a line is quoted as in JSON.
 import { messageOf } from "../../lib/api.js";
+import { stack } from "../../lib/blocks.js";
 import { tagBadges } from "../../lib/consul.js";
 import { card, facts, h, text } from "../../lib/dom.js";
 import { duplicateKey } from "../../lib/duplicates.js";
 import { t } from "../../lib/words.js";
 
-/** @typedef {import("./parts.js").Metadata} Metadata */
+/** @import { Metadata } from "./parts.js" */
 
 const quoted = /"(?:[^"\\]|\\.)*"/.source;
 const linePattern = new RegExp(`^(${quoted}|[^=]*?)\\s*=\\s*(.*)$`, "s");
@@ -131,9 +132,7 @@ export function metadataCard(metadata) {
   const { tags, rest } = splitTags(metadata);
   const pairs = Object.entries(rest);
   const list = facts(pairs.map(([name, value]) => [name, h("pre", {}, text(value))]));
-  return h(
-    "div",
-    { class: "stack" },
+  return stack(
     tags.length > 0 && card(t("Tags"), tagBadges(tags)),
     pairs.length > 0 && card(t("Metadata"), list),
   );

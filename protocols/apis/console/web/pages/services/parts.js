@@ -1,8 +1,9 @@
 // Code shared by the service pages: names, URLs and state labels.
-import { badge, fill, h, text } from "../../lib/dom.js";
+import { inlineRow } from "../../lib/blocks.js";
+import { anchor, badge, fill, h, optionElements, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
-import { href, tabs } from "../../lib/page.js";
-import { chosenSpace, spaceOptions, spaceTag, watchSpaces } from "../../lib/spaces.js";
+import { breadcrumb, href, tabs } from "../../lib/page.js";
+import { chosenSpace, spaceField, spaceOptions, spaceTag, watchSpaces } from "../../lib/spaces.js";
 import { t } from "../../lib/words.js";
 
 /** @typedef {{namespaceId: string, groupName: string, serviceName: string}} Key */
@@ -106,12 +107,10 @@ export const listHref = (key) => href("services", { namespace: key.namespaceId }
  * @param {boolean} withService
  */
 export const trail = (key, withService) =>
-  h(
-    "nav",
-    { class: "row dim", "aria-label": t("Breadcrumb") },
-    h("a", { href: listHref(key) }, t("Services")),
+  breadcrumb(
+    anchor(listHref(key), t("Services")),
     ["›", spaceTag(key.namespaceId), "›", text(key.groupName)],
-    withService && ["›", h("a", { href: hrefOf("service", key) }, text(key.serviceName))],
+    withService && ["›", anchor(hrefOf("service", key), text(key.serviceName))],
   );
 
 /** @param {{ip: string, port: number}} one */
@@ -124,15 +123,12 @@ export const addressOf = (one) => `${one.ip}:${one.port}`;
  */
 export const placeOf = (key, { clusterName, ip, port }) => ({ ...key, clusterName, ip, port });
 
-/** @param {import("../../lib/dom.js").Child[]} all */
-export const inRow = (...all) => h("span", { class: "row" }, ...all);
-
 /** The names are short, because three of them can share a table cell. */
 const sourceNames = { nacos: "Nacos", consul: "Consul", k8s: "K8s" };
 
 /** @param {Door[]} doors */
 export const doorBadges = (doors) =>
-  doors.length ? inRow(doors.map((door) => badge(sourceNames[door]))) : "–";
+  doors.length ? inlineRow(doors.map((door) => badge(sourceNames[door]))) : "–";
 
 /** @typedef {Pick<Summary, "ipCount" | "availableCount" | "warningCount">} Counts */
 
@@ -180,21 +176,18 @@ export const views = (page) =>
  * @param {(values: Record<string, string>) => void} onChange
  */
 export function spaceFilters(page, fields, onChange) {
-  const value = chosenSpace(page);
-  const space = { name: "namespace", label: t("Namespace"), options: spaceOptions(value), value };
-  const form = filters(page, [space, ...fields], onChange);
+  const form = filters(page, [spaceField(chosenSpace(page)), ...fields], onChange);
   const choice = /** @type {HTMLSelectElement} */ (form.querySelector("select"));
   watchSpaces(page, () => {
     const chosen = choice.value;
-    const options = spaceOptions(chosen).map(([id, label]) => h("option", { value: id }, label));
-    fill(choice, options).value = chosen;
+    fill(choice, optionElements(spaceOptions(chosen))).value = chosen;
   });
   return form;
 }
 
 /** @param {Instance} one */
 export const stateBadges = (one) =>
-  inRow(
+  inlineRow(
     one.warning
       ? badge(t("Warning"), "warn")
       : one.healthy

@@ -1,9 +1,10 @@
 // One service: its definition, its instances and its subscribers.
+import { inlineRow, stack, warningNotice } from "../../lib/blocks.js";
 import { tagBadges } from "../../lib/consul.js";
-import { facts, fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
+import { anchor, facts, fill, h, text } from "../../lib/dom.js";
+import { checkboxField, filters, searchField } from "../../lib/form.js";
 import { href, tabs } from "../../lib/page.js";
-import { LongTable } from "../../lib/table.js";
+import { LongTable, actionsColumn, pagedRequest } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import {
   deleteServiceButton,
@@ -20,7 +21,6 @@ import {
   doorBadges,
   healthBadges,
   hrefOf,
-  inRow,
   keyInNacos,
   keyOf,
   kindOf,
@@ -29,8 +29,8 @@ import {
   trail,
 } from "./parts.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
-/** @typedef {import("./parts.js").Key} Key */
+/** @import { Page } from "../../lib/page.js" */
+/** @import { Key } from "./parts.js" */
 /** @typedef {import("./parts.js").Summary & import("./parts.js").Definition} Service */
 
 /**
@@ -42,7 +42,7 @@ const instanceColumns = (key) => [
     title: t("Address"),
     cell(one) {
       const place = { cluster: one.clusterName, address: addressOf(one) };
-      return h("a", { href: hrefOf("instance", key, place) }, text(place.address));
+      return anchor(hrefOf("instance", key, place), text(place.address));
     },
     sortBy: addressOf,
   },
@@ -73,13 +73,14 @@ const instanceColumns = (key) => [
     isMinor: true,
   },
   {
-    title: t("Actions"),
-    cell: (one) =>
-      inRow(
-        editInstanceButton(key, () => one),
-        (one.enabled || !one.inMaintenance) && trafficButton(key, () => one, !one.enabled),
-      ),
-    width: "176px",
+    ...actionsColumn(
+      (one) =>
+        inlineRow(
+          editInstanceButton(key, () => one),
+          (one.enabled || !one.inMaintenance) && trafficButton(key, () => one, !one.enabled),
+        ),
+      "176px",
+    ),
     isMinor: true,
   },
 ];
@@ -91,24 +92,18 @@ const instanceColumns = (key) => [
 function instances(page, key) {
   const what = { label: t("Instances"), empty: t("No instances found.") };
   const list = new LongTable(page, { ...what, columns: instanceColumns(key) });
-  /** @type {import("../../lib/form.js").Field[]} */
   const fields = [
-    { name: "search", label: t("Address or cluster"), type: "search" },
-    { name: "unhealthy", label: t("Unhealthy only"), type: "checkbox" },
+    searchField("search", t("Address or cluster")),
+    checkboxField("unhealthy", t("Unhealthy only")),
   ];
   const form = filters(page, fields, ({ search, unhealthy }) =>
     list.load({
-      request: (pageNo, pageSize) => ({
-        path: `${api}/instance/list`,
-        query: {
-          ...key,
-          search,
-          unhealthyOnly: unhealthy,
-          withWarnings: true,
-          overview: true,
-          pageNo,
-          pageSize,
-        },
+      request: pagedRequest(`${api}/instance/list`, {
+        ...key,
+        search,
+        unhealthyOnly: unhealthy,
+        withWarnings: true,
+        overview: true,
       }),
       // The watch on the service itself reports these errors.
       onRefusal: (why) => [400, 403, 404].includes(why.status),
@@ -133,10 +128,7 @@ function subscribers(page, key) {
     ],
   });
   list.load({
-    request: (pageNo, pageSize) => ({
-      path: `${api}/service/subscribers`,
-      query: { ...key, pageNo, pageSize },
-    }),
+    request: pagedRequest(`${api}/service/subscribers`, key),
     onRefusal: (why) => [400, 403].includes(why.status),
   });
   return [list.element];
@@ -148,13 +140,13 @@ function summary(service) {
     "The protect threshold has been reached, so clients also receive unhealthy instances.",
   );
   const all = facts([
-    [t("Healthy"), inRow(healthBadges(service))],
+    [t("Healthy"), inlineRow(healthBadges(service))],
     [t("Source"), doorBadges(service.doors)],
     [t("Instance type"), service.ephemeral ? t("Ephemeral") : t("Persistent")],
     [t("Protect threshold"), String(service.protectThreshold)],
   ]);
   return [
-    service.triggerFlag === "true" && h("p", { class: "notice warn" }, protects),
+    service.triggerFlag === "true" && warningNotice(protects),
     h("div", { class: "card" }, all),
   ];
 }
@@ -167,7 +159,7 @@ export function showService(page) {
   const deletion = h("span", {}, deleteServiceButton(key));
   const edit = editServiceButton(key, () => service);
   const tools = h("span", { class: "row", hidden: true }, edit, deletion);
-  const about = h("div", { class: "stack" });
+  const about = stack();
   const metadata = h("div");
   const clusters = clusterCard(key);
   const unshared = unsharedSection(page);
@@ -185,9 +177,7 @@ export function showService(page) {
       isCurrent: false,
     },
   ]);
-  const lists = h(
-    "div",
-    { class: "stack" },
+  const lists = stack(
     links,
     (ofInstances ? instances : subscribers)(page, key),
     ofInstances && clusters.element,
@@ -211,7 +201,7 @@ export function showService(page) {
         fill(metadata);
         // Clients can subscribe to a service before it exists.
         lists.hidden = ofInstances || !isGone;
-        fill(about, isGone && h("p", { class: "notice warn" }, t("This service does not exist.")));
+        fill(about, isGone && warningNotice(t("This service does not exist.")));
         return isGone;
       },
     },

@@ -1,14 +1,15 @@
 // Consul's sessions, which hold locks: the list, or one session.
-import { actionButton } from "../../lib/action.js";
+import { destructive, requestButton } from "../../lib/action.js";
+import { paragraph, warningNotice } from "../../lib/blocks.js";
 import { consulTokenBar, lacksToken } from "../../lib/consul.js";
-import { card, facts, fill, h, text } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
+import { anchor, card, facts, fill, h, text } from "../../lib/dom.js";
+import { filters, localSearch, searchField } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
-import { LongTable } from "../../lib/table.js";
+import { LongTable, actionsColumn } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
 
-/** @typedef {import("../../lib/page.js").Page} Page */
+/** @import { Page } from "../../lib/page.js" */
 
 /**
  * @typedef {object} Session
@@ -26,7 +27,7 @@ import { count, t } from "../../lib/words.js";
 const nameOf = (one) => one.Name || one.ID;
 
 /** @param {Session} one */
-const nodeOf = (one) => h("a", { href: href("nodes/one", { name: one.Node }) }, text(one.Node));
+const nodeOf = (one) => anchor(href("nodes/one", { name: one.Node }), text(one.Node));
 
 const tokenBar = () =>
   consulTokenBar(t("Consul ACLs hide the sessions that anonymous users cannot read."));
@@ -53,12 +54,10 @@ function endButton(one, label) {
       : t("Its locks are released, and the keys are kept.");
   const seconds = one.LockDelay / 1e9;
   const delay = seconds > 0 && t("These locks cannot be acquired for {seconds} s.", { seconds });
-  return actionButton(label, { ...request, acl }, () => ({
+  return requestButton(label, { ...request, acl }, () => ({
     title: t("End session {name}", { name: nameOf(one) }),
-    confirm: t("End session"),
-    isDangerous: true,
-    about: h("p", {}, about, " ", delay),
-    request: () => request,
+    ...destructive(t("End session")),
+    about: paragraph(about, " ", delay),
     success: t("The session was ended."),
   }));
 }
@@ -67,14 +66,14 @@ function endButton(one, label) {
 const columns = () => [
   {
     title: t("Name"),
-    cell: (one) => h("a", { href: href("sessions/one", { id: one.ID }) }, text(nameOf(one))),
+    cell: (one) => anchor(href("sessions/one", { id: one.ID }), text(nameOf(one))),
     sortBy: nameOf,
   },
   { title: t("Node"), cell: nodeOf, sortBy: (one) => one.Node },
   { title: "TTL", cell: (one) => one.TTL || "–", width: "72px" },
   { title: t("Behavior"), cell: behaviourOf, width: "160px", isMinor: true },
   { title: t("Checks"), cell: checksOf, isMinor: true },
-  { title: t("Actions"), cell: (one) => endButton(one, t("End")), width: "76px" },
+  actionsColumn((one) => endButton(one, t("End")), "76px"),
 ];
 
 /** @param {Page} page */
@@ -83,26 +82,12 @@ function showAll(page) {
     ? t("No sessions are visible without a Consul token.")
     : t("No sessions found. Applications create sessions to lock keys and elect leaders.");
   const list = new LongTable(page, { label: t("Consul sessions"), empty, columns: columns() });
-  /** @type {Session[] | null} */
-  let all = null;
-  let wanted = "";
-  const fits = (/** @type {Session} */ one) =>
-    [one.Name, one.Node, one.ID].some((word) => word.toLowerCase().includes(wanted));
-  const draw = () => all && list.show(all.filter(fits));
-  /** @type {import("../../lib/form.js").Field} */
-  const search = { name: "search", label: t("Name, node or ID"), type: "search" };
-  const form = filters(page, [search], (values) => {
-    wanted = values.search.trim().toLowerCase();
-    draw();
-  });
-  /** @param {Session[]} now */
-  const take = (now) => {
-    all = now;
-    draw();
-  };
+  const results = localSearch(list, (row) => [row.Name, row.Node, row.ID]);
+  const fields = [searchField("search", t("Name, node or ID"))];
+  const form = filters(page, fields, ({ search }) => results.search(search.trim()));
   page.head(t("Consul sessions"));
   fill(page.body, tokenBar(), form, list.element);
-  page.watch({ path: "/v1/session/list" }, take, { onRefusal: () => take([]) });
+  page.watch({ path: "/v1/session/list" }, results.show, { onRefusal: () => results.show([]) });
 }
 
 /**
@@ -116,9 +101,7 @@ function lockedKeys(page, id) {
     empty: session.consul?.hasAcl
       ? t("This session locks no keys that your token can read.")
       : t("This session locks no keys."),
-    columns: [
-      { title: t("Key"), cell: (key) => h("a", { href: href("kv/key", { key }) }, text(key)) },
-    ],
+    columns: [{ title: t("Key"), cell: (key) => anchor(href("kv/key", { key }), text(key)) }],
   });
   const refusal = h("p", { class: "dim", hidden: true });
   /** @type {(keys: string[], why?: string) => void} */
@@ -149,7 +132,7 @@ function showOne(page) {
       const gone = t(
         "This session does not exist, or your token does not have permission to read it.",
       );
-      return fill(about, h("p", { class: "notice warn" }, gone));
+      return fill(about, warningNotice(gone));
     }
     page.head(text(nameOf(one)), endButton(one, t("End session")));
     const all = facts([
@@ -165,7 +148,7 @@ function showOne(page) {
   page.head(text(id));
   fill(
     page.body,
-    h("p", {}, h("a", { href: href("sessions") }, t("Consul sessions"))),
+    paragraph(anchor(href("sessions"), t("Consul sessions"))),
     tokenBar(),
     about,
     locks,

@@ -1,16 +1,12 @@
 export default {
-  Actions: "操作",
-  Checks: "健康检查",
   "Deletes its keys": "删除所锁的键",
   End: "结束",
   "End session": "结束会话",
   "End session {name}": "结束会话 {name}",
   "Its locks are released, and the keys are kept.": "它持有的锁将被释放，键会保留。",
   "Lock delay": "锁延迟",
-  Name: "名称",
   "Name, node or ID": "名称、节点或 ID",
   "These locks cannot be acquired for {seconds} s.": "{seconds} 秒内任何人都无法获取这些锁。",
-  Node: "节点",
   "Releases its locks": "释放锁",
   "The keys that it has locked are deleted.": "它锁定的键将被删除。",
   "The session was ended.": "会话已结束。",
@@ -19,7 +15,6 @@ export default {
   Behavior: "结束时",
   "Consul ACLs hide the sessions that anonymous users cannot read.":
     "Consul ACL 会隐藏匿名用户无权读取的会话。",
-  Key: "键",
   "Locked keys": "锁定的键",
   "No sessions are visible without a Consul token.": "未提供 Consul 令牌，没有可见的会话。",
   "No sessions found. Applications create sessions to lock keys and elect leaders.":

@@ -1,4 +1,5 @@
 // The table of connected clients.
+import { paragraph } from "../../lib/blocks.js";
 import { badge, h, text } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { moment, t } from "../../lib/words.js";
@@ -99,7 +100,7 @@ function subscriptionOf({ type, state, sentVersion, ackedVersion, lastNack }) {
     "div",
     // The last NACK is still reported after the client has accepted a version.
     { class: state === "rejected" ? "notice bad" : "notice past" },
-    h("p", {}, t("Last NACK at {time}, for version {version}", { time, version })),
+    paragraph(t("Last NACK at {time}, for version {version}", { time, version })),
     h("pre", {}, text(message)),
   );
   return [line, nack];

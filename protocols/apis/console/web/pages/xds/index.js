@@ -1,7 +1,9 @@
 // The xDS clients of all nodes, and the rules that are not in force.
-import { copy, musterctlLine } from "../../lib/commands.js";
-import { badge, button, card, facts, fill, h } from "../../lib/dom.js";
-import { filters } from "../../lib/form.js";
+import { dimmed, paragraph, scrollBox, warningNotice } from "../../lib/blocks.js";
+import { copyable, musterctlLine } from "../../lib/commands.js";
+import { badge, card, facts, fill, h, whenChanged } from "../../lib/dom.js";
+import { filters, searchField } from "../../lib/form.js";
+import { signalSequence } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
 import { table } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
@@ -68,10 +70,9 @@ function problemCard() {
     { title: t("Problem"), cell: (row) => row.message },
   ];
   const list = table({ label, empty: "", columns });
+  const limit = dimmed();
   // A long list scrolls, so that it does not push the clients out of sight.
-  const attributes = { class: "problems", tabindex: 0, role: "group", "aria-label": label };
-  const limit = h("p", { class: "dim" });
-  const element = card(label, h("div", attributes, list.element), limit);
+  const element = card(label, scrollBox("problems", label, list.element), limit);
   element.hidden = true;
   return {
     element,
@@ -98,10 +99,7 @@ function bootstrapCommand(name, client, file) {
     ...(session.isTls ? ["--ca", "ca.crt"] : []),
   ];
   const line = `${musterctlLine({ path }, { words })} > ${file}`;
-  const code = h("pre", { tabindex: 0, dir: "ltr", "data-tool": client }, line);
-  const label = t("Copy the {tool} command", { tool: name });
-  const copyButton = button(t("Copy"), () => copy(code), { "aria-label": label });
-  return h("div", {}, code, copyButton);
+  return copyable(line, t("Copy the {tool} command", { tool: name }), client).row;
 }
 
 const connectCard = () =>
@@ -110,17 +108,16 @@ const connectCard = () =>
     h(
       "div",
       { class: "commands" },
-      h("p", {}, t("For Envoy, create a bootstrap file and run envoy -c envoy.json:")),
+      paragraph(t("For Envoy, create a bootstrap file and run envoy -c envoy.json:")),
       bootstrapCommand("Envoy", "envoy", "envoy.json"),
     ),
     h(
       "div",
       { class: "commands" },
-      h("p", {}, t("For gRPC, create a bootstrap file and set GRPC_XDS_BOOTSTRAP to its path:")),
+      paragraph(t("For gRPC, create a bootstrap file and set GRPC_XDS_BOOTSTRAP to its path:")),
       bootstrapCommand("gRPC", "grpc", "xds.json"),
     ),
-    session.asksWho &&
-      h("p", { class: "dim" }, t("With core.auth.enabled, add --user and the client's account.")),
+    session.asksWho && dimmed(t("With core.auth.enabled, add --user and the client's account.")),
   );
 
 /** @param {import("../../lib/page.js").Page} page */
@@ -132,15 +129,16 @@ export function show(page) {
   const limit = h("p", { class: "notice", hidden: true });
   const connect = connectCard();
   connect.hidden = true;
+  const showWarnings = whenChanged((/** @type {string[]} */ lines) =>
+    fill(warnings, lines.map(warningNotice)),
+  );
 
   /**
    * @param {Status} status
    * @param {boolean} isFiltered
    */
   function draw(status, isFiltered) {
-    const now = warningsOf(status).map((line) => h("p", { class: "notice warn" }, line));
-    // Skip identical updates, which a screen reader would announce again.
-    if (now.map((one) => one.textContent).join("") !== warnings.textContent) fill(warnings, now);
+    showWarnings(warningsOf(status));
     fill(summary, summaryOf(status, isFiltered)).hidden = false;
     problems.show(status);
     const rows = rowsOf(status.nodes);
@@ -159,20 +157,13 @@ export function show(page) {
     clients.element.hidden = hasNone;
   }
 
-  let watching = new AbortController();
-  /** @type {import("../../lib/form.js").Field} */
-  const search = {
-    name: "id",
-    label: t("Client ID"),
-    type: "search",
-    attributes: { placeholder: t("Part of the ID") },
-  };
+  const nextSignal = signalSequence();
+  const search = searchField("id", t("Client ID"), t("Part of the ID"));
   const form = filters(page, [search], (entered) => {
     const id = entered.id.trim();
-    watching.abort();
-    watching = new AbortController();
+    const signal = nextSignal();
     page.watch({ path, query: { id: id || null } }, (status) => draw(status, id !== ""), {
-      signal: watching.signal,
+      signal,
     });
   });
   page.head(t("xDS clients"));
