@@ -35,6 +35,28 @@ function licenseOf(name) {
 const matching = (pattern) =>
   filesBelow(sources).filter((file) => pattern.test(path.relative(sources, file)));
 
+/**
+ * In a bundle, esbuild repeats each module's imports of the shared code, under other aliases. One
+ * import of each name compresses much better.
+ * @param {string} code minified
+ */
+function mergeImports(code) {
+  const bindings = {};
+  const define = {};
+  const body = code.replace(/import\{([^}]+)\}from"(\.\.\/\.\.\/[^"]+)";/g, (_, list, file) => {
+    for (const [name, alias = name] of list.split(",").map((binding) => binding.split(" as "))) {
+      define[alias] = `${file.replace(/\W/g, "_")}_${name}`;
+      (bindings[file] ??= new Set()).add(`${name} as ${define[alias]}`);
+    }
+    return "";
+  });
+  const imports = Object.entries(bindings).map(
+    ([file, names]) => `import{${[...names]}}from"${file}";`,
+  );
+  const { format, charset, minify } = options;
+  return esbuild.transformSync(imports.join("") + body, { format, charset, minify, define }).code;
+}
+
 fs.rmSync(options.outdir, { recursive: true, force: true });
 esbuild.buildSync({
   ...options,
@@ -51,6 +73,8 @@ esbuild.buildSync({
   chunkNames: "pages/chunks/[name]-[hash]",
   external: ["../../lib/*", "../../shell/*"],
 });
+for (const file of filesBelow(path.join(options.outdir, "pages")))
+  if (file.endsWith(".js")) fs.writeFileSync(file, mergeImports(fs.readFileSync(file, "utf8")));
 const { metafile } = esbuild.buildSync({
   ...options,
   entryPoints: [path.join(sources, "editor/libraries.js")],
