@@ -47,15 +47,16 @@ public:
 
   /// Once per subscriber, before its first `add`. It stays attached while it
   /// lives.
-  virtual void attach(const row_subscriber_ptr& who) = 0;
+  virtual void attach(const row_subscriber_ptr& subscriber) = 0;
   /// A read that starts after this call either sees a change of these rows, or
   /// the subscriber gets an event afterwards. A subscriber adds a selector at
   /// most once until it removes it.
-  virtual void add(const row_subscriber_ptr& who, const row_selector& rows) = 0;
-  virtual void remove(const row_subscriber_ptr& who,
+  virtual void add(const row_subscriber_ptr& subscriber,
+                   const row_selector& rows) = 0;
+  virtual void remove(const row_subscriber_ptr& subscriber,
                       const row_selector& rows) = 0;
   /// Gives a restarted actor everything that the subscriber has added.
-  virtual void restore(const row_subscriber_ptr& who,
+  virtual void restore(const row_subscriber_ptr& subscriber,
                        std::vector<row_selector> all) = 0;
   /// Sends `interrupted` to every subscriber, even while the actor is down.
   virtual void interrupt() = 0;

@@ -70,9 +70,9 @@ std::vector<std::string> certificate_files(const settings& s, bool with_peers) {
 }
 
 file_watch::file_watch(std::vector<std::string> paths)
-    : paths_(std::move(paths)), known_(look()), seen_(known_) {}
+    : paths_(std::move(paths)), known_(read_stamps()), seen_(known_) {}
 
-std::vector<file_watch::stamp> file_watch::look() const {
+std::vector<file_watch::stamp> file_watch::read_stamps() const {
   std::vector<stamp> all;
   for (const auto& path : paths_) {
     struct stat file {};
@@ -88,7 +88,7 @@ std::vector<file_watch::stamp> file_watch::look() const {
 }
 
 bool file_watch::changed() {
-  auto now = look();
+  auto now = read_stamps();
   const bool settled = now == seen_;
   seen_ = std::move(now);
   if (!settled || seen_ == known_)

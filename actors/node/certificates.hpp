@@ -40,7 +40,7 @@ private:
     std::int64_t size = -1; ///< -1 if the file does not exist
     bool operator==(const stamp&) const = default;
   };
-  std::vector<stamp> look() const;
+  std::vector<stamp> read_stamps() const;
 
   std::vector<std::string> paths_;
   std::vector<stamp> known_, seen_;

@@ -97,7 +97,7 @@ private:
   bool is_reported_ = false; ///< whether the outage has been logged
   steady_time quiet_until_{};
   ldap::directory directory_;
-  ldap::log_in_queue queue_;
+  ldap::login_queue queue_;
 };
 
 } // namespace

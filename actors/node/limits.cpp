@@ -107,7 +107,7 @@ limit_files::limit_files(const std::string& data_directory,
   read();
 }
 
-void limit_files::look() {
+void limit_files::reload_if_changed() {
   if (watch_.changed())
     read();
 }

@@ -35,7 +35,7 @@ public:
   /// Reloads the files unconditionally.
   void read();
   /// Reloads the files if they have changed.
-  void look();
+  void reload_if_changed();
 
 private:
   void read_clients(common::traffic_rules& into) const;

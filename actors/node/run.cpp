@@ -142,7 +142,7 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
     if (certificates.changed())
       renew_certificates(**app, loaded.values);
     (*app)->log_certificate_expiry();
-    (*app)->limit_rules().look();
+    (*app)->limit_rules().reload_if_changed();
   };
   auto signal = next_signal(signals, look);
   while (signal.si_signo == SIGHUP && !started_at.ends_us(signal)) {

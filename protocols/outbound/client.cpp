@@ -83,8 +83,8 @@ awaitable<outcome<void>> read_body(http_stream& from, std::size_t bytes_max,
 } // namespace
 
 http_stream::http_stream(const boost::asio::any_io_executor& executor,
-                         request what, call_options how)
-    : request_(std::move(what)), options_(std::move(how)),
+                         request request, call_options how)
+    : request_(std::move(request)), options_(std::move(how)),
       first_host_(request_.url.host),
       link_(executor, options_.timeout, options_.stop) {}
 
@@ -234,14 +234,14 @@ awaitable<outcome<std::size_t>> http_stream::read(std::string& into) {
   }
 }
 
-awaitable<result<response>> fetch(request what, call_options how) {
+awaitable<result<response>> fetch(request request, call_options how) {
   const auto limit = how.body_bytes_max;
   const bool is_body_optional = how.body == body_use::optional;
   const auto breaker = how.breaker;
   if (breaker)
     MUSTER_CO_TRY(breaker->admit());
   const auto executor = co_await boost::asio::this_coro::executor;
-  http_stream stream(executor, std::move(what), std::move(how));
+  http_stream stream(executor, std::move(request), std::move(how));
   const auto opened = co_await stream.open();
   if (!opened) {
     auto why = error_of(opened.error(), stream.url());
@@ -260,11 +260,11 @@ awaitable<result<response>> fetch(request what, call_options how) {
   co_return error_of(read.error(), stream.url());
 }
 
-result<response> fetch_blocking(request what, call_options how) {
+result<response> fetch_blocking(request request, call_options how) {
   boost::asio::io_context io(1);
   result<response> out;
   boost::asio::co_spawn(
-      io, fetch(std::move(what), std::move(how)),
+      io, fetch(std::move(request), std::move(how)),
       [&out](const std::exception_ptr& thrown, result<response> got) {
         if (thrown)
           std::rethrow_exception(thrown);

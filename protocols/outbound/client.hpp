@@ -17,7 +17,7 @@ namespace muster::outbound {
 /// connection.
 class http_stream {
 public:
-  http_stream(const boost::asio::any_io_executor& executor, request what,
+  http_stream(const boost::asio::any_io_executor& executor, request request,
               call_options how);
 
   /// Sends the request and waits for the head of the final response, whatever
@@ -63,6 +63,7 @@ private:
 /// - `data_loss`: the response is not HTTP, is too large, or redirects badly;
 /// - `permission_denied`: the address filter refused;
 /// - `invalid_argument`, `cancelled`.
-boost::asio::awaitable<result<response>> fetch(request what, call_options how);
+boost::asio::awaitable<result<response>> fetch(request request,
+                                               call_options how);
 
 } // namespace muster::outbound

@@ -157,25 +157,25 @@ struct connection::state : std::enable_shared_from_this<state> {
     });
   }
 
-  std::unexpected<failure> failed(failure::kind what, std::string detail,
+  std::unexpected<failure> failed(failure::kind kind, std::string detail,
                                   int system_error = 0) const {
     if (ended) {
-      what = *ended;
+      kind = *ended;
       system_error = 0;
       detail =
-          what == failure::kind::timeout
+          kind == failure::kind::timeout
               ? "no response within " + std::to_string(timeout.count()) + " ms"
               : "canceled";
     }
     return std::unexpected(
-        failure{what, std::move(detail), system_error, address, is_connected});
+        failure{kind, std::move(detail), system_error, address, is_connected});
   }
 
-  std::unexpected<failure> failed(failure::kind what, error_code ec) const {
+  std::unexpected<failure> failed(failure::kind kind, error_code ec) const {
     if (ec == asio::error::operation_aborted)
       return failed(failure::kind::cancelled, "canceled");
     const bool is_errno = ec.category() == boost::system::system_category();
-    auto out = failed(what, ec.message(), is_errno ? ec.value() : 0);
+    auto out = failed(kind, ec.message(), is_errno ? ec.value() : 0);
     out.error().lacks_close_notify =
         !ended && ec == asio::ssl::error::stream_truncated;
     return out;
@@ -230,9 +230,9 @@ void connection::cancel() {
   state_->end(failure::kind::cancelled);
 }
 
-std::unexpected<failure> connection::failed(failure::kind what,
+std::unexpected<failure> connection::failed(failure::kind kind,
                                             std::string detail) const {
-  return state_->failed(what, std::move(detail));
+  return state_->failed(kind, std::move(detail));
 }
 
 awaitable<outcome<ip_addresses>>

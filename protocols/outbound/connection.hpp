@@ -70,8 +70,8 @@ public:
   void cancel();
 
   /// A failure with this connection's address. The deadline and a cancellation
-  /// take precedence over `what`, because they are the cause.
-  std::unexpected<failure> failed(failure::kind what, std::string detail) const;
+  /// take precedence over `kind`, because they are the cause.
+  std::unexpected<failure> failed(failure::kind kind, std::string detail) const;
 
 private:
   struct state;

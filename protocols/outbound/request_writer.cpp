@@ -71,54 +71,55 @@ void request::set_header(std::string name, std::string value) {
   headers.emplace_back(std::move(name), std::move(value));
 }
 
-outcome<void> validate(const request& what) {
+outcome<void> validate(const request& request) {
   const auto invalid = [](const char* detail) {
     return std::unexpected(failure{failure::kind::invalid_request, detail});
   };
-  if (!syntax::is_token(what.method))
+  if (!syntax::is_token(request.method))
     return invalid("invalid method");
-  if (!parse_host(what.url.host))
+  if (!parse_host(request.url.host))
     return invalid("invalid host name");
-  for (const auto& [name, value] : what.headers)
+  for (const auto& [name, value] : request.headers)
     if (!syntax::is_token(name) || syntax::has_control(value))
       return invalid("invalid header field");
   return {};
 }
 
-std::string request_head(const request& what, const http_url* proxy) {
-  auto out = what.method + ' ';
-  for (const char c : proxy ? to_string(what.url) : what.url.target())
+std::string request_head(const request& request, const http_url* proxy) {
+  auto out = request.method + ' ';
+  for (const char c : proxy ? to_string(request.url) : request.url.target())
     if (c > ' ' && c < 0x7F)
       out += c;
     else
       out += percent_encode({&c, 1});
   out += " HTTP/1.1\r\n";
-  if (!what.marker.empty())
-    append_header(out, outbound_header, what.marker);
-  const auto* host = find_header(what.headers, "Host");
-  append_header(out, "Host", host ? *host : host_header(what.url));
-  if (!find_header(what.headers, "User-Agent"))
+  if (!request.marker.empty())
+    append_header(out, outbound_header, request.marker);
+  const auto* host = find_header(request.headers, "Host");
+  append_header(out, "Host", host ? *host : host_header(request.url));
+  if (!find_header(request.headers, "User-Agent"))
     append_header(out, "User-Agent", default_user_agent);
-  if (!find_header(what.headers, "Authorization"))
-    append_credentials(out, "Authorization", what.url);
+  if (!find_header(request.headers, "Authorization"))
+    append_credentials(out, "Authorization", request.url);
   if (proxy)
     append_credentials(out, "Proxy-Authorization", *proxy);
   // With a caller's framing headers, a body could pass for a second request.
-  for (const auto& [name, value] : what.headers)
+  for (const auto& [name, value] : request.headers)
     if (!is_one_of(name, {"Host", "Content-Length", "Transfer-Encoding",
                           "Connection"}))
       append_header(out, name, value);
-  if (!what.body.empty() || (what.method != "GET" && what.method != "HEAD"))
-    append_header(out, "Content-Length", std::to_string(what.body.size()));
+  if (!request.body.empty()
+      || (request.method != "GET" && request.method != "HEAD"))
+    append_header(out, "Content-Length", std::to_string(request.body.size()));
   return out.append("Connection: close\r\n\r\n");
 }
 
-route choose_route(const request& what, const ip_addresses& hosts) {
+route choose_route(const request& request, const ip_addresses& hosts) {
   if (std::ranges::any_of(hosts, is_this_machine))
     return route::direct;
   // Outside a tunnel, a proxy would replace the Host header or route by it.
-  return what.url.is_secure || hosts.front() != what.url.host
-                 || find_header(what.headers, "Host") != nullptr
+  return request.url.is_secure || hosts.front() != request.url.host
+                 || find_header(request.headers, "Host") != nullptr
              ? route::tunnel
              : route::forward;
 }
@@ -131,12 +132,12 @@ std::string tunnel_request(const std::string& target, const http_url& proxy) {
   return out.append("\r\n");
 }
 
-bool decodes_gzip(const request& what) {
-  return !find_header(what.headers, "Accept-Encoding")
-         && !find_header(what.headers, "Range");
+bool decodes_gzip(const request& request) {
+  return !find_header(request.headers, "Accept-Encoding")
+         && !find_header(request.headers, "Range");
 }
 
-bool follows_redirect(redirect_policy policy, const request& what,
+bool follows_redirect(redirect_policy policy, const request& request,
                       const response& got) {
   if (policy == redirect_policy::never || got.header("Location").empty())
     return false;
@@ -144,36 +145,36 @@ bool follows_redirect(redirect_policy policy, const request& what,
     return true;
   // The success of a GET would pass for that of a POST that was never applied.
   return got.status >= 301 && got.status <= 303
-         && (policy == redirect_policy::any || what.method == "GET"
-             || what.method == "HEAD");
+         && (policy == redirect_policy::any || request.method == "GET"
+             || request.method == "HEAD");
 }
 
-outcome<void> apply_redirect(redirect_policy policy, request& what,
+outcome<void> apply_redirect(redirect_policy policy, request& request,
                              const response& got, std::string_view first_host) {
   const auto refused = [](std::string detail) {
     return std::unexpected(failure{failure::kind::redirect, std::move(detail)});
   };
-  auto next = resolve_reference(what.url, got.header("Location"));
+  auto next = resolve_reference(request.url, got.header("Location"));
   if (!next)
     return refused("the Location header is not an http or https URL");
-  if (policy == redirect_policy::safe && is_less_protected(*next, what.url))
+  if (policy == redirect_policy::safe && is_less_protected(*next, request.url))
     return refused("refused a redirect to " + authority(next->host, next->port)
                    + ", which does not use TLS");
   if (got.status <= 303) {
-    if (what.method != "HEAD")
-      what.method = std::string("GET");
-    what.body.clear();
-    remove_headers(what, {"Content-Type", "Content-Encoding",
-                          "Content-Language", "Content-Location"});
+    if (request.method != "HEAD")
+      request.method = std::string("GET");
+    request.body.clear();
+    remove_headers(request, {"Content-Type", "Content-Encoding",
+                             "Content-Language", "Content-Location"});
   }
   if (!is_within_domain(next->host, first_host)
-      || (what.url.is_secure && !next->is_secure))
-    remove_headers(what,
+      || (request.url.is_secure && !next->is_secure))
+    remove_headers(request,
                    {"Authorization", "Proxy-Authorization", "WWW-Authenticate",
                     "Proxy-Authenticate", "Cookie", "Cookie2"});
-  if (next->host != what.url.host || next->port != what.url.port)
-    remove_headers(what, {"Host"});
-  what.url = std::move(*next);
+  if (next->host != request.url.host || next->port != request.url.port)
+    remove_headers(request, {"Host"});
+  request.url = std::move(*next);
   return {};
 }
 

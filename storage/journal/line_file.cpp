@@ -27,10 +27,10 @@ std::string_view lines_within(std::string_view lines, std::uint64_t room) {
 
 } // namespace
 
-std::unexpected<error> line_file::failed(std::string_view what) const {
+std::unexpected<error> line_file::failed(std::string_view subject) const {
   const auto why = errno;
   return fail(why == ENOSPC ? errc::resource_exhausted : errc::internal,
-              "cannot " + std::string(what) + " " + options_.path.string()
+              "cannot " + std::string(subject) + " " + options_.path.string()
                   + ": " + std::generic_category().message(why));
 }
 

@@ -39,7 +39,7 @@ private:
   result<void> append(std::string_view piece);
   void close();
   std::filesystem::path numbered(std::uint32_t number) const;
-  std::unexpected<error> failed(std::string_view what) const;
+  std::unexpected<error> failed(std::string_view subject) const;
 
   const line_file_options options_;
   int file_ = -1;

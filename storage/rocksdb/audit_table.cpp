@@ -110,11 +110,11 @@ audit_table::audit_table(std::filesystem::path directory)
 audit_table::~audit_table() = default;
 
 result<void> audit_table::checked(const rocksdb::Status& status,
-                                  std::string_view what) {
+                                  std::string_view subject) {
   if (status.ok())
     return {};
   db_.reset();
-  return failed(status, std::string(what) + " " + directory_.string());
+  return failed(status, std::string(subject) + " " + directory_.string());
 }
 
 result<void> audit_table::open() {

@@ -48,7 +48,7 @@ private:
   bool has_hour_before(std::uint64_t id) const;
   /// Converts RocksDB's status. An error closes the database, so no iterator
   /// may be open.
-  result<void> checked(const rocksdb::Status& status, std::string_view what);
+  result<void> checked(const rocksdb::Status& status, std::string_view subject);
 
   const std::filesystem::path directory_;
   std::unique_ptr<rocksdb::Env> environment_;

@@ -29,7 +29,7 @@ struct engine::parts {
            }),
       tables(*state_base, directory, options.row_cache_bytes) {
     if (keys && !directory.is_read_only())
-      sealing = std::make_unique<resealer>(resealer::parts{
+      sealing = std::make_unique<resealer>(resealer::dependencies{
         *options.sealing, directory, *keys, *notes, logs, *state_base});
   }
 

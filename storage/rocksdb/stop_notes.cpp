@@ -39,9 +39,9 @@ std::optional<error> stop_notes::first() const {
   return reasons_[0] ? reasons_[0] : reasons_[1];
 }
 
-void stop_notes::tell(raft::store_health::listener told) {
+void stop_notes::tell(raft::store_health::listener notify) {
   const std::lock_guard lock{telling_};
-  told_ = std::move(told);
+  told_ = std::move(notify);
 }
 
 } // namespace muster::storage

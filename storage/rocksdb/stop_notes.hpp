@@ -31,7 +31,7 @@ public:
   std::optional<error> first() const;
 
   /// See `raft::store_health::when_stopped`.
-  void tell(raft::store_health::listener told);
+  void tell(raft::store_health::listener notify);
 
 private:
   std::optional<error>& at(database which) {

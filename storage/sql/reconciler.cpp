@@ -41,11 +41,11 @@ std::string describe_difference(const mirror::row_facts& row,
 
 } // namespace
 
-void findings::list::add(const imports::record& one, std::string problem) {
+void findings::list::add(const imports::record& item, std::string problem) {
   ++count;
   if (examples.size() < examples_max)
-    examples.push_back({std::string(imports::name_of(one.what_case())),
-                        imports::name_of(one), std::move(problem)});
+    examples.push_back({std::string(imports::name_of(item.what_case())),
+                        imports::name_of(item), std::move(problem)});
 }
 
 void findings::list::add(const list& more) {
@@ -67,17 +67,17 @@ void reconciler::add(imports::record_kind kind, std::string_view key,
     enqueue(mirror::record_of(kind, key, ""), false, why);
 }
 
-void reconciler::enqueue(const imports::record& one, bool exists, cause why) {
-  auto id = ledger_id(one);
+void reconciler::enqueue(const imports::record& item, bool exists, cause why) {
+  auto id = ledger_id(item);
   // Two spellings of a permission share their rows.
   if (!waiting_ids_.insert(id).second)
     return;
   waiting_.push_back(
-      {one,
+      {item,
        std::move(id),
        why,
        {.is_in_cluster = exists, .has_changed = why == cause::change}});
-  waiting_bytes_ += one.ByteSizeLong();
+  waiting_bytes_ += item.ByteSizeLong();
   if (waiting_.size() >= row_writer::keys_at_once
       || waiting_bytes_ >= reconciled_bytes_at_once)
     flush();
@@ -132,19 +132,20 @@ void reconciler::inspect(items& batch, const row_ledger& ledger, bool locks) {
 /// Whether the rows are what the mirror last wrote. If their content differs
 /// without a change in the log, the cluster's disks were rolled back, and the
 /// rows are the only copy of newer data.
-bool reconciler::is_noted(const item& one) {
-  const bool was_skipped = !one.noted.problem.empty() && !one.noted.is_conflict;
-  return combined_digest(one.digests) == one.noted.digest
-         && (one.why != cause::comparison || was_skipped
-             || (one.facts.is_in_cluster && !one.has_other_content));
+bool reconciler::is_noted(const item& item) {
+  const bool was_skipped =
+      !item.noted.problem.empty() && !item.noted.is_conflict;
+  return combined_digest(item.digests) == item.noted.digest
+         && (item.why != cause::comparison || was_skipped
+             || (item.facts.is_in_cluster && !item.has_other_content));
 }
 
-void reconciler::decide(item& one) const {
-  one.facts.is_from_cluster =
-      !one.has_unknown_row || is_noted(one)
-      || (with_.trusts_changed_rows && one.facts.has_changed
-          && !one.noted.is_conflict);
-  one.action = mirror::action_for(one.facts, with_.allowed);
+void reconciler::decide(item& item) const {
+  item.facts.is_from_cluster =
+      !item.has_unknown_row || is_noted(item)
+      || (with_.trusts_changed_rows && item.facts.has_changed
+          && !item.noted.is_conflict);
+  item.action = mirror::action_for(item.facts, with_.allowed);
 }
 
 void reconciler::write(items& batch) {
@@ -173,46 +174,47 @@ void reconciler::write(items& batch) {
       });
 }
 
-void reconciler::record_written(const item& one, const std::string* refusal,
+void reconciler::record_written(const item& item, const std::string* refusal,
                                 row_ledger& ledger) {
-  ledger.set_digest(one.id, combined_digest(one.digests));
+  ledger.set_digest(item.id, combined_digest(item.digests));
   if (refusal == nullptr) {
-    ledger.clear_pending(one.id);
-    if (!one.facts.has_changed)
-      found_.repaired.add(one.one, describe_difference(one.facts, one.action));
+    ledger.clear_pending(item.id);
+    if (!item.facts.has_changed)
+      found_.repaired.add(item.one,
+                          describe_difference(item.facts, item.action));
     return;
   }
   // Nobody can change history to make it fit, so an operator can give it up.
-  if (one.one.has_history() && with_.allowed == mirror::repair::all) {
-    ledger.clear_pending(one.id);
-    found_.repaired.add(one.one, "left out for good: " + *refusal);
+  if (item.one.has_history() && with_.allowed == mirror::repair::all) {
+    ledger.clear_pending(item.id);
+    found_.repaired.add(item.one, "left out for good: " + *refusal);
     return;
   }
-  const auto& before = one.noted;
-  if (one.facts.has_changed || before.problem.empty() || before.is_conflict)
-    found_.skipped.add(one.one, *refusal);
-  found_.remaining.add(one.one, "skipped: " + *refusal);
-  ledger.set_pending(one.one, with_.partition, *refusal, false);
+  const auto& before = item.noted;
+  if (item.facts.has_changed || before.problem.empty() || before.is_conflict)
+    found_.skipped.add(item.one, *refusal);
+  found_.remaining.add(item.one, "skipped: " + *refusal);
+  ledger.set_pending(item.one, with_.partition, *refusal, false);
 }
 
-void reconciler::record_unwritten(const item& one, row_ledger& ledger) {
-  if (one.action == row_action::none) {
-    ledger.set_digest(one.id, combined_digest(one.digests));
-    ledger.clear_pending(one.id);
+void reconciler::record_unwritten(const item& item, row_ledger& ledger) {
+  if (item.action == row_action::none) {
+    ledger.set_digest(item.id, combined_digest(item.digests));
+    ledger.clear_pending(item.id);
     return;
   }
-  const auto& before = one.noted;
-  const auto problem = describe_difference(one.facts, one.action);
-  if (one.action == row_action::report) {
-    found_.remaining.add(one.one, before.problem.empty() || before.is_conflict
-                                      ? problem
-                                      : "skipped: " + before.problem);
+  const auto& before = item.noted;
+  const auto problem = describe_difference(item.facts, item.action);
+  if (item.action == row_action::report) {
+    found_.remaining.add(item.one, before.problem.empty() || before.is_conflict
+                                       ? problem
+                                       : "skipped: " + before.problem);
     return;
   }
   if (!before.is_conflict)
-    found_.conflicts.add(one.one, problem);
-  found_.remaining.add(one.one, problem);
-  ledger.set_pending(one.one, with_.partition, problem, true);
+    found_.conflicts.add(item.one, problem);
+  found_.remaining.add(item.one, problem);
+  ledger.set_pending(item.one, with_.partition, problem, true);
 }
 
 void reconciler::flush() {

@@ -33,11 +33,11 @@ std::string as_short_ascii(const std::string& text) {
 
 } // namespace
 
-std::string ledger_id(const imports::record& one) {
-  const auto name = plain_md5_hex(std::to_string(one.what_case()) + ':'
-                                  + mirror::mirrored_key(one));
-  return one.has_history()
-             ? to_hex(key_codec::encode(one.history().nid())) + name
+std::string ledger_id(const imports::record& item) {
+  const auto name = plain_md5_hex(std::to_string(item.what_case()) + ':'
+                                  + mirror::mirrored_key(item));
+  return item.has_history()
+             ? to_hex(key_codec::encode(item.history().nid())) + name
              : name;
 }
 
@@ -82,17 +82,18 @@ void row_ledger::set_digest(const std::string& id, const std::string& digest) {
                 "(" + in_.quote(id) + ", " + in_.quote(digest) + ")");
 }
 
-void row_ledger::set_pending(const imports::record& one, partition_id partition,
-                             const std::string& problem, bool is_conflict) {
-  const auto id = ledger_id(one);
+void row_ledger::set_pending(const imports::record& item,
+                             partition_id partition, const std::string& problem,
+                             bool is_conflict) {
+  const auto id = ledger_id(item);
   const auto text = as_short_ascii(problem);
   if (find(id).problem == text)
     return;
   clear_pending(id);
   add_to_list(new_pending_,
               "(" + in_.quote(id) + ", " + std::to_string(partition.value)
-                  + ", " + std::to_string(one.what_case()) + ", "
-                  + in_.quote(to_hex(mirror::mirrored_key(one))) + ", "
+                  + ", " + std::to_string(item.what_case()) + ", "
+                  + in_.quote(to_hex(mirror::mirrored_key(item))) + ", "
                   + (is_conflict ? "1" : "0") + ", " + in_.quote(text) + ")");
 }
 

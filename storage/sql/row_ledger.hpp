@@ -12,7 +12,7 @@
 namespace muster::storage::sql {
 
 /// Identifies a record in Muster's own tables. IDs of history sort by age.
-std::string ledger_id(const imports::record& one);
+std::string ledger_id(const imports::record& item);
 
 /// Returns one digest for the digests of a key's rows, or "" if it has none.
 std::string combined_digest(const std::set<std::string>& rows);
@@ -35,7 +35,7 @@ public:
   entry find(const std::string& id) const;
   /// Call these at most once for each record. They take effect with `save`.
   void set_digest(const std::string& id, const std::string& digest);
-  void set_pending(const imports::record& one, partition_id partition,
+  void set_pending(const imports::record& item, partition_id partition,
                    const std::string& problem, bool is_conflict);
   void clear_pending(const std::string& id);
   /// Returns whether the pending records have changed.

@@ -106,17 +106,17 @@ const column_types& row_writer::columns_of(const std::string& table) const {
   return found->second;
 }
 
-std::string row_writer::value_of(const cell& one, column_type column) {
-  if (one.is == role::time && column.is_timestamp)
-    return to_.timestamp_of(one.value);
-  if (one.is == role::tenant && one.value == public_namespace)
+std::string row_writer::value_of(const cell& cell, column_type column) {
+  if (cell.is == role::time && column.is_timestamp)
+    return to_.timestamp_of(cell.value);
+  if (cell.is == role::tenant && cell.value == public_namespace)
     return to_.quote(public_tenant_);
-  if (one.is == role::resource)
-    return to_.quote(resource_as(one.value, public_tenant_));
-  if (one.is == role::json && column.lacks_emoji)
-    return to_.quote(without_emoji(one.value));
-  return to_.quote(one.is == role::remark ? fitted(one.value, column)
-                                          : one.value);
+  if (cell.is == role::resource)
+    return to_.quote(resource_as(cell.value, public_tenant_));
+  if (cell.is == role::json && column.lacks_emoji)
+    return to_.quote(without_emoji(cell.value));
+  return to_.quote(cell.is == role::remark ? fitted(cell.value, column)
+                                           : cell.value);
 }
 
 std::string row_writer::condition(const cells& all) {
@@ -139,8 +139,8 @@ std::string row_writer::condition(const cells& all) {
 
 /// Avoids ON CONFLICT, because the unique indexes differ between schemas and
 /// ignore the spellings of public. The cursor's lock excludes other writers.
-std::string row_writer::writing(const record& one, const cells& all) {
-  const auto table = table_name(one.what_case());
+std::string row_writer::writing(const record& item, const cells& all) {
+  const auto table = table_name(item.what_case());
   const auto& columns = columns_of(table);
   std::string names;
   std::string values;
@@ -153,23 +153,23 @@ std::string row_writer::writing(const record& one, const cells& all) {
     auto name = '"' + column->first + '"';
     append(names, ", ", name);
     append(values, ", ", value);
-    if (!each.is_key() && !one.has_history())
+    if (!each.is_key() && !item.has_history())
       append(changes, ", ", name.append(" = ").append(value));
   }
   const auto found = where(all);
-  if (one.has_history())
+  if (item.has_history())
     return "INSERT INTO " + table + " (" + names + ", id) VALUES (" + values
            + ", coalesce((SELECT id FROM config_info" + found
            + " LIMIT 1), 0));";
   // Its row may have the wrong spelling.
-  if (one.has_permission())
+  if (item.has_permission())
     return "DELETE FROM permissions" + found + ";INSERT INTO permissions ("
            + names + ") VALUES (" + values + ");";
   return (changes.empty() ? ""
                           : "UPDATE " + table + " SET " + changes + found + ";")
          + "INSERT INTO " + table + " (" + names + ") SELECT " + values
          + " FROM (SELECT 1) one WHERE NOT EXISTS (SELECT 1 FROM " + table
-         + found + ");" + (one.has_config() ? untagging(found) : "");
+         + found + ");" + (item.has_config() ? untagging(found) : "");
 }
 
 std::string row_writer::untagging(const std::string& found) const {
@@ -177,9 +177,9 @@ std::string row_writer::untagging(const std::string& found) const {
          + " WHERE id IN (SELECT id FROM config_info" + found + ");";
 }
 
-void row_writer::add_tags(const record& one, const std::string& found,
+void row_writer::add_tags(const record& item, const std::string& found,
                           change& to) {
-  for (const auto& tag : tags_of(one))
+  for (const auto& tag : tags_of(item))
     if (const auto name = if_it_fits([&] { return to_.quote(tag); }))
       to.tags.push_back(
           "INSERT INTO config_tags_relation (id, tag_name, tag_type, data_id, "
@@ -207,35 +207,35 @@ std::string row_writer::old_gray_removal(const std::string& name, cells all) {
 }
 
 /// Returns "" if no row can have such a key.
-std::string row_writer::removal(const record& one, const cells& all) {
+std::string row_writer::removal(const record& item, const cells& all) {
   const auto found = if_it_fits([&] { return where(all); });
-  if (!found || one.has_history())
+  if (!found || item.has_history())
     return {};
-  auto out = one.has_config() ? untagging(*found) : "";
-  if (one.has_gray())
-    out += old_gray_removal(one.name(), all);
-  return out + "DELETE FROM " + table_name(one.what_case()) + *found + ";";
+  auto out = item.has_config() ? untagging(*found) : "";
+  if (item.has_gray())
+    out += old_gray_removal(item.name(), all);
+  return out + "DELETE FROM " + table_name(item.what_case()) + *found + ";";
 }
 
-void row_writer::put(const record& one) {
+void row_writer::put(const record& item) {
   // Without this column, a gray's history would look like a formal version's.
-  if (one.history().publish_type() == "gray"
+  if (item.history().publish_type() == "gray"
       && !columns_of("his_config_info").contains("publish_type"))
     return;
-  const auto all = to_cells(one, now_ms_);
-  auto statements = if_it_fits([&] { return writing(one, all); });
+  const auto all = to_cells(item, now_ms_);
+  auto statements = if_it_fits([&] { return writing(item, all); });
   if (!statements) {
-    refusals_.emplace(ledger_id(one), statements.error().message);
+    refusals_.emplace(ledger_id(item), statements.error().message);
     return;
   }
-  change whole{ledger_id(one), std::move(*statements)};
-  if (one.has_config())
-    add_tags(one, where(all), whole);
+  change whole{ledger_id(item), std::move(*statements)};
+  if (item.has_config())
+    add_tags(item, where(all), whole);
   add(std::move(whole));
 }
 
-void row_writer::remove(const record& one) {
-  add({ledger_id(one), removal(one, to_cells(one, now_ms_))});
+void row_writer::remove(const record& item) {
+  add({ledger_id(item), removal(item, to_cells(item, now_ms_))});
 }
 
 void row_writer::prune(const record& of, std::uint32_t kept) {
@@ -248,13 +248,13 @@ void row_writer::prune(const record& of, std::uint32_t kept) {
              + std::to_string(kept) + ") newest_removed);"});
 }
 
-void row_writer::add(change one) {
-  if (one.statements.empty())
+void row_writer::add(change change) {
+  if (change.statements.empty())
     return;
-  waiting_bytes_ += one.statements.size();
-  for (const auto& tag : one.tags)
+  waiting_bytes_ += change.statements.size();
+  for (const auto& tag : change.tags)
     waiting_bytes_ += tag.size();
-  waiting_.push_back(std::move(one));
+  waiting_.push_back(std::move(change));
   if (waiting_bytes_ >= round_trip_bytes)
     flush();
 }
@@ -317,11 +317,11 @@ bool row_writer::read_where(imports::record_kind kind,
   return is_read;
 }
 
-void row_writer::read(keys wanted, bool locks, const found_visitor& visit) {
+void row_writer::read(keys requested, bool locks, const found_visitor& visit) {
   std::map<imports::record_kind, std::vector<std::string>> conditions;
   std::map<std::string, std::size_t> places;
-  for (std::size_t at = 0; at < wanted.size(); ++at) {
-    const auto& one = *wanted[at];
+  for (std::size_t at = 0; at < requested.size(); ++at) {
+    const auto& one = *requested[at];
     if (one.has_history())
       continue;
     // No row can have a key that the database refuses.
@@ -346,9 +346,9 @@ void row_writer::read(keys wanted, bool locks, const found_visitor& visit) {
   }
 }
 
-bool row_writer::save_copy(const record& one) {
+bool row_writer::save_copy(const record& item) {
   std::vector<std::string> copies;
-  const auto* const key = &one;
+  const auto* const key = &item;
   read({&key, 1}, false,
        [&copies](std::size_t, const record&, const row& columns) {
          boost::json::object all;
@@ -359,7 +359,7 @@ bool row_writer::save_copy(const record& one) {
   std::string statements;
   for (const auto& each : copies)
     statements += "INSERT INTO muster_replaced (table_name, row_json) VALUES ("
-                  + to_.quote(table_name(one.what_case())) + ", "
+                  + to_.quote(table_name(item.what_case())) + ", "
                   + to_.quote(each) + ");";
   return attempt(statements).has_value();
 }
@@ -383,15 +383,15 @@ std::string row_writer::digest(const record& found) const {
 }
 
 /// Returns the record as it would be read after it was written.
-record row_writer::as_stored(const record& one) const {
-  const auto& columns = columns_of(table_name(one.what_case()));
-  row out{{"config_tags", one.config().tags()}};
-  for (auto& each : to_cells(one, now_ms_))
+record row_writer::as_stored(const record& item) const {
+  const auto& columns = columns_of(table_name(item.what_case()));
+  row out{{"config_tags", item.config().tags()}};
+  for (auto& each : to_cells(item, now_ms_))
     if (const auto column = columns.find(each.column); column != columns.end())
       out[column->first] = each.is == role::remark
                                ? fitted(each.value, column->second)
                                : std::move(each.value);
-  return to_record(one.what_case(), out);
+  return to_record(item.what_case(), out);
 }
 
 bool row_writer::stores(const record& found, const record& current) const {

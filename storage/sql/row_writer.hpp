@@ -29,8 +29,8 @@ public:
   /// `public_tenant` is the spelling of the public namespace in new rows.
   row_writer(writer& to, const schema& tables, std::string public_tenant);
 
-  void put(const imports::record& one);
-  void remove(const imports::record& one);
+  void put(const imports::record& item);
+  void remove(const imports::record& item);
   /// Removes all but the newest rows of a config's history.
   void prune(const imports::record& of, std::uint32_t kept);
   void flush();
@@ -41,9 +41,9 @@ public:
 
   /// Visits the rows with these keys, except history. A row may be visited
   /// twice. The visitor must not use the connection.
-  void read(keys wanted, bool locks, const found_visitor& visit);
+  void read(keys requested, bool locks, const found_visitor& visit);
   /// Copies the record's rows to `muster_replaced`. False if they do not fit.
-  bool save_copy(const imports::record& one);
+  bool save_copy(const imports::record& item);
 
   /// Returns a digest of a row's values, without its key, times and author.
   std::string digest(const imports::record& found) const;
@@ -61,20 +61,20 @@ private:
   };
 
   const column_types& columns_of(const std::string& table) const;
-  std::string value_of(const cell& one, column_type column);
+  std::string value_of(const cell& cell, column_type column);
   std::string condition(const cells& all);
   std::string where(const cells& all) { return " WHERE " + condition(all); }
-  std::string writing(const imports::record& one, const cells& all);
-  void add_tags(const imports::record& one, const std::string& found,
+  std::string writing(const imports::record& item, const cells& all);
+  void add_tags(const imports::record& item, const std::string& found,
                 change& to);
   std::string untagging(const std::string& found) const;
   std::string old_gray_removal(const std::string& name, cells all);
-  std::string removal(const imports::record& one, const cells& all);
-  imports::record as_stored(const imports::record& one) const;
+  std::string removal(const imports::record& item, const cells& all);
+  imports::record as_stored(const imports::record& item) const;
   bool read_where(imports::record_kind kind,
                   std::span<const std::string> conditions, bool locks,
                   const row_visitor& visit);
-  void add(change one);
+  void add(change change);
   result<void> attempt(const std::string& statements);
 
   writer& to_;

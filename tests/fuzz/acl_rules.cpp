@@ -19,7 +19,7 @@ void require(bool what) {
 /// Who may write all below a name may write what is there, and who may write
 /// something may read it.
 void use(const std::vector<rule>& rules) {
-  const rights may(rules, default_policy::deny);
+  const token_permissions may(rules, default_policy::deny);
   const muster::access::caller who{.who = make_principal("a", may), .from = {}};
   for (const auto& each : rules) {
     const auto what = resource(each.of, each.name);

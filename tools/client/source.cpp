@@ -22,9 +22,9 @@ std::string source::token(const std::string& endpoint, bool must_renew) {
 }
 
 std::unique_ptr<transfer> source::send(const std::string& endpoint,
-                                       const request& what) {
+                                       const request& request) {
   const auto attempt = [&](bool must_renew) {
-    auto sent = what;
+    auto sent = request;
     if (const auto shown = token(endpoint, must_renew); !shown.empty())
       sent.headers.push_back("Authorization: Bearer " + shown);
     auto out = std::make_unique<transfer>(chosen_, endpoint, sent, stop_);

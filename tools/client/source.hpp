@@ -43,7 +43,7 @@ public:
 protected:
   /// Returns once the status is known. Logs in again if the token has expired.
   std::unique_ptr<transfer> send(const std::string& endpoint,
-                                 const request& what);
+                                 const request& request);
   /// Throws for a response that is not a success.
   [[noreturn]] static void reject(transfer& response);
   /// Returns a string in a JSON object, or "".

@@ -57,11 +57,11 @@ struct transfer::handles {
 };
 
 transfer::transfer(const options& chosen, const std::string& endpoint,
-                   const request& what, std::stop_token stop)
+                   const request& request, std::stop_token stop)
     : curl_(std::make_unique<handles>()), stop_(std::move(stop)),
-      silence_max_(chosen.timeout + what.response_delay_max) {
+      silence_max_(chosen.timeout + request.response_delay_max) {
   auto* easy = curl_->easy;
-  set_option(easy, CURLOPT_URL, (endpoint + what.target).c_str());
+  set_option(easy, CURLOPT_URL, (endpoint + request.target).c_str());
   set_option(easy, CURLOPT_USERAGENT, "muster-client");
   set_option(easy, CURLOPT_PROXY, "");
   set_option(easy, CURLOPT_NOSIGNAL, 1L);
@@ -76,12 +76,12 @@ transfer::transfer(const options& chosen, const std::string& endpoint,
        {std::pair{CURLOPT_CAINFO, &chosen.ca_file},
         {CURLOPT_SSLCERT, &chosen.client_certificate},
         {CURLOPT_SSLKEY, &chosen.client_key},
-        {CURLOPT_COPYPOSTFIELDS, &what.form}})
+        {CURLOPT_COPYPOSTFIELDS, &request.form}})
     if (!value->empty())
       set_option(easy, option, value->c_str());
   if (!chosen.ca_file.empty()) // otherwise the system's CAs would count too
     set_option(easy, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-  for (const auto& each : what.headers) {
+  for (const auto& each : request.headers) {
     if (each.find_first_of("\r\n") != std::string::npos)
       throw error(error::cause::invalid_options,
                   "a token or label has a line break");

@@ -23,7 +23,7 @@ struct request {
 class transfer {
 public:
   transfer(const options& chosen, const std::string& endpoint,
-           const request& what, std::stop_token stop);
+           const request& request, std::stop_token stop);
   transfer(const transfer&) = delete;
   transfer& operator=(const transfer&) = delete;
   ~transfer();

@@ -24,21 +24,23 @@ principal_ptr anybody() noexcept {
   return {principal_ptr{}, &all};
 }
 
-bool caller::may(action what, std::string_view resource) const noexcept {
-  return access::may(*this, what, resource);
+bool caller::may(action action, std::string_view resource) const noexcept {
+  return access::may(*this, action, resource);
 }
 
-bool may(const caller& who, action what, std::string_view resource) noexcept {
-  if (what == action::none)
+bool may(const caller& caller, action action,
+         std::string_view resource) noexcept {
+  if (action == action::none)
     return true;
-  for (const auto* one = who.who.get(); one != nullptr; one = one->within.get())
-    if (!grants(*one, what, resource))
+  for (const auto* one = caller.who.get(); one != nullptr;
+       one = one->within.get())
+    if (!grants(*one, action, resource))
       return false;
-  return who.who != nullptr;
+  return caller.who != nullptr;
 }
 
-bool may_everything(const caller& who) noexcept {
-  return who.who && who.who->unbounded && !who.who->within;
+bool may_everything(const caller& caller) noexcept {
+  return caller.who && caller.who->unbounded && !caller.who->within;
 }
 
 } // namespace muster::access

@@ -48,14 +48,15 @@ struct caller {
   std::string_view from;
 
   /// Used to filter lists to what the caller is allowed to read.
-  bool may(action what, std::string_view resource) const noexcept;
+  bool may(action action, std::string_view resource) const noexcept;
 };
 
 /// Whether the caller is allowed to do that. It is pure, takes no lock and can
 /// run on any thread. `action::none` is always allowed.
-bool may(const caller& who, action what, std::string_view resource) noexcept;
+bool may(const caller& caller, action action,
+         std::string_view resource) noexcept;
 
 /// Whether the caller is allowed to do everything, on any resource.
-bool may_everything(const caller& who) noexcept;
+bool may_everything(const caller& caller) noexcept;
 
 } // namespace muster::access

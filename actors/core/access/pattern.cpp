@@ -25,8 +25,8 @@ pattern pattern::exactly(std::string_view text) {
   return pattern({std::string{text}});
 }
 
-pattern pattern::below(std::string_view front) {
-  return pattern({std::string{front}, {}});
+pattern pattern::below(std::string_view prefix) {
+  return pattern({std::string{prefix}, {}});
 }
 
 pattern pattern::glob(std::string_view text) {

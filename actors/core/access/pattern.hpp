@@ -16,9 +16,9 @@ class pattern {
 public:
   /// Matches only `text`. Stars in it are literal.
   static pattern exactly(std::string_view text);
-  /// Matches names that start with `front`, in which stars are literal. An
+  /// Matches names that start with `prefix`, in which stars are literal. An
   /// empty prefix matches everything.
-  static pattern below(std::string_view front);
+  static pattern below(std::string_view prefix);
   /// `*` matches any characters.
   static pattern glob(std::string_view text);
 

@@ -47,12 +47,12 @@ role::role(std::string name, std::vector<policy> policies)
 }
 
 shared_list<policy>::iterator
-role::first_of(std::size_t exactness, std::string_view front) const noexcept {
+role::first_of(std::size_t exactness, std::string_view prefix) const noexcept {
   return policies_.partition_point(
-      [&](const policy& one) { return is_before(one.on, exactness, front); });
+      [&](const policy& one) { return is_before(one.on, exactness, prefix); });
 }
 
-finding role::find(action what, std::string_view resource) const noexcept {
+finding role::find(action action, std::string_view resource) const noexcept {
   for (const auto level : levels_) {
     // The exactness of a pattern is the length of its prefix plus one.
     const auto front = resource.substr(0, level - 1);
@@ -60,27 +60,27 @@ finding role::find(action what, std::string_view resource) const noexcept {
     for (auto p = first_of(level, front);
          p != policies_.end() && is_at(p->on, level, front); ++p)
       if (p->on.matches(resource))
-        found.says = std::max(found.says, says(*p, what));
+        found.says = std::max(found.says, says(*p, action));
     if (found.says != verdict::silent)
       return found;
   }
   return {};
 }
 
-void role::add(policy one) {
-  const auto level = one.on.exactness();
+void role::add(policy policy) {
+  const auto level = policy.on.exactness();
   const auto at = std::ranges::lower_bound(levels_, level, std::greater<>());
   if (at == levels_.end() || *at != level)
     levels_.insert(at, level);
-  const auto index = first_of(level, one.on.front()).index();
-  policies_.insert(index, std::move(one));
+  const auto index = first_of(level, policy.on.front()).index();
+  policies_.insert(index, std::move(policy));
 }
 
-void role::remove(const policy& one) {
-  const auto level = one.on.exactness();
-  for (auto p = first_of(level, one.on.front());
-       p != policies_.end() && is_at(p->on, level, one.on.front()); ++p)
-    if (*p == one) {
+void role::remove(const policy& policy) {
+  const auto level = policy.on.exactness();
+  for (auto p = first_of(level, policy.on.front());
+       p != policies_.end() && is_at(p->on, level, policy.on.front()); ++p)
+    if (*p == policy) {
       policies_.erase(p.index());
       break;
     }

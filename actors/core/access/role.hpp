@@ -35,15 +35,15 @@ public:
     out.bits_ = ~std::uint32_t{0};
     return out;
   }
-  constexpr void add(action one) noexcept { bits_ |= bit(one); }
-  constexpr bool contains(action one) const noexcept {
-    return (bits_ & bit(one)) != 0;
+  constexpr void add(action action) noexcept { bits_ |= bit(action); }
+  constexpr bool contains(action action) const noexcept {
+    return (bits_ & bit(action)) != 0;
   }
   bool operator==(const action_set&) const = default;
 
 private:
-  static constexpr std::uint32_t bit(action one) noexcept {
-    return std::uint32_t{1} << static_cast<unsigned>(one);
+  static constexpr std::uint32_t bit(action action) noexcept {
+    return std::uint32_t{1} << static_cast<unsigned>(action);
   }
   std::uint32_t bits_ = 0;
 };
@@ -91,15 +91,15 @@ public:
   const std::string& name() const noexcept { return name_; }
 
   /// Costs one search per distinct prefix length among the policies.
-  finding find(action what, std::string_view resource) const noexcept;
+  finding find(action action, std::string_view resource) const noexcept;
 
-  void add(policy one);
+  void add(policy policy);
   /// Removes one equal policy, if there is any.
-  void remove(const policy& one);
+  void remove(const policy& policy);
 
 private:
-  shared_list<policy>::iterator first_of(std::size_t exactness,
-                                         std::string_view front) const noexcept;
+  shared_list<policy>::iterator
+  first_of(std::size_t exactness, std::string_view prefix) const noexcept;
 
   std::string name_;
   /// Sorted with the most exact first, then by prefix.

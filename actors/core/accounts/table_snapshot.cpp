@@ -98,10 +98,10 @@ table_snapshot::changes table_snapshot::read(const pb::Rows& rows) {
   return out;
 }
 
-void table_snapshot::bind(const changes& what, touched_users& touched) {
+void table_snapshot::bind(const changes& updates, touched_users& touched) {
   named_set<user_roles>::changes bound;
   named_set<role_member>::changes members;
-  for (const auto& [name, roles] : what.roles_of_users) {
+  for (const auto& [name, roles] : updates.roles_of_users) {
     const auto old = bound_.find(name);
     auto now = old ? *old : user_roles{name, {}};
     for (const auto& [role_name, is_there] : roles) {
@@ -121,30 +121,30 @@ void table_snapshot::bind(const changes& what, touched_users& touched) {
 }
 
 /// Adds every user with one of the changed roles to `touched`.
-void table_snapshot::permit(const changes& what, touched_users& touched) {
-  if (what.permissions.empty())
+void table_snapshot::permit(const changes& updates, touched_users& touched) {
+  if (updates.permissions.empty())
     return;
   named_set<role>::changes roles;
-  for (const auto& [name, permissions] : what.permissions) {
+  for (const auto& [name, permissions] : updates.permissions) {
     const auto old = roles_.find(name);
     auto now = old ? *old : role{name, {}, build_access_role(name, {})};
-    auto rights = std::make_shared<access::role>(*now.rights);
+    auto granted_role = std::make_shared<access::role>(*now.granted_role);
     for (const auto& [granted, is_there] : permissions) {
       auto policy = policy_of(granted);
       if (!set_member(now.permissions, granted, is_there) || !policy)
         continue;
       if (is_there)
-        rights->add(std::move(*policy));
+        granted_role->add(std::move(*policy));
       else
-        rights->remove(*policy);
+        granted_role->remove(*policy);
     }
-    now.rights = std::move(rights);
+    now.granted_role = std::move(granted_role);
     auto& one = roles[name];
     if (!now.permissions.empty())
       one = std::make_shared<const role>(std::move(now));
   }
   roles_ = roles_.with(roles);
-  for (const auto& each : what.permissions) {
+  for (const auto& each : updates.permissions) {
     const auto prefix = key_codec::encode(each.first);
     members_.visit(prefix, [&](const role_member& member) {
       if (!member.name.starts_with(prefix))
@@ -210,7 +210,7 @@ void table_snapshot::update_role(access::principal& of,
   if (!is_bound)
     return;
   if (const auto found = roles_.find(name))
-    of.roles.insert(index, found->rights);
+    of.roles.insert(index, found->granted_role);
   else if (name.starts_with(built_in_front))
     of.roles.insert(index, std::make_shared<const access::role>(
                                name, std::vector<access::policy>{}));

@@ -43,7 +43,7 @@ struct user_roles {
 struct role {
   std::string name;
   shared_list<permission> permissions; ///< ordered, never empty
-  std::shared_ptr<const access::role> rights;
+  std::shared_ptr<const access::role> granted_role;
 };
 
 /// A secret that only the cluster's nodes know.
@@ -84,8 +84,8 @@ private:
   static changes read(const pb::Rows& rows);
   /// The users whose principal changes, with the roles that have changed.
   using touched_users = std::map<std::string, std::set<std::string>>;
-  void bind(const changes& what, touched_users& touched);
-  void permit(const changes& what, touched_users& touched);
+  void bind(const changes& updates, touched_users& touched);
+  void permit(const changes& updates, touched_users& touched);
   access::principal_ptr
   principal_of(const std::string& name,
                const std::set<std::string>& changed_roles) const;

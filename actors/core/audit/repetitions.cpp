@@ -22,10 +22,10 @@ std::string key_of(const pb::AuditRecord& one) {
 
 } // namespace
 
-bool repetitions::is_new(const pb::AuditRecord& one, steady_time now) {
-  if (one.outcome() == pb::AuditRecord::DONE)
+bool repetitions::is_new(const pb::AuditRecord& record, steady_time now) {
+  if (record.outcome() == pb::AuditRecord::DONE)
     return true;
-  auto key = key_of(one);
+  auto key = key_of(record);
   auto known = kinds_.find(key);
   const bool mixed =
       known == kinds_.end() && kinds_.size() >= limits_.kinds_max;
@@ -39,7 +39,7 @@ bool repetitions::is_new(const pb::AuditRecord& one, steady_time now) {
     return true;
   }
   auto& [last, more] = known->second;
-  last = one;
+  last = record;
   ++more;
   if (mixed) {
     last.clear_user();

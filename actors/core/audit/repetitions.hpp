@@ -32,7 +32,7 @@ public:
 
   /// Returns true if the record must be stored itself, and false if it was
   /// counted.
-  bool is_new(const pb::AuditRecord& one, steady_time now);
+  bool is_new(const pb::AuditRecord& record, steady_time now);
   /// Returns the aggregates whose interval has ended by `now`.
   std::vector<pb::AuditRecord> take(steady_time now);
   /// Returns all aggregates, even if their interval has not ended.

@@ -2,27 +2,27 @@
 
 namespace muster::audit {
 
-bool fits(const question& asked, const pb::AuditRecord& record) noexcept {
-  return (!asked.operation || *asked.operation == record.operation())
-         && (asked.user.empty() || asked.user == record.user())
-         && (asked.resource.empty()
-             || record.resource().contains(asked.resource)
-             || record.detail().contains(asked.resource));
+bool fits(const question& query, const pb::AuditRecord& record) noexcept {
+  return (!query.operation || *query.operation == record.operation())
+         && (query.user.empty() || query.user == record.user())
+         && (query.resource.empty()
+             || record.resource().contains(query.resource)
+             || record.detail().contains(query.resource));
 }
 
-result<page> search(table& in, const question& asked) {
+result<page> search(table& in, const question& query) {
   page out;
   std::size_t seen = 0;
   const auto done =
-      in.visit(asked.first, asked.last, [&](const pb::AuditRecord& one) {
-        if (seen == asked.seen_max) {
+      in.visit(query.first, query.last, [&](const pb::AuditRecord& one) {
+        if (seen == query.seen_max) {
           out.complete = false;
           return false;
         }
         ++seen;
-        if (!fits(asked, one))
+        if (!fits(query, one))
           return true;
-        if (out.total >= asked.skipped && out.records.size() < asked.size)
+        if (out.total >= query.skipped && out.records.size() < query.size)
           out.records.push_back(one);
         ++out.total;
         return true;

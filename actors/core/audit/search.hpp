@@ -30,8 +30,8 @@ struct page {
   bool complete = true;                 ///< whether all records were scanned
 };
 
-bool fits(const question& asked, const pb::AuditRecord& record) noexcept;
+bool fits(const question& query, const pb::AuditRecord& record) noexcept;
 
-result<page> search(table& in, const question& asked);
+result<page> search(table& in, const question& query);
 
 } // namespace muster::audit

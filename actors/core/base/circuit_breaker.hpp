@@ -5,6 +5,7 @@
 
 #include "actors/core/base/clock.hpp"
 
+/// Stops calls to a remote system that keeps failing, and tries it again later.
 namespace muster {
 
 struct breaker_rules {

@@ -13,13 +13,13 @@ namespace muster {
 inline constexpr std::size_t field_bytes_max = 4'096;
 
 /// Returns an error message if `count`, given in `unit`, is above `max`.
-inline std::optional<std::string> check_count(std::string_view what,
+inline std::optional<std::string> check_count(std::string_view subject,
                                               std::size_t count,
                                               std::size_t max,
                                               std::string_view unit) {
   if (count <= max)
     return std::nullopt;
-  return std::string(what) + " has " + std::to_string(count) + ' '
+  return std::string(subject) + " has " + std::to_string(count) + ' '
          + std::string(unit) + "; reduce it to at most " + std::to_string(max);
 }
 

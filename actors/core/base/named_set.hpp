@@ -49,10 +49,10 @@ public:
         return;
   }
 
-  /// The greatest `changed_at` of those whose names begin with `front`; 0: none
-  /// does.
-  std::uint64_t newest_below(std::string_view front) const {
-    return all_.newest(lower_bound(front).index(), end_of(front).index());
+  /// The greatest `changed_at` of those whose names begin with `prefix`; 0:
+  /// none does.
+  std::uint64_t newest_below(std::string_view prefix) const {
+    return all_.newest(lower_bound(prefix).index(), end_of(prefix).index());
   }
 
   /// How many names begin with `prefix`.
@@ -73,9 +73,9 @@ public:
         });
   }
 
-  named_set with(const changes& what) const {
+  named_set with(const changes& updates) const {
     auto out = *this;
-    for (const auto& [name, one] : what) {
+    for (const auto& [name, one] : updates) {
       const auto at = out.lower_bound(name);
       const bool is_known = at != out.all_.end() && (*at)->name == name;
       if (one && is_known)

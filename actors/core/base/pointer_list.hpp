@@ -38,18 +38,18 @@ public:
   const pointer* end() const noexcept { return begin() + size(); }
   const pointer& front() const noexcept { return *begin(); }
 
-  void push_back(pointer one) {
+  void push_back(pointer item) {
     if (held_)
-      held_ = pointer(nullptr, overflow{{held_, std::move(one)}});
+      held_ = pointer(nullptr, overflow{{held_, std::move(item)}});
     else if (several() != nullptr)
-      several()->push_back(std::move(one));
+      several()->push_back(std::move(item));
     else
-      held_ = std::move(one);
+      held_ = std::move(item);
   }
-  void remove(const pointer& one) {
+  void remove(const pointer& item) {
     if (several() != nullptr)
-      std::erase(*several(), one);
-    else if (held_ == one)
+      std::erase(*several(), item);
+    else if (held_ == item)
       held_ = nullptr;
   }
 

@@ -263,7 +263,7 @@ private:
   static std::uint64_t newest_in(const node& in, std::size_t from,
                                  std::size_t to) {
     std::uint64_t out = 0;
-    if constexpr (requires(const T& one) { one->changed_at(); }) {
+    if constexpr (requires(const T& item) { item->changed_at(); }) {
       for (auto n = from; n < std::min(to, in.values.size()); ++n)
         out = std::max<std::uint64_t>(out, in.values[n]->changed_at());
       for (const auto& each : in.children) {
@@ -296,27 +296,27 @@ private:
   }
 
   /// The node, or a copy in its place if another list has it too.
-  static node& writable(node_ptr& one) {
+  static node& writable(node_ptr& item) {
     // use_count() alone is a relaxed load. Releasing this reference orders the
     // following writes after the reads of threads that had the node before.
-    if (node_ptr(one).use_count() > 2) {
+    if (node_ptr(item).use_count() > 2) {
       auto copy = std::make_shared<node>();
-      copy->size = one->size;
-      if (!one->values.empty())
-        copy->values.reserve(one->values.size() + 1);
-      copy->values = one->values;
-      copy->children = one->children;
-      one = std::move(copy);
+      copy->size = item->size;
+      if (!item->values.empty())
+        copy->values.reserve(item->values.size() + 1);
+      copy->values = item->values;
+      copy->children = item->children;
+      item = std::move(copy);
     }
-    return *one;
+    return *item;
   }
 
-  static child describe(node_ptr one) {
-    const auto* first = one->children.empty() ? one->values.data()
-                                              : one->children.front().first;
-    const auto count = one->size;
-    const auto latest = newest_in(*one, 0, count);
-    return {std::move(one), first, count, latest, 0};
+  static child describe(node_ptr item) {
+    const auto* first = item->children.empty() ? item->values.data()
+                                               : item->children.front().first;
+    const auto count = item->size;
+    const auto latest = newest_in(*item, 0, count);
+    return {std::move(item), first, count, latest, 0};
   }
 
   static void recount(node& in) noexcept {

@@ -61,22 +61,22 @@ bool is_before(const pb::HostRecord& a, const pb::HostRecord& b) {
 } // namespace
 
 shared_list<address_index::entry>::iterator
-address_index::lower_bound(const entry& one) const {
+address_index::lower_bound(const entry& item) const {
   return entries_.partition_point(
-      [&](const entry& each) { return addresses::compare(each, one) < 0; });
+      [&](const entry& each) { return addresses::compare(each, item) < 0; });
 }
 
-void address_index::put(entry one) {
-  const auto at = lower_bound(one);
-  if (at == entries_.end() || addresses::compare(*at, one) != 0)
-    entries_.insert(at.index(), std::move(one));
-  else if (at->has_unhealthy != one.has_unhealthy)
-    entries_.replace(at.index(), std::move(one));
+void address_index::put(entry item) {
+  const auto at = lower_bound(item);
+  if (at == entries_.end() || addresses::compare(*at, item) != 0)
+    entries_.insert(at.index(), std::move(item));
+  else if (at->has_unhealthy != item.has_unhealthy)
+    entries_.replace(at.index(), std::move(item));
 }
 
-void address_index::remove(const entry& one) {
-  const auto at = lower_bound(one);
-  if (at != entries_.end() && addresses::compare(*at, one) == 0)
+void address_index::remove(const entry& item) {
+  const auto at = lower_bound(item);
+  if (at != entries_.end() && addresses::compare(*at, item) == 0)
     entries_.erase(at.index());
 }
 
@@ -109,11 +109,11 @@ void address_index::visit_at(
 
 std::optional<std::string>
 address_index::next_name(const std::optional<std::string>& name,
-                         instance_filter wanted) const {
+                         instance_filter filter) const {
   auto at = entries_.partition_point([&](const entry& each) {
     return name && addresses::compare_names(each.address, *name) <= 0;
   });
-  while (at != entries_.end() && !at->is_among(wanted))
+  while (at != entries_.end() && !at->is_among(filter))
     ++at;
   if (at == entries_.end())
     return std::nullopt;
@@ -143,29 +143,29 @@ std::string registered_hosts::host_for(std::string_view address) const {
 }
 
 implicit_host_ids::entry
-implicit_host_ids::entry_of(const pb::HostRecord& one) {
-  entry out{{}, model::catalog::lower(one.name())};
-  one.id().copy(out.start.data(), out.start.size());
+implicit_host_ids::entry_of(const pb::HostRecord& host) {
+  entry out{{}, model::catalog::lower(host.name())};
+  host.id().copy(out.start.data(), out.start.size());
   return out;
 }
 
-std::size_t implicit_host_ids::position_of(const entry& one) const {
+std::size_t implicit_host_ids::position_of(const entry& item) const {
   return entries_
       .partition_point([&](const entry& each) {
         return std::pair(each.id(), each.name.view())
-               < std::pair(one.id(), one.name.view());
+               < std::pair(item.id(), item.name.view());
       })
       .index();
 }
 
-void implicit_host_ids::add(const pb::HostRecord& one) {
-  auto added = entry_of(one);
+void implicit_host_ids::add(const pb::HostRecord& host) {
+  auto added = entry_of(host);
   const auto position = position_of(added);
   entries_.insert(position, std::move(added));
 }
 
-void implicit_host_ids::remove(const pb::HostRecord& one) {
-  entries_.erase(position_of(entry_of(one)));
+void implicit_host_ids::remove(const pb::HostRecord& host) {
+  entries_.erase(position_of(entry_of(host)));
 }
 
 void implicit_host_ids::visit(

@@ -31,14 +31,14 @@ public:
     std::uint32_t port = 0;
     bool has_unhealthy = false;
 
-    bool is_among(instance_filter wanted) const noexcept {
-      return wanted == instance_filter::all || has_unhealthy;
+    bool is_among(instance_filter filter) const noexcept {
+      return filter == instance_filter::all || has_unhealthy;
     }
   };
 
   /// Both do nothing if there is nothing to change.
-  void put(entry one);
-  void remove(const entry& one);
+  void put(entry item);
+  void remove(const entry& item);
 
   /// The addresses with this implicit name, sorted. There is rarely a second.
   std::vector<std::string> addresses_named(std::string_view name) const;
@@ -46,10 +46,10 @@ public:
                 const std::function<void(const entry&)>& visit) const;
   /// Returns the implicit name after `name`, or without one the first.
   std::optional<std::string> next_name(const std::optional<std::string>& name,
-                                       instance_filter wanted) const;
+                                       instance_filter filter) const;
 
 private:
-  shared_list<entry>::iterator lower_bound(const entry& one) const;
+  shared_list<entry>::iterator lower_bound(const entry& item) const;
 
   shared_list<entry> entries_;
 };
@@ -72,8 +72,8 @@ private:
 /// The names of the implicit hosts, by the start of their IDs.
 class implicit_host_ids {
 public:
-  void add(const pb::HostRecord& one);
-  void remove(const pb::HostRecord& one);
+  void add(const pb::HostRecord& host);
+  void remove(const pb::HostRecord& host);
   std::size_t size() const noexcept { return entries_.size(); }
 
   /// Calls `visit` with the lower-case names of the hosts whose IDs may start
@@ -87,8 +87,8 @@ private:
     compact_address name;
     std::string_view id() const { return {start.data(), start.size()}; }
   };
-  static entry entry_of(const pb::HostRecord& one);
-  std::size_t position_of(const entry& one) const;
+  static entry entry_of(const pb::HostRecord& host);
+  std::size_t position_of(const entry& item) const;
 
   shared_list<entry> entries_;
 };

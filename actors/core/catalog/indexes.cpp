@@ -5,56 +5,61 @@
 
 namespace muster::catalog {
 
-index_entries entries_for(const std::string& host, const pb::HostRecord& one) {
+index_entries entries_for(const std::string& host,
+                          const pb::HostRecord& record) {
   index_entries out;
   out.push_back(
-      {key_codec::encode(index_by::host_address, one.address(), host), host});
-  if (!one.id().empty())
+      {key_codec::encode(index_by::host_address, record.address(), host),
+       host});
+  if (!record.id().empty())
     out.push_back(
-        {key_codec::encode(index_by::host_id) + one.id() + '\0' + host, host});
+        {key_codec::encode(index_by::host_id) + record.id() + '\0' + host,
+         host});
   return out;
 }
 
 index_entries entries_for(const std::string& host,
-                          const pb::HostedServiceRecord& one) {
+                          const pb::HostedServiceRecord& service) {
   index_entries out;
   // Instances of other APIs have no index, and are not looked up in this way.
-  if (one.create_index() == 0)
+  if (service.create_index() == 0)
     return out;
   const auto add = [&](const auto&... parts) {
     out.push_back(
-        {key_codec::encode(parts..., host, one.id()), host, one.id()});
+        {key_codec::encode(parts..., host, service.id()), host, service.id()});
   };
-  const auto name = model::catalog::lower(one.name());
-  if (one.by_agent())
-    add(index_by::agent_service, one.id());
-  if (!one.address().empty())
-    add(index_by::address, one.address(), name, one.id());
-  if (!one.sidecar_of().empty())
-    add(index_by::sidecar, host, one.sidecar_of());
-  if (one.kind() == "connect-proxy")
+  const auto name = model::catalog::lower(service.name());
+  if (service.by_agent())
+    add(index_by::agent_service, service.id());
+  if (!service.address().empty())
+    add(index_by::address, service.address(), name, service.id());
+  if (!service.sidecar_of().empty())
+    add(index_by::sidecar, host, service.sidecar_of());
+  if (service.kind() == "connect-proxy")
     add(index_by::mesh_name,
         model::catalog::lower(model::catalog::json_string_at(
-            one.proxy(), "DestinationServiceName")),
+            service.proxy(), "DestinationServiceName")),
         name);
-  else if (!one.connect().empty())
+  else if (!service.connect().empty())
     add(index_by::mesh_name, name, name);
   return out;
 }
 
-index_entries entries_for(const std::string& host, const pb::CheckRecord& one) {
+index_entries entries_for(const std::string& host,
+                          const pb::CheckRecord& check) {
   index_entries out;
-  if (one.by_agent())
+  if (check.by_agent())
     out.push_back(
-        {key_codec::encode(index_by::agent_check, one.id(), host), host});
+        {key_codec::encode(index_by::agent_check, check.id(), host), host});
   return out;
 }
 
-index_entries entries_for(const std::string& id, const pb::SessionRecord& one) {
-  const auto host = model::catalog::lower(one.host());
+index_entries entries_for(const std::string& id,
+                          const pb::SessionRecord& record) {
+  const auto host = model::catalog::lower(record.host());
   index_entries out;
   out.push_back({key_codec::encode(index_by::session_host, host, id), id});
-  for (const auto* checks : {&one.host_checks(), &one.service_checks()})
+  for (const auto* checks : {&record.host_checks(), &record.service_checks()})
     for (const auto& check : *checks)
       out.push_back(
           {key_codec::encode(index_by::session_check, host, check, id), id});
@@ -62,10 +67,10 @@ index_entries entries_for(const std::string& id, const pb::SessionRecord& one) {
 }
 
 index_entries entries_for(const std::string& key,
-                          const pb::DocumentRecord& one) {
+                          const pb::DocumentRecord& record) {
   index_entries out;
   for (const auto& each : model::catalog::field_keys(
-           key, one.body(), model::catalog::index_place::memory))
+           key, record.body(), model::catalog::index_place::memory))
     out.push_back({key_codec::encode(index_by::field) + each, key});
   return out;
 }

@@ -37,12 +37,15 @@ inline constexpr std::string_view field = "f";         // kind, field, value
 namespace document_field = model::catalog::document_field;
 
 /// `host` is in lower case.
-index_entries entries_for(const std::string& host, const pb::HostRecord& one);
 index_entries entries_for(const std::string& host,
-                          const pb::HostedServiceRecord& one);
-index_entries entries_for(const std::string& host, const pb::CheckRecord& one);
-index_entries entries_for(const std::string& id, const pb::SessionRecord& one);
+                          const pb::HostRecord& record);
+index_entries entries_for(const std::string& host,
+                          const pb::HostedServiceRecord& service);
+index_entries entries_for(const std::string& host,
+                          const pb::CheckRecord& check);
+index_entries entries_for(const std::string& id,
+                          const pb::SessionRecord& record);
 index_entries entries_for(const std::string& key,
-                          const pb::DocumentRecord& one);
+                          const pb::DocumentRecord& record);
 
 } // namespace muster::catalog

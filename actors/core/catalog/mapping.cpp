@@ -81,25 +81,27 @@ bool has_mark_of_copy(const Map& metadata) {
 
 } // namespace
 
-std::string_view ip_of(const instance& one) {
-  if (looks_like_ip(one.what->address()))
-    return one.what->address();
-  return one.what->resolved_address().empty() ? one.on->record->address()
-                                              : one.what->resolved_address();
+std::string_view ip_of(const instance& instance) {
+  if (looks_like_ip(instance.what->address()))
+    return instance.what->address();
+  return instance.what->resolved_address().empty()
+             ? instance.on->record->address()
+             : instance.what->resolved_address();
 }
 
-bool is_for_services(const pb::HostedServiceRecord& one) {
-  return one.port() != 0 && one.port() <= port_max && one.kind().empty()
-         && one.name() != server_service && can_be_asked_for(one.name())
-         && !has_mark_of_copy(one.meta())
-         && std::ranges::none_of(one.tags(), [](std::string_view tag) {
+bool is_for_services(const pb::HostedServiceRecord& service) {
+  return service.port() != 0 && service.port() <= port_max
+         && service.kind().empty() && service.name() != server_service
+         && can_be_asked_for(service.name())
+         && !has_mark_of_copy(service.meta())
+         && std::ranges::none_of(service.tags(), [](std::string_view tag) {
               return marks_copy(tag.substr(0, tag.find('=')));
             });
 }
 
-bool is_for_catalog(const naming::hosted_instance& one) {
-  const auto& shown = *one.shown;
-  return !one.is_from_catalog() && shown.port != 0 && shown.enabled
+bool is_for_catalog(const naming::hosted_instance& instance) {
+  const auto& shown = *instance.shown;
+  return !instance.is_from_catalog() && shown.port != 0 && shown.enabled
          && shown.weight > 0 && !has_mark_of_copy(shown.metadata);
 }
 
@@ -132,41 +134,44 @@ naming::catalog_changes changes_for(const service_key& of,
   return out;
 }
 
-std::string id_in_catalog(std::string_view name, const naming::instance& one) {
+std::string id_in_catalog(std::string_view name,
+                          const naming::instance& instance) {
   auto out = std::string(derived_id_prefix).append(name) + '-'
-             + std::to_string(one.port);
-  return one.cluster == default_cluster ? out : out + '-' + one.cluster;
+             + std::to_string(instance.port);
+  return instance.cluster == default_cluster ? out
+                                             : out + '-' + instance.cluster;
 }
 
-std::uint32_t weight_in_catalog(const naming::instance& one) {
+std::uint32_t weight_in_catalog(const naming::instance& instance) {
   return static_cast<std::uint32_t>(
-      std::clamp(one.weight + 0.5, 1.0, catalog_weight_max));
+      std::clamp(instance.weight + 0.5, 1.0, catalog_weight_max));
 }
 
 pb::HostedServiceRecord service_record(std::string_view host,
                                        std::string_view name,
-                                       const naming::instance& one,
+                                       const naming::instance& instance,
                                        const std::vector<std::string>& tags) {
   pb::HostedServiceRecord out;
   out.set_host(std::string(host));
-  out.set_id(id_in_catalog(name, one));
+  out.set_id(id_in_catalog(name, instance));
   out.set_name(std::string(name));
-  out.set_address(std::string(one.ip));
-  out.set_port(one.port);
+  out.set_address(std::string(instance.ip));
+  out.set_port(instance.port);
   // The instance's own tags come last, because the later of two tags wins.
   out.mutable_tags()->Add(tags.begin(), tags.end());
-  if (const auto own = one.metadata.find(tags_key); own != one.metadata.end())
+  if (const auto own = instance.metadata.find(tags_key);
+      own != instance.metadata.end())
     for (auto& tag : read_tags(own->second))
       out.add_tags(std::move(tag));
   auto& meta = *out.mutable_meta();
-  for (const auto& [key, value] : one.metadata)
+  for (const auto& [key, value] : instance.metadata)
     meta[std::string(key)] = value;
   // A synced instance names the system that it comes from.
-  if (!one.metadata.contains("muster.source"))
+  if (!instance.metadata.contains("muster.source"))
     meta[std::string(source_key)] = "nacos";
-  if (one.cluster != default_cluster)
-    meta["nacos-cluster"] = one.cluster;
-  out.set_weight_passing(weight_in_catalog(one));
+  if (instance.cluster != default_cluster)
+    meta["nacos-cluster"] = instance.cluster;
+  out.set_weight_passing(weight_in_catalog(instance));
   out.set_weight_warning(1);
   return out;
 }

@@ -13,12 +13,12 @@
 namespace muster::catalog {
 
 /// Returns the address that clients connect to: an IP address if one is known.
-std::string_view ip_of(const instance& one);
+std::string_view ip_of(const instance& instance);
 
 /// Whether a service of the default namespace lists this catalog instance.
-bool is_for_services(const pb::HostedServiceRecord& one);
+bool is_for_services(const pb::HostedServiceRecord& service);
 /// Whether the catalog lists this service instance.
-bool is_for_catalog(const naming::hosted_instance& one);
+bool is_for_catalog(const naming::hosted_instance& instance);
 
 /// Calls `visit(was, is)` for each instance that differs between two snapshots
 /// of a service. Null means that the service or the instance does not exist.
@@ -34,11 +34,12 @@ naming::catalog_changes changes_for(const service_key& of,
 
 inline constexpr std::string_view derived_id_prefix = "nacos-";
 /// Returns the catalog ID of an instance. `name` is its service's catalog name.
-std::string id_in_catalog(std::string_view name, const naming::instance& one);
-std::uint32_t weight_in_catalog(const naming::instance& one);
+std::string id_in_catalog(std::string_view name,
+                          const naming::instance& instance);
+std::uint32_t weight_in_catalog(const naming::instance& instance);
 pb::HostedServiceRecord service_record(std::string_view host,
                                        std::string_view name,
-                                       const naming::instance& one,
+                                       const naming::instance& instance,
                                        const std::vector<std::string>& tags);
 pb::CheckRecord check_record(const pb::HostedServiceRecord& of, bool healthy);
 

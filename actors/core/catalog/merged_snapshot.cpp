@@ -108,9 +108,9 @@ merged_snapshot::listed_on(const service_sources& from,
 }
 
 pb::HostedServiceRecord
-merged_snapshot::record_of(const listed_instance& one) const {
+merged_snapshot::record_of(const listed_instance& instance) const {
   static const std::vector<std::string> no_tags;
-  return service_record(one.host, one.service, *one.from,
+  return service_record(instance.host, instance.service, *instance.from,
                         tags_ ? *tags_ : no_tags);
 }
 

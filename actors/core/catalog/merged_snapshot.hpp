@@ -112,7 +112,7 @@ private:
   std::vector<listed_instance> listed_on(const service_sources& from,
                                          std::string_view host_name,
                                          std::uint32_t port) const;
-  pb::HostedServiceRecord record_of(const listed_instance& one) const;
+  pb::HostedServiceRecord record_of(const listed_instance& instance) const;
   void apply_overrides(const host& bare, host& to) const;
   std::shared_ptr<const service> derive(const service_summary& of,
                                         bool is_kept) const;

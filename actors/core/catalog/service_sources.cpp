@@ -157,12 +157,12 @@ void service_sources::add_changed_endpoints(const service_sources& earlier,
       visit_changed_hosts(view.get(), nullptr, add);
 }
 
-endpoint endpoint_of(const instance& one) {
-  return {std::string(ip_of(one)), one.what->port()};
+endpoint endpoint_of(const instance& instance) {
+  return {std::string(ip_of(instance)), instance.what->port()};
 }
 
-bool is_overridden(const naming::hosted_instance& one) {
-  return one.is_from_catalog() && one.shown != one.registered;
+bool is_overridden(const naming::hosted_instance& instance) {
+  return instance.is_from_catalog() && instance.shown != instance.registered;
 }
 
 void visit_changed_hosts(

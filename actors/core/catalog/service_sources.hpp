@@ -76,9 +76,9 @@ private:
   shared_list<instance> stored_by_endpoint_;
 };
 
-endpoint endpoint_of(const instance& one);
+endpoint endpoint_of(const instance& instance);
 /// Whether an operator has overridden this instance of the catalog.
-bool is_overridden(const naming::hosted_instance& one);
+bool is_overridden(const naming::hosted_instance& instance);
 
 /// Calls `visit` for the hosts that only one of two views has. Null is empty.
 void visit_changed_hosts(

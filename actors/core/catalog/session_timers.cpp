@@ -6,7 +6,7 @@
 namespace muster::catalog {
 
 std::vector<session_timers::overdue>
-session_timers::look(const table_snapshot& now, steady_time at) {
+session_timers::find_overdue(const table_snapshot& now, steady_time at) {
   now.sessions().compare_with(
       seen_, [&](const session* was, const session* is) {
         const auto& id = (is ? is : was)->name;

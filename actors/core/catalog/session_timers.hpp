@@ -24,7 +24,7 @@ public:
 
   /// Returns the sessions that were not renewed for twice their TTL, as in
   /// Consul. A session that still exists is reported again after a second.
-  std::vector<overdue> look(const table_snapshot& now, steady_time at);
+  std::vector<overdue> find_overdue(const table_snapshot& now, steady_time at);
 
 private:
   struct timer {

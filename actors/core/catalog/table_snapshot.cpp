@@ -270,16 +270,16 @@ service::lower_bound(std::string_view host_name, std::string_view id) const {
   });
 }
 
-std::vector<const pb::CheckRecord*> checks_of(const instance& one) {
+std::vector<const pb::CheckRecord*> checks_of(const instance& instance) {
   std::vector<const pb::CheckRecord*> out;
-  visit_checks(one,
+  visit_checks(instance,
                [&out](const pb::CheckRecord& check) { out.push_back(&check); });
   return out;
 }
 
-pb::CheckRecord::Status status_of(const instance& one) {
+pb::CheckRecord::Status status_of(const instance& instance) {
   auto worst = pb::CheckRecord::PASSING;
-  visit_checks(one, [&worst](const pb::CheckRecord& check) {
+  visit_checks(instance, [&worst](const pb::CheckRecord& check) {
     worst = std::min(worst, check.status());
   });
   return worst;
@@ -341,12 +341,12 @@ void table_snapshot::changes::read(const pb::Rows::Row& row) {
 
 /// Only a change of a host's record or of its own checks affects all instances
 /// on it.
-void table_snapshot::place(const changes& what) {
+void table_snapshot::place(const changes& updates) {
   named_set<host>::changes changed;
   named_set<host>::changes renamed;
   index_changes index;
   service_drafts drafts(services_);
-  for (const auto& [name, on] : what.hosts) {
+  for (const auto& [name, on] : updates.hosts) {
     const auto old = hosts_.find(name);
     auto now = old ? std::make_shared<host>(*old) : std::make_shared<host>();
     now->name = name;

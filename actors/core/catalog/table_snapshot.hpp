@@ -103,9 +103,9 @@ struct host {
 
 /// Returns the checks that apply to an instance: its host's first, then its
 /// own. The pointers are valid as long as the instance.
-std::vector<const pb::CheckRecord*> checks_of(const instance& one);
+std::vector<const pb::CheckRecord*> checks_of(const instance& instance);
 /// Returns the worst status of the instance's checks.
-pb::CheckRecord::Status status_of(const instance& one);
+pb::CheckRecord::Status status_of(const instance& instance);
 
 /// All instances of a service, ordered by host name and ID.
 struct service {
@@ -206,7 +206,7 @@ public:
 
 private:
   struct changes;
-  void place(const changes& what);
+  void place(const changes& updates);
   void visit_hosts(const std::string& prefix, const visitor<host>& visit) const;
   void visit_instances(const std::string& prefix,
                        const visitor<instance>& visit) const;

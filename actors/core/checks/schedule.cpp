@@ -60,7 +60,7 @@ std::vector<check_id> schedule::take_due(steady_time now) {
   return out;
 }
 
-verdict schedule::finish(check_id id, outcome what, steady_time now) {
+verdict schedule::finish(check_id id, outcome outcome, steady_time now) {
   --running_;
   const auto found = entries_.find(id);
   if (found == entries_.end())
@@ -70,15 +70,15 @@ verdict schedule::finish(check_id id, outcome what, steady_time now) {
   if (check.is_started)
     start(id, now + check.rules.interval - check.rules.jitter,
           2 * check.rules.jitter);
-  if (std::exchange(check.is_outdated, false) || what == outcome::skipped)
+  if (std::exchange(check.is_outdated, false) || outcome == outcome::skipped)
     return verdict::none;
-  return count(check, what);
+  return count(check, outcome);
 }
 
-verdict schedule::count(entry& check, outcome what) {
+verdict schedule::count(entry& check, outcome outcome) {
   const auto& rules = check.rules;
   const bool is_final = std::exchange(check.skips_thresholds, false);
-  if (what == outcome::success) {
+  if (outcome == outcome::success) {
     check.failures = 0;
     ++check.successes;
     return is_final || check.successes >= rules.successes_to_pass

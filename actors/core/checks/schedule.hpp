@@ -73,7 +73,7 @@ public:
   std::vector<check_id> take_due(steady_time now);
   /// Records a result and plans the next probe. A verdict is repeated with each
   /// further result that confirms it, so a report may get lost.
-  verdict finish(check_id id, outcome what, steady_time now);
+  verdict finish(check_id id, outcome outcome, steady_time now);
 
   /// Sets the check's one timer, for deadlines other than probes. `never`
   /// cancels it.
@@ -104,7 +104,7 @@ private:
 
   static void requeue(queue& in, check_id id, steady_time& place,
                       steady_time to);
-  static verdict count(entry& check, outcome what);
+  static verdict count(entry& check, outcome outcome);
   milliseconds random_up_to(milliseconds most);
 
   limits limits_;

@@ -74,18 +74,18 @@ std::string explain_own_refusal(refusal_cause cause) {
   return {};
 }
 
-void refusal_watch::refused(peer_refusal what, steady_time now) {
+void refusal_watch::refused(peer_refusal reason, steady_time now) {
   const auto found = std::ranges::find_if(entries_, [&](const entry& each) {
-    return each.what.node == what.node && each.what.cause == what.cause;
+    return each.what.node == reason.node && each.what.cause == reason.cause;
   });
   const bool is_confirmed =
-      what.cause != refusal_cause::second_process
-      || (found != entries_.end() && found->what.boot == what.boot
+      reason.cause != refusal_cause::second_process
+      || (found != entries_.end() && found->what.boot == reason.boot
           && found->is_confirmed);
   if (found != entries_.end())
-    *found = {std::move(what), now, is_confirmed};
+    *found = {std::move(reason), now, is_confirmed};
   else if (entries_.size() < refusals_max)
-    entries_.push_back({std::move(what), now, is_confirmed});
+    entries_.push_back({std::move(reason), now, is_confirmed});
 }
 
 void refusal_watch::responded(node_id node, std::uint64_t boot) {

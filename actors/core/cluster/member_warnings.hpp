@@ -41,7 +41,7 @@ std::string explain_own_refusal(refusal_cause cause);
 /// actor owns it.
 class refusal_watch {
 public:
-  void refused(peer_refusal what, steady_time now);
+  void refused(peer_refusal reason, steady_time now);
   /// That process has responded at the member's address.
   void responded(node_id node, std::uint64_t boot);
   std::vector<member_warning> warnings(steady_time now);

@@ -85,7 +85,7 @@ void replica_lifecycle::stores_recovered(steady_time now) {
   advance_all(now);
 }
 
-void replica_lifecycle::look(steady_time now) {
+void replica_lifecycle::tick(steady_time now) {
   for (std::size_t p = 0; p < groups_.size(); ++p)
     if (const auto at = groups_[p].next_poll_at; at && *at <= now)
       advance_partition(partition_id{p}, now);
@@ -251,7 +251,7 @@ void replica_lifecycle::caught_up(partition_id p, steady_time now) {
 
 void replica_lifecycle::rebuilt(partition_id p, group& g) {
   if (std::exchange(g.rebuild, rebuilding::no) != rebuilding::no)
-    remark(weight::news,
+    remark(weight::notice,
            group_name(p) + ": the replica on this node has been rebuilt");
 }
 
@@ -262,15 +262,15 @@ void replica_lifecycle::on_proxy_ready(partition_id p) {
 }
 
 void replica_lifecycle::called(partition_id p,
-                               const std::vector<raft::message>& said,
+                               const std::vector<raft::message>& messages,
                                steady_time now) {
   auto* g = find(p);
   if (!g || g->at != stage::gone || !stores_work_
-      || !std::ranges::any_of(said, [&](const raft::message& each) {
+      || !std::ranges::any_of(messages, [&](const raft::message& each) {
            return raft::fsm::calls_back(each, g->floor);
          }))
     return;
-  remark(weight::news, group_name(p) + ": creating a replica on this node");
+  remark(weight::notice, group_name(p) + ": creating a replica on this node");
   g->at = stage::coming;
   advance_partition(p, now);
 }
@@ -415,7 +415,7 @@ void replica_lifecycle::done(const replica_order& order, steady_time now) {
     rebuilt(p, *g);
     break;
   case what::ask_to_leave:
-    remark(weight::news,
+    remark(weight::notice,
            "the replica of " + group_name(p) + " was removed from this node");
     leave(*g, order.floor);
     break;
@@ -447,7 +447,7 @@ void replica_lifecycle::failed(const replica_order& order, const error& why,
   case what::ask_to_leave:
     // The removal is reported again if it still applies.
     g->removal.reset();
-    remark(weight::news,
+    remark(weight::notice,
            "the replica of " + group_name(p)
                + " cannot be removed from this node yet: " + why.message);
     break;

@@ -57,15 +57,15 @@ struct replica_order {
 
 /// A message for the node's log.
 struct replica_log_message {
-  enum class weight : std::uint8_t { news, warning, fault };
-  weight how = weight::news;
+  enum class weight : std::uint8_t { notice, warning, fault };
+  weight how = weight::notice;
   std::string text;
 };
 
 /// The life cycles of all replicas of one node.
 ///
 /// Inputs are member functions. The supervisor calls them on one thread,
-/// executes the orders of `take_output` in sequence, and calls `look` at
+/// executes the orders of `take_output` in sequence, and calls `tick` at
 /// `next_poll_time`. Only the log store remembers removed groups across
 /// restarts. Invariants:
 /// - A partition has at most one order that awaits a response.
@@ -101,7 +101,7 @@ public:
   /// it.
   void stores_stopped();
   void stores_recovered(steady_time now);
-  void look(steady_time now);
+  void tick(steady_time now);
 
   // -- partition events; unknown partitions are ignored --
   /// The replica has caught up.
@@ -109,7 +109,7 @@ public:
   /// The replica's stand-in can now serve readers and writers.
   void on_proxy_ready(partition_id p);
   /// Members have sent messages to a group that has no local replica.
-  void called(partition_id p, const std::vector<raft::message>& said,
+  void called(partition_id p, const std::vector<raft::message>& messages,
               steady_time now);
   /// A leader reports that the group has removed this node, and its commit
   /// position at that time (raft::fsm::removal_permit). The report may be old.

@@ -188,10 +188,10 @@ host_port moved_to(host_port at, const std::vector<address_change>& moved) {
 }
 
 result<start_plan> plan_start(const directory_knowledge& directory,
-                              const start_preferences& wish,
+                              const start_preferences& preferences,
                               const own_place& here) {
   if (!directory.node)
-    return with_empty_directory(wish, here);
+    return with_empty_directory(preferences, here);
   const auto node = *directory.node;
   if (directory.members) {
     const auto* own = find(*directory.members, node);
@@ -199,17 +199,17 @@ result<start_plan> plan_start(const directory_knowledge& directory,
       return refuse("the data directory is inconsistent: its node ID "
                     + std::to_string(node.value)
                     + " is not in its stored member list");
-    return as_member(*directory.members, *own, wish, here);
+    return as_member(*directory.members, *own, preferences, here);
   }
-  for (const auto& each : wish.list)
+  for (const auto& each : preferences.list)
     if (id_of(each.host, each.port) == node)
-      return as_nameless_member(each, wish, here);
-  for (const auto& each : wish.moved)
+      return as_nameless_member(each, preferences, here);
+  for (const auto& each : preferences.moved)
     if (id_of(each.from.host, each.from.port) == node)
-      return as_nameless_member(each.from, wish, here);
+      return as_nameless_member(each.from, preferences, here);
   if (const auto was = address_behind(node, here.hosts))
-    return as_nameless_member(*was, wish, here);
-  return with_own_data(node, wish, here);
+    return as_nameless_member(*was, preferences, here);
+  return with_own_data(node, preferences, here);
 }
 
 } // namespace muster::cluster

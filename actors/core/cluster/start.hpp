@@ -76,7 +76,7 @@ struct start_plan {
 /// node ID is the hash of a main address, which is recognized only for
 /// addresses of this host and of the list, on any port.
 result<start_plan> plan_start(const directory_knowledge& directory,
-                              const start_preferences& wish,
+                              const start_preferences& preferences,
                               const own_place& here);
 
 } // namespace muster::cluster

@@ -4,9 +4,9 @@
 
 namespace muster::cluster {
 
-std::string zone_of(const member& one) {
+std::string zone_of(const member& member) {
   std::string out;
-  for (const auto* part : {&one.datacenter, &one.region, &one.zone})
+  for (const auto* part : {&member.datacenter, &member.region, &member.zone})
     if (!part->empty())
       out.append(out.empty() ? "" : "/").append(*part);
   return out;

@@ -12,7 +12,7 @@ namespace muster::cluster {
 
 /// `datacenter/region/zone`, without the empty parts. Members without any of
 /// them count as one zone.
-std::string zone_of(const member& one);
+std::string zone_of(const member& member);
 
 /// How many of that many voters can fail without the loss of the majority.
 constexpr std::size_t spare_voters(std::size_t voters) noexcept {

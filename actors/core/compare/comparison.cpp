@@ -9,11 +9,11 @@ namespace {
 
 /// Returns the checksum that a majority of the voters reports, if there is one.
 std::optional<tables_checksum> majority_of(const std::vector<node_id>& voters,
-                                           const answers& given) {
-  for (const auto& [_, sum] : given) {
+                                           const answers& responses) {
+  for (const auto& [_, sum] : responses) {
     const auto says_so = [&](node_id voter) {
-      const auto at = given.find(voter);
-      return at != given.end() && at->second == sum;
+      const auto at = responses.find(voter);
+      return at != responses.end() && at->second == sum;
     };
     const auto count = std::ranges::count_if(voters, says_so);
     if (2 * count > std::ssize(voters))
@@ -24,14 +24,14 @@ std::optional<tables_checksum> majority_of(const std::vector<node_id>& voters,
 
 } // namespace
 
-verdict judge(const members& asked, const answers& given) {
+verdict judge(const members& asked, const answers& responses) {
   verdict out;
-  out.agreed = majority_of(asked.voters, given);
+  out.agreed = majority_of(asked.voters, responses);
   const tables_checksum* before = nullptr;
   for (const auto* kind : {&asked.voters, &asked.learners})
     for (const auto member : *kind) {
-      const auto at = given.find(member);
-      if (at == given.end()) {
+      const auto at = responses.find(member);
+      if (at == responses.end()) {
         out.silent.push_back(member);
         continue;
       }
@@ -45,25 +45,25 @@ verdict judge(const members& asked, const answers& given) {
   return out;
 }
 
-void comparisons::heard(node_id from, const tables_checksum& sum) {
-  open_[sum.at.index].given.insert_or_assign(from, sum);
+void comparisons::on_response(node_id from, const tables_checksum& sum) {
+  open_[sum.at.index].responses.insert_or_assign(from, sum);
 }
 
 void comparisons::on_checksum_computed(node_id self, const tables_checksum& sum,
                                        members asked, steady_time until) {
   auto& c = open_[sum.at.index];
-  c.given.insert_or_assign(self, sum);
+  c.responses.insert_or_assign(self, sum);
   c.asked = std::move(asked);
   c.until = until;
 }
 
-std::optional<comparisons::news> comparisons::look(log_index at, comparison& c,
-                                                   bool ends) {
+std::optional<comparisons::findings>
+comparisons::conclude(log_index at, comparison& c, bool ends) {
   if (!c.asked)
     return std::nullopt;
-  news out{at, judge(*c.asked, c.given), {}, false};
+  findings out{at, judge(*c.asked, c.responses), {}, false};
   for (const auto node : out.now.differing)
-    if (c.told.insert(node).second)
+    if (c.reported.insert(node).second)
       out.differing.push_back(node);
   if (!c.is_over && (ends || out.now.silent.empty()))
     out.is_over = c.is_over = true;
@@ -72,16 +72,16 @@ std::optional<comparisons::news> comparisons::look(log_index at, comparison& c,
   return out;
 }
 
-std::vector<comparisons::news> comparisons::take_findings(steady_time now) {
-  std::vector<news> out;
+std::vector<comparisons::findings> comparisons::take_findings(steady_time now) {
+  std::vector<findings> out;
   while (open_.size() > open_max) {
     const auto oldest = open_.begin();
-    if (auto last = look(oldest->first, oldest->second, true))
+    if (auto last = conclude(oldest->first, oldest->second, true))
       out.push_back(std::move(*last));
     open_.erase(oldest);
   }
   for (auto& [at, c] : open_)
-    if (auto one = look(at, c, now >= c.until))
+    if (auto one = conclude(at, c, now >= c.until))
       out.push_back(std::move(*one));
   return out;
 }

@@ -34,7 +34,7 @@ struct verdict {
 };
 
 /// Ignores responses from members that are not in `asked`.
-verdict judge(const members& asked, const answers& given);
+verdict judge(const members& asked, const answers& responses);
 
 /// Tracks one group's comparisons on one member. All members send each other
 /// their checksums, so each detects its own divergence regardless of who leads.
@@ -45,35 +45,36 @@ public:
   static constexpr std::size_t open_max = 4;
 
   /// Records another member's response, which may arrive before our own.
-  void heard(node_id from, const tables_checksum& sum);
+  void on_response(node_id from, const tables_checksum& sum);
   /// Records our own checksum. The others have until `until` to respond.
   void on_checksum_computed(node_id self, const tables_checksum& sum,
                             members asked, steady_time until);
 
   /// The results of one comparison that have not been reported yet.
-  struct news {
+  struct findings {
     log_index at;
     verdict now;
     std::vector<node_id> differing; ///< each is reported once
     /// All members have responded or the time is up. Reported once.
     bool is_over = false;
   };
-  std::vector<news> take_findings(steady_time now);
+  std::vector<findings> take_findings(steady_time now);
 
   /// Discards all comparisons, because the tables are about to be replaced.
   void forget() { open_.clear(); }
 
 private:
   struct comparison {
-    answers given;
+    answers responses;
     /// Unset until our own checksum is known. Nothing is judged before that.
     std::optional<members> asked;
     steady_time until;
-    std::set<node_id> told;
+    std::set<node_id> reported;
     bool is_over = false;
   };
 
-  static std::optional<news> look(log_index at, comparison& c, bool ends);
+  static std::optional<findings> conclude(log_index at, comparison& c,
+                                          bool ends);
 
   std::map<log_index, comparison> open_;
 };

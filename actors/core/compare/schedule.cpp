@@ -12,9 +12,9 @@ void schedule::begun(log_index at, steady_time now,
   asked_ = std::move(asked);
 }
 
-void schedule::found_equal(running_member who) {
-  if (std::ranges::find(asked_, who) != asked_.end())
-    equal_[who.id] = who.boot;
+void schedule::found_equal(running_member member) {
+  if (std::ranges::find(asked_, member) != asked_.end())
+    equal_[member.id] = member.boot;
 }
 
 bool schedule::is_due(const schedule_rules& rules, log_index applied,

@@ -41,8 +41,8 @@ public:
   /// These record whether a member agrees with the majority. A process that was
   /// not asked is not recorded as equal, because it may have started after an
   /// earlier process of that member responded.
-  void found_equal(running_member who);
-  void found_differing(node_id who) { equal_.erase(who); }
+  void found_equal(running_member member);
+  void found_differing(node_id member) { equal_.erase(member); }
 
   /// Tells the leader whether another comparison is due. `members` are the
   /// running processes; a newly started one is compared even without any

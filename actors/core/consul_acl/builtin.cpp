@@ -87,9 +87,9 @@ std::span<const builtin_policy> builtin_policies() noexcept {
   return builtin_table;
 }
 
-std::vector<rule> rules_of(const builtin_policy& one) {
-  auto out = consul_rules(one.allows);
-  if (one.allows == level::write)
+std::vector<rule> rules_of(const builtin_policy& policy) {
+  auto out = consul_rules(policy.allows);
+  if (policy.allows == level::write)
     out.push_back({.of = kind::key,
                    .is_prefix = true,
                    .name = std::string(configs),
@@ -97,8 +97,8 @@ std::vector<rule> rules_of(const builtin_policy& one) {
   return out;
 }
 
-std::string shown_rules(const builtin_policy& one) {
-  return to_text(consul_rules(one.allows));
+std::string shown_rules(const builtin_policy& policy) {
+  return to_text(consul_rules(policy.allows));
 }
 
 bool policy_template::takes_name() const noexcept {
@@ -122,10 +122,11 @@ const policy_template* find_template(std::string_view name) noexcept {
   return found == templates.end() ? nullptr : found;
 }
 
-std::vector<rule> fill_in(const policy_template& one, std::string_view name) {
+std::vector<rule> fill_in(const policy_template& policy,
+                          std::string_view name) {
   std::vector<rule> out;
-  out.reserve(one.rules.size());
-  for (const auto& each : one.rules)
+  out.reserve(policy.rules.size());
+  for (const auto& each : policy.rules)
     out.push_back({.of = each.of,
                    .is_prefix = !each.takes_name && has_names(each.of),
                    .name = std::string(each.takes_name ? name : "")

@@ -22,9 +22,9 @@ struct builtin_policy {
 std::span<const builtin_policy> builtin_policies() noexcept;
 /// Returns the policy's rules. The management policy also covers Nacos configs,
 /// which shown_rules() does not mention.
-std::vector<rule> rules_of(const builtin_policy& one);
+std::vector<rule> rules_of(const builtin_policy& policy);
 /// Returns the policy's `Rules` as clients see them.
-std::string shown_rules(const builtin_policy& one);
+std::string shown_rules(const builtin_policy& policy);
 
 /// A rule for one name that is filled in later, or for all names.
 struct template_rule {
@@ -50,6 +50,6 @@ std::span<const policy_template> policy_templates() noexcept;
 const policy_template* find_template(std::string_view name) noexcept;
 /// Returns the rules for the named service or node. With the name `{{.Name}}`,
 /// to_text() turns them into the template text that clients see.
-std::vector<rule> fill_in(const policy_template& one, std::string_view name);
+std::vector<rule> fill_in(const policy_template& policy, std::string_view name);
 
 } // namespace muster::consul::acl

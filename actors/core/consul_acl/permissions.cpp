@@ -53,7 +53,8 @@ void add_default(levels& all) {
 
 } // namespace
 
-rights::rights(std::span<const rule> rules, default_policy otherwise) {
+token_permissions::token_permissions(std::span<const rule> rules,
+                                     default_policy otherwise) {
   levels all;
   for (const auto& each : rules)
     raise(all[{resource(each.of, each.name), each.is_prefix}], each.allows);
@@ -72,26 +73,27 @@ rights::rights(std::span<const rule> rules, default_policy otherwise) {
   role_ = std::make_shared<const access::role>("consul", std::move(policies));
 }
 
-bool rights::may_all(access::action what, kind of,
-                     std::string_view begins) const {
+bool token_permissions::may_all(access::action action, kind of,
+                                std::string_view begins) const {
   const auto front = resource(of, begins);
   const grant* covers = nullptr;
   for (const auto& each : grants_) {
     if (each.resource.starts_with(front)
-        && !actions(each.allows).contains(what))
+        && !actions(each.allows).contains(action))
       return false;
     // The grants are sorted, so the longest prefix comes last.
     if (each.is_prefix && front.starts_with(each.resource))
       covers = &each;
   }
-  return covers != nullptr && actions(covers->allows).contains(what);
+  return covers != nullptr && actions(covers->allows).contains(action);
 }
 
-access::principal_ptr make_principal(std::string accessor, const rights& may) {
+access::principal_ptr make_principal(std::string accessor,
+                                     const token_permissions& permissions) {
   return std::make_shared<const access::principal>(
       access::principal{.name = std::move(accessor),
                         .unbounded = false,
-                        .roles = {may.role()},
+                        .roles = {permissions.role()},
                         .within = nullptr});
 }
 

@@ -20,10 +20,10 @@ enum class default_policy : bool { deny, allow };
 /// rule takes precedence over the longest prefix rule, and that over the
 /// default. The object is immutable and thread-safe, and tokens with the same
 /// policies can share it.
-class rights {
+class token_permissions {
 public:
   /// `rules` has the rules of all policies, in any order.
-  rights(std::span<const rule> rules, default_policy otherwise);
+  token_permissions(std::span<const rule> rules, default_policy otherwise);
 
   const std::shared_ptr<const access::role>& role() const noexcept {
     return role_;
@@ -32,7 +32,7 @@ public:
   /// Whether the action is allowed on every name with this prefix, existing or
   /// not: the prefix's rule allows it, and no rule under the prefix denies it.
   /// Check this before deleting a key tree.
-  bool may_all(access::action what, kind of, std::string_view begins) const;
+  bool may_all(access::action action, kind of, std::string_view begins) const;
 
 private:
   struct grant {
@@ -46,6 +46,7 @@ private:
 };
 
 /// Creates the principal for a token. Errors name it by `accessor`.
-access::principal_ptr make_principal(std::string accessor, const rights& may);
+access::principal_ptr make_principal(std::string accessor,
+                                     const token_permissions& permissions);
 
 } // namespace muster::consul::acl

@@ -12,18 +12,18 @@ std::string_view need_word(access::action what) noexcept {
 
 } // namespace
 
-std::string refusal(const access::caller& who, access::action what, kind of,
-                    std::string_view name) {
+std::string refusal(const access::caller& caller, access::action action,
+                    kind of, std::string_view name) {
   std::string out = "Permission denied";
-  if (!who.who)
+  if (!caller.who)
     return out;
-  const auto is_anonymous = who.who->name == anonymous;
+  const auto is_anonymous = caller.who->name == anonymous;
   out += is_anonymous ? ": anonymous token"
-                      : ": token with AccessorID '" + who.who->name + '\'';
+                      : ": token with AccessorID '" + caller.who->name + '\'';
   out += " lacks permission '";
   out += to_string(of);
   out += ':';
-  out += need_word(what);
+  out += need_word(action);
   out += '\'';
   if (!name.empty()) {
     out += " on \"";
@@ -36,31 +36,31 @@ std::string refusal(const access::caller& who, access::action what, kind of,
   return out;
 }
 
-result<void> require(const access::caller& who, access::action what, kind of,
-                     std::string_view name) {
-  if (who.may(what, resource(of, name)))
+result<void> require(const access::caller& caller, access::action action,
+                     kind of, std::string_view name) {
+  if (caller.may(action, resource(of, name)))
     return {};
-  return fail(errc::permission_denied, refusal(who, what, of, name));
+  return fail(errc::permission_denied, refusal(caller, action, of, name));
 }
 
 result<question> read_question(std::string_view resource,
-                               std::string_view wanted) {
+                               std::string_view requested) {
   const auto of = find_kind(resource);
   if (!of)
     return fail(errc::invalid_argument, "Invalid ACL resource requested: \""
                                             + std::string(resource) + '"');
-  const auto allows = find_level(wanted);
+  const auto allows = find_level(requested);
   if (allows == level::read)
     return question{*of, access::action::read, false};
   if (allows == level::write)
     return question{*of, access::action::write, false};
   if (*of == kind::key && allows == level::list)
     return question{*of, access::action::list, false};
-  if (*of == kind::key && wanted == "write-prefix")
+  if (*of == kind::key && requested == "write-prefix")
     return question{*of, access::action::write, true};
   return fail(errc::invalid_argument,
               "Invalid access level for " + std::string(resource)
-                  + " resource: " + std::string(wanted));
+                  + " resource: " + std::string(requested));
 }
 
 } // namespace muster::consul::acl

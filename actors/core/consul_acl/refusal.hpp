@@ -16,12 +16,12 @@ inline constexpr std::string_view anonymous = model::consul::anonymous_accessor;
 
 /// Fails with `permission_denied` and Consul's text, which names the token by
 /// its accessor. The accessor is the caller's name.
-result<void> require(const access::caller& who, access::action what, kind of,
-                     std::string_view name = {});
+result<void> require(const access::caller& caller, access::action action,
+                     kind of, std::string_view name = {});
 
 /// Returns that text, for a denial that was determined in another way.
-std::string refusal(const access::caller& who, access::action what, kind of,
-                    std::string_view name = {});
+std::string refusal(const access::caller& caller, access::action action,
+                    kind of, std::string_view name = {});
 
 /// A permission query, which Consul's web UI sends before it shows a button.
 struct question {
@@ -30,9 +30,10 @@ struct question {
   bool is_for_all_below; ///< for `rights::may_all`
 };
 
-/// `wanted` is `read` or `write`, and for keys also `list` or `write-prefix`.
-/// Unknown words fail with `invalid_argument` and Consul's text.
+/// `requested` is `read` or `write`, and for keys also `list` or
+/// `write-prefix`. Unknown words fail with `invalid_argument` and Consul's
+/// text.
 result<question> read_question(std::string_view resource,
-                               std::string_view wanted);
+                               std::string_view requested);
 
 } // namespace muster::consul::acl

@@ -41,8 +41,8 @@ std::string resource(kind of, std::string_view name) {
   return out;
 }
 
-std::string_view to_string(level what) noexcept {
-  return level_names[static_cast<std::size_t>(what)];
+std::string_view to_string(level level) noexcept {
+  return level_names[static_cast<std::size_t>(level)];
 }
 
 std::optional<level> find_level(std::string_view word) {

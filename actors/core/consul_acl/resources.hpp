@@ -47,19 +47,19 @@ std::string resource(kind of, std::string_view name = {});
 /// What a rule allows. If two rules cover the same resource, the greater wins.
 enum class level : std::uint8_t { none, read, list, write, deny };
 
-std::string_view to_string(level what) noexcept;
+std::string_view to_string(level level) noexcept;
 /// The lookup is case-insensitive.
 std::optional<level> find_level(std::string_view word);
 
 /// Write implies list and read, and list implies read.
-constexpr access::action_set actions(level what) noexcept {
+constexpr access::action_set actions(level level) noexcept {
   access::action_set out{};
-  if (what == level::none || what == level::deny)
+  if (level == level::none || level == level::deny)
     return out;
   out.add(access::action::read);
-  if (what >= level::list)
+  if (level >= level::list)
     out.add(access::action::list);
-  if (what == level::write)
+  if (level == level::write)
     out.add(access::action::write);
   return out;
 }

@@ -9,6 +9,7 @@
 
 namespace muster::distro {
 
+/// Builds the hash ring that assigns ephemeral clients to members.
 inline ring_ptr ring_of(const cluster::member_list& members) {
   std::vector<peer> all;
   for (const auto& m : members.all) {

@@ -63,8 +63,8 @@ public:
   /// over does not start far back.
   plan plan_to_level() const;
   /// Records that all changes of the plan were applied.
-  void applied(const plan& what);
-  void heard(steady_time now) { checked(now, true); }
+  void applied(const plan& plan);
+  void on_contact(steady_time now) { checked(now, true); }
 
 private:
   position done_, newest_;

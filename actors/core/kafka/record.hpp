@@ -8,6 +8,7 @@
 
 namespace muster::kafka {
 
+/// A message read from a Kafka topic.
 struct record {
   std::int32_t partition = 0;
   std::int64_t offset = 0;

@@ -37,10 +37,10 @@ imports::record with_version(imports::record found,
 
 } // namespace
 
-std::string mirrored_key(const imports::record& one) {
-  if (!one.has_permission())
-    return imports::key_of(one);
-  return imports::key_of(imports::with_public_as(one, public_namespace));
+std::string mirrored_key(const imports::record& row) {
+  if (!row.has_permission())
+    return imports::key_of(row);
+  return imports::key_of(imports::with_public_as(row, public_namespace));
 }
 
 std::optional<imports::record> find_record(const state_reader& state,

@@ -14,7 +14,7 @@ namespace muster::mirror {
 
 /// Returns the record's key in its table. Both spellings of a permission for
 /// the public namespace have the same one, because they share their rows.
-std::string mirrored_key(const imports::record& one);
+std::string mirrored_key(const imports::record& row);
 
 /// Returns the cluster's record with such a key.
 std::optional<imports::record> find_record(const state_reader& state,

@@ -5,8 +5,8 @@
 namespace muster::model {
 
 bool answer(const state_reader& state, const pb::Query& query,
-            pb::Answer& answer) {
-  return domains::query(state, query, answer);
+            pb::Answer& output) {
+  return domains::query(state, query, output);
 }
 
 } // namespace muster::model

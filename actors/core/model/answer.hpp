@@ -9,6 +9,6 @@ namespace muster::model {
 /// false if no domain handles this kind of query. The result depends only on
 /// the reader's state. Throws only `state_error`.
 bool answer(const state_reader& state, const pb::Query& query,
-            pb::Answer& answer);
+            pb::Answer& output);
 
 } // namespace muster::model

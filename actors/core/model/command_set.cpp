@@ -49,11 +49,11 @@ with_command_set(std::shared_ptr<const pb::Command> command) {
   return copy;
 }
 
-result<void> check_set(std::uint64_t set, std::string_view what) {
+result<void> check_set(std::uint64_t set, std::string_view subject) {
   if (set <= newest_commands)
     return {};
   return fail(errc::failed_precondition,
-              std::string(what) + " needs command set " + std::to_string(set)
+              std::string(subject) + " needs command set " + std::to_string(set)
                   + ", but this version supports only sets up to "
                   + std::to_string(newest_commands)
                   + "; run a newer version of Muster",

@@ -52,7 +52,7 @@ void activate_set(state_writer& state, std::uint32_t set);
 result<std::uint32_t> read_active_set(std::string_view row);
 
 /// Fails with the reason `newer_command_set` if this version does not apply the
-/// set. `what` is the subject of the message, such as "the data".
-result<void> check_set(std::uint64_t set, std::string_view what);
+/// set. `subject` is the subject of the message, such as "the data".
+result<void> check_set(std::uint64_t set, std::string_view subject);
 
 } // namespace muster::model

@@ -138,10 +138,10 @@ void tell(const Message& of, int depth, std::string& out) {
 
 } // namespace
 
-std::string describe(const Message& body, std::string what) {
-  std::ranges::replace(what, '_', ' ');
-  tell(body, 1, what);
-  return what;
+std::string describe(const Message& body, std::string subject) {
+  std::ranges::replace(subject, '_', ' ');
+  tell(body, 1, subject);
+  return subject;
 }
 
 std::string describe(const pb::Command& command) {

@@ -10,8 +10,9 @@ namespace muster::model {
 /// only names, and never contents, encryption keys or metadata.
 std::string describe(const pb::Command& command);
 
-/// Does the same for one command body, named `what`. Only the first few values
-/// of a repeated field are listed.
-std::string describe(const google::protobuf::Message& body, std::string what);
+/// Does the same for one command body, named `subject`. Only the first few
+/// values of a repeated field are listed.
+std::string describe(const google::protobuf::Message& body,
+                     std::string subject);
 
 } // namespace muster::model

@@ -29,7 +29,7 @@
 ///       static applied apply(const apply_step& step,
 ///                            const pb::NotePut& command);
 ///       static void query(const state_reader& state,
-///                         const pb::NotesRead& what, pb::Notes& answer);
+///                         const pb::NotesRead& request, pb::Notes& output);
 ///     };
 ///
 /// Each row of `watched_tables` that a command writes or a snapshot changes is
@@ -104,15 +104,15 @@ public:
   /// Returns false if no domain handles the query.
   template <class Query, class Answer>
   static bool query(const state_reader& state, const Query& query,
-                    Answer& answer) {
-    return (on_query<Domain>(typename Domain::queries{}, state, query, answer)
+                    Answer& output) {
+    return (on_query<Domain>(typename Domain::queries{}, state, query, output)
             || ...);
   }
 
   /// Reports how `after` differs from `before`.
   static void differences(const state_reader& before, const state_reader& after,
-                          const change_sink& tell) {
-    (report_domain_differences<Domain>(before, after, tell), ...);
+                          const change_sink& notify) {
+    (report_domain_differences<Domain>(before, after, notify), ...);
   }
 
 private:
@@ -134,7 +134,7 @@ private:
       row_recorder rows{step.state, One::watched_tables};
       auto out =
           One::apply({step.time_ms, step.partition, step.index, rows}, body);
-      rows.tell(step, out);
+      rows.emit_events(step, out);
       return out;
     }
   }
@@ -142,15 +142,15 @@ private:
   template <class One>
   static void report_domain_differences(const state_reader& before,
                                         const state_reader& after,
-                                        const change_sink& tell) {
+                                        const change_sink& notify) {
     for (const auto table : One::watched_tables)
       visit_row_differences(
           before, after, table,
           [&](const std::string& key, const auto*, const auto* is) {
-            tell(row_changed{table, key, !is});
+            notify(row_changed{table, key, !is});
           });
-    if constexpr (requires { One::differences(before, after, tell); })
-      One::differences(before, after, tell);
+    if constexpr (requires { One::differences(before, after, notify); })
+      One::differences(before, after, notify);
   }
 
   template <class One, class Body, class Command>
@@ -172,9 +172,9 @@ private:
             class Answer>
   static bool on_query(kinds<query_kind<Case, Body, Into>...>,
                        const state_reader& state, const Query& query,
-                       Answer& answer) {
+                       Answer& output) {
     return ((query.what_case() == Case
-             && (One::query(state, (query.*Body)(), *(answer.*Into)()), true))
+             && (One::query(state, (query.*Body)(), *(output.*Into)()), true))
             || ...);
   }
 
@@ -192,13 +192,13 @@ private:
             class Query, class Answer>
   static bool on_query(packed_query<Number, Body, Into> /*kind*/,
                        const state_reader& state, const Query& query,
-                       Answer& answer) {
+                       Answer& output) {
     const auto body = unpack<Body>(Number, query);
     if (!body)
       return false;
     Into found;
     One::query(state, *body, found);
-    pack(Number, found, answer);
+    pack(Number, found, output);
     return true;
   }
 };

@@ -23,7 +23,7 @@ void row_recorder::note(table_id table, std::string_view key,
         std::make_shared<const std::string>(value)};
 }
 
-void row_recorder::tell(const apply_step& step, applied& out) const {
+void row_recorder::emit_events(const apply_step& step, applied& out) const {
   // The accounts actor receives no other rows, so it must not wait for any.
   const auto is_of_accounts = [](const row_changed& one) {
     return one.table >= table_id::user && one.table <= table_id::secret;

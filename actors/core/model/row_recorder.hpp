@@ -33,7 +33,7 @@ public:
   void erase(table_id table, std::string_view key) override;
 
   /// Emits one event per row, in order of table and key.
-  void tell(const apply_step& step, applied& out) const;
+  void emit_events(const apply_step& step, applied& out) const;
 
 private:
   void note(table_id table, std::string_view key, std::string_view value,

@@ -57,33 +57,33 @@ std::vector<std::string> values_below(const state_reader& state, table_id table,
 }
 
 void read_rows(const state_reader& state, std::span<const table_id> tables,
-               const pb::RowsRead& what, pb::Rows& answer) {
-  for (const auto& key : what.keys())
+               const pb::RowsRead& query, pb::Rows& output) {
+  for (const auto& key : query.keys())
     for (const auto table : tables)
       if (static_cast<std::uint32_t>(table) == key.table())
-        add_row(answer, key.table(), key.key(), state.get(table, key.key()));
-  if (!what.keys().empty())
+        add_row(output, key.table(), key.key(), state.get(table, key.key()));
+  if (!query.keys().empty())
     return;
-  auto rows_left = std::clamp<std::size_t>(what.limit(), 1, rows_max);
+  auto rows_left = std::clamp<std::size_t>(query.limit(), 1, rows_max);
   std::size_t bytes = 0;
   for (const auto table : tables) {
     const auto number = static_cast<std::uint32_t>(table);
-    if (number < what.from().table())
+    if (number < query.from().table())
       continue;
     const auto from =
-        number == what.from().table() ? what.from().key() : std::string{};
+        number == query.from().table() ? query.from().key() : std::string{};
     state.scan(table, from, [&](std::string_view key, std::string_view value) {
       if (rows_left == 0 || bytes > page_bytes_max) {
-        answer.mutable_next()->set_table(number);
-        answer.mutable_next()->set_key(std::string(key));
+        output.mutable_next()->set_table(number);
+        output.mutable_next()->set_key(std::string(key));
         return false;
       }
-      add_row(answer, number, key, std::string(value));
+      add_row(output, number, key, std::string(value));
       --rows_left;
       bytes += key.size() + value.size();
       return true;
     });
-    if (answer.has_next())
+    if (output.has_next())
       return;
   }
 }

@@ -26,6 +26,6 @@ std::vector<std::string> values_below(const state_reader& state, table_id table,
 /// Reads the named rows of these tables, or else one page of all their rows, in
 /// order of table and key.
 void read_rows(const state_reader& state, std::span<const table_id> tables,
-               const pb::RowsRead& what, pb::Rows& answer);
+               const pb::RowsRead& query, pb::Rows& output);
 
 } // namespace muster::model

@@ -53,7 +53,7 @@ std::vector<probe_order> check_schedule::take_due(steady_time now) {
   return out;
 }
 
-bool check_schedule::found(const probe_order& order, probe_result what,
+bool check_schedule::found(const probe_order& order, probe_result outcome,
                            steady_time now) {
   const auto known = entries_.find(order.ticket);
   if (known == entries_.end()) {
@@ -62,9 +62,9 @@ bool check_schedule::found(const probe_order& order, probe_result what,
   }
   auto& one = known->second;
   const auto& pace = pace_of(*one.target);
-  const bool passed = what == probe_result::passed;
+  const bool passed = outcome == probe_result::passed;
   const bool contradicts = one.target == order.target
-                           && what != probe_result::not_run
+                           && outcome != probe_result::not_run
                            && passed != one.target->healthy;
   const auto longer =
       std::chrono::ceil<milliseconds>(one.interval / pace.factor);
@@ -77,7 +77,7 @@ bool check_schedule::found(const probe_order& order, probe_result what,
   // Only consecutive results that contradict the stored health change it.
   if (!contradicts)
     shared_.reset(order.ticket);
-  else if (what == probe_result::refused)
+  else if (outcome == probe_result::refused)
     shared_.skip_thresholds_once(order.ticket);
   return shared_.finish(
              order.ticket,

@@ -128,7 +128,7 @@ public:
 
   /// Returns true if the target's health must change. It does so after every
   /// probe until `put` shows the change, so a lost proposal is harmless.
-  bool found(const probe_order& order, probe_result what, steady_time now);
+  bool found(const probe_order& order, probe_result outcome, steady_time now);
 
   /// The result is kept as long as its target exists.
   void set_last_probe(const probe_order& order, const last_probe& last);

@@ -136,7 +136,7 @@ limits_of(const acc::Scope& scope) {
     if (std::ranges::find(scope.operations(), name) == scope.operations().end())
       continue;
     std::ranges::move(of_operation(gives), std::back_inserter(operations));
-    if (is_system_right(gives))
+    if (is_system_permission(gives))
       placeless.push_back(
           {access::pattern::exactly(resource_of(word_of(gives), {}, {})),
            access::action_set::all()});

@@ -71,9 +71,9 @@ inline constexpr std::array<token_operation, 10> token_operations{{
 }};
 
 /// Whether the permission is global rather than tied to an application.
-constexpr bool is_system_right(right one) {
-  return one == right::create_app || one == right::manage_users
-         || one == right::super_admin;
+constexpr bool is_system_permission(right permission) {
+  return permission == right::create_app || permission == right::manage_users
+         || permission == right::super_admin;
 }
 
 struct api_caller::details {

@@ -142,8 +142,8 @@ std::optional<Enum> named(const std::array<std::string_view, Size>& words,
 
 } // namespace
 
-std::string_view name_of(act one) {
-  return acts.at(static_cast<std::size_t>(one));
+std::string_view name_of(act act) {
+  return acts.at(static_cast<std::size_t>(act));
 }
 
 std::optional<act> act_named(std::string_view word) {
@@ -180,8 +180,8 @@ result<std::string> role_name(std::string_view tenant, std::string_view role) {
   return roles_prefix(tenant).append(role == "tenant_admin" ? "admin" : role);
 }
 
-std::string object_of(const pb::Name& what) {
-  return object_of(parts_of(what));
+std::string object_of(const pb::Name& name) {
+  return object_of(parts_of(name));
 }
 
 result<pb::Name> name_of_object(std::string_view object) {
@@ -256,15 +256,15 @@ std::optional<policy_line> line_of(std::string_view resource) {
   return out;
 }
 
-bool may(const access::caller& who, act wants, const pb::Name& what) {
-  return all_allow(who, [&](const access::principal& one) {
-    return is_built_in(one, wants, what.tenant())
-           || is_permitted(one, wants, parts_of(what));
+bool may(const access::caller& caller, act wants, const pb::Name& name) {
+  return all_allow(caller, [&](const access::principal& one) {
+    return is_built_in(one, wants, name.tenant())
+           || is_permitted(one, wants, parts_of(name));
   });
 }
 
-bool may(const access::caller& who, cluster_act wants) {
-  return all_allow(who, [&](const access::principal& one) {
+bool may(const access::caller& caller, cluster_act wants) {
+  return all_allow(caller, [&](const access::principal& one) {
     return has_role(one, {}, "cluster_admin")
            || (wants != cluster_act::admin
                && has_role(one, {}, "cluster_operator"))

@@ -37,7 +37,7 @@ enum class cluster_act : std::uint8_t {
   admin,
 };
 
-std::string_view name_of(act one);
+std::string_view name_of(act act);
 std::optional<act> act_named(std::string_view word);
 std::optional<cluster_act> cluster_act_named(std::string_view word);
 
@@ -51,7 +51,7 @@ bool is_global_role(std::string_view role);
 result<std::string> role_name(std::string_view tenant, std::string_view role);
 
 /// Formats a name as `/tenants/acme/apps/shop/*`; the star matches all below.
-std::string object_of(const pb::Name& what);
+std::string object_of(const pb::Name& name);
 /// The inverse of `object_of`. The star and an `/api/v1` prefix are optional.
 result<pb::Name> name_of_object(std::string_view object);
 
@@ -66,9 +66,9 @@ struct policy_line {
 };
 std::optional<policy_line> line_of(std::string_view resource);
 
-/// Empty trailing parts of `what` select a whole application or tenant, or all
+/// Empty trailing parts of `name` select a whole application or tenant, or all
 /// of Conflux if the tenant is empty too.
-bool may(const access::caller& who, act wants, const pb::Name& what);
-bool may(const access::caller& who, cluster_act wants);
+bool may(const access::caller& caller, act wants, const pb::Name& name);
+bool may(const access::caller& caller, cluster_act wants);
 
 } // namespace muster::conflux

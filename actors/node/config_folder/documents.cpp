@@ -89,14 +89,14 @@ json::value from_yaml(const std::string& text) {
   }
 }
 
-void allow_only(const json::value& in, const std::string& what,
+void allow_only(const json::value& in, const std::string& subject,
                 std::initializer_list<std::string_view> names) {
   const auto all = join(names, ", ");
   if (!in.is_object())
-    refuse(what + " must be a mapping of " + all);
+    refuse(subject + " must be a mapping of " + all);
   for (const auto& each : in.get_object())
     if (std::ranges::count(names, std::string_view(each.key())) == 0)
-      refuse("unknown key '" + std::string(each.key()) + "' in " + what
+      refuse("unknown key '" + std::string(each.key()) + "' in " + subject
              + "; valid keys: " + all);
 }
 

@@ -43,7 +43,7 @@ std::string plain_text(std::string_view bytes);
 json::value from_yaml(const std::string& text);
 
 /// Rejects unknown keys, so that a typo cannot silently disable a setting.
-void allow_only(const json::value& in, const std::string& what,
+void allow_only(const json::value& in, const std::string& subject,
                 std::initializer_list<std::string_view> names);
 std::optional<bool> optional_bool_at(const json::value& in,
                                      const std::string& name);

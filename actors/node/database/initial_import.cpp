@@ -142,12 +142,12 @@ result<positions> initial_import::catch_up() const {
   return on_pool(with_, &read_barriers);
 }
 
-result<void> initial_import::add(imports::record one) {
+result<void> initial_import::add(imports::record row) {
   if (read_ % rows_per_report == 0)
     spdlog::info("{}: importing, {} rows so far", with_.source, read_);
   ++read_;
-  bytes_ += one.ByteSizeLong();
-  *batch_.add_records() = std::move(one);
+  bytes_ += row.ByteSizeLong();
+  *batch_.add_records() = std::move(row);
   if (bytes_ < imports::batch_bytes
       && batch_.records_size() < imports::batch_records_max)
     return {};

@@ -57,7 +57,7 @@ public:
   result<std::vector<log_index>> catch_up() const;
 
   /// Records are proposed in batches.
-  result<void> add(imports::record one);
+  result<void> add(imports::record row);
   /// Proposes the last batch, and then catches up.
   result<std::vector<log_index>> finish();
 

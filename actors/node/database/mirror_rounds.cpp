@@ -77,7 +77,7 @@ std::vector<trace::span> begin_spans(const std::vector<trace_context>& traces,
 
 } // namespace
 
-mirror_rounds::mirror_rounds(parts with)
+mirror_rounds::mirror_rounds(dependencies with)
     : with_(std::move(with)), partitions_(with_.figures.partitions.size()) {
   for (auto& each : partitions_)
     each.current_at = with_.time.steady();
@@ -124,9 +124,10 @@ void mirror_rounds::see_cursor(std::size_t p, log_index cursor) {
   here.compared_for = {};
 }
 
-mirror_rounds::news mirror_rounds::read_log(std::size_t p, log_index to) const {
+mirror_rounds::round_report mirror_rounds::read_log(std::size_t p,
+                                                    log_index to) const {
   log_index at{partitions_[p].covered.get()};
-  news out{{partition_id{p}, at}};
+  round_report out{{partition_id{p}, at}};
   while (at < to) {
     const auto entries = with_.logs.read(partition_id{p}, at.next(), to.next(),
                                          log_bytes_at_once);

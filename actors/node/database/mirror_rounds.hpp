@@ -24,7 +24,7 @@ namespace muster {
 class mirror_rounds {
 public:
   /// The referenced objects must outlive this one.
-  struct parts {
+  struct dependencies {
     const runtime::node_figures& figures;
     const clock& time;
     raft::log_store& logs;
@@ -34,7 +34,7 @@ public:
     std::chrono::days history_kept;
     std::stop_token stop;
   };
-  struct figures {
+  struct statistics {
     runtime::figure transactions, reconciliations, skipped, repaired;
   };
   /// Of the partitions that this node leads.
@@ -44,7 +44,7 @@ public:
     bool is_database_ahead = false;
   };
 
-  explicit mirror_rounds(parts with);
+  explicit mirror_rounds(dependencies with);
 
   /// Runs one transaction for each partition with changes, until one fails.
   /// Then continues a comparison that is requested or due.
@@ -57,7 +57,7 @@ public:
 
   /// How long the database has been behind, or 0 if it is current.
   milliseconds lag() const;
-  const figures& counts() const { return counts_; }
+  const statistics& counts() const { return counts_; }
 
 private:
   struct progress {
@@ -75,7 +75,7 @@ private:
     steady_time compare_at;
     milliseconds compared_for{0};
   };
-  struct news {
+  struct round_report {
     mirror::backlog work;
     std::vector<trace_context> traces = {};
     bool is_log_cut = false;
@@ -83,7 +83,7 @@ private:
 
   bool is_behind(std::size_t p) const;
   void see_cursor(std::size_t p, log_index cursor);
-  news read_log(std::size_t p, log_index to) const;
+  round_report read_log(std::size_t p, log_index to) const;
   void pass_over_unmirrored();
   result<void> write(const std::string& cluster, std::size_t p,
                      storage::sql::comparison* step = nullptr);
@@ -96,11 +96,11 @@ private:
   result<void> compare_requested(const std::string& cluster);
   result<void> compare_periodically(const std::string& cluster);
 
-  parts with_;
+  dependencies with_;
   std::vector<progress> partitions_;
   std::optional<steady_time> attached_at_;
   std::size_t turn_ = 0;
-  figures counts_;
+  statistics counts_;
 };
 
 } // namespace muster

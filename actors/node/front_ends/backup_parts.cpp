@@ -6,7 +6,7 @@
 namespace muster {
 
 std::shared_ptr<const admin::backup_parts>
-backup_parts_of(const front_end_dependencies& from) {
+backup_dependencies_of(const front_end_dependencies& from) {
   auto& node = from.node;
   auto out = std::make_shared<admin::backup_parts>(from.tables, node.time());
   out->admit = frontend::guard_of_all_data(from.modules->context);

@@ -7,8 +7,8 @@
 
 namespace muster {
 
-/// For the routes of backups on the main port.
+/// Collects the dependencies of the main port's backup routes.
 std::shared_ptr<const admin::backup_parts>
-backup_parts_of(const front_end_dependencies& from);
+backup_dependencies_of(const front_end_dependencies& from);
 
 } // namespace muster

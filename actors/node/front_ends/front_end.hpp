@@ -75,14 +75,14 @@ public:
 
 /// For `front_end_dependencies::send_budget`; also registers its metrics.
 std::shared_ptr<common::send_budget>
-make_send_budget(const front_end_dependencies& parts);
-void add_response_cache_metrics(const front_end_dependencies& parts);
+make_send_budget(const front_end_dependencies& deps);
+void add_response_cache_metrics(const front_end_dependencies& deps);
 
 /// The main port: Muster's own routes, and those that modules add to them.
-std::unique_ptr<front_end> make_main_port(const front_end_dependencies& parts);
+std::unique_ptr<front_end> make_main_port(const front_end_dependencies& deps);
 
 /// The main port and the modules, in the order in which they open and stop.
 std::vector<std::unique_ptr<front_end>>
-make_front_ends(front_end_dependencies parts);
+make_front_ends(front_end_dependencies deps);
 
 } // namespace muster

@@ -36,9 +36,9 @@ inline http::cors_policy cors_of(const settings& s) {
                            s.server.context_path + "/ui/"}};
 }
 
-/// Of the main port; other ports of HTTP have its limits and its TLS.
-inline http::server_settings http_of(const front_end_dependencies& parts) {
-  const auto& s = parts.chosen;
+/// The main port's settings. Other HTTP ports share its limits and TLS.
+inline http::server_settings http_of(const front_end_dependencies& deps) {
+  const auto& s = deps.chosen;
   http::server_settings o;
   o.bind = s.server.address;
   o.port = s.server.port;
@@ -57,11 +57,11 @@ inline http::server_settings http_of(const front_end_dependencies& parts) {
   o.auth = switches_of(s);
   o.compat_switches = {true, s.compatibility.client, s.compatibility.admin,
                        s.compatibility.console};
-  o.authn = parts.authn;
-  o.traffic = parts.traffic;
-  o.audit = parts.audit;
-  o.tls = parts.http_tls;
-  o.send_budget = parts.send_budget;
+  o.authn = deps.authn;
+  o.traffic = deps.traffic;
+  o.audit = deps.audit;
+  o.tls = deps.http_tls;
+  o.send_budget = deps.send_budget;
   o.cors = cors_of(s);
   return o;
 }

@@ -137,7 +137,7 @@ private:
 
   const front_end_dependencies parts_;
   const std::shared_ptr<const admin::backup_parts> backup_ =
-      backup_parts_of(parts_);
+      backup_dependencies_of(parts_);
   std::shared_ptr<const void> locks_;
   strict_routes strict_routes_;
   std::vector<common::product> products_;
@@ -165,26 +165,26 @@ std::vector<common::product> own_main_port_tables() {
 }
 
 std::shared_ptr<common::send_budget>
-make_send_budget(const front_end_dependencies& parts) {
+make_send_budget(const front_end_dependencies& deps) {
   auto budget =
-      std::make_shared<common::send_budget>(parts.chosen.memory.unsent_bytes);
-  parts.metrics->add_value(
+      std::make_shared<common::send_budget>(deps.chosen.memory.unsent_bytes);
+  deps.metrics->add_value(
       "muster_unsent_response_bytes",
       "Memory of responses that wait for their clients, on all ports", "gauge",
       [budget] { return static_cast<double>(budget->in_use()); });
-  parts.metrics->add_value(
+  deps.metrics->add_value(
       "muster_unsent_response_evictions_total",
       "Connections and streams ended because of limits.unsent-responses",
       "counter", [budget] { return static_cast<double>(budget->evictions()); });
   return budget;
 }
 
-void add_response_cache_metrics(const front_end_dependencies& parts) {
-  parts.metrics->add_value(
+void add_response_cache_metrics(const front_end_dependencies& deps) {
+  deps.metrics->add_value(
       "muster_response_cache_bytes",
       "Memory of what is kept under limits.response-cache-size", "gauge",
       [] { return static_cast<double>(render_cache::total_usage().bytes); });
-  parts.metrics->add_value(
+  deps.metrics->add_value(
       "muster_response_cache_evictions_total",
       "Cache entries dropped because of limits.response-cache-size", "counter",
       [] {
@@ -192,8 +192,8 @@ void add_response_cache_metrics(const front_end_dependencies& parts) {
       });
 }
 
-std::unique_ptr<front_end> make_main_port(const front_end_dependencies& parts) {
-  return std::make_unique<main_port>(parts);
+std::unique_ptr<front_end> make_main_port(const front_end_dependencies& deps) {
+  return std::make_unique<main_port>(deps);
 }
 
 } // namespace muster

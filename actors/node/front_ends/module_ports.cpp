@@ -321,22 +321,22 @@ private:
 } // namespace
 
 std::vector<std::unique_ptr<front_end>>
-make_front_ends(front_end_dependencies parts) {
+make_front_ends(front_end_dependencies deps) {
   declare_secret_paths();
-  parts.send_budget = make_send_budget(parts);
-  add_response_cache_metrics(parts);
-  parts.modules = make_modules(parts);
+  deps.send_budget = make_send_budget(deps);
+  add_response_cache_metrics(deps);
+  deps.modules = make_modules(deps);
   std::vector<enabled_module> sharing;
-  std::ranges::copy_if(parts.modules->enabled, std::back_inserter(sharing),
+  std::ranges::copy_if(deps.modules->enabled, std::back_inserter(sharing),
                        &uses_shared_port);
   std::vector<std::unique_ptr<front_end>> all;
   if (!sharing.empty())
-    all.push_back(std::make_unique<module_ports>(parts, std::move(sharing)));
-  all.push_back(make_main_port(parts));
+    all.push_back(std::make_unique<module_ports>(deps, std::move(sharing)));
+  all.push_back(make_main_port(deps));
   // These stop after the main port, which may serve their routes.
-  for (const auto& each : parts.modules->enabled)
+  for (const auto& each : deps.modules->enabled)
     if (!uses_shared_port(each))
-      all.push_back(std::make_unique<module_ports>(parts, std::vector{each}));
+      all.push_back(std::make_unique<module_ports>(deps, std::vector{each}));
   return all;
 }
 

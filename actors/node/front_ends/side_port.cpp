@@ -51,11 +51,11 @@ side_port::plan side_port::for_mcp_registry(const settings& s) {
       [](const common::route& row) { return row.pattern.starts_with("/v0"); }};
 }
 
-void side_port::open(const front_end_dependencies& parts,
+void side_port::open(const front_end_dependencies& deps,
                      std::span<const common::product> of_main_port,
                      std::optional<common::product> own) {
-  const auto& s = parts.chosen;
-  auto wanted = http_of(parts);
+  const auto& s = deps.chosen;
+  auto wanted = http_of(deps);
   wanted.label = plan_.label;
   wanted.port = plan_.port;
   wanted.limits.connections_max =
@@ -76,8 +76,8 @@ void side_port::open(const front_end_dependencies& parts,
     products_.emplace_back(std::move(*own)).context_path = plan_.context_path;
     console::add_slash_redirect(products_, plan_.context_path);
   }
-  auto server = std::make_unique<http::server>(wanted, parts.node, parts.pool,
-                                               products_, parts.metrics);
+  auto server = std::make_unique<http::server>(wanted, deps.node, deps.pool,
+                                               products_, deps.metrics);
   const auto started =
       belongs_to_another_api(wanted.port, s)
           ? fail(errc::failed_precondition,

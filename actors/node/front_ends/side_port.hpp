@@ -27,12 +27,12 @@ public:
   static plan for_console(const settings& s);
   static plan for_mcp_registry(const settings& s);
 
-  explicit side_port(plan what) : plan_(std::move(what)) {}
+  explicit side_port(plan plan) : plan_(std::move(plan)) {}
 
   /// A port that cannot be had is only a warning: the main port has the same
   /// APIs, and the first release started whatever these settings said. `own`
   /// is served here alone.
-  void open(const front_end_dependencies& parts,
+  void open(const front_end_dependencies& deps,
             std::span<const common::product> of_main_port,
             std::optional<common::product> own = {});
   /// 0 if it is not open.

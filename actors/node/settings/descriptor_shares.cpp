@@ -24,8 +24,8 @@ constexpr std::uint64_t clients_min = 16;
 
 result<descriptor_shares> divide_descriptors(std::uint64_t allowed,
                                              unsigned cores,
-                                             std::uint32_t http_wanted,
-                                             std::uint32_t grpc_wanted) {
+                                             std::uint32_t http_requested,
+                                             std::uint32_t grpc_requested) {
   const auto not_stored = reserved_files + own_per_core * cores + other_nodes;
   const auto least =
       not_stored + written_files + 2 * table_files_min + clients_min;
@@ -40,14 +40,14 @@ result<descriptor_shares> divide_descriptors(std::uint64_t allowed,
   out.table_files = static_cast<int>(table_files);
   out.reserved = static_cast<std::size_t>(written_files + 2 * table_files);
   const auto left = allowed - not_stored - out.reserved;
-  const std::uint64_t wanted = std::uint64_t{http_wanted} + grpc_wanted;
+  const std::uint64_t wanted = std::uint64_t{http_requested} + grpc_requested;
   const auto share = [&](std::uint32_t of_these) {
     return wanted <= left ? of_these
                           : static_cast<std::uint32_t>(std::max<std::uint64_t>(
                               1, left * of_these / wanted));
   };
-  out.http_connections = share(http_wanted);
-  out.grpc_connections = share(grpc_wanted);
+  out.http_connections = share(http_requested);
+  out.grpc_connections = share(grpc_requested);
   return out;
 }
 

@@ -24,7 +24,7 @@ struct descriptor_shares {
 /// required numbers, if there are too few.
 result<descriptor_shares> divide_descriptors(std::uint64_t allowed,
                                              unsigned cores,
-                                             std::uint32_t http_wanted,
-                                             std::uint32_t grpc_wanted);
+                                             std::uint32_t http_requested,
+                                             std::uint32_t grpc_requested);
 
 } // namespace muster

@@ -440,7 +440,8 @@ void catalog_manager::end_sessions() {
   const auto replica = node_.replica(meta_partition);
   if (!replica)
     return;
-  for (const auto& each : timers_.look(*table_snapshot_, node_.serving.now())) {
+  for (const auto& each :
+       timers_.find_overdue(*table_snapshot_, node_.serving.now())) {
     pb::CatalogChange change;
     change.mutable_session_end()->set_id(each.id);
     change.mutable_session_end()->set_renewals(each.renewals);

@@ -105,12 +105,12 @@ void survey_for_admission(const admission_task_ptr& task) {
 
 } // namespace
 
-void admit_node(caf::event_based_actor* self, const joiner_dependencies& parts,
+void admit_node(caf::event_based_actor* self, const joiner_dependencies& deps,
                 const pb::JoinStatus& own, const pb::JoinStatus& applicant,
                 std::function<void(const std::string&)> done) {
   const auto task = std::make_shared<const admission_task>(admission_task{
-      self, parts.handles.placement.load(), parts.handles.membership.load(),
-      own, applicant, std::move(done)});
+      self, deps.handles.placement.load(), deps.handles.membership.load(), own,
+      applicant, std::move(done)});
   if (!task->placement) {
     task->postpone("the member is starting");
     return;
@@ -133,7 +133,7 @@ void admit_node(caf::event_based_actor* self, const joiner_dependencies& parts,
     else
       survey_for_admission(task);
   };
-  probe_node(self, {member.host, member.cluster_port}, parts.options.tls,
+  probe_node(self, {member.host, member.cluster_port}, deps.options.tls,
              request, on_reply);
 }
 

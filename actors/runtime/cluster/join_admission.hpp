@@ -11,8 +11,8 @@
 namespace muster::runtime {
 
 /// Takes the next step toward making `applicant` a member, and calls `done`
-/// with a sentence for its log. `parts` must outlive `self`'s handlers.
-void admit_node(caf::event_based_actor* self, const joiner_dependencies& parts,
+/// with a sentence for its log. `deps` must outlive `self`'s handlers.
+void admit_node(caf::event_based_actor* self, const joiner_dependencies& deps,
                 const pb::JoinStatus& own, const pb::JoinStatus& applicant,
                 std::function<void(const std::string&)> done);
 

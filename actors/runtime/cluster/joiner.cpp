@@ -391,9 +391,9 @@ caf::behavior joiner(caf::stateful_actor<joiner_state>* self,
 
 } // namespace
 
-caf::actor spawn_joiner(caf::actor_system& system, joiner_dependencies parts) {
+caf::actor spawn_joiner(caf::actor_system& system, joiner_dependencies deps) {
   // It syncs files, so it has its own thread.
-  return system.spawn<caf::detached>(joiner, std::move(parts));
+  return system.spawn<caf::detached>(joiner, std::move(deps));
 }
 
 } // namespace muster::runtime

@@ -25,6 +25,6 @@ struct joiner_dependencies {
 /// `cluster.bootstrap-expect`, it also probes other nodes until this node has
 /// served as a member once. A node that an operator removes later therefore
 /// stays out until it is restarted. The caller monitors the actor.
-caf::actor spawn_joiner(caf::actor_system& system, joiner_dependencies parts);
+caf::actor spawn_joiner(caf::actor_system& system, joiner_dependencies deps);
 
 } // namespace muster::runtime

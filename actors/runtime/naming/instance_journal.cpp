@@ -239,8 +239,8 @@ run_journal(journal_impl::stateful_pointer<holder<journal_writer>> self,
 journal_actor spawn_instance_journal(caf::actor_system& system,
                                      node_context& context,
                                      shown_services& shown,
-                                     node_figures& figures) {
-  return system.spawn<caf::detached>(run_journal, &context, &shown, &figures);
+                                     node_figures& stats) {
+  return system.spawn<caf::detached>(run_journal, &context, &shown, &stats);
 }
 
 } // namespace muster::runtime

@@ -96,7 +96,7 @@ void show_recalled(const distro::remembered& recalled,
 journal_actor spawn_instance_journal(caf::actor_system& system,
                                      node_context& context,
                                      shown_services& shown,
-                                     node_figures& figures);
+                                     node_figures& stats);
 
 } // namespace muster::runtime
 

@@ -25,8 +25,8 @@ static bool holds_expiry(const distro_share* of) {
   return of != nullptr && of->holds_expiry;
 }
 
-service::service(service_impl::pointer self, service_dependencies parts)
-    : self_(self), parts_(std::move(parts)),
+service::service(service_impl::pointer self, service_dependencies deps)
+    : self_(self), parts_(std::move(deps)),
       core_(api::shared_key(parts_.slot), rules().service, now(),
             sharing() ? &sharing()->sharing : nullptr),
       monitored_(self), watchers_(rules()),
@@ -463,8 +463,8 @@ run_service(service_impl::stateful_pointer<holder<service>> self,
 } // namespace
 
 api::service_actor spawn_service(caf::actor_system& system,
-                                 service_dependencies parts) {
-  return system.spawn(run_service, std::move(parts));
+                                 service_dependencies deps) {
+  return system.spawn(run_service, std::move(deps));
 }
 
 } // namespace muster::runtime

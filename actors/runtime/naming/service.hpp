@@ -11,7 +11,7 @@
 
 namespace muster::runtime {
 
-/// What a service works with.
+/// The dependencies of a service's actor.
 struct service_dependencies {
   node_context& node;
   std::shared_ptr<api::service_slot> slot;
@@ -23,7 +23,7 @@ struct service_dependencies {
 /// it by. It loads what is stored, tells its parent `service_up`, and then
 /// serves; requests that come earlier wait. The caller monitors it.
 api::service_actor spawn_service(caf::actor_system& system,
-                                 service_dependencies parts);
+                                 service_dependencies deps);
 
 /// What partition 0 said, in the core's form.
 naming::stored_service to_stored(const api::service_state& state);

@@ -37,7 +37,7 @@ class service {
 public:
   static constexpr const char* actor_name = "service";
 
-  service(service_impl::pointer self, service_dependencies parts);
+  service(service_impl::pointer self, service_dependencies deps);
   ~service();
 
   template <class Answer, class M>
@@ -192,10 +192,10 @@ private:
   std::vector<deferred_response> deferred_responses_;
 
   /// What is stored: read as a whole at `read_index_`, followed by events up to
-  /// `loaded_index_`, and to be read again if `wanted_index_` is later.
+  /// `loaded_index_`, and to be read again if `required_index_` is later.
   log_index read_index_;
   log_index loaded_index_;
-  log_index wanted_index_;
+  log_index required_index_;
 
   steady_time tick_at_ = steady_time::max();
   std::uint32_t tick_generation_ = 0;

@@ -51,7 +51,7 @@ void service::on_event(const model::event& e) {
     changed();
     return;
   }
-  wanted_index_ = std::max(wanted_index_, e.index);
+  required_index_ = std::max(required_index_, e.index);
   load();
 }
 
@@ -100,7 +100,7 @@ void service::stored(const api::service_state& state) {
   }
   run_waiting();
   changed();
-  if (read_index_ < wanted_index_)
+  if (read_index_ < required_index_)
     load();
 }
 
@@ -159,11 +159,11 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
 
 void service::proposed(const model::outcome& outcome, reply& to) {
   if (outcome.code != errc::ok
-      || (outcome.index <= loaded_index_ && wanted_index_ <= read_index_)) {
+      || (outcome.index <= loaded_index_ && required_index_ <= read_index_)) {
     respond_when_visible(std::move(to), outcome);
     return;
   }
-  wanted_index_ = std::max(wanted_index_, outcome.index);
+  required_index_ = std::max(required_index_, outcome.index);
   durable_.edit().unshown.push_back({outcome, std::move(to)});
   load();
 }

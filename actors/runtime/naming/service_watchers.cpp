@@ -28,12 +28,12 @@ result<void> service_watchers::add(const api::watch_service& watch,
   return {};
 }
 
-void service_watchers::remove(const api::watcher& who) {
+void service_watchers::remove(const api::watcher& subscriber) {
   if (!state_)
     return;
-  state_->hub.unwatch({who.target, who.token}, {});
-  if (!state_->hub.knows(who.target))
-    drop(who.target);
+  state_->hub.unwatch({subscriber.target, subscriber.token}, {});
+  if (!state_->hub.knows(subscriber.target))
+    drop(subscriber.target);
 }
 
 void service_watchers::drop(const caf::actor& target) {

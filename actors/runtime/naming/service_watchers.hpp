@@ -29,7 +29,7 @@ public:
   /// A new watch is followed by a push of its own, because the Java SDK does
   /// not read the response when it subscribes again after a break.
   result<void> add(const api::watch_service& watch, steady_time now);
-  void remove(const api::watcher& who);
+  void remove(const api::watcher& subscriber);
   void drop(const caf::actor& target);
   std::size_t size() const noexcept { return state_ ? state_->hub.size() : 0; }
   bool empty() const noexcept { return size() == 0; }

@@ -155,8 +155,8 @@ caf::behavior store_recovery(store_recovery_ptr self,
 } // namespace
 
 caf::actor spawn_store_recovery(caf::actor_system& system,
-                                store_recovery_deps parts) {
-  return system.spawn<caf::detached>(store_recovery, std::move(parts));
+                                store_recovery_deps deps) {
+  return system.spawn<caf::detached>(store_recovery, std::move(deps));
 }
 
 } // namespace muster::runtime

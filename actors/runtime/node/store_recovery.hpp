@@ -30,7 +30,7 @@ struct store_recovery_deps {
 /// indefinitely, with at most 2 s between attempts. It is detached, because an
 /// attempt blocks.
 caf::actor spawn_store_recovery(caf::actor_system& system,
-                                store_recovery_deps parts);
+                                store_recovery_deps deps);
 
 } // namespace muster::runtime
 

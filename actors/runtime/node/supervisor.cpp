@@ -28,9 +28,9 @@
 namespace muster::runtime {
 
 template <class Handle, class Spawn>
-void supervisor_state::add(const char* what, api::handle_cell<Handle>& cell,
+void supervisor_state::add(const char* subject, api::handle_cell<Handle>& cell,
                            Spawn spawn) {
-  children_.push_back({what,
+  children_.push_back({subject,
                        [&cell, spawn] {
                          auto h = spawn();
                          if (!h)
@@ -130,8 +130,8 @@ void supervisor_state::add_proxies() {
     });
 }
 
-void supervisor_state::start(supervisor_parts parts) {
-  parts_.emplace(std::move(parts));
+void supervisor_state::start(supervisor_parts deps) {
+  parts_.emplace(std::move(deps));
   cluster::replica_lifecycle::settings replicas{
       .partitions = parts_->partitions,
       .in_cluster = parts_->cluster.has_value()};
@@ -349,8 +349,8 @@ state_worker_dependencies worker_parts(node_context& context,
           .stop_for_upgrade = h.stop_for_upgrade};
 }
 
-caf::actor spawn_supervisor(caf::actor_system& system, supervisor_parts parts) {
-  return system.spawn(supervisor, std::move(parts));
+caf::actor spawn_supervisor(caf::actor_system& system, supervisor_parts deps) {
+  return system.spawn(supervisor, std::move(deps));
 }
 
 } // namespace muster::runtime

@@ -57,7 +57,7 @@ state_worker_dependencies worker_parts(node_context& context,
 /// Spawns all children at once, the log writer and the state workers first. A
 /// failed child is restarted with `backoff`; replicas wait for the actors that
 /// they depend on. An exit message terminates the supervisor and its children.
-caf::actor spawn_supervisor(caf::actor_system& system, supervisor_parts parts);
+caf::actor spawn_supervisor(caf::actor_system& system, supervisor_parts deps);
 
 } // namespace muster::runtime
 

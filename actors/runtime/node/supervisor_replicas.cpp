@@ -34,7 +34,7 @@ first_members(const supervisor_parts& parts) {
 void log(const cluster::replica_log_message& remark) {
   using weight = cluster::replica_log_message::weight;
   switch (remark.how) {
-  case weight::news:
+  case weight::notice:
     spdlog::info("{}", remark.text);
     return;
   case weight::warning:
@@ -81,7 +81,7 @@ bool supervisor_state::replica_ended(const caf::down_msg& m) {
 void supervisor_state::on_due(const poll_replicas& m) {
   if (due_ == m.due)
     due_.reset();
-  tell([](replica_lifecycle& life, steady_time at) { life.look(at); });
+  tell([](replica_lifecycle& life, steady_time at) { life.tick(at); });
 }
 
 /// An order that cannot be sent fails at once, which produces new orders.

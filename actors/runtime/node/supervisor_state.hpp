@@ -43,7 +43,7 @@ public:
 
   explicit supervisor_state(caf::event_based_actor* self) : self_(self) {}
 
-  void start(supervisor_parts parts);
+  void start(supervisor_parts deps);
   void start_child_now(std::size_t index);
   void start_all_waiting();
   void on_down(const caf::down_msg& m);
@@ -74,7 +74,7 @@ private:
 
   /// Adds a child whose handle is stored in `cell` while it runs.
   template <class Handle, class Spawn>
-  void add(const char* what, api::handle_cell<Handle>& cell, Spawn spawn);
+  void add(const char* subject, api::handle_cell<Handle>& cell, Spawn spawn);
   void add_cluster();
   void add_jobs();
   void add_proxies();

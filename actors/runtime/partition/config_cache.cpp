@@ -17,44 +17,44 @@ constexpr milliseconds feed_catch_up_timeout{50};
 
 } // namespace
 
-void config_cache::load(reader one) {
+void config_cache::load(reader reader) {
   ++readers_;
-  route(std::move(one));
+  route(std::move(reader));
 }
 
 /// A floor only falls when it is corrected, and the old value is then void.
-bool config_cache::accepts(const reader& one, log_index current_upto) const {
-  return std::min(one.floor, view_.floor()) <= current_upto;
+bool config_cache::accepts(const reader& reader, log_index current_upto) const {
+  return std::min(reader.floor, view_.floor()) <= current_upto;
 }
 
-void config_cache::respond(const reader& one,
+void config_cache::respond(const reader& reader,
                            const config_snapshot_ptr& snapshot) {
   --readers_;
-  one.to->deliver(api::config_loaded{snapshot});
+  reader.to->deliver(api::config_loaded{snapshot});
 }
 
-void config_cache::route(reader one) {
-  const auto copy = position_
-                        ? index_.find_copy(one.request.key.view(), *position_)
-                        : std::nullopt;
+void config_cache::route(reader reader) {
+  const auto copy =
+      position_ ? index_.find_copy(reader.request.key.view(), *position_)
+                : std::nullopt;
   if (!copy)
-    read_remotely(std::move(one));
-  else if (accepts(one, std::max(position_->index(), copy->read_at)))
-    respond(one, copy->snapshot);
+    read_remotely(std::move(reader));
+  else if (accepts(reader, std::max(position_->index(), copy->read_at)))
+    respond(reader, copy->snapshot);
   else
-    awaiting_feed_.push_back(std::move(one));
+    awaiting_feed_.push_back(std::move(reader));
 }
 
-void config_cache::read_remotely(reader one) {
-  const auto [at, is_new] = in_flight_.try_emplace(one.request.key);
+void config_cache::read_remotely(reader reader) {
+  const auto [at, is_new] = in_flight_.try_emplace(reader.request.key);
   auto& read = at->second;
-  read.readers.push_back(one);
+  read.readers.push_back(reader);
   if (!is_new)
     return;
   read.run = position_;
   if (position_)
     read.cacheable_from = position_->index();
-  fetch_(one);
+  fetch_(reader);
 }
 
 void config_cache::fetched(const config_key& key, log_index read_at,

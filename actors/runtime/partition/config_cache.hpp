@@ -43,7 +43,7 @@ public:
   config_cache& operator=(const config_cache&) = delete;
   ~config_cache() { reset(); }
 
-  void load(reader one);
+  void load(reader reader);
 
   /// The view must have admitted `read_at`.
   void fetched(const config_key& key, log_index read_at,
@@ -74,10 +74,10 @@ private:
     std::vector<reader> readers;
   };
 
-  void route(reader one);
-  void read_remotely(reader one);
-  bool accepts(const reader& one, log_index current_upto) const;
-  void respond(const reader& one, const config_snapshot_ptr& snapshot);
+  void route(reader reader);
+  void read_remotely(reader reader);
+  bool accepts(const reader& reader, log_index current_upto) const;
+  void respond(const reader& reader, const config_snapshot_ptr& snapshot);
 
   api::config_index& index_;
   const cluster::partition_view& view_;

@@ -71,10 +71,10 @@ private:
     std::uint64_t of_clients = 0;
   };
 
-  void offer(item one);
-  bool fits(const item& one) const;
-  void send(item one);
-  void refuse(const item& one);
+  void offer(item item);
+  bool fits(const item& item) const;
+  void send(item item);
+  void refuse(const item& item);
   void drain(steady_time now);
   bool drop_raft(std::size_t raft_bytes);
   void count_unread(const unread_part& sent);

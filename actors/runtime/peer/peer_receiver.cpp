@@ -201,7 +201,7 @@ void peer_receiver_state::take_answers(node_id from, pb::RaftTraffic& in) {
   const auto peer_sender = parts_->handles.peer_sender.load();
   if (!peer_sender || in.answers().empty())
     return;
-  calls_answered out{from, {}};
+  calls_completed out{from, {}};
   for (auto& each : *in.mutable_answers())
     out.answers.push_back(
         std::make_shared<const pb::PeerAnswer>(std::move(each)));
@@ -325,7 +325,7 @@ void peer_receiver_state::fail_call(node_id from, std::uint64_t id,
 void peer_receiver_state::send_answer(
     node_id to, std::shared_ptr<const pb::PeerAnswer> answer) {
   if (const auto peer_sender = parts_->handles.peer_sender.load())
-    self_->send(peer_sender, answer_call{to, std::move(answer)});
+    self_->send(peer_sender, send_call_response{to, std::move(answer)});
 }
 
 caf::result<std::uint64_t> peer_receiver_state::offer(const peer_offer& m) {

@@ -95,8 +95,8 @@ public:
   caf::result<log_index> read(const read_at& m);
   caf::result<std::string> read(const read_partition_at& m);
   /// Of the other node's peer receiver, which answers so.
-  void answer(const answer_call& m);
-  void answered(const calls_answered& m) {
+  void answer(const send_call_response& m);
+  void answered(const calls_completed& m) {
     for (const auto& each : m.answers)
       calls_.answered(m.by, *each);
   }
@@ -535,7 +535,7 @@ pb::PeerCall peer_sender_state::begin_call(link& l, peer_calls::kind what,
   return call;
 }
 
-void peer_sender_state::answer(const answer_call& m) {
+void peer_sender_state::answer(const send_call_response& m) {
   if (auto* l = linked(m.to))
     send_for_client(*l, m.answer);
 }
@@ -566,8 +566,8 @@ gate_impl::behavior_type peer_sender(peer_sender_ptr self,
       [&s](const propose_at& m) { return s.propose(m); },
       [&s](const read_at& m) { return s.read(m); },
       [&s](const read_partition_at& m) { return s.read(m); },
-      [&s](const calls_answered& m) { s.answered(m); },
-      [&s](const answer_call& m) { s.answer(m); },
+      [&s](const calls_completed& m) { s.answered(m); },
+      [&s](const send_call_response& m) { s.answer(m); },
       [&s](const offer_at& m) {
         return s.ask<std::uint64_t>(m.to, peer_offer{m.offer});
       },

@@ -29,11 +29,11 @@ struct raft_out {
 };
 /// From the peer receiver: responses from another node, and a response to send
 /// to one (pb::PeerAnswer).
-struct calls_answered {
+struct calls_completed {
   node_id by;
   std::vector<std::shared_ptr<const pb::PeerAnswer>> answers;
 };
-struct answer_call {
+struct send_call_response {
   node_id to;
   std::shared_ptr<const pb::PeerAnswer> answer;
 };
@@ -81,25 +81,24 @@ struct read_partition_at {
   std::string read;
 };
 /// The only actor that sends to other nodes (peer.hpp).
-using peer_sender_actor =
-    caf::typed_actor<caf::reacts_to<raft_out>, caf::reacts_to<distro_out>,
-                     caf::reacts_to<checksum_out>,
-                     caf::reacts_to<calls_answered>,
-                     caf::reacts_to<answer_call>, caf::reacts_to<peer_greeted>,
-                     caf::reacts_to<members_changed>,
-                     caf::replies_to<placement_at>::with<std::string>,
-                     caf::replies_to<propose_at>::with<model::outcome>,
-                     caf::replies_to<read_at>::with<log_index>,
-                     caf::replies_to<offer_at>::with<std::uint64_t>,
-                     caf::replies_to<pull_at>::with<std::string>,
-                     caf::replies_to<clients_at>::with<std::string>,
-                     caf::replies_to<read_partition_at>::with<std::string>>;
+using peer_sender_actor = caf::typed_actor<
+    caf::reacts_to<raft_out>, caf::reacts_to<distro_out>,
+    caf::reacts_to<checksum_out>, caf::reacts_to<calls_completed>,
+    caf::reacts_to<send_call_response>, caf::reacts_to<peer_greeted>,
+    caf::reacts_to<members_changed>,
+    caf::replies_to<placement_at>::with<std::string>,
+    caf::replies_to<propose_at>::with<model::outcome>,
+    caf::replies_to<read_at>::with<log_index>,
+    caf::replies_to<offer_at>::with<std::uint64_t>,
+    caf::replies_to<pull_at>::with<std::string>,
+    caf::replies_to<clients_at>::with<std::string>,
+    caf::replies_to<read_partition_at>::with<std::string>>;
 
 } // namespace muster::runtime
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::read_at)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::calls_answered)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::answer_call)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::calls_completed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::send_call_response)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::propose_at)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::raft_out)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::read_partition_at)

@@ -85,7 +85,7 @@ public:
 
   void start(comparer_dependencies parts);
   void take(const compare_tables& m);
-  void heard(const checksum_received& m);
+  void on_response(const checksum_received& m);
   void look();
   void add_up();
 
@@ -114,8 +114,8 @@ private:
   void add_later(milliseconds wait);
   void on_checksum_computed(job done);
   void review(partition_id p);
-  void report(partition_id p, const compare::comparisons::news& n);
-  void report_end(partition_id p, const compare::comparisons::news& n);
+  void report(partition_id p, const compare::comparisons::findings& n);
+  void report_end(partition_id p, const compare::comparisons::findings& n);
   void rebuild(partition_id p);
   void forget(partition_id p);
 
@@ -316,10 +316,10 @@ void comparer_state::on_checksum_computed(job done) {
   review(done.partition);
 }
 
-void comparer_state::heard(const checksum_received& m) {
+void comparer_state::on_response(const checksum_received& m) {
   if (m.sum->group() >= groups_.size() || !runs_own_version(m.from))
     return;
-  groups_[m.sum->group()].known.heard(m.from, decoded(*m.sum));
+  groups_[m.sum->group()].known.on_response(m.from, decoded(*m.sum));
   review(partition_id{m.sum->group()});
 }
 
@@ -335,7 +335,7 @@ void comparer_state::review(partition_id p) {
 
 /// The leader logs every differing member, and each of those also logs itself.
 void comparer_state::report(partition_id p,
-                            const compare::comparisons::news& n) {
+                            const compare::comparisons::findings& n) {
   auto& g = groups_[p.value];
   for (const auto node : n.differing) {
     g.schedule.found_differing(node);
@@ -365,7 +365,7 @@ void comparer_state::forget(partition_id p) {
 }
 
 void comparer_state::report_end(partition_id p,
-                                const compare::comparisons::news& n) {
+                                const compare::comparisons::findings& n) {
   for (const auto& each : running(n.now.equal))
     groups_[p.value].schedule.found_equal(each);
   if (!leads(p))
@@ -391,7 +391,7 @@ comparer_impl::behavior_type comparer(comparer_ptr self,
   drop_unexpected(self);
   return {
       [&s](const compare_tables& m) { s.take(m); },
-      [&s](const checksum_received& m) { s.heard(m); },
+      [&s](const checksum_received& m) { s.on_response(m); },
       [&s](look_at_groups) { s.look(); },
       [&s](add_more) { s.add_up(); },
   };
@@ -400,8 +400,8 @@ comparer_impl::behavior_type comparer(comparer_ptr self,
 } // namespace
 
 comparer_actor spawn_comparer(caf::actor_system& system,
-                              comparer_dependencies parts) {
-  return system.spawn<caf::detached>(comparer, std::move(parts));
+                              comparer_dependencies deps) {
+  return system.spawn<caf::detached>(comparer, std::move(deps));
 }
 
 } // namespace muster::runtime

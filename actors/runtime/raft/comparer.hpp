@@ -69,7 +69,7 @@ struct comparer_dependencies {
 /// The actor has its own thread, because it reads whole tables. It pauses after
 /// each part for as long as the part took.
 comparer_actor spawn_comparer(caf::actor_system& system,
-                              comparer_dependencies parts);
+                              comparer_dependencies deps);
 
 } // namespace muster::runtime
 

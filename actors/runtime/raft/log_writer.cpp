@@ -145,9 +145,8 @@ log_writer(log_writer_ptr self, raft::log_store* logs, node_figures* figures) {
 } // namespace
 
 log_writer_actor spawn_log_writer(caf::actor_system& system,
-                                  raft::log_store& logs,
-                                  node_figures& figures) {
-  return system.spawn<caf::detached>(log_writer, &logs, &figures);
+                                  raft::log_store& logs, node_figures& stats) {
+  return system.spawn<caf::detached>(log_writer, &logs, &stats);
 }
 
 } // namespace muster::runtime

@@ -48,7 +48,7 @@ using log_writer_actor =
                      caf::replies_to<begin_new_log>::with<api::done>>;
 
 log_writer_actor spawn_log_writer(caf::actor_system& system,
-                                  raft::log_store& logs, node_figures& figures);
+                                  raft::log_store& logs, node_figures& stats);
 
 } // namespace muster::runtime
 

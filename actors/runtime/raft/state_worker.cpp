@@ -612,10 +612,10 @@ actor_type::behavior_type state_worker(state_worker_ptr self,
 } // namespace
 
 state_worker_actor spawn_state_worker(caf::actor_system& system,
-                                      state_worker_dependencies parts) {
-  if (!parts.detached)
-    return system.spawn(state_worker, std::move(parts));
-  return system.spawn<caf::detached>(state_worker, std::move(parts));
+                                      state_worker_dependencies deps) {
+  if (!deps.detached)
+    return system.spawn(state_worker, std::move(deps));
+  return system.spawn<caf::detached>(state_worker, std::move(deps));
 }
 
 } // namespace muster::runtime

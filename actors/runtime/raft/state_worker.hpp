@@ -134,7 +134,7 @@ struct state_worker_dependencies {
 };
 
 state_worker_actor spawn_state_worker(caf::actor_system& system,
-                                      state_worker_dependencies parts);
+                                      state_worker_dependencies deps);
 
 } // namespace muster::runtime
 

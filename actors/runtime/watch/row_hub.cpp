@@ -174,33 +174,33 @@ row_hub::counter& row_hub::counter_of(const api::row_selector& rows) {
                         : key_counter(rows.table, rows.key);
 }
 
-void row_hub::attach(const api::row_subscriber_ptr& who) {
+void row_hub::attach(const api::row_subscriber_ptr& subscriber) {
   const std::lock_guard lock(mutex_);
   std::erase_if(subscribers_, [](const auto& one) { return one.expired(); });
-  subscribers_.push_back(who);
+  subscribers_.push_back(subscriber);
 }
 
 /// Needs no response: the event of any change that the caller's next read does
 /// not see enters the actor's mailbox after this message.
-void row_hub::add(const api::row_subscriber_ptr& who,
+void row_hub::add(const api::row_subscriber_ptr& subscriber,
                   const api::row_selector& rows) {
   ++counter_of(rows);
   ++in_table_[std::to_underlying(rows.table)];
-  restore(who, {rows});
+  restore(subscriber, {rows});
 }
 
-void row_hub::remove(const api::row_subscriber_ptr& who,
+void row_hub::remove(const api::row_subscriber_ptr& subscriber,
                      const api::row_selector& rows) {
   --in_table_[std::to_underlying(rows.table)];
   --counter_of(rows);
   if (const auto to = actor.load())
-    caf::anon_send(to, remove_row_watch{who, rows});
+    caf::anon_send(to, remove_row_watch{subscriber, rows});
 }
 
-void row_hub::restore(const api::row_subscriber_ptr& who,
+void row_hub::restore(const api::row_subscriber_ptr& subscriber,
                       std::vector<api::row_selector> all) {
   if (const auto to = actor.load())
-    caf::anon_send(to, add_row_watches{who, std::move(all)});
+    caf::anon_send(to, add_row_watches{subscriber, std::move(all)});
 }
 
 void row_hub::interrupt() {
@@ -246,9 +246,9 @@ std::vector<api::row_subscriber_ptr> row_hub::subscribers() const {
   return alive;
 }
 
-void row_hub::broadcast(api::row_event::kind what) const {
+void row_hub::broadcast(api::row_event::kind kind) const {
   for (const auto& to : subscribers())
-    send_row_event({to, what});
+    send_row_event({to, kind});
 }
 
 } // namespace muster::runtime

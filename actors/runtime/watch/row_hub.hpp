@@ -25,12 +25,12 @@ struct node_context;
 /// outlives the actor system. Any thread.
 class row_hub final : public api::row_watches {
 public:
-  void attach(const api::row_subscriber_ptr& who) override;
-  void add(const api::row_subscriber_ptr& who,
+  void attach(const api::row_subscriber_ptr& subscriber) override;
+  void add(const api::row_subscriber_ptr& subscriber,
            const api::row_selector& rows) override;
-  void remove(const api::row_subscriber_ptr& who,
+  void remove(const api::row_subscriber_ptr& subscriber,
               const api::row_selector& rows) override;
-  void restore(const api::row_subscriber_ptr& who,
+  void restore(const api::row_subscriber_ptr& subscriber,
                std::vector<api::row_selector> all) override;
   void interrupt() override;
   void report(const model::row_changed& row) override {
@@ -69,7 +69,7 @@ private:
   bool is_watched(table_id table);
   counter& key_counter(table_id table, std::string_view key);
   counter& counter_of(const api::row_selector& rows);
-  void broadcast(api::row_event::kind what) const;
+  void broadcast(api::row_event::kind kind) const;
 
   /// Numbers of watches: all of a table, those on its prefixes, and those on
   /// single keys by hash.

@@ -26,7 +26,7 @@ password_checker::verifier bcrypt_verifier(int cost) {
 struct password_checker::job {
   password_digest id{};
   password_check_request what;
-  std::vector<answer> callers;
+  std::vector<callback> callers;
   hash_callback then; ///< set if the job hashes a new password
 };
 
@@ -34,39 +34,39 @@ password_checker::password_checker(const checker_limits& limits,
                                    const clock& time, verifier verify)
     : limits_(limits), time_(time),
       verify_(verify ? std::move(verify) : bcrypt_verifier(limits.cost)),
-      right_(limits.remembered_max, limits.remembered_for),
+      verified_(limits.remembered_max, limits.remembered_for),
       wrong_(limits.remembered_max, limits.remembered_for) {
   for (unsigned i = 0; i < std::max(1U, limits_.threads); ++i)
     threads_.emplace_back([this] { work(); });
 }
 
-bool password_checker::remembers(const password_check_request& what) {
-  const auto id = digest_of(what);
+bool password_checker::remembers(const password_check_request& request) {
+  const auto id = digest_of(request);
   const std::lock_guard lock(mutex_);
   return cached_verdict(id).value_or(false);
 }
 
-bool password_checker::is_new(const password_check_request& what) {
-  const auto id = digest_of(what);
+bool password_checker::is_new(const password_check_request& request) {
+  const auto id = digest_of(request);
   const std::lock_guard lock(mutex_);
   return !open_.contains(id) && !cached_verdict(id);
 }
 
-void password_checker::check(password_check_request what, answer then) {
-  const auto id = digest_of(what);
+void password_checker::check(password_check_request request, callback then) {
+  const auto id = digest_of(request);
   result<bool> known = true;
   {
     const std::lock_guard lock(mutex_);
     if (const auto before = cached_verdict(id)) {
       known = *before;
     } else {
-      auto entered = enter(id, what, then);
+      auto entered = enter(id, request, then);
       if (entered)
         return;
       known = std::unexpected(std::move(entered.error()));
     }
   }
-  wipe(what.password);
+  wipe(request.password);
   then(std::move(known));
 }
 
@@ -81,19 +81,19 @@ result<void> password_checker::check_queue_capacity(bool is_new) const {
 }
 
 result<void> password_checker::enter(const password_digest& id,
-                                     password_check_request& what,
-                                     answer& then) {
+                                     password_check_request& request,
+                                     callback& then) {
   const auto same = open_.find(id);
   MUSTER_TRY(check_queue_capacity(same == open_.end()));
   ++callers_;
   if (same != open_.end()) {
     same->second->callers.push_back(std::move(then));
-    wipe(what.password);
+    wipe(request.password);
     return {};
   }
   auto added = std::make_shared<job>();
   added->id = id;
-  added->what = std::move(what);
+  added->what = std::move(request);
   added->callers.push_back(std::move(then));
   open_.emplace(id, added);
   waiting_.push_back(std::move(added));
@@ -120,14 +120,14 @@ void password_checker::hash(std::string password, hash_callback then) {
   then(std::unexpected(std::move(room.error())));
 }
 
-void password_checker::make_hash(job& what) {
-  auto made = hash_password(what.what.password, limits_.cost);
-  wipe(what.what.password);
+void password_checker::make_hash(job& task) {
+  auto made = hash_password(task.what.password, limits_.cost);
+  wipe(task.what.password);
   {
     const std::lock_guard lock(mutex_);
     --callers_;
   }
-  what.then(std::move(made));
+  task.then(std::move(made));
 }
 
 void password_checker::stop() {
@@ -152,14 +152,14 @@ void password_checker::stop() {
 }
 
 password_digest
-password_checker::digest_of(const password_check_request& what) const {
-  return digester_(what.user, what.credentials, what.password);
+password_checker::digest_of(const password_check_request& request) const {
+  return digester_(request.user, request.credentials, request.password);
 }
 
 std::optional<bool>
 password_checker::cached_verdict(const password_digest& id) {
   const auto now = time_.steady();
-  if (right_.find(id, now) != nullptr)
+  if (verified_.find(id, now) != nullptr)
     return true;
   if (wrong_.find(id, now) != nullptr)
     return false;
@@ -172,10 +172,10 @@ void password_checker::work() {
       make_hash(*now);
       continue;
     }
-    const bool is_right = verify_(now->what.password, now->what.hash);
-    finish(*now, is_right);
+    const bool is_correct = verify_(now->what.password, now->what.hash);
+    finish(*now, is_correct);
     for (auto& then : now->callers)
-      then(is_right);
+      then(is_correct);
   }
 }
 
@@ -189,13 +189,13 @@ password_checker::job_ptr password_checker::next() {
   return out;
 }
 
-void password_checker::finish(job& done, bool is_right) {
+void password_checker::finish(job& done, bool is_correct) {
   wipe(done.what.password);
   const std::lock_guard lock(mutex_);
   // From here on, no other caller can join this job.
   open_.erase(done.id);
   callers_ -= done.callers.size();
-  (is_right ? right_ : wrong_).put(done.id, {}, time_.steady());
+  (is_correct ? verified_ : wrong_).put(done.id, {}, time_.steady());
 }
 
 } // namespace muster::accounts

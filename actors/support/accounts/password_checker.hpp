@@ -58,7 +58,7 @@ class password_checker {
 public:
   /// Receives whether the password is correct, `resource_exhausted` if too many
   /// callers wait, or `unavailable` after `stop`. Must not throw.
-  using answer = std::move_only_function<void(result<bool>)>;
+  using callback = std::move_only_function<void(result<bool>)>;
   /// Receives the hash to store, the same errors, or those of hash_password().
   using hash_callback = std::move_only_function<void(result<std::string>)>;
   using verifier =
@@ -74,16 +74,16 @@ public:
   ~password_checker() { stop(); }
 
   /// Whether the password is cached as correct.
-  bool remembers(const password_check_request& what);
+  bool remembers(const password_check_request& request);
 
   /// Whether a login_throttle must count this attempt. Checks that are in
   /// progress or cached do not count, because many clients with one user may
   /// start at once, and a client with an old password repeats it.
-  bool is_new(const password_check_request& what);
+  bool is_new(const password_check_request& request);
 
   /// Calls `then` once: on a checker thread, or immediately on the caller's
   /// thread if there is no work to do.
-  void check(password_check_request what, answer then);
+  void check(password_check_request request, callback then);
 
   /// Hashes a new password and calls `then` once, like `check`.
   void hash(std::string password, hash_callback then);
@@ -96,18 +96,18 @@ private:
   struct job;
   using job_ptr = std::shared_ptr<job>;
 
-  password_digest digest_of(const password_check_request& what) const;
+  password_digest digest_of(const password_check_request& request) const;
   /// These require the lock to be held.
   std::optional<bool> cached_verdict(const password_digest& id);
   result<void> check_queue_capacity(bool is_new) const;
-  /// Moves from `what` and `then` only on success.
-  result<void> enter(const password_digest& id, password_check_request& what,
-                     answer& then);
+  /// Moves from `request` and `then` only on success.
+  result<void> enter(const password_digest& id, password_check_request& request,
+                     callback& then);
 
   void work();
   job_ptr next();
-  void finish(job& done, bool is_right);
-  void make_hash(job& what);
+  void finish(job& done, bool is_correct);
+  void make_hash(job& task);
 
   const checker_limits limits_;
   const clock& time_;
@@ -122,7 +122,7 @@ private:
   /// Checks that have not completed yet.
   std::unordered_map<password_digest, job_ptr, password_digest_hash> open_;
   struct nothing {};
-  password_memory<nothing> right_;
+  password_memory<nothing> verified_;
   password_memory<nothing> wrong_;
   std::vector<std::thread> threads_;
 };

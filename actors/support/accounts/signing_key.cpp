@@ -93,7 +93,7 @@ result<signing_key> signing_key::read(std::string_view setting,
   return signing_key(std::move(*bytes));
 }
 
-std::string signing_key::draw() {
+std::string signing_key::generate() {
   return encode(base64::plain, random_bytes(bytes_min));
 }
 

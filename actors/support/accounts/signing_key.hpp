@@ -26,7 +26,7 @@ public:
                                   std::string_view text);
 
   /// Generates the text of a key for a cluster that has none configured.
-  static std::string draw();
+  static std::string generate();
 
   /// The algorithm for new tokens. As in Nacos, it depends on the key's length.
   signature usual() const noexcept;

@@ -71,9 +71,9 @@ result<void> read_key(SSL_CTX* into, const pem_files& files,
 } // namespace
 
 std::unexpected<error> wrong(std::string_view setting,
-                             const std::string& what) {
+                             const std::string& subject) {
   ERR_clear_error();
-  return fail(errc::failed_precondition, std::string(setting) + ": " + what);
+  return fail(errc::failed_precondition, std::string(setting) + ": " + subject);
 }
 
 result<void> read_files(SSL_CTX* into, const pem_files& files,

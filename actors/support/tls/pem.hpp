@@ -27,7 +27,8 @@ struct pem_names {
 
 /// Returns `failed_precondition` with "setting: what", and clears OpenSSL's
 /// error queue.
-std::unexpected<error> wrong(std::string_view setting, const std::string& what);
+std::unexpected<error> wrong(std::string_view setting,
+                             const std::string& subject);
 
 /// Loads the files into a context. An empty `ca` is skipped.
 result<void> read_files(SSL_CTX* into, const pem_files& files,

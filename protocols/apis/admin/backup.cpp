@@ -248,14 +248,14 @@ void backup_worker::expire_later() {
   });
 }
 
-backup_api::answer backup_worker::run(job what) {
+backup_api::answer backup_worker::run(job task) {
   if (++waiting_ > backup_api::jobs_max) {
     --waiting_;
     co_return fail(errc::resource_exhausted,
                    "too many concurrent backup requests; try again");
   }
-  const auto start = [this, &what](const auto& done) {
-    boost::asio::post(thread_, [this, work = std::move(what), done] {
+  const auto start = [this, &task](const auto& done) {
+    boost::asio::post(thread_, [this, work = std::move(task), done] {
       done(work(pins_));
       --waiting_;
     });

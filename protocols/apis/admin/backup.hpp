@@ -25,7 +25,7 @@ public:
 
   /// Can be called on any I/O thread. Fails with `resource_exhausted` if too
   /// many jobs are waiting.
-  boost::asio::awaitable<result<std::string>> run(job what);
+  boost::asio::awaitable<result<std::string>> run(job task);
   /// Finishes the waiting jobs. Call it while the I/O threads are still
   /// running.
   void stop();

@@ -41,7 +41,7 @@ public:
       const auto page = co_await read_lock_rows(node, what);
       if (!page)
         co_return false;
-      timers_.hear(*page, node.time().steady());
+      timers_.observe(*page, node.time().steady());
       has_unread_ = page->rows_size() == int{lock_domain::rows_max};
     }
     while (auto sweep = next_sweep(node)) {

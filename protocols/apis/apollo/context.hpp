@@ -64,8 +64,8 @@ frontend::store store_of(api::node& node, const api::request_meta& meta);
 template <class Domain>
 awaitable<result<typename Domain::found>>
 read(api::node& node, const api::request_meta& meta,
-     const typename Domain::read& what, consistency level) {
-  return store_of(node, meta).read<Domain>(what, level, parse_error);
+     const typename Domain::read& query, consistency level) {
+  return store_of(node, meta).read<Domain>(query, level, parse_error);
 }
 
 /// Decodes a domain's serialized response.

@@ -16,15 +16,15 @@ result<void> call::require_checked(std::string_view action) const {
 }
 
 awaitable<result<pb::Found>> read(api::node& node,
-                                  const api::request_meta& meta, pb::Read what,
+                                  const api::request_meta& meta, pb::Read query,
                                   consistency how) {
-  return frontend::store(node, meta, home).read<releases_domain>(what, how);
+  return frontend::store(node, meta, home).read<releases_domain>(query, how);
 }
 
 awaitable<result<pb::Changed>>
-change(api::node& node, const api::request_meta& meta, pb::Change what) {
+change(api::node& node, const api::request_meta& meta, pb::Change update) {
   const frontend::store client(node, meta, home);
-  const auto done = co_await client.write<releases_domain>(what);
+  const auto done = co_await client.write<releases_domain>(update);
   co_return frontend::decode_outcome<pb::Changed>(done);
 }
 

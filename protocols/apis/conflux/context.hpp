@@ -73,9 +73,9 @@ using frontend::consistency;
 
 /// Neither function checks permissions.
 awaitable<result<pb::Found>> read(api::node& node,
-                                  const api::request_meta& meta, pb::Read what,
+                                  const api::request_meta& meta, pb::Read query,
                                   consistency how = consistency::local);
 awaitable<result<pb::Changed>>
-change(api::node& node, const api::request_meta& meta, pb::Change what);
+change(api::node& node, const api::request_meta& meta, pb::Change update);
 
 } // namespace muster::conflux

@@ -60,7 +60,7 @@ std::string_view type_of(std::string_view name) {
 
 } // namespace
 
-http::response serve_file(std::string_view name, const http::request& asked) {
+http::response serve_file(std::string_view name, const http::request& request) {
   const auto found = find_file(name);
   if (found == nullptr)
     return with_security_headers(
@@ -71,9 +71,9 @@ http::response serve_file(std::string_view name, const http::request& asked) {
   answer.headers = {{"ETag", tag},
                     {"Cache-Control", "no-cache"},
                     {"Vary", "Accept-Encoding"}};
-  if (asked.header("If-None-Match").contains(tag)) {
+  if (request.header("If-None-Match").contains(tag)) {
     answer.status = 304;
-  } else if (asked.header("Accept-Encoding").contains("gzip")) {
+  } else if (request.header("Accept-Encoding").contains("gzip")) {
     answer.headers.emplace_back("Content-Encoding", "gzip");
     answer.body = packed;
   } else {
@@ -82,12 +82,12 @@ http::response serve_file(std::string_view name, const http::request& asked) {
   return with_security_headers(std::move(answer));
 }
 
-http::response with_security_headers(http::response answer) {
-  answer.headers.emplace_back("Content-Security-Policy", policy);
-  answer.headers.emplace_back("X-Content-Type-Options", "nosniff");
-  answer.headers.emplace_back("Referrer-Policy", "no-referrer");
-  answer.headers.emplace_back("Cross-Origin-Resource-Policy", "same-origin");
-  return answer;
+http::response with_security_headers(http::response response) {
+  response.headers.emplace_back("Content-Security-Policy", policy);
+  response.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  response.headers.emplace_back("Referrer-Policy", "no-referrer");
+  response.headers.emplace_back("Cross-Origin-Resource-Policy", "same-origin");
+  return response;
 }
 
 } // namespace muster::console

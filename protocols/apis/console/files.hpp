@@ -9,10 +9,10 @@ namespace muster::console {
 /// Serves one of the page's files, compressed if the client accepts that.
 /// Returns 304 if the client has it and 404 if it is unknown. It is
 /// thread-safe.
-http::response serve_file(std::string_view name, const http::request& asked);
+http::response serve_file(std::string_view name, const http::request& request);
 
 /// Adds security headers that let a browser run only the page's own files, and
 /// that forbid framing and content type sniffing.
-http::response with_security_headers(http::response answer);
+http::response with_security_headers(http::response response);
 
 } // namespace muster::console

@@ -131,9 +131,9 @@ relay::tables relay::reachable(std::span<const common::product> products,
 
 relay::relay(std::span<const common::product> products, const reach& reach_of,
              const http::server_settings& like, const api::node& node)
-    : asks_who_(like.auth.any()), limits_(like.limits), audit_(like.audit),
-      tables_(reachable(products, reach_of)),
-      auth_(all_or_none(asks_who_), node, like.authn),
+    : needs_identity_(like.auth.any()), limits_(like.limits),
+      audit_(like.audit), tables_(reachable(products, reach_of)),
+      auth_(all_or_none(needs_identity_), node, like.authn),
       limited_(tables_.products, auth_, like.compat_switches, node,
                like.traffic),
       unlimited_(tables_.products, auth_, like.compat_switches, node) {
@@ -141,13 +141,13 @@ relay::relay(std::span<const common::product> products, const reach& reach_of,
 }
 
 boost::asio::awaitable<answer>
-relay::make(common::context& page, const call& wanted, purpose why) const {
+relay::make(common::context& page, const call& requested, purpose why) const {
   std::optional<attempt> parsed;
   std::function<void()> parse = [&] {
-    parsed.emplace(*this, page.request, wanted).request.params();
+    parsed.emplace(*this, page.request, requested).request.params();
   };
-  const auto ran =
-      co_await common::offload_if_large(wanted.body.size(), std::move(parse));
+  const auto ran = co_await common::offload_if_large(requested.body.size(),
+                                                     std::move(parse));
   if (!ran)
     co_return answer{503, ran.error().message};
   auto& one = *parsed;
@@ -200,8 +200,9 @@ relay::make(common::context& page, const call& wanted, purpose why) const {
   co_return told(std::move(made));
 }
 
-bool relay::would_admit(const http::request& page, const call& wanted) const {
-  attempt one(*this, page, wanted);
+bool relay::would_admit(const http::request& page,
+                        const call& requested) const {
+  attempt one(*this, page, requested);
   if (one.refused)
     return false;
   // A node that is merely busy has not revoked any permissions.

@@ -63,14 +63,15 @@ public:
     again,
   };
   /// `page` is the request that carried the call.
-  boost::asio::awaitable<answer> make(common::context& page, const call& wanted,
+  boost::asio::awaitable<answer> make(common::context& page,
+                                      const call& requested,
                                       purpose why = purpose::first) const;
   /// Whether the call would be authorized. Nothing is executed or recorded.
-  bool would_admit(const http::request& page, const call& wanted) const;
+  bool would_admit(const http::request& page, const call& requested) const;
 
   /// Applies no rate limits.
   pipeline::chain chain() const { return unlimited_.chain(); }
-  bool asks_who() const noexcept { return asks_who_; }
+  bool asks_who() const noexcept { return needs_identity_; }
   /// Returns the logged-in user, or null.
   access::principal_ptr user_of(const http::request& page) const;
 
@@ -86,7 +87,7 @@ private:
   static tables reachable(std::span<const common::product> products,
                           const reach& reach_of);
 
-  const bool asks_who_;
+  const bool needs_identity_;
   const http::limits limits_;
   const std::shared_ptr<audit::recorder> audit_;
   const tables tables_;

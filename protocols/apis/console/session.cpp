@@ -174,9 +174,10 @@ awaitable<http::response> forget_consul_token(context& c,
   co_return answer;
 }
 
-http::response enter(const http::request& asked, std::string_view context_path,
-                     std::string_view token, seconds lasts) {
-  auto answer = with_session(http::reply(302, {}, {}), asked, token, lasts);
+http::response enter(const http::request& request,
+                     std::string_view context_path, std::string_view token,
+                     seconds lasts) {
+  auto answer = with_session(http::reply(302, {}, {}), request, token, lasts);
   for (auto& [name, text] : answer.headers)
     text.append("; Path=").append(context_path).append("/ui/api");
   answer.headers.emplace_back("Location", std::string(context_path) + '/');

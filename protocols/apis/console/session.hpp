@@ -25,7 +25,8 @@ forget_consul_token(common::context& c, const common::json_value& body);
 
 /// Sets the cookie for a token that was obtained in another way, and redirects
 /// to the page under `context_path`.
-http::response enter(const http::request& asked, std::string_view context_path,
-                     std::string_view token, std::chrono::seconds lasts);
+http::response enter(const http::request& request,
+                     std::string_view context_path, std::string_view token,
+                     std::chrono::seconds lasts);
 
 } // namespace muster::console

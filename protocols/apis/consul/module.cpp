@@ -97,7 +97,7 @@ dns_settings zone_settings(const api_settings& own) {
           .node_ttl = own.node_ttl,
           .negative_ttl = own.negative_ttl,
           .only_passing = own.only_passing,
-          .small_answers_max = own.small_answers_max,
+          .small_responses_max = own.small_responses_max,
           .addresses_max = own.addresses_max,
           .sets_tc_flag = own.sets_truncated};
 }

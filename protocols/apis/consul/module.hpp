@@ -54,8 +54,8 @@ struct api_settings {
   std::string service_ttl; ///< comma-separated `name=seconds`; `*` ends a name
   std::uint32_t node_ttl = 0, negative_ttl = 0; ///< seconds
   bool only_passing = false;
-  std::uint32_t small_answers_max = 3; ///< for clients that accept 512 bytes
-  std::uint32_t addresses_max = 0;     ///< in one response; 0 = no limit
+  std::uint32_t small_responses_max = 3; ///< for clients that accept 512 bytes
+  std::uint32_t addresses_max = 0;       ///< in one response; 0 = no limit
   bool sets_truncated = false;
 
   bool denies() const { return acl_enabled && default_policy == "deny"; }
@@ -172,7 +172,7 @@ inline constexpr keys::row settings[] = {
     number<&api_settings::node_ttl>("dns.node-ttl", 0, second_max),
     number<&api_settings::negative_ttl>("dns.soa.min-ttl", 0, second_max),
     flag<&api_settings::only_passing>("dns.only-passing"),
-    number<&api_settings::small_answers_max>("dns.udp-answer-limit", 1, 8),
+    number<&api_settings::small_responses_max>("dns.udp-answer-limit", 1, 8),
     number<&api_settings::addresses_max>("dns.a-record-limit", 0, 4096),
     flag<&api_settings::sets_truncated>("dns.enable-truncate"),
 };

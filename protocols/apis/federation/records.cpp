@@ -14,11 +14,13 @@
 
 namespace muster::federation {
 
-result<void> require_identity(const wire::State& state, std::string_view what) {
+result<void> require_identity(const wire::State& state,
+                              std::string_view subject) {
   if (state.identity() != 0)
     return {};
   return fail(errc::failed_precondition,
-              std::string(what) + " needs all members of " + state.site().name()
+              std::string(subject) + " needs all members of "
+                  + state.site().name()
                   + " to run version 0.4.0 or later; finish the upgrade first");
 }
 
@@ -37,15 +39,15 @@ std::uint64_t records::partition_of(std::string_view space,
   return model::config_partition(space, group, node_->facts().partitions).value;
 }
 
-async<wire::Found> records::read(const wire::Read& what,
+async<wire::Found> records::read(const wire::Read& query,
                                  std::uint64_t partition,
                                  consistency level) const {
-  return at(partition).read<model::federation_domain>(what, level);
+  return at(partition).read<model::federation_domain>(query, level);
 }
 
-async<model::outcome> records::write(const wire::Change& what,
+async<model::outcome> records::write(const wire::Change& update,
                                      std::uint64_t partition) const {
-  return at(partition).write<model::federation_domain>(what);
+  return at(partition).write<model::federation_domain>(update);
 }
 
 async<wire::State> records::state(consistency level) const {
@@ -82,11 +84,11 @@ async<void> records::change_peer(const wire::State& state,
   co_return result<void>{};
 }
 
-async<void> records::change_home(const wire::HomeChange& what) const {
+async<void> records::change_home(const wire::HomeChange& update) const {
   wire::Change change;
-  *change.mutable_home() = what;
+  *change.mutable_home() = update;
   const auto done = co_await write(change);
-  if (!done && !is_obsolete(what, done.error()))
+  if (!done && !is_obsolete(update, done.error()))
     co_return std::unexpected(done.error());
   co_return result<void>{};
 }

@@ -18,8 +18,10 @@ struct scan_position {
   bool is_done = false;
 };
 
-/// Fails while the cluster has no identity, without which `what` is impossible.
-result<void> require_identity(const wire::State& state, std::string_view what);
+/// Fails while the cluster has no identity, without which `subject` is
+/// impossible.
+result<void> require_identity(const wire::State& state,
+                              std::string_view subject);
 /// Never 0.
 std::uint64_t random_id();
 
@@ -36,9 +38,9 @@ public:
   std::uint64_t partition_of(std::string_view space,
                              std::string_view group) const;
 
-  async<wire::Found> read(const wire::Read& what, std::uint64_t partition = 0,
+  async<wire::Found> read(const wire::Read& query, std::uint64_t partition = 0,
                           consistency level = consistency::linearizable) const;
-  async<model::outcome> write(const wire::Change& what,
+  async<model::outcome> write(const wire::Change& update,
                               std::uint64_t partition = 0) const;
 
   async<wire::State> state(consistency level = consistency::linearizable) const;
@@ -49,7 +51,7 @@ public:
   async<void> change_peer(const wire::State& state, wire::PeerChange::Kind kind,
                           const std::string& datacenter,
                           const wire::Peer& peer) const;
-  async<void> change_home(const wire::HomeChange& what) const;
+  async<void> change_home(const wire::HomeChange& update) const;
   /// Makes all config partitions enforce these homes.
   async<void> mark(const std::vector<wire::Home>& homes) const;
 

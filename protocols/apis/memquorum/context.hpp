@@ -36,16 +36,16 @@ struct api_context : common::product_dependencies {
 };
 
 /// The permissions of the HTTP routes and gRPC methods.
-namespace may {
+namespace permissions {
 
 using common::action;
 using common::permission;
 using common::resource;
 using common::scope;
 
-constexpr permission on(action what, resource of, std::string_view name) {
+constexpr permission on(action action, resource of, std::string_view name) {
   return {.where = scope::accounts,
-          .what = what,
+          .what = action,
           .of = of,
           .fixed_name = name,
           .subject = common::audit_subject::other};
@@ -65,7 +65,7 @@ inline constexpr auto administer =
 inline constexpr permission scrape{scope::metrics, action::read,
                                    resource::fixed, "nacos/metrics"};
 
-} // namespace may
+} // namespace permissions
 
 inline std::string user_resource(std::string_view user) {
   return std::string("memquorum:users:").append(user);

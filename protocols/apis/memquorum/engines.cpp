@@ -64,11 +64,11 @@ result<std::vector<node_id>> wanted_leaders(const api::node& node,
 } // namespace
 
 std::vector<std::uint32_t> shards_of(const api::node& node,
-                                     const api::member& one) {
+                                     const api::member& member) {
   std::vector<std::uint32_t> out;
   for (std::uint32_t shard = 0; shard < shard_count(node); ++shard)
     if (node.facts().standalone
-        || std::ranges::binary_search(one.shows,
+        || std::ranges::binary_search(member.shows,
                                       rules::partition_of_shard(shard).value))
       out.push_back(shard);
   return out;

@@ -35,7 +35,7 @@ std::vector<engine> engines_of(const api::node& node);
 std::string_view name_of(const std::vector<engine>& all, node_id member);
 
 std::vector<std::uint32_t> shards_of(const api::node& node,
-                                     const api::member& one);
+                                     const api::member& member);
 std::string_view role_of(const api::node& node, node_id member);
 
 /// Returns the leader of a partition with a local replica, or 0 if unknown.

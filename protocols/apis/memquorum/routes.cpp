@@ -131,7 +131,7 @@ result<operands> operands_of(const http::request& asked) {
 
 std::vector<std::string> name_resources(const common::route& row,
                                         const http::request& asked) {
-  if (row.needs.of != may::read.of)
+  if (row.needs.of != permissions::read.of)
     return {};
   if (const auto user = asked.path_value("userId"); !user.empty())
     return {user_resource(user)};
@@ -389,35 +389,44 @@ using common::route_trait::io_thread;
 using common::route_trait::probe;
 
 constexpr common::route rows[] = {
-    row(method::post, one_key, may::write, &set, set_bytes_max).with(io_thread),
-    row(method::get, one_key, may::read, &get).with(io_thread),
-    row(method::del, one_key, may::write, &erase).with(io_thread),
-    row(method::get, "/api/v1/memory/users/{userId}/keys", may::read, &list)
+    row(method::post, one_key, permissions::write, &set, set_bytes_max)
         .with(io_thread),
-    row(method::post, "/api/v1/memory/set", may::write, &set, set_bytes_max)
+    row(method::get, one_key, permissions::read, &get).with(io_thread),
+    row(method::del, one_key, permissions::write, &erase).with(io_thread),
+    row(method::get, "/api/v1/memory/users/{userId}/keys", permissions::read,
+        &list)
         .with(io_thread),
-    row(method::post, "/api/v1/memory/get", may::read, &get).with(io_thread),
-    row(method::post, "/api/v1/memory/delete", may::write, &erase)
+    row(method::post, "/api/v1/memory/set", permissions::write, &set,
+        set_bytes_max)
         .with(io_thread),
-    row(method::post, "/api/v1/memory/list", may::read, &list).with(io_thread),
-    row(method::get, "/api/v1/memory/health", may::anybody, &health)
+    row(method::post, "/api/v1/memory/get", permissions::read, &get)
+        .with(io_thread),
+    row(method::post, "/api/v1/memory/delete", permissions::write, &erase)
+        .with(io_thread),
+    row(method::post, "/api/v1/memory/list", permissions::read, &list)
+        .with(io_thread),
+    row(method::get, "/api/v1/memory/health", permissions::anybody, &health)
         .with(probe),
-    row(method::get, "/api/v1/memory/shards", may::see_cluster, &shards)
+    row(method::get, "/api/v1/memory/shards", permissions::see_cluster, &shards)
         .with(io_thread),
-    row(method::get, "/api/v1/memory/cluster/status", may::see_cluster,
+    row(method::get, "/api/v1/memory/cluster/status", permissions::see_cluster,
         &cluster_status)
         .with(io_thread),
-    row(method::post, "/api/v1/admin/shutdown", may::administer, &shut_down),
-    row(method::post, "/api/v1/admin/transfer-leadership", may::administer,
-        &transfer_leadership),
-    row(method::get, "/actuator/health", may::anybody, &liveness).with(probe),
-    row(method::get, "/actuator/health/liveness", may::anybody, &liveness)
+    row(method::post, "/api/v1/admin/shutdown", permissions::administer,
+        &shut_down),
+    row(method::post, "/api/v1/admin/transfer-leadership",
+        permissions::administer, &transfer_leadership),
+    row(method::get, "/actuator/health", permissions::anybody, &liveness)
         .with(probe),
-    row(method::get, "/actuator/health/readiness", may::anybody, &readiness)
+    row(method::get, "/actuator/health/liveness", permissions::anybody,
+        &liveness)
         .with(probe),
-    row(method::get, "/actuator/prometheus", may::scrape, &scrape),
-    row(method::get, logger, may::inspect, &show_logger),
-    row(method::post, logger, may::administer, &change_logger),
+    row(method::get, "/actuator/health/readiness", permissions::anybody,
+        &readiness)
+        .with(probe),
+    row(method::get, "/actuator/prometheus", permissions::scrape, &scrape),
+    row(method::get, logger, permissions::inspect, &show_logger),
+    row(method::post, logger, permissions::administer, &change_logger),
 };
 
 } // namespace rest_api

@@ -267,25 +267,26 @@ constexpr auto* append_entries =
     &turn_down<wire::AppendEntriesResponse, wire::AppendEntriesRequest>;
 
 constexpr pipeline::grpc_method rows[] = {
-    unary<&set>("MemQuorumService", "Set", may::write),
-    unary<&get>("MemQuorumService", "Get", may::read),
-    unary<&erase>("MemQuorumService", "Delete", may::write,
+    unary<&set>("MemQuorumService", "Set", permissions::write),
+    unary<&get>("MemQuorumService", "Get", permissions::read),
+    unary<&erase>("MemQuorumService", "Delete", permissions::write,
                   pb::AuditRecord::DELETE),
-    unary<&list>("MemQuorumService", "List", may::read),
-    unary<&produce>("PartitionService", "Produce", may::write),
-    unary<&read>("PartitionService", "Read", may::read),
-    unary<&sync>("PartitionService", "Sync", may::write),
+    unary<&list>("MemQuorumService", "List", permissions::read),
+    unary<&produce>("PartitionService", "Produce", permissions::write),
+    unary<&read>("PartitionService", "Read", permissions::read),
+    unary<&sync>("PartitionService", "Sync", permissions::write),
     {.service = "PartitionService",
      .name = "Subscribe",
-     .needs = may::read,
+     .needs = permissions::read,
      .stream = &open_subscription,
      .decode = &decode<wire::SubscribeRequest>,
      .counts_as_connection = true},
-    unary<request_vote>("RaftService", "RequestVote", may::see_cluster),
-    unary<append_entries>("RaftService", "AppendEntries", may::see_cluster),
-    unary<&check_health>("ClusterService", "HealthCheck", may::anybody),
+    unary<request_vote>("RaftService", "RequestVote", permissions::see_cluster),
+    unary<append_entries>("RaftService", "AppendEntries",
+                          permissions::see_cluster),
+    unary<&check_health>("ClusterService", "HealthCheck", permissions::anybody),
     unary<&cluster_status>("ClusterService", "GetClusterStatus",
-                           may::see_cluster),
+                           permissions::see_cluster),
 };
 
 } // namespace grpc_api

@@ -6,17 +6,17 @@ namespace muster::memquorum {
 
 awaitable<result<model::outcome>> change_shard(common::call_scope by,
                                                std::uint32_t shard,
-                                               const stored::Change& what) {
+                                               const stored::Change& change) {
   return frontend::store(by.node, by.meta, rules::partition_of_shard(shard))
-      .write<model::memory_domain>(what);
+      .write<model::memory_domain>(change);
 }
 
 awaitable<result<stored::Found>> read_shard(common::call_scope by,
                                             std::uint32_t shard,
-                                            stored::Read what,
+                                            stored::Read query,
                                             consistency how) {
   return frontend::store(by.node, by.meta, rules::partition_of_shard(shard))
-      .read<model::memory_domain>(what, how);
+      .read<model::memory_domain>(query, how);
 }
 
 } // namespace muster::memquorum

@@ -27,16 +27,17 @@ inline std::uint32_t shard_of(const api::node& node, std::string_view user) {
 }
 
 /// Completes when a majority has the change on disk. With the error `unknown`,
-/// it may or may not have been applied. `what` is copied before the call
+/// it may or may not have been applied. `change` is copied before the call
 /// returns.
 awaitable<result<model::outcome>> change_shard(common::call_scope by,
                                                std::uint32_t shard,
-                                               const stored::Change& what);
+                                               const stored::Change& change);
 
 using frontend::consistency;
 
 awaitable<result<stored::Found>> read_shard(common::call_scope by,
                                             std::uint32_t shard,
-                                            stored::Read what, consistency how);
+                                            stored::Read query,
+                                            consistency how);
 
 } // namespace muster::memquorum

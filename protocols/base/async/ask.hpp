@@ -28,17 +28,17 @@ class typed_ask final : public pending_ask {
 public:
   typed_ask(Handler handler, trace::span traced)
       : handler_(std::move(handler)), traced_(std::move(traced)) {}
-  void complete(caf::mailbox_element& answer) override {
-    finish(api::take_response<Answer>(answer));
+  void complete(caf::mailbox_element& response_type) override {
+    finish(api::take_response<Answer>(response_type));
   }
   void fail(error why) override { finish(std::unexpected(std::move(why))); }
 
 private:
-  void finish(result<Answer>&& answer) {
-    if (!answer)
-      traced_.fail(answer.error().code);
+  void finish(result<Answer>&& response_type) {
+    if (!response_type)
+      traced_.fail(response_type.error().code);
     traced_.end();
-    std::move(handler_)(std::move(answer));
+    std::move(handler_)(std::move(response_type));
   }
 
   Handler handler_;
@@ -92,11 +92,11 @@ void start_ask(const Handle& target, Message&& message, Handler handler) {
 template <class Handle, class Message>
 auto ask(Handle target, Message message)
     -> boost::asio::awaitable<result<api::response_to<Handle, Message>>> {
-  using answer = api::response_to<Handle, Message>;
+  using response_type = api::response_to<Handle, Message>;
   return boost::asio::async_initiate<const boost::asio::use_awaitable_t<>,
-                                     void(result<answer>)>(
+                                     void(result<response_type>)>(
       [](auto done, Handle to, Message what) {
-        detail::start_ask<answer>(to, std::move(what), std::move(done));
+        detail::start_ask<response_type>(to, std::move(what), std::move(done));
       },
       boost::asio::use_awaitable, std::move(target), std::move(message));
 }

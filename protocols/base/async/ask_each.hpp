@@ -16,8 +16,8 @@ template <class Handle, class Make>
 auto ask_each(std::vector<Handle> targets, Make make)
     -> boost::asio::awaitable<std::vector<
         result<api::response_to<Handle, decltype(make(std::size_t{}))>>>> {
-  using answer = api::response_to<Handle, decltype(make(std::size_t{}))>;
-  using answers = std::vector<result<answer>>;
+  using response_type = api::response_to<Handle, decltype(make(std::size_t{}))>;
+  using answers = std::vector<result<response_type>>;
   if (targets.empty())
     co_return answers{};
   auto all =
@@ -35,8 +35,8 @@ auto ask_each(std::vector<Handle> targets, Make make)
             const auto state =
                 std::make_shared<gathering>(std::move(done), whom.size());
             for (std::size_t i = 0; i < whom.size(); ++i)
-              detail::start_ask<answer>(
-                  whom[i], what(i), [state, i](result<answer> got) {
+              detail::start_ask<response_type>(
+                  whom[i], what(i), [state, i](result<response_type> got) {
                     state->all[i] = std::move(got);
                     if (--state->left == 0)
                       std::move(state->then)(std::move(state->all));

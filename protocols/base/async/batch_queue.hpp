@@ -37,8 +37,8 @@ public:
     items_.reserve(capacity_);
   }
 
-  push_result push(Item one) {
-    return add(1, [&] { items_.push_back(std::move(one)); });
+  push_result push(Item item) {
+    return add(1, [&] { items_.push_back(std::move(item)); });
   }
   /// Queues all of the items or none, for example the characters of a line.
   push_result push_all(std::span<const Item> all) {

@@ -10,8 +10,9 @@ namespace muster::http {
 
 /// Returns the cookie's value, or "". HTTP/2 can send each cookie in a separate
 /// header (RFC 9113, 8.2.3).
-inline std::string_view cookie_of(const request& asked, std::string_view name) {
-  for (const auto& [header, value] : asked.headers) {
+inline std::string_view cookie_of(const request& request,
+                                  std::string_view name) {
+  for (const auto& [header, value] : request.headers) {
     if (!equal_ignoring_case(header, "Cookie"))
       continue;
     for (auto rest = value; !rest.empty();) {

@@ -160,9 +160,9 @@ response stream(unsigned status, std::string_view content_type,
   return r;
 }
 
-response talk(const request& asked,
+response talk(const request& request,
               std::function<asio::awaitable<void>(websocket&)> with) {
-  if (!equal_ignoring_case(asked.header("Upgrade"), "websocket")) {
+  if (!equal_ignoring_case(request.header("Upgrade"), "websocket")) {
     auto r = reply(426, "text/plain;charset=UTF-8",
                    "this path requires a WebSocket upgrade over HTTP/1.1\n");
     r.headers.emplace_back("Upgrade", "websocket");

@@ -169,7 +169,7 @@ response reply(std::shared_ptr<const std::string> rendered);
 response stream(unsigned status, std::string_view content_type,
                 std::function<asio::awaitable<void>(body_writer&)> source);
 /// Upgrades to a WebSocket, or returns 426 if the client did not request one.
-response talk(const request& asked,
+response talk(const request& request,
               std::function<asio::awaitable<void>(websocket&)> with);
 
 /// Serializes a whole response for `response::rendered`. The listener inserts

@@ -87,33 +87,33 @@ void metric_list::timer(std::string_view name, std::string_view help,
 }
 
 std::vector<metric_list::series>
-metric_list::find(std::string_view name, const metric_labels& wanted) const {
+metric_list::find(std::string_view name, const metric_labels& labels) const {
   std::vector<series> out;
   const auto family = std::ranges::find(all_, name, &MetricFamily::name);
   if (family != all_.end())
     for (const auto& one : family->metric)
-      if (has_all(one, wanted))
+      if (has_all(one, labels))
         out.push_back(one);
   return out;
 }
 
 double metric_list::sum(std::string_view name,
-                        const metric_labels& wanted) const {
+                        const metric_labels& labels) const {
   double out = 0;
   // The fields for other metric types are 0.
-  for (const auto& one : find(name, wanted))
+  for (const auto& one : find(name, labels))
     out += one.gauge.value + one.counter.value
            + static_cast<double>(one.summary.sample_count);
   return out;
 }
 
 void metric_list::sum_timer(api::timing::reading& total, std::string_view name,
-                            const metric_labels& wanted) const {
-  for (const auto& one : find(name, wanted)) {
+                            const metric_labels& labels) const {
+  for (const auto& one : find(name, labels)) {
     total.count += static_cast<double>(one.summary.sample_count);
     total.sum += one.summary.sample_sum;
   }
-  for (const auto& one : find(std::string(name) + "_max", wanted))
+  for (const auto& one : find(std::string(name) + "_max", labels))
     total.recent_max = std::max(total.recent_max, one.gauge.value);
 }
 

@@ -42,12 +42,12 @@ public:
   /// Returns the series with this name and all of these labels. A wanted value
   /// that starts with `*` matches by suffix.
   std::vector<series> find(std::string_view name,
-                           const metric_labels& wanted = {}) const;
+                           const metric_labels& labels = {}) const;
   /// Sums those series, using the counts of timers. With none, it returns 0.
-  double sum(std::string_view name, const metric_labels& wanted = {}) const;
+  double sum(std::string_view name, const metric_labels& labels = {}) const;
   /// Adds the matching series of a timer to `total`.
   void sum_timer(api::timing::reading& total, std::string_view name,
-                 const metric_labels& wanted) const;
+                 const metric_labels& labels) const;
 
   /// Serializes to the Prometheus text format (version 0.0.4).
   std::string text() const;

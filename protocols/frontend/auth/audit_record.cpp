@@ -109,26 +109,26 @@ record::Operation operation_of_post(std::string_view last_segment) {
 
 } // namespace
 
-bool is_audited(const audited_request& what) {
-  return what.outcome == record::DENIED
-         || what.needs.recorded == audited::log_in || is_change(what);
+bool is_audited(const audited_request& request) {
+  return request.outcome == record::DENIED
+         || request.needs.recorded == audited::log_in || is_change(request);
 }
 
-record audit_record(const audited_request& what,
+record audit_record(const audited_request& request,
                     std::span<const std::string> resources,
                     audited_exchange how) {
   record out;
-  if (what.who.who && !what.who.who->name.empty())
-    out.set_user(what.who.who->name);
-  else if (what.outcome != record::DONE)
-    out.set_user(audit::clip(what.claimed));
-  out.set_outcome(what.outcome);
-  out.set_subject(subject_of(what));
-  if (what.needs.recorded == audited::log_in)
+  if (request.who.who && !request.who.who->name.empty())
+    out.set_user(request.who.who->name);
+  else if (request.outcome != record::DONE)
+    out.set_user(audit::clip(request.claimed));
+  out.set_outcome(request.outcome);
+  out.set_subject(subject_of(request));
+  if (request.needs.recorded == audited::log_in)
     out.set_operation(record::LOGIN);
-  else if (is_change(what))
-    out.set_operation(what.changes);
-  out.set_resource(resources.empty() ? std::string(what.needs.fixed_name)
+  else if (is_change(request))
+    out.set_operation(request.changes);
+  out.set_resource(resources.empty() ? std::string(request.needs.fixed_name)
                                      : audit::clip(joined_names(resources)));
   out.set_door(std::string(how.transport));
   out.set_request(std::move(how.request));
@@ -153,15 +153,15 @@ record::Operation audit_operation(http::method verb,
   }
 }
 
-audited_exchange audit_exchange(const http::request& asked,
+audited_exchange audit_exchange(const http::request& request,
                                 std::string_view pattern, unsigned status) {
   return {.transport = "http",
           .request =
-              std::string(to_string(asked.verb)).append(" ").append(pattern),
-          .address = asked.peer_ip,
-          .claimed_address = asked.source_ip(),
+              std::string(to_string(request.verb)).append(" ").append(pattern),
+          .address = request.peer_ip,
+          .claimed_address = request.source_ip(),
           .code = status,
-          .trace = asked.meta.trace};
+          .trace = request.meta.trace};
 }
 
 } // namespace muster::common

@@ -30,7 +30,7 @@ struct audited_request {
 
 /// Whether the audit log records the request. It records changes, login
 /// attempts and all rejected requests.
-bool is_audited(const audited_request& what);
+bool is_audited(const audited_request& request);
 
 /// How a request arrived and what its response was.
 struct audited_exchange {
@@ -46,15 +46,15 @@ struct audited_exchange {
 
 /// Builds every audit record of every API. `resources` are named as in
 /// permissions; if there are none, the permission's own name is used.
-pb::AuditRecord audit_record(const audited_request& what,
+pb::AuditRecord audit_record(const audited_request& request,
                              std::span<const std::string> resources,
                              audited_exchange how);
 
 /// The operation of an HTTP request that is a change.
 pb::AuditRecord::Operation audit_operation(http::method verb,
                                            std::string_view pattern) noexcept;
-/// Describes an HTTP request to `pattern`. The result refers to `asked`.
-audited_exchange audit_exchange(const http::request& asked,
+/// Describes an HTTP request to `pattern`. The result refers to `request`.
+audited_exchange audit_exchange(const http::request& request,
                                 std::string_view pattern, unsigned status);
 
 } // namespace muster::common

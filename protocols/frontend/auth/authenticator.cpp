@@ -329,9 +329,9 @@ bool authenticator::still_counts(const identity& shown) const {
 /// If several nodes generate a key at once, all of them use the first one.
 awaitable<result<void>> authenticator::generate_token_key() {
   pb::Command command;
-  auto& draw = *command.mutable_secret_draw();
-  draw.set_name(std::string(token_key_name));
-  draw.set_value(accounts::signing_key::draw());
+  auto& new_secret = *command.mutable_secret_draw();
+  new_secret.set_name(std::string(token_key_name));
+  new_secret.set_value(accounts::signing_key::generate());
   return change(std::move(command));
 }
 

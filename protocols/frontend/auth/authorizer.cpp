@@ -87,11 +87,11 @@ access::caller authorizer::renew(const admitted& before) const {
   return now;
 }
 
-bool authorizer::may_all(const access::caller& who, action what,
+bool authorizer::may_all(const access::caller& client, action action,
                          std::span<const std::string> resources) noexcept {
   return !resources.empty()
          && std::ranges::all_of(resources, [&](const std::string& one) {
-              return who.may(what, one);
+              return client.may(action, one);
             });
 }
 

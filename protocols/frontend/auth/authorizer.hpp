@@ -79,18 +79,19 @@ public:
   /// `name_resources()` returns the names of the requested resources, like a
   /// `resource_namer`; it is called only if they affect the decision.
   template <class Namer>
-  result<void> decide(const permission& needs, const access::caller& who,
+  result<void> decide(const permission& needs, const access::caller& client,
                       Namer&& name_resources) const {
-    if (needs.what == action::none || access::may_everything(who))
+    if (needs.what == action::none || access::may_everything(client))
       return {};
-    if (!who.who || needs.of == resource::none)
+    if (!client.who || needs.of == resource::none)
       return refuse();
     if (needs.of == resource::identity)
-      return who.who->name.empty() ? refuse() : result<void>{};
+      return client.who->name.empty() ? refuse() : result<void>{};
     if (needs.of == resource::fixed)
-      return who.may(needs.what, needs.fixed_name) ? result<void>{} : refuse();
-    return may_all(who, needs.what, name_resources()) ? result<void>{}
+      return client.may(needs.what, needs.fixed_name) ? result<void>{}
                                                       : refuse();
+    return may_all(client, needs.what, name_resources()) ? result<void>{}
+                                                         : refuse();
   }
 
 private:
@@ -98,7 +99,7 @@ private:
   bool is_server(scope where, const shown_credentials& shown) const noexcept;
   static admitted admit(identity by, access::transport_kind through,
                         std::string_view from);
-  static bool may_all(const access::caller& who, action what,
+  static bool may_all(const access::caller& client, action action,
                       std::span<const std::string> resources) noexcept;
   result<void> refuse() const;
 

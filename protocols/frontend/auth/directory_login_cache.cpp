@@ -11,9 +11,9 @@ namespace muster::common {
 using accounts::password_digest;
 
 directory_login_cache::directory_login_cache(
-    std::shared_ptr<external_directory> whom,
+    std::shared_ptr<external_directory> users,
     const accounts::checker_limits& limits, const clock& time)
-    : directory_(std::move(whom)), cached_for_(limits.remembered_for),
+    : directory_(std::move(users)), cached_for_(limits.remembered_for),
       time_(time), callers_(limits.callers_max),
       accepted_(limits.remembered_max, 1) {
   // nop
@@ -33,11 +33,11 @@ directory_login_cache::find(std::string_view name, std::string_view password) {
 
 void directory_login_cache::remember(std::string_view name,
                                      std::string_view password,
-                                     known_user who) {
+                                     known_user user) {
   const auto id = digester_(name, {}, password);
   const auto until = time_.steady() + cached_for_;
   accepted_.update(id, [&](std::optional<cached_user>& known) {
-    known = cached_user{std::move(who), until};
+    known = cached_user{std::move(user), until};
   });
 }
 

@@ -30,7 +30,7 @@ public:
 
   /// `time` must outlive this object. Only the limits on waiting callers and on
   /// the cache are used from `limits`.
-  directory_login_cache(std::shared_ptr<external_directory> whom,
+  directory_login_cache(std::shared_ptr<external_directory> users,
                         const accounts::checker_limits& limits,
                         const clock& time);
   directory_login_cache(const directory_login_cache&) = delete;
@@ -41,7 +41,7 @@ public:
   std::optional<known_user> find(std::string_view name,
                                  std::string_view password);
   void remember(std::string_view name, std::string_view password,
-                known_user who);
+                known_user user);
 
   /// See `external_directory::log_in`.
   void ask(std::string name, std::string password,

@@ -70,7 +70,7 @@ awaitable<result<T>> oidc_log_in::run_step(const Advance& advance) {
 awaitable<result<oidc_log_in::redirection>> oidc_log_in::begin() {
   const auto keys = co_await authn_.derive_keys(key_purpose);
   MUSTER_CO_TRY(keys);
-  const auto what = oidc::pending_log_in::begin(time_.wall());
+  const auto what = oidc::pending_login::begin(time_.wall());
   const auto advance = [&what](oidc::login_step& step) {
     return step.begin(what);
   };

@@ -84,12 +84,12 @@ check_runner::run_background_task(std::shared_ptr<check_runner> self,
 }
 
 awaitable<outbound::probes::report>
-check_runner::probe(outbound::probes::request what) {
-  const auto timeout = what.timeout;
+check_runner::probe(outbound::probes::request request) {
+  const auto timeout = request.timeout;
   const auto paused_before = clock_.paused();
   outbound::probes::report out;
   try {
-    out = co_await outbound::probes::run(std::move(what), stop_);
+    out = co_await outbound::probes::run(std::move(request), stop_);
   } catch (const std::exception& thrown) {
     // The schedule waits for a result before it runs the check again.
     out.error = failure{failure::kind::no_resources, thrown.what()};

@@ -59,7 +59,7 @@ protected:
   /// Fails with `cancelled` if the result says nothing about the target: the
   /// runner has stopped, or the probe failed during a pause.
   boost::asio::awaitable<outbound::probes::report>
-  probe(outbound::probes::request what);
+  probe(outbound::probes::request request);
 
   /// Any thread: runs `work` on the runner's thread, if the runner still
   /// exists.

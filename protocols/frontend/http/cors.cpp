@@ -86,30 +86,30 @@ std::string header_names(const response& of) {
 } // namespace cors
 } // namespace
 
-void cors_policy::trust_listed_origin(request& asked) const {
+void cors_policy::trust_listed_origin(request& request) const {
   // The first header of a name counts, and pages cannot set this one.
   if (!origins.empty()
-      && cors::match(*this, asked) == cors::origin_match::listed)
-    asked.headers.emplace(asked.headers.begin(), "Sec-Fetch-Site",
-                          "same-origin");
+      && cors::match(*this, request) == cors::origin_match::listed)
+    request.headers.emplace(request.headers.begin(), "Sec-Fetch-Site",
+                            "same-origin");
 }
 
-std::optional<response> cors_policy::preflight(const request& asked) const {
-  if (origins.empty() || !cors::is_preflight(asked))
+std::optional<response> cors_policy::preflight(const request& request) const {
+  if (origins.empty() || !cors::is_preflight(request))
     return std::nullopt;
-  const auto found = cors::match(*this, asked);
+  const auto found = cors::match(*this, request);
   if (found == cors::origin_match::none)
     return std::nullopt;
-  const auto wanted = asked.header(cors::request_headers);
+  const auto wanted = request.header(cors::request_headers);
   for (const auto part : std::views::split(wanted, ',')) {
     const auto name = common::trim(std::string_view(part.begin(), part.end()));
     if (!name.empty() && !cors::allows(headers, name))
       return std::nullopt;
   }
   response out;
-  cors::add_origin(*this, found, asked, out);
+  cors::add_origin(*this, found, request, out);
   out.headers.emplace_back("Access-Control-Allow-Methods",
-                           asked.header(cors::request_method));
+                           request.header(cors::request_method));
   if (!wanted.empty())
     out.headers.emplace_back("Access-Control-Allow-Headers", wanted);
   out.headers.emplace_back("Access-Control-Max-Age",
@@ -117,17 +117,17 @@ std::optional<response> cors_policy::preflight(const request& asked) const {
   return out;
 }
 
-void cors_policy::add_headers(const request& asked, response& to) const {
+void cors_policy::add_headers(const request& request, response& to) const {
   if (origins.empty())
     return;
-  if (cors::is_preflight(asked)) {
+  if (cors::is_preflight(request)) {
     to.headers.emplace_back("Vary", "Origin, Access-Control-Request-Method, "
                                     "Access-Control-Request-Headers");
     return;
   }
-  if (const auto found = cors::match(*this, asked);
+  if (const auto found = cors::match(*this, request);
       found != cors::origin_match::none) {
-    const bool has_credentials = cors::add_origin(*this, found, asked, to);
+    const bool has_credentials = cors::add_origin(*this, found, request, to);
     to.headers.emplace_back("Access-Control-Expose-Headers",
                             has_credentials ? cors::header_names(to) : "*");
   }

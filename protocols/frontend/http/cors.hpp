@@ -26,11 +26,11 @@ struct cors_policy {
 
   /// Makes a request from an origin that is listed by name count as
   /// same-origin, so that handlers' checks against cross-site requests pass.
-  void trust_listed_origin(request& asked) const;
+  void trust_listed_origin(request& request) const;
   /// The response to a preflight that the policy allows; otherwise nothing.
-  std::optional<response> preflight(const request& asked) const;
+  std::optional<response> preflight(const request& request) const;
   /// For every response, including errors and preflights.
-  void add_headers(const request& asked, response& to) const;
+  void add_headers(const request& request, response& to) const;
 };
 
 } // namespace muster::http

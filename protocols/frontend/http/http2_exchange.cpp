@@ -83,29 +83,29 @@ bool http2_exchange::read_head() {
                          "request target is malformed");
 }
 
-bool http2_exchange::read_field(const http2::field& one) {
+bool http2_exchange::read_field(const http2::field& field) {
   auto& r = request_;
-  is_ascii_ = is_ascii_ && is_ascii(one.value);
-  if (one.name == ":method") {
-    const auto known = parse_method(one.value);
+  is_ascii_ = is_ascii_ && is_ascii(field.value);
+  if (field.name == ":method") {
+    const auto known = parse_method(field.value);
     knows_method_ = known.has_value();
     r.verb = known.value_or(method::get);
-  } else if (one.name == ":path") {
-    r.target = one.value;
-  } else if (one.name == ":scheme") {
-    r.is_tls = one.value == "https";
-  } else if (one.name == ":authority") {
-    r.headers.emplace_back("host", one.value);
-  } else if (one.name == "cookie") {
+  } else if (field.name == ":path") {
+    r.target = field.value;
+  } else if (field.name == ":scheme") {
+    r.is_tls = field.value == "https";
+  } else if (field.name == ":authority") {
+    r.headers.emplace_back("host", field.value);
+  } else if (field.name == "cookie") {
     // Clients may send them one by one (RFC 9113, 8.2.3).
-    cookies_.append(cookies_.empty() ? "" : "; ").append(one.value);
-  } else if (!one.name.starts_with(':')
-             && !(one.name == "host" && r.has_header("host"))) {
-    r.headers.emplace_back(one.name, one.value);
+    cookies_.append(cookies_.empty() ? "" : "; ").append(field.value);
+  } else if (!field.name.starts_with(':')
+             && !(field.name == "host" && r.has_header("host"))) {
+    r.headers.emplace_back(field.name, field.value);
   }
-  if (one.name == "traceparent")
+  if (field.name == "traceparent")
     r.meta.trace =
-        trace::parse_traceparent(one.value).value_or(trace_context{});
+        trace::parse_traceparent(field.value).value_or(trace_context{});
   return true;
 }
 
@@ -214,7 +214,7 @@ public:
       co_return false;
     to_.to_->body().add(bytes);
     to_.to_->send();
-    co_return co_await to_.wait_for_room();
+    co_return co_await to_.wait_for_space();
   }
 
 private:
@@ -255,7 +255,7 @@ void http2_exchange::finish_live(bool whole) {
 }
 
 /// Returns false if the client has disconnected or stopped reading.
-asio::awaitable<bool> http2_exchange::wait_for_room() {
+asio::awaitable<bool> http2_exchange::wait_for_space() {
   while (to_ != nullptr && to_->body().size() > ahead_max) {
     to_->notify_when_sent(ahead_max / 2);
     watch_progress();

@@ -43,7 +43,7 @@ private:
   asio::awaitable<void> send_live(const response& r) override;
 
   bool read_head();
-  bool read_field(const http2::field& one);
+  bool read_field(const http2::field& field);
   bool take_head();
   void wait_for_body();
   void reject();
@@ -51,7 +51,7 @@ private:
   void forget_request();
   void send(response r);
   void finish_live(bool whole);
-  asio::awaitable<bool> wait_for_room();
+  asio::awaitable<bool> wait_for_space();
   void watch_progress();
 
   const std::shared_ptr<worker> home_;

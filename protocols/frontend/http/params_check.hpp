@@ -7,23 +7,23 @@ namespace muster::http {
 
 /// The check that a listener makes before any handler runs. A listener that
 /// ignores forms checks only the query.
-inline result<void> check_all_params(const request& asked, bool reads_forms) {
+inline result<void> check_all_params(const request& request, bool reads_forms) {
   if (reads_forms)
-    return asked.check_params();
-  if (common::params::count(asked.query) > common::params::count_max)
+    return request.check_params();
+  if (common::params::count(request.query) > common::params::count_max)
     return fail(errc::invalid_argument, "too many parameters");
   return {};
 }
 
 /// `request_call` checks and admits such a request in the worker pool.
-inline bool has_large_body(const request& asked) {
-  return asked.body.size() > common::large_input_bytes;
+inline bool has_large_body(const request& request) {
+  return request.body.size() > common::large_input_bytes;
 }
 
 /// The part of the check that runs on the I/O thread.
-inline result<void> check_params(const request& asked, bool reads_forms) {
-  return has_large_body(asked) ? result<void>{}
-                               : check_all_params(asked, reads_forms);
+inline result<void> check_params(const request& request, bool reads_forms) {
+  return has_large_body(request) ? result<void>{}
+                                 : check_all_params(request, reads_forms);
 }
 
 } // namespace muster::http

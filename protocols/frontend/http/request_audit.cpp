@@ -47,43 +47,44 @@ std::string detail_of(std::span<const std::string_view> names,
 } // namespace
 
 std::optional<record> audit_record_of(const common::bound_route& to,
-                                      const request& asked,
-                                      const response& answer) {
+                                      const request& request,
+                                      const response& response) {
   const auto& words = to.owner->audit;
-  const auto status = status_of(answer);
+  const auto status = status_of(response);
   common::audited_request what{.needs = to.row->needs,
-                               .outcome = outcome_of(status, answer, words),
-                               .who = asked.caller};
+                               .outcome = outcome_of(status, response, words),
+                               .who = request.caller};
   const auto is_mark = [](const auto& header) {
     return header.first == audited_header;
   };
-  if (!common::is_audited(what) || std::ranges::any_of(answer.headers, is_mark))
+  if (!common::is_audited(what)
+      || std::ranges::any_of(response.headers, is_mark))
     return std::nullopt;
   what.changes =
-      asked.change_details.text().starts_with(common::overwrite_detail)
+      request.change_details.text().starts_with(common::overwrite_detail)
           ? record::UPDATE
-          : common::audit_operation(asked.verb, to.row->pattern);
+          : common::audit_operation(request.verb, to.row->pattern);
   if (words.is_deletion != nullptr && words.is_deletion(to.row->pattern))
     what.changes = record::DELETE;
   if (what.outcome != record::DONE)
-    what.claimed = to.owner->read_credentials(asked).user;
-  const auto resources = request_dispatcher::name_resources(to, asked);
+    what.claimed = to.owner->read_credentials(request).user;
+  const auto resources = request_dispatcher::name_resources(to, request);
   const auto detail =
-      detail_of(resources.empty() ? words.params : words.part_params, asked);
+      detail_of(resources.empty() ? words.params : words.part_params, request);
   auto how = common::audit_exchange(
-      asked, to.owner->context_path + std::string(to.row->pattern), status);
+      request, to.owner->context_path + std::string(to.row->pattern), status);
   how.detail = detail;
   auto out = common::audit_record(what, resources, std::move(how));
-  if (!asked.changed_resources.empty())
-    out.set_resource(to_utf8(asked.changed_resources.text()));
+  if (!request.changed_resources.empty())
+    out.set_resource(to_utf8(request.changed_resources.text()));
   const auto add_detail = [&out](const std::string& text) {
     out.set_detail(out.detail() + (out.detail().empty() ? "" : " ") + text);
   };
-  if (!asked.change_details.empty())
-    add_detail(to_utf8(asked.change_details.text()));
-  if (!asked.forwarded_by.empty()) {
+  if (!request.change_details.empty())
+    add_detail(to_utf8(request.change_details.text()));
+  if (!request.forwarded_by.empty()) {
     out.set_door("federation");
-    add_detail("datacenter=" + std::string(asked.forwarded_by));
+    add_detail("datacenter=" + std::string(request.forwarded_by));
   }
   return out;
 }

@@ -16,7 +16,7 @@ inline constexpr std::string_view audited_header = "X-Muster-Audited";
 /// Returns the audit record for a completed request, if it needs one. The
 /// request must be well-formed and still valid.
 std::optional<pb::AuditRecord> audit_record_of(const common::bound_route& to,
-                                               const request& asked,
-                                               const response& answer);
+                                               const request& request,
+                                               const response& response);
 
 } // namespace muster::http

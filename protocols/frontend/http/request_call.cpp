@@ -55,7 +55,7 @@ bool hides_slashes(std::string_view raw, std::string_view decoded) {
 
 } // namespace
 
-bool set_path(request& asked, std::string_view target, std::string& decoded) {
+bool set_path(request& request, std::string_view target, std::string& decoded) {
   if (!target.starts_with('/') && target != "*") {
     // This is the absolute-form (RFC 9112, 3.2.2). Its authority is ignored.
     const auto scheme = target.find("://");
@@ -66,32 +66,32 @@ bool set_path(request& asked, std::string_view target, std::string& decoded) {
         slash == target.npos ? std::string_view{"/"} : target.substr(slash);
   }
   const auto mark = target.find('?');
-  asked.query =
+  request.query =
       mark == target.npos ? std::string_view{} : target.substr(mark + 1);
-  asked.path = asked.raw_path = target.substr(0, mark);
-  asked.has_encoded_slash = false;
-  if (asked.path.find('%') == asked.path.npos && is_utf8(asked.path))
+  request.path = request.raw_path = target.substr(0, mark);
+  request.has_encoded_slash = false;
+  if (request.path.find('%') == request.path.npos && is_utf8(request.path))
     return true;
-  auto path = common::path_decode(asked.path);
+  auto path = common::path_decode(request.path);
   if (path.find('\0') != path.npos)
     return false;
-  asked.has_encoded_slash = hides_slashes(asked.path, path);
+  request.has_encoded_slash = hides_slashes(request.path, path);
   decoded = std::move(path);
-  asked.path = decoded;
+  request.path = decoded;
   return true;
 }
 
-void repair_headers(request& asked, std::list<std::string>& repaired) {
+void repair_headers(request& request, std::list<std::string>& repaired) {
   repaired.clear();
-  for (auto& [name, value] : asked.headers)
+  for (auto& [name, value] : request.headers)
     if (!is_utf8(value))
       value = repaired.emplace_back(to_utf8(value));
 }
 
-bool request_call::find(request& asked) {
-  peer_ip_ = asked.peer_ip;
-  auto found = home_.core().dispatcher.find(asked);
-  if (asked.has_encoded_slash && !found.owner->paths.slashes_in_values)
+bool request_call::find(request& request) {
+  peer_ip_ = request.peer_ip;
+  auto found = home_.core().dispatcher.find(request);
+  if (request.has_encoded_slash && !found.owner->paths.slashes_in_values)
     return refuse(refusal_kind::malformed, "request target is malformed");
   route_ = found.route;
   owner_ = found.owner;
@@ -147,27 +147,27 @@ bool request_call::refuse(refusal_kind why, std::string detail) {
   return false;
 }
 
-void request_call::check(request& asked) {
+void request_call::check(request& request) {
   started_ = steady_clock::now();
-  has_large_body_ = !refusal_ && has_large_body(asked);
+  has_large_body_ = !refusal_ && has_large_body(request);
   is_checked_ = !refusal_ && !has_large_body_;
   if (is_checked_)
-    take(home_.core().dispatcher.check(*route_, asked));
+    take(home_.core().dispatcher.check(*route_, request));
 }
 
 /// Admission may have to parse the body: it can hold the credentials and the
 /// name of the resource.
-asio::awaitable<void> request_call::check_in_worker(request& asked) {
+asio::awaitable<void> request_call::check_in_worker(request& request) {
   const auto& core = home_.core();
   result<void> fine;
   admission found;
   std::function<void()> job = [&] {
-    fine = check_all_params(asked, reads_forms_);
+    fine = check_all_params(request, reads_forms_);
     if (!fine)
       return;
     if (reads_forms_)
-      asked.params(); // cached for the handler
-    found = core.dispatcher.check(*route_, asked);
+      request.params(); // cached for the handler
+    found = core.dispatcher.check(*route_, request);
   };
   auto ran = co_await common::offload(std::move(job));
   is_checked_ = ran && fine;
@@ -180,12 +180,12 @@ asio::awaitable<void> request_call::check_in_worker(request& asked) {
 }
 
 /// Naming the resource may parse the body again.
-asio::awaitable<void> request_call::audit_in_worker(const request& asked,
+asio::awaitable<void> request_call::audit_in_worker(const request& request,
                                                     const response& r) {
-  std::function<void()> job = [&] { audit(asked, r); };
+  std::function<void()> job = [&] { audit(request, r); };
   const auto ran = co_await common::offload(std::move(job));
   if (!ran && ran.error().code == errc::resource_exhausted)
-    audit(asked, r);
+    audit(request, r);
 }
 
 void request_call::take(admission found) {
@@ -199,36 +199,37 @@ void request_call::take(admission found) {
     body_share_.release();
 }
 
-asio::awaitable<response> request_call::answer(request& asked, requester& by) {
-  auto traced = trace::span::enter(asked.meta.trace);
+asio::awaitable<response> request_call::answer(request& request,
+                                               requester& by) {
+  auto traced = trace::span::enter(request.meta.trace);
   is_traced_ = static_cast<bool>(traced);
-  take_id(asked);
+  take_id(request);
   response r;
   if (has_large_body_)
-    co_await check_in_worker(asked);
+    co_await check_in_worker(request);
   was_held_ = false;
-  if (refusal_ && can_hold(asked))
-    co_await hold(asked, by);
+  if (refusal_ && can_hold(request))
+    co_await hold(request, by);
   if (!refusal_)
-    r = co_await call(asked, by);
+    r = co_await call(request, by);
   if (refusal_)
-    r = render_refusal(asked);
+    r = render_refusal(request);
   if (has_large_body_ && home_.core().settings.audit)
-    co_await audit_in_worker(asked, r);
+    co_await audit_in_worker(request, r);
   else
-    audit(asked, r);
+    audit(request, r);
   if (!r.live)
-    add_ids(asked, r);
-  record(asked, r, steady_clock::now() - started_);
+    add_ids(request, r);
+  record(request, r, steady_clock::now() - started_);
   if (traced)
-    describe_span(traced, route_, asked, status_of(r),
+    describe_span(traced, route_, request, status_of(r),
                   home_.core().settings.port);
   co_return r;
 }
 
 /// Whether the client would take the rejection for an empty result, and its
 /// cause can end soon enough to wait for that.
-bool request_call::can_hold(const request& asked) const {
+bool request_call::can_hold(const request& request) const {
   const auto& core = home_.core();
   if (!refusal_ || !is_checked_ || has_large_body_ || !core.settings.traffic
       || route_->owner->hides_errors == nullptr)
@@ -245,26 +246,26 @@ bool request_call::can_hold(const request& asked) const {
   return ends_soon
          && steady_clock::now() - started_ + limits.hold_interval
                 <= limits.read_hold
-         && route_->owner->hides_errors(*route_->row, asked);
+         && route_->owner->hides_errors(*route_->row, request);
 }
 
 /// Repeats the admission until it succeeds or the time is over.
-asio::awaitable<void> request_call::hold(request& asked, requester& by) {
+asio::awaitable<void> request_call::hold(request& request, requester& by) {
   auto& traffic = *home_.core().settings.traffic;
-  const common::traffic_control::delay_slot slot(traffic, asked.peer_ip);
+  const common::traffic_control::delay_slot slot(traffic, request.peer_ip);
   net::timer timer(home_.io().get_executor());
-  while (slot && can_hold(asked) && !by.gone() && !home_.draining()) {
+  while (slot && can_hold(request) && !by.gone() && !home_.draining()) {
     was_held_ = true;
     timer.expires_after(traffic.limits().hold_interval);
     boost::system::error_code ignored;
     co_await timer.async_wait(
         asio::redirect_error(asio::use_awaitable, ignored));
-    take(home_.core().dispatcher.check(*route_, asked));
+    take(home_.core().dispatcher.check(*route_, request));
   }
 }
 
 /// Sets `refusal_` if there is no response.
-asio::awaitable<response> request_call::call(request& asked, requester& by) {
+asio::awaitable<response> request_call::call(request& request, requester& by) {
   const auto& row = *route_->row;
   auto& core = home_.core();
   const auto& limits = core.settings.limits;
@@ -274,16 +275,16 @@ asio::awaitable<response> request_call::call(request& asked, requester& by) {
     co_return response{};
   }
   if (needs_log_in_) {
-    auto found = co_await core.dispatcher.log_in(*route_, asked);
+    auto found = co_await core.dispatcher.log_in(*route_, request);
     take(std::move(found));
     if (refusal_)
       co_return response{};
   }
-  asked.meta.deadline =
+  request.meta.deadline =
       core.node.time().steady()
       + (row.long_poll ? limits.long_poll_deadline : limits.request_deadline);
   try {
-    auto made = co_await handle(asked, by);
+    auto made = co_await handle(request, by);
     co_return made;
   } catch (...) {
     refuse(refusal_kind::failed, "the request failed");
@@ -303,16 +304,17 @@ bool request_call::acquire_client_slot() {
   return true;
 }
 
-asio::awaitable<response> request_call::handle(request& asked, requester& by) {
+asio::awaitable<response> request_call::handle(request& request,
+                                               requester& by) {
   const auto& row = *route_->row;
   auto& core = home_.core();
   if (row.long_poll && !acquire_client_slot())
     co_return response{};
   pipeline::request_access admitted(core.dispatcher.chain(), row,
-                                    *route_->owner, asked, who_, by,
+                                    *route_->owner, request, who_, by,
                                     core.settings.limits.rights_every);
   common::context context{core.node,
-                          asked,
+                          request,
                           admitted.client(),
                           core.registry.get(),
                           route_->owner->parts.get(),
@@ -320,7 +322,7 @@ asio::awaitable<response> request_call::handle(request& asked, requester& by) {
                           &admitted};
   std::optional<worker_call> in_worker;
   response made;
-  if (runs_on_io_thread(row, asked)) {
+  if (runs_on_io_thread(row, request)) {
     made = co_await admitted.call(context);
   } else if (const auto most = core.settings.limits.requests_max;
              core.in_work() > most - most / 4) {
@@ -336,7 +338,7 @@ asio::awaitable<response> request_call::handle(request& asked, requester& by) {
   if (!refusal_)
     refusal_ = admitted.refusal(context, made);
   if (made.live && !refusal_) {
-    add_ids(asked, made);
+    add_ids(request, made);
     co_await by.send_live(made);
     refusal_ = admitted.refusal(context, made); // for the logs and metrics
   }
@@ -358,44 +360,44 @@ asio::awaitable<void> request_call::delay(requester& by) {
   by.on_gone({});
 }
 
-response request_call::reject(const request& asked) {
-  auto r = render_refusal(asked);
-  take_id(asked);
-  add_ids(asked, r);
-  record(asked, r, std::chrono::nanoseconds{0});
+response request_call::reject(const request& request) {
+  auto r = render_refusal(request);
+  take_id(request);
+  add_ids(request, r);
+  record(request, r, std::chrono::nanoseconds{0});
   return r;
 }
 
-response request_call::render_refusal(const request& asked) {
+response request_call::render_refusal(const request& request) {
   const auto why = *std::exchange(refusal_, std::nullopt);
   // No route has the method OPTIONS, so every preflight arrives here.
   if (why.kind == refusal_kind::wrong_method
       || why.kind == refusal_kind::not_found)
-    if (auto allowed = home_.core().settings.cors.preflight(asked))
+    if (auto allowed = home_.core().settings.cors.preflight(request))
       return std::move(*allowed);
   is_delayed_ = why.kind == refusal_kind::over_limit && !was_held_;
   home_.core().count_refusal(why.kind);
-  return home_.core().dispatcher.refuse(why, owner_, asked);
+  return home_.core().dispatcher.refuse(why, owner_, request);
 }
 
-void request_call::record(const request& asked, const response& r,
+void request_call::record(const request& request, const response& r,
                           std::chrono::nanoseconds took) {
   auto& core = home_.core();
   core.metrics->record(
       home_.index(), route_ != nullptr ? route_->index : core.dispatcher.rows(),
       status_of(r), took);
-  log_request(asked, r, status_of(r));
+  log_request(request, r, status_of(r));
   if (auto* to = access_log::current())
-    to->add({asked, r, id_,
+    to->add({request, r, id_,
              core.node.time().wall() - std::chrono::floor<milliseconds>(took),
              took, core.settings.port});
 }
 
-void request_call::audit(const request& asked, const response& r) {
+void request_call::audit(const request& request, const response& r) {
   const auto& to = home_.core().settings.audit;
   if (!to || !is_checked_)
     return;
-  auto told = audit_record_of(*route_, asked, r);
+  auto told = audit_record_of(*route_, request, r);
   if (!told)
     return;
   if (id_.empty())
@@ -404,8 +406,8 @@ void request_call::audit(const request& asked, const response& r) {
   to->add(std::move(*told));
 }
 
-void request_call::take_id(const request& asked) {
-  const auto given = asked.header(common::request_id_header);
+void request_call::take_id(const request& request) {
+  const auto given = request.header(common::request_id_header);
   if (common::is_request_id(given))
     id_ = given;
   else if (access_log::current() != nullptr)
@@ -413,13 +415,13 @@ void request_call::take_id(const request& asked) {
 }
 
 /// Adds the IDs with which the client can find its request in logs and traces.
-void request_call::add_ids(const request& asked, response& to) const {
-  home_.core().settings.cors.add_headers(asked, to);
+void request_call::add_ids(const request& request, response& to) const {
+  home_.core().settings.cors.add_headers(request, to);
   if (!id_.empty())
     to.headers.emplace_back(common::request_id_header, id_);
   if (is_traced_)
     to.headers.emplace_back("traceparent",
-                            trace::format_traceparent(asked.meta.trace));
+                            trace::format_traceparent(request.meta.trace));
 }
 
 void request_call::next() noexcept {

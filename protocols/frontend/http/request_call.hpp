@@ -22,11 +22,11 @@ namespace muster::http {
 
 /// Sets path and query from the raw target. `decoded` holds the path if it
 /// needed decoding. Returns false if the target is invalid.
-bool set_path(request& asked, std::string_view target, std::string& decoded);
+bool set_path(request& request, std::string_view target, std::string& decoded);
 
 /// Replaces invalid UTF-8 in header values with U+FFFD, because values are
 /// stored and shown again. `repaired` holds the replaced values.
-void repair_headers(request& asked, std::list<std::string>& repaired);
+void repair_headers(request& request, std::list<std::string>& repaired);
 
 /// The next size of a full buffer. It grows with what has arrived, not with
 /// what the head has announced.
@@ -55,7 +55,7 @@ public:
 
   /// Returns false if the request is rejected at once. A missing route is
   /// reported only after the body has been read.
-  bool find(request& asked);
+  bool find(request& request);
   /// Whether the route that was found reads parameters from a form body.
   bool reads_forms() const noexcept { return reads_forms_; }
   /// The body size limit for the route that was found.
@@ -72,16 +72,16 @@ public:
   bool refuse(common::refusal_kind why, std::string detail);
 
   /// Checks the complete request before its handler is called.
-  void check(request& asked);
+  void check(request& request);
   /// Whether a handler will be called that can wait for a long time.
   bool will_hold() const noexcept { return !refusal_ && is_held(); }
   bool is_held() const noexcept {
     return route_ != nullptr && route_->row->long_poll;
   }
   /// Call this after `check`. Returns the handler's response or the rejection.
-  asio::awaitable<response> answer(request& asked, requester& by);
+  asio::awaitable<response> answer(request& request, requester& by);
   /// Returns the rejection for a request that was not read to its end.
-  response reject(const request& asked);
+  response reject(const request& request);
   /// After `answer`, whether the response is a rejection that must be delayed.
   bool is_delayed() const noexcept { return is_delayed_; }
   /// Waits until the delay is over or the client is gone.
@@ -91,21 +91,21 @@ public:
   void next() noexcept;
 
 private:
-  asio::awaitable<response> call(request& asked, requester& by);
-  asio::awaitable<response> handle(request& asked, requester& by);
-  asio::awaitable<void> check_in_worker(request& asked);
-  asio::awaitable<void> audit_in_worker(const request& asked,
+  asio::awaitable<response> call(request& request, requester& by);
+  asio::awaitable<response> handle(request& request, requester& by);
+  asio::awaitable<void> check_in_worker(request& request);
+  asio::awaitable<void> audit_in_worker(const request& request,
                                         const response& r);
-  bool can_hold(const request& asked) const;
-  asio::awaitable<void> hold(request& asked, requester& by);
+  bool can_hold(const request& request) const;
+  asio::awaitable<void> hold(request& request, requester& by);
   void take(admission found);
   bool acquire_client_slot();
-  response render_refusal(const request& asked);
-  void record(const request& asked, const response& r,
+  response render_refusal(const request& request);
+  void record(const request& request, const response& r,
               std::chrono::nanoseconds took);
-  void audit(const request& asked, const response& r);
-  void take_id(const request& asked);
-  void add_ids(const request& asked, response& to) const;
+  void audit(const request& request, const response& r);
+  void take_id(const request& request);
+  void add_ids(const request& request, response& to) const;
 
   worker& home_;
   const common::bound_route* route_ = nullptr;

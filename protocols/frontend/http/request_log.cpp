@@ -18,25 +18,25 @@ bool has_loggable_reason(unsigned status) {
 
 } // namespace
 
-void log_request(const request& asked, const response& answer,
+void log_request(const request& request, const response& response,
                  unsigned status) {
   if (!spdlog::should_log(spdlog::level::debug))
     return;
-  const auto path = common::loggable_path(asked.path);
+  const auto path = common::loggable_path(request.path);
   // An error's body may repeat the path.
   const auto refused =
-      has_loggable_reason(status) && !answer.rendered && path == asked.path;
-  spdlog::debug("HTTP {} {} from {} ({}): {}{}{}", to_string(asked.verb),
-                path.substr(0, logged_bytes_max), asked.source_ip(),
-                asked.header("User-Agent").substr(0, logged_bytes_max), status,
-                refused ? " " : "",
-                refused ? answer.body_view().substr(0, logged_bytes_max)
+      has_loggable_reason(status) && !response.rendered && path == request.path;
+  spdlog::debug("HTTP {} {} from {} ({}): {}{}{}", to_string(request.verb),
+                path.substr(0, logged_bytes_max), request.source_ip(),
+                request.header("User-Agent").substr(0, logged_bytes_max),
+                status, refused ? " " : "",
+                refused ? response.body_view().substr(0, logged_bytes_max)
                         : std::string_view{});
 }
 
-void log_aborted_response(const request& asked, std::string_view why) {
+void log_aborted_response(const request& request, std::string_view why) {
   spdlog::error("HTTP {}: the response was aborted: {}",
-                common::loggable_path(asked.path), why);
+                common::loggable_path(request.path), why);
 }
 
 } // namespace muster::http

@@ -10,9 +10,10 @@ namespace muster::http {
 /// reason if permissions or limits rejected it. It omits query and body, which
 /// may have contents and passwords. If debug logging is off, it costs one
 /// comparison.
-void log_request(const request& asked, const response& answer, unsigned status);
+void log_request(const request& request, const response& response,
+                 unsigned status);
 
 /// Logs that a streamed response was aborted.
-void log_aborted_response(const request& asked, std::string_view why);
+void log_aborted_response(const request& request, std::string_view why);
 
 } // namespace muster::http

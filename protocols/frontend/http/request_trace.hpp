@@ -11,6 +11,6 @@ namespace muster::http {
 /// Names a request's span and gives it the attributes of OpenTelemetry's
 /// conventions for HTTP servers. `to` is null if no route was found.
 void describe_span(trace::span& traced, const common::bound_route* to,
-                   const request& asked, unsigned status, std::uint16_t port);
+                   const request& request, unsigned status, std::uint16_t port);
 
 } // namespace muster::http

@@ -11,12 +11,12 @@
 
 namespace muster::http {
 
-bool runs_on_io_thread(const common::route& row, const request& asked) {
+bool runs_on_io_thread(const common::route& row, const request& request) {
   if (row.long_poll)
     return true;
-  return row.has(common::route_trait::io_thread) && !has_large_body(asked)
+  return row.has(common::route_trait::io_thread) && !has_large_body(request)
          && std::ranges::none_of(row.bulk_params, [&](std::string_view name) {
-              return asked.params().find(name).has_value();
+              return request.params().find(name).has_value();
             });
 }
 

@@ -12,7 +12,7 @@ namespace muster::http {
 
 /// True for requests that wait on their connection, and for rows with
 /// `route_trait::io_thread` unless the request is large.
-bool runs_on_io_thread(const common::route& row, const request& asked);
+bool runs_on_io_thread(const common::route& row, const request& request);
 
 /// One call of a handler on a worker loop. It must outlive a live response.
 class worker_call {

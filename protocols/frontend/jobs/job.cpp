@@ -93,9 +93,10 @@ job_round::propose_each(std::vector<proposal> all) const {
   co_return out;
 }
 
-asio::awaitable<result<model::outcome>> job_round::propose(proposal one) const {
+asio::awaitable<result<model::outcome>>
+job_round::propose(proposal target) const {
   std::vector<proposal> all;
-  all.push_back(std::move(one));
+  all.push_back(std::move(target));
   auto outcomes = co_await propose_each(std::move(all));
   auto& only = outcomes.front();
   if (only && only->code != errc::ok)

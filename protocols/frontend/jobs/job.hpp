@@ -80,7 +80,7 @@ public:
   boost::asio::awaitable<std::vector<result<model::outcome>>>
   propose_each(std::vector<proposal> all) const;
   /// The same for one command. An outcome that is not `ok` becomes an error.
-  boost::asio::awaitable<result<model::outcome>> propose(proposal one) const;
+  boost::asio::awaitable<result<model::outcome>> propose(proposal target) const;
 
 private:
   job_context context_;

@@ -11,9 +11,9 @@ struct access_monitor::timer {
 };
 
 access_monitor::access_monitor(chain by, const request_view& request,
-                               common::admitted who, milliseconds interval)
-    : chain_(by), request_(&request), who_(std::move(who)), interval_(interval),
-      allowed_(who_.caller) {}
+                               common::admitted caller, milliseconds interval)
+    : chain_(by), request_(&request), who_(std::move(caller)),
+      interval_(interval), allowed_(who_.caller) {}
 
 access_monitor::~access_monitor() = default;
 

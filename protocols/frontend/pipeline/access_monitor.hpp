@@ -19,7 +19,7 @@ public:
   using requirement = std::function<result<void>(const access::caller&)>;
 
   /// `request` and what `by` refers to must live until `stop`.
-  access_monitor(chain by, const request_view& request, common::admitted who,
+  access_monitor(chain by, const request_view& request, common::admitted caller,
                  milliseconds interval);
   access_monitor(const access_monitor&) = delete;
   access_monitor& operator=(const access_monitor&) = delete;

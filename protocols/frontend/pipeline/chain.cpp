@@ -73,21 +73,21 @@ verdict chain::decide(const request_view& request,
 }
 
 std::optional<denial> chain::authorize(const request_view& request,
-                                       const access::caller& who) const {
-  auto allowed = auth_->decide(request.needs, who,
+                                       const access::caller& caller) const {
+  auto allowed = auth_->decide(request.needs, caller,
                                [&request] { return request.resources(); });
   if (allowed)
     return std::nullopt;
-  const bool is_known = who.who && !who.who->name.empty();
+  const bool is_known = caller.who && !caller.who->name.empty();
   return denial{is_known ? denial::cause::permission : denial::cause::anonymous,
                 std::move(allowed.error())};
 }
 
 std::optional<denial> chain::limit_caller(const request_view& request,
-                                          const access::caller& who) const {
+                                          const access::caller& caller) const {
   if (!limits_requests())
     return std::nullopt;
-  return denial_of(traffic_->go_on(request.point, request.needs, who));
+  return denial_of(traffic_->go_on(request.point, request.needs, caller));
 }
 
 } // namespace muster::pipeline

@@ -81,12 +81,12 @@ public:
   boost::asio::awaitable<verdict> log_in(const request_view& request) const;
 
   std::optional<denial> authorize(const request_view& request,
-                                  const access::caller& who) const;
+                                  const access::caller& caller) const;
   std::optional<denial> limit_caller(const request_view& request,
-                                     const access::caller& who) const;
+                                     const access::caller& caller) const;
   /// The caller with its current permissions.
-  access::caller renew(const common::admitted& who) const {
-    return auth_->renew(who);
+  access::caller renew(const common::admitted& caller) const {
+    return auth_->renew(caller);
   }
   /// Whether the permission requires authentication.
   bool guards(const common::permission& needs) const noexcept {

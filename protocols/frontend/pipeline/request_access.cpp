@@ -60,9 +60,9 @@ common::refusal refusal_of(denial denied, const common::route& row,
 request_access::request_access(chain by, const common::route& row,
                                const common::product& owner,
                                const http::request& request,
-                               const common::admitted& who,
+                               const common::admitted& caller,
                                http::client_link& client, milliseconds interval)
-    : chain_(by), view_(row, owner, request), who_(who), client_(client),
+    : chain_(by), view_(row, owner, request), who_(caller), client_(client),
       interval_(interval), is_held_(row.long_poll && by.guards(row.needs)) {
   if (!is_held_)
     return;

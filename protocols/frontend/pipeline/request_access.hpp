@@ -51,7 +51,7 @@ public:
   /// All arguments outlive it. `interval` is that of `monitor`.
   request_access(chain by, const common::route& row,
                  const common::product& owner, const http::request& request,
-                 const common::admitted& who, http::client_link& client,
+                 const common::admitted& caller, http::client_link& client,
                  milliseconds interval);
   request_access(const request_access&) = delete;
   request_access& operator=(const request_access&) = delete;

@@ -166,11 +166,11 @@ std::optional<overload> traffic_control::arrive(std::string_view point,
 
 std::optional<overload> traffic_control::go_on(std::string_view point,
                                                const permission& needs,
-                                               const access::caller& who) {
-  if (limits_.user_requests != 0 && needs.is_rate_limited() && who.who
-      && !who.who->name.empty())
+                                               const access::caller& caller) {
+  if (limits_.user_requests != 0 && needs.is_rate_limited() && caller.who
+      && !caller.who->name.empty())
     if (auto over =
-            take(kind::user, point, who.who->name, limits_.user_requests))
+            take(kind::user, point, caller.who->name, limits_.user_requests))
       return over;
   return take_by_rule(find(point));
 }

@@ -102,7 +102,7 @@ public:
                                  std::string_view address);
   /// Call this once the caller is authenticated and authorized.
   std::optional<overload> go_on(std::string_view point, const permission& needs,
-                                const access::caller& who);
+                                const access::caller& caller);
 
   /// Admits a client with a stream. Fails with `resource_exhausted` if there
   /// are too many, from this address or in total.

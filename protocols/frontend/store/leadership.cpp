@@ -16,14 +16,14 @@ constexpr milliseconds leader_poll_interval{20};
 } // namespace
 
 awaitable<result<node_id>> transfer_leadership(call_scope by,
-                                               leadership_transfer wanted) {
+                                               leadership_transfer requested) {
   const auto& time = by.node.time();
-  const auto& candidates = wanted.candidates;
+  const auto& candidates = requested.candidates;
   steady_time ask_at{};
   for (std::size_t attempts = 0;;) {
     if (time.steady() >= ask_at) {
-      ask_at = wanted.retry_after > milliseconds{0}
-                   ? time.steady() + wanted.retry_after
+      ask_at = requested.retry_after > milliseconds{0}
+                   ? time.steady() + requested.retry_after
                    : steady_time::max();
       api::change_member order{by.meta, api::change_member::what::lead,
                                candidates[attempts++ % candidates.size()]};
@@ -37,9 +37,9 @@ awaitable<result<node_id>> transfer_leadership(call_scope by,
         && std::ranges::find(candidates, leader, &api::member::id)
                != candidates.end())
       co_return leader;
-    if (time.steady() >= wanted.deadline
+    if (time.steady() >= requested.deadline
         || by.node.state() != api::node_state::serving)
-      co_return std::unexpected(std::move(wanted.timeout));
+      co_return std::unexpected(std::move(requested.timeout));
     co_await delay_until(time.steady() + leader_poll_interval);
   }
 }

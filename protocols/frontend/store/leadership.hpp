@@ -20,6 +20,6 @@ struct leadership_transfer {
 /// Asks the leader of partition 0 to transfer its leadership, and returns the
 /// new leader once this node knows it. On a thread with an actor bridge.
 awaitable<result<node_id>> transfer_leadership(call_scope by,
-                                               leadership_transfer wanted);
+                                               leadership_transfer requested);
 
 } // namespace muster::common

@@ -36,11 +36,11 @@ void count(pb::LockChange::Kind kind, bool is_done) {
 
 } // namespace
 
-std::uint32_t lock_ttl_ms(std::int64_t wanted) noexcept {
-  if (wanted < 0)
+std::uint32_t lock_ttl_ms(std::int64_t requested) noexcept {
+  if (requested < 0)
     return lock_domain::ttl_ms_default;
   return static_cast<std::uint32_t>(
-      std::min<std::int64_t>(wanted, lock_domain::ttl_ms_max));
+      std::min<std::int64_t>(requested, lock_domain::ttl_ms_max));
 }
 
 store::async<lock_outcome> change_lock(common::call_scope by,

@@ -23,7 +23,7 @@ struct lock_outcome {
 };
 
 /// Limits a requested time to live. A negative value selects the default.
-std::uint32_t lock_ttl_ms(std::int64_t wanted) noexcept;
+std::uint32_t lock_ttl_ms(std::int64_t requested) noexcept;
 
 store::async<lock_outcome> change_lock(common::call_scope by,
                                        pb::LockChange change);

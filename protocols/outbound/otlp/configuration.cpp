@@ -220,9 +220,9 @@ std::string receiver::authority() const {
          + std::to_string(port);
 }
 
-std::optional<configuration> configure(const texts& given,
+std::optional<configuration> configure(const texts& input,
                                        std::vector<std::string>& warnings) {
-  const reader in(given, warnings);
+  const reader in(input, warnings);
   auto to = is_wanted(in) ? receiver_of(in) : std::nullopt;
   if (!to)
     return std::nullopt;

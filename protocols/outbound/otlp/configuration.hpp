@@ -46,10 +46,10 @@ struct configuration {
   texts resource;
 };
 
-/// `given` has the settings under their standard names, and an empty value is
+/// `input` has the settings under their standard names, and an empty value is
 /// unset. An invalid value causes a warning, without secrets, and its default
 /// applies. Returns nullopt if tracing is off or its destination is unclear.
-std::optional<configuration> configure(const texts& given,
+std::optional<configuration> configure(const texts& input,
                                        std::vector<std::string>& warnings);
 
 } // namespace muster::otlp

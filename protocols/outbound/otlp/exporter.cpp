@@ -75,7 +75,7 @@ delivery exporter::deliver(const std::string& request,
        pause = std::min(2 * pause, pause_max)) {
     auto done =
         by_->send(request, std::min(rules_.try_timeout, until - now()), stop);
-    if (done.said != delivery::verdict::try_again)
+    if (done.outcome != delivery::verdict::try_again)
       return done;
     log_export_failure(done.text);
     // Wait even if this batch is then dropped, because the next one must too.
@@ -87,10 +87,10 @@ delivery exporter::deliver(const std::string& request,
 }
 
 void exporter::account(const delivery& done, std::uint64_t spans) {
-  if (done.said != delivery::verdict::taken) {
+  if (done.outcome != delivery::verdict::taken) {
     log_export_failure(done.text);
-    (done.said == delivery::verdict::refused ? counts_.rejected
-                                             : counts_.undelivered) += spans;
+    (done.outcome == delivery::verdict::refused ? counts_.rejected
+                                                : counts_.undelivered) += spans;
     return;
   }
   pb::otlp::ExportResponse answer;

@@ -12,7 +12,7 @@ namespace muster::otlp {
 /// The outcome of one request.
 struct delivery {
   enum class verdict : std::uint8_t { taken, try_again, refused };
-  verdict said = verdict::taken;
+  verdict outcome = verdict::taken;
   /// The receiver's response if it accepted the request, or else the reason.
   std::string text = {};
   milliseconds wait{}; ///< the retry delay that the receiver requests

@@ -238,9 +238,9 @@ boost::asio::awaitable<report> ping(connection& link) {
   co_return co_await exchange.run(link);
 }
 
-boost::asio::awaitable<report> call_health(connection& link, const grpc& what,
-                                           bool uses_tls) {
-  health_call exchange(what, uses_tls);
+boost::asio::awaitable<report> call_health(connection& link,
+                                           const grpc& request, bool uses_tls) {
+  health_call exchange(request, uses_tls);
   co_return co_await exchange.run(link);
 }
 

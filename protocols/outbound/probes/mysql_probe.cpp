@@ -144,10 +144,10 @@ struct borrowed_socket : boost::asio::posix::stream_descriptor {
 } // namespace
 
 boost::asio::awaitable<report>
-query_mysql(const mysql& what, const std::string& ip, std::uint16_t port,
+query_mysql(const mysql& request, const std::string& ip, std::uint16_t port,
             milliseconds timeout, const std::stop_token& stop) {
   const auto executor = co_await boost::asio::this_coro::executor;
-  mysql_session session(what);
+  mysql_session session(request);
   borrowed_socket socket(executor);
   const deadline limit(executor, timeout, stop,
                        [&socket] { socket.release(); });

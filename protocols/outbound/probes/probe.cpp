@@ -164,20 +164,20 @@ bool is_local_problem(const failure& why) {
          || why.system_error == EAFNOSUPPORT;
 }
 
-awaitable<report> run(request what, std::stop_token stop) {
-  if (!what.is_healthy)
-    co_return co_await probe_once(what, stop);
-  auto found = co_await addresses_of(what, stop);
+awaitable<report> run(request request, std::stop_token stop) {
+  if (!request.is_healthy)
+    co_return co_await probe_once(request, stop);
+  auto found = co_await addresses_of(request, stop);
   if (!found)
     co_return failed_with(found.error());
   found->resize(std::min(found->size(), probed_addresses_max));
   std::optional<report> best;
   for (const auto& ip : *found) {
-    what.addresses.lookup = [&ip](const std::string&) {
+    request.addresses.lookup = [&ip](const std::string&) {
       return result<ip_addresses>(ip_addresses(1, ip));
     };
-    auto got = co_await probe_once(what, stop);
-    if (stop.stop_requested() || what.is_healthy(got))
+    auto got = co_await probe_once(request, stop);
+    if (stop.stop_requested() || request.is_healthy(got))
       co_return got;
     if (!best || rank_of(got) <= rank_of(*best))
       best = std::move(got);

@@ -89,7 +89,7 @@ struct request {
 
 /// Runs on the caller's executor, which must have a single thread. `stop` may
 /// be triggered by any thread, and ends the probe with `cancelled`.
-boost::asio::awaitable<report> run(request what, std::stop_token stop);
+boost::asio::awaitable<report> run(request request, std::stop_token stop);
 
 /// Whether the failure lies with this machine, which has run out of sockets or
 /// ports or lacks the address family.

@@ -10,10 +10,10 @@
 namespace muster::outbound::probes {
 
 boost::asio::awaitable<report> ping(connection& link);
-boost::asio::awaitable<report> call_health(connection& link, const grpc& what,
-                                           bool uses_tls);
+boost::asio::awaitable<report> call_health(connection& link,
+                                           const grpc& request, bool uses_tls);
 boost::asio::awaitable<report>
-query_mysql(const mysql& what, const std::string& ip, std::uint16_t port,
+query_mysql(const mysql& request, const std::string& ip, std::uint16_t port,
             milliseconds timeout, const std::stop_token& stop);
 
 } // namespace muster::outbound::probes

@@ -14,12 +14,12 @@ struct zone_apex {
   soa_timers times;
 
   /// Returns NXDOMAIN or an empty answer, with the SOA record.
-  reply nothing(const question& asked, outcome code) const;
-  record soa(const question& asked) const;
+  reply nothing(const question& query, outcome code) const;
+  record soa(const question& query) const;
 };
 
 /// Returns a CNAME, to be followed, for a host whose address is not known here.
-reply alias(const question& asked, record::time_to_live ttl, const name& host);
+reply alias(const question& query, record::time_to_live ttl, const name& host);
 
 /// Returns the name below a domain by which SRV records refer to an address,
 /// such as `0a000007.addr.DOMAIN`.

@@ -234,7 +234,7 @@ void push_all(ldns_pkt& onto, reply& what) {
 
 } // namespace
 
-std::string_view reply_writer::write(const request& to, reply what,
+std::string_view reply_writer::write(const request& to, reply response,
                                      bool authoritative,
                                      std::size_t bytes_max) {
   const owned_packet made(ldns_pkt_new());
@@ -247,7 +247,7 @@ std::string_view reply_writer::write(const request& to, reply what,
   ldns_pkt_set_aa(&packet, authoritative);
   ldns_pkt_set_rd(&packet, to.recursion_desired_);
   ldns_pkt_set_ra(&packet, recursion_);
-  ldns_pkt_set_rcode(&packet, static_cast<std::uint8_t>(what.code));
+  ldns_pkt_set_rcode(&packet, static_cast<std::uint8_t>(response.code));
   if (to.packet_ && ldns_pkt_qdcount(to.packet_.get()) == 1)
     add_record(packet, LDNS_SECTION_QUESTION,
                record(ldns_rr_clone(
@@ -255,20 +255,20 @@ std::string_view reply_writer::write(const request& to, reply what,
   if (to.has_edns()) {
     ldns_pkt_set_edns_udp_size(&packet,
                                static_cast<std::uint16_t>(to.datagram_bytes()));
-    copy_subnet(*to.packet_, packet, what.is_client_specific);
+    copy_subnet(*to.packet_, packet, response.is_client_specific);
   }
   if (to.bad_version_) {
     ldns_pkt_set_rcode(&packet, 0);
     ldns_pkt_set_edns_extended_rcode(&packet, bad_version_high);
   }
-  const contents all(what);
-  push_all(packet, what);
-  ldns_pkt_set_tc(&packet, what.left_out && what.sets_truncated_flag);
+  const contents all(response);
+  push_all(packet, response);
+  ldns_pkt_set_tc(&packet, response.left_out && response.sets_truncated_flag);
   auto size = buffer_->write(packet);
   if (size <= bytes_max)
     return buffer_->text(size);
 
-  ldns_pkt_set_tc(&packet, what.sets_truncated_flag);
+  ldns_pkt_set_tc(&packet, response.sets_truncated_flag);
   shortened view(packet);
   const auto try_with = [&](std::size_t answers, std::size_t additional) {
     view.show(answers, additional);

@@ -70,7 +70,7 @@ public:
   /// Writes as many answers as fit into `bytes_max`, with their additional
   /// records. `authoritative` is for answers from a zone. The result is valid
   /// until the next call, and empty if memory runs out.
-  std::string_view write(const request& to, reply what, bool authoritative,
+  std::string_view write(const request& to, reply response, bool authoritative,
                          std::size_t bytes_max);
   /// Writes a response without records.
   std::string_view write(const request& to, outcome code);

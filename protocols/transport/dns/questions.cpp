@@ -77,10 +77,10 @@ verdict judge(std::string_view got, std::string_view sent) {
              : verdict::useless;
 }
 
-std::vector<record> records_in(std::string_view answer, std::size_t count,
+std::vector<record> records_in(std::string_view response, std::size_t count,
                                record::time_to_live ttl) {
   std::vector<record> out;
-  const auto from = read(answer);
+  const auto from = read(response);
   if (!from)
     return out;
   const auto* all = ldns_pkt_answer(from.get());

@@ -26,7 +26,7 @@ enum class verdict : std::uint8_t {
 verdict judge(std::string_view got, std::string_view sent);
 
 /// Returns at most `count` records of a response, with their TTL set to `ttl`.
-std::vector<record> records_in(std::string_view answer, std::size_t count,
+std::vector<record> records_in(std::string_view response, std::size_t count,
                                record::time_to_live ttl);
 
 } // namespace muster::dns

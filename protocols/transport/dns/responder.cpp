@@ -38,19 +38,19 @@ response responder::respond(std::string_view message, transport by,
   return decide(std::move(asked), by, now, sender);
 }
 
-response responder::decide(std::unique_ptr<request> asked, transport by,
+response responder::decide(std::unique_ptr<request> req, transport by,
                            std::uint32_t now,
                            const std::optional<ip_address>& sender) {
-  const auto bytes = room(*asked, by);
-  const auto subnet = asked->subnet();
-  const question what{.asked = asked->asked(),
-                      .type = asked->type(),
+  const auto bytes = room(*req, by);
+  const auto subnet = req->subnet();
+  const question what{.asked = req->asked(),
+                      .type = req->type(),
                       .is_small = bytes <= small_bytes,
-                      .answers_max = answers_max(*asked, bytes),
+                      .answers_max = answers_max(*req, bytes),
                       .now = now,
                       .order = order_,
                       .from = subnet ? subnet : sender};
-  const bool asks_others = recursion_ && asked->wants_recursion();
+  const bool asks_others = recursion_ && req->wants_recursion();
   const zone* first = nullptr;
   for (const auto& each : zones_) {
     if (!each->covers(what.asked))
@@ -62,29 +62,31 @@ response responder::decide(std::unique_ptr<request> asked, transport by,
     }
     response out{.code = found->code, .product = each->product()};
     if (asks_others && (found->follow || !found->external_targets.empty()))
-      out.open = std::make_unique<upstream_query>(std::move(asked), by,
+      out.open = std::make_unique<upstream_query>(std::move(req), by,
                                                   std::move(found));
     else
-      out.bytes = write(*asked, by, std::move(*found));
+      out.bytes = write(*req, by, std::move(*found));
     return out;
   }
   if (asks_others)
     return {.product = "others",
-            .open = std::make_unique<upstream_query>(std::move(asked), by)};
+            .open = std::make_unique<upstream_query>(std::move(req), by)};
   if (first != nullptr)
-    return {.bytes = write(*asked, by, first->none(what)),
+    return {.bytes = write(*req, by, first->none(what)),
             .code = outcome::no_such_name,
             .product = first->product()};
-  return {.bytes = writer_.write(*asked, outcome::refused),
+  return {.bytes = writer_.write(*req, outcome::refused),
           .code = outcome::refused};
 }
 
-std::string_view responder::write(const request& to, transport by, reply what) {
+std::string_view responder::write(const request& to, transport by,
+                                  reply response) {
   const auto bytes =
       by == transport::stream
           ? message_bytes_max
-          : std::max(small_bytes, std::min(room(to, by), what.datagram_max));
-  return writer_.write(to, std::move(what), true, bytes);
+          : std::max(small_bytes,
+                     std::min(room(to, by), response.datagram_max));
+  return writer_.write(to, std::move(response), true, bytes);
 }
 
 std::string_view responder::finish(upstream_query from,

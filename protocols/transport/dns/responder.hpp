@@ -57,9 +57,9 @@ public:
   }
 
 private:
-  response decide(std::unique_ptr<request> asked, transport by,
-                  std::uint32_t now, const std::optional<ip_address>& sender);
-  std::string_view write(const request& to, transport by, reply what);
+  response decide(std::unique_ptr<request> req, transport by, std::uint32_t now,
+                  const std::optional<ip_address>& sender);
+  std::string_view write(const request& to, transport by, reply response);
 
   const zone_list zones_;
   reply_writer writer_;

@@ -23,15 +23,17 @@ public:
   std::string_view product() const noexcept override {
     return inner_->product();
   }
-  bool covers(const name& asked) const override {
-    return inner_->covers(asked);
+  bool covers(const name& queried) const override {
+    return inner_->covers(queried);
   }
-  reply none(const question& what) const override { return inner_->none(what); }
+  reply none(const question& query) const override {
+    return inner_->none(query);
+  }
 
-  std::optional<reply> answer(const question& what) const override {
-    auto narrowed = what;
+  std::optional<reply> answer(const question& query) const override {
+    auto narrowed = query;
     // No zone has HINFO records, so this gives the proper negative response.
-    if (what.type == record_type::txt)
+    if (query.type == record_type::txt)
       narrowed.type = record_type::hinfo;
     auto out = inner_->answer(narrowed);
     if (!out)

@@ -92,14 +92,14 @@ public:
   virtual ~zone() = default;
   /// The product's name in metrics, such as "nacos".
   virtual std::string_view product() const noexcept = 0;
-  /// Whether `asked` belongs to this zone, judging by the name alone.
-  virtual bool covers(const name& asked) const = 0;
+  /// Whether `queried` belongs to this zone, judging by the name alone.
+  virtual bool covers(const name& queried) const = 0;
   /// Returns nullopt if the name is unknown here but another source may know
   /// it, as with reverse lookups.
-  virtual std::optional<reply> answer(const question& what) const = 0;
+  virtual std::optional<reply> answer(const question& query) const = 0;
   /// Returns the NXDOMAIN reply that is used if there is no other source to
   /// ask.
-  virtual reply none(const question& what) const = 0;
+  virtual reply none(const question& query) const = 0;
 };
 
 } // namespace muster::dns

@@ -69,8 +69,8 @@ void refuse(http2::stream& to, const error& status,
   to.respond_only(all);
 }
 
-void outbox::add(std::shared_ptr<stream_exchange> one) {
-  if (waiting_.push(std::move(one)) == common::push_result::completed_batch)
+void outbox::add(std::shared_ptr<stream_exchange> target) {
+  if (waiting_.push(std::move(target)) == common::push_result::completed_batch)
     boost::asio::post(thread_, [me = shared_from_this()] { me->send_all(); });
 }
 

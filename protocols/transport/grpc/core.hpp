@@ -65,7 +65,7 @@ class stream_exchange;
 class outbox : public std::enable_shared_from_this<outbox> {
 public:
   explicit outbox(net::executor thread) : thread_(thread) {}
-  void add(std::shared_ptr<stream_exchange> one);
+  void add(std::shared_ptr<stream_exchange> target);
 
 private:
   void send_all();

@@ -190,19 +190,19 @@ result<std::string_view> message_reader::decompress(std::string_view whole,
   return decoded_;
 }
 
-void write_message(http2::byte_queue& to, message one) {
-  const auto size = one.size();
+void write_message(http2::byte_queue& to, message message) {
+  const auto size = message.size();
   const std::array<char, 5> head{
       0, static_cast<char>(size >> 24U), static_cast<char>(size >> 16U),
       static_cast<char>(size >> 8U), static_cast<char>(size)};
   to.add(std::string_view(head.data(), head.size()));
-  if (one.text.size() < http2::byte_queue::long_size)
-    to.add(std::string_view(one.text));
+  if (message.text.size() < http2::byte_queue::long_size)
+    to.add(std::string_view(message.text));
   else
-    to.add(std::make_shared<const std::string>(std::move(one.text)));
-  if (one.shared)
-    to.add(std::move(one.shared));
-  to.add(one.after);
+    to.add(std::make_shared<const std::string>(std::move(message.text)));
+  if (message.shared)
+    to.add(std::move(message.shared));
+  to.add(message.after);
 }
 
 // -- headers ------------------------------------------------------------------

@@ -85,7 +85,7 @@ private:
 };
 
 /// Appends a message with its length prefix.
-void write_message(http2::byte_queue& to, message one);
+void write_message(http2::byte_queue& to, message message);
 
 /// Parses `grpc-timeout`. Returns nullopt if it is invalid.
 std::optional<milliseconds> parse_timeout(std::string_view text) noexcept;

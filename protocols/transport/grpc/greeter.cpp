@@ -104,21 +104,22 @@ void greeter::begin(net::byte_stream to, net::admission::place place) {
       ->start(http1_answer);
 }
 
-asio::awaitable<void> greeter::greet(std::shared_ptr<pending_connection> one) {
-  one->start_timer.expires_after(sessions_->settings.start_timeout);
-  one->start_timer.async_wait([one](const auto& ec) {
+asio::awaitable<void>
+greeter::greet(std::shared_ptr<pending_connection> target) {
+  target->start_timer.expires_after(sessions_->settings.start_timeout);
+  target->start_timer.async_wait([target](const auto& ec) {
     if (!ec)
-      one->close();
+      target->close();
   });
   const net::tls_policy port_tls{core_->settings.tls,
                                  core_->settings.plain_too};
   const std::function<void()> nobody_asks = [] {};
-  const auto how = co_await net::greet(one->to, port_tls, nobody_asks);
-  one->start_timer.cancel();
-  if (how == net::greeted::open && one->to.socket().is_open())
-    begin(std::move(one->to), std::move(one->place));
+  const auto how = co_await net::greet(target->to, port_tls, nobody_asks);
+  target->start_timer.cancel();
+  if (how == net::greeted::open && target->to.socket().is_open())
+    begin(std::move(target->to), std::move(target->place));
   else
-    one->close();
+    target->close();
 }
 
 void greeter::drain() {

@@ -32,7 +32,8 @@ public:
 private:
   struct pending_connection;
 
-  boost::asio::awaitable<void> greet(std::shared_ptr<pending_connection> one);
+  boost::asio::awaitable<void>
+  greet(std::shared_ptr<pending_connection> target);
   void begin(net::byte_stream to, net::admission::place place);
 
   const std::shared_ptr<server_core> core_;

@@ -71,7 +71,7 @@ void stream_exchange::on_close(http2::reset_code) {
 
 // -- output ------------------------------------------------------------------
 
-stream_exchange::written stream_exchange::enqueue(message& one) {
+stream_exchange::written stream_exchange::enqueue(message& message) {
   const auto now = clock::now();
   const auto& limits = core_->settings.streams;
   const std::lock_guard lock(mutex_);
@@ -83,12 +83,12 @@ stream_exchange::written stream_exchange::enqueue(message& one) {
         {errc::unavailable, "the client stopped reading from the stream"});
     return written::given_up;
   }
-  const auto bytes = one.size();
+  const auto bytes = message.size();
   // A message above the limit could otherwise never be sent.
   if (queue_.size() >= limits.queued_messages_max
       || (!queue_.empty() && queued_bytes_ + bytes > limits.queued_bytes_max))
     return written::refused;
-  queue_.push_back(std::move(one));
+  queue_.push_back(std::move(message));
   queued_bytes_ += bytes;
   if (sending_) // otherwise it leaves the queue at once
     unsent_.update(queue_, queued_bytes_);
@@ -105,8 +105,8 @@ void stream_exchange::add_trailer(std::string_view name,
     metadata_.end.add(name, value);
 }
 
-bool stream_exchange::write(message one) {
-  const auto how = enqueue(one);
+bool stream_exchange::write(message message) {
+  const auto how = enqueue(message);
   if (how == written::begun || how == written::given_up)
     home_->add(shared_from_this());
   return how == written::queued || how == written::begun;

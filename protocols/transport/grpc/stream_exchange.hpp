@@ -48,7 +48,7 @@ public:
     metadata_.head.add(name, value);
   }
   void add_trailer(std::string_view name, std::string_view value) override;
-  bool write(message one) override;
+  bool write(message message) override;
   std::chrono::milliseconds when_writable(std::function<void()> call) override;
   void close(error status) override;
 
@@ -69,7 +69,7 @@ private:
   void on_expired() override;
   void on_close(http2::reset_code why) override;
 
-  written enqueue(message& one);
+  written enqueue(message& message);
   /// Rejects further writes. The caller must hold `mutex_`.
   void begin_close(error status);
   due take_due();

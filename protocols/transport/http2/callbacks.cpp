@@ -183,16 +183,16 @@ int callbacks::on_data(nghttp2_session* h2, std::uint8_t, std::int32_t id,
 }
 
 /// Handles a request's headers, its end, or both.
-int callbacks::on_request(stream& one, const nghttp2_frame* frame) {
+int callbacks::on_request(stream& target, const nghttp2_frame* frame) {
   return guarded([&] {
-    one.complete_ = ends_stream(frame);
+    target.complete_ = ends_stream(frame);
     if (frame->hd.type == NGHTTP2_HEADERS
         && frame->headers.cat == NGHTTP2_HCAT_REQUEST) {
-      one.expire_never();
-      one.owner_ = one.session_.home_->begin_(one);
+      target.expire_never();
+      target.owner_ = target.session_.home_->begin_(target);
     }
-    if (one.complete_ && one.owner_)
-      one.owner_->on_end();
+    if (target.complete_ && target.owner_)
+      target.owner_->on_end();
     return 0;
   });
 }

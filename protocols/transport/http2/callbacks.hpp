@@ -21,7 +21,7 @@ struct callbacks {
                      const std::uint8_t* bytes, std::size_t size, void* to);
   static int on_frame(nghttp2_session* h2, const nghttp2_frame* frame,
                       void* to);
-  static int on_request(stream& one, const nghttp2_frame* frame);
+  static int on_request(stream& target, const nghttp2_frame* frame);
   static int on_stream_close(nghttp2_session* h2, std::int32_t id,
                              std::uint32_t error, void* to);
 

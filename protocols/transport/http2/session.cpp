@@ -255,31 +255,31 @@ bool session::write_out() {
 /// One connection may hold half of the budget, or a single response of any
 /// size. Beyond that its new large responses are reset, so that a client that
 /// asks for too much at once still gets the earlier ones.
-void session::on_queued(stream& one) {
-  const auto before = one.held_;
-  recount(one);
+void session::on_queued(stream& target) {
+  const auto before = target.held_;
+  recount(target);
   auto* budget = home_->settings.send_budget.get();
   if (budget == nullptr || held_ <= budget->max() / 2
-      || one.held_ <= before + common::send_budget::small_bytes_max
-      || held_ - one.held_ <= common::send_budget::small_bytes_max)
+      || target.held_ <= before + common::send_budget::small_bytes_max
+      || held_ - target.held_ <= common::send_budget::small_bytes_max)
     return;
   common::unsent_memory exact; // counts a shared response once
   describe_unsent(exact);
   common::unsent_memory own;
-  one.body_.describe(own);
+  target.body_.describe(own);
   if (exact.total() <= std::max(budget->max() / 2, own.total() + out_.size()))
     return;
   budget->count_eviction();
-  one.dropped_ = true;
-  one.body_ = byte_queue();
-  recount(one);
-  one.reset(reset_code::enhance_your_calm);
+  target.dropped_ = true;
+  target.body_ = byte_queue();
+  recount(target);
+  target.reset(reset_code::enhance_your_calm);
 }
 
-void session::recount(stream& one) noexcept {
-  held_ -= one.held_;
-  one.held_ = one.closed_ ? 0 : one.body_.held();
-  held_ += one.held_;
+void session::recount(stream& target) noexcept {
+  held_ -= target.held_;
+  target.held_ = target.closed_ ? 0 : target.body_.held();
+  held_ += target.held_;
 }
 
 void session::describe_unsent(common::unsent_memory& into) const {
@@ -310,15 +310,15 @@ stream& session::open_stream(std::int32_t id) {
 
 /// The stream's owner is notified after this turn, so that it can do things
 /// that are not allowed inside an nghttp2 callback.
-void session::end_stream(stream& one, reset_code why) {
-  one.closed_ = true;
-  one.closed_with_ = why;
-  recount(one);
-  auto& place = streams_[one.place_];
+void session::end_stream(stream& target, reset_code why) {
+  target.closed_ = true;
+  target.closed_with_ = why;
+  recount(target);
+  auto& place = streams_[target.place_];
   ended_.push_back(std::move(place));
   if (&place != &streams_.back()) {
     place = std::move(streams_.back());
-    place->place_ = one.place_;
+    place->place_ = target.place_;
   }
   streams_.pop_back();
   if (streams_.empty()) {

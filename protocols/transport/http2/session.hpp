@@ -71,14 +71,14 @@ private:
   void notify_exchanges();
 
   // The budget of unsent responses.
-  void on_queued(stream& one);
-  void recount(stream& one) noexcept;
+  void on_queued(stream& target);
+  void recount(stream& target) noexcept;
   void describe_unsent(common::unsent_memory& into) const;
   void on_evicted();
 
   // Streams.
   stream& open_stream(std::int32_t id);
-  void end_stream(stream& one, reset_code why);
+  void end_stream(stream& target, reset_code why);
   void end_streams();
 
   // Shutdown.

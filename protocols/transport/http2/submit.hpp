@@ -33,9 +33,10 @@ private:
   static std::uint8_t* bytes_of(std::string_view text) {
     return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
   }
-  void add(const field& one) {
-    all_.push_back({bytes_of(one.name), bytes_of(one.value), one.name.size(),
-                    one.value.size(), NGHTTP2_NV_FLAG_NONE});
+  void add(const field& field) {
+    all_.push_back({bytes_of(field.name), bytes_of(field.value),
+                    field.name.size(), field.value.size(),
+                    NGHTTP2_NV_FLAG_NONE});
   }
 
   boost::container::small_vector<nghttp2_nv, 16> all_;

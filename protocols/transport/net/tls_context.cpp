@@ -125,13 +125,13 @@ void set_habits(SSL_CTX* of) {
 } // namespace
 
 result<std::shared_ptr<tls_context>>
-tls_context::load(const tls_settings& wanted) {
+tls_context::load(const tls_settings& settings) {
   context_ptr made{SSL_CTX_new(TLS_server_method()), SSL_CTX_free};
   if (!made)
     return fail(errc::internal, "cannot create an OpenSSL TLS context");
   for (auto* step : {set_versions, set_ciphers, set_clients})
-    MUSTER_TRY(step(made.get(), wanted));
-  MUSTER_TRY(tls::read_files(made.get(), wanted.files, wanted.names));
+    MUSTER_TRY(step(made.get(), settings));
+  MUSTER_TRY(tls::read_files(made.get(), settings.files, settings.names));
   set_habits(made.get());
   ERR_clear_error();
   return std::shared_ptr<tls_context>(new tls_context(std::move(made)));

@@ -38,7 +38,8 @@ class tls_context {
 public:
   /// Reads the files once. An unusable file fails with `failed_precondition`
   /// and the name of its setting.
-  static result<std::shared_ptr<tls_context>> load(const tls_settings& wanted);
+  static result<std::shared_ptr<tls_context>>
+  load(const tls_settings& settings);
 
   /// New connections use the context of `fresh`. Existing ones are unaffected.
   void renew(const tls_context& fresh) { context_ = fresh.current(); }

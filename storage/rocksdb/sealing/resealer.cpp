@@ -209,7 +209,7 @@ void prepare_resealing(rocksdb::ColumnFamilyOptions& options, seals& keys,
       std::make_shared<reseal_filters>(keys, family);
 }
 
-resealer::resealer(const parts& with)
+resealer::resealer(const dependencies& with)
     : with_(with), thread_([this] { run(); }) {}
 
 resealer::~resealer() {

@@ -40,7 +40,7 @@ void prepare_resealing(rocksdb::ColumnFamilyOptions& options, seals& keys,
 class resealer {
 public:
   /// All of these must outlive the resealer.
-  struct parts {
+  struct dependencies {
     const sealing_options& options;
     const data_dir& directory;
     seals& keys;
@@ -49,7 +49,7 @@ public:
     const database& tables;
   };
 
-  explicit resealer(const parts& with);
+  explicit resealer(const dependencies& with);
   /// Cancels the work in progress.
   ~resealer();
   resealer(const resealer&) = delete;
@@ -72,7 +72,7 @@ private:
   /// engine is closing.
   bool pause(std::chrono::milliseconds time);
 
-  const parts with_;
+  const dependencies with_;
   std::mutex mutex_;
   std::condition_variable wake_;
   bool renewed_ = false;

@@ -16,11 +16,11 @@ namespace {
 namespace wire = grpc::testing;
 
 /// More than any test asks for.
-constexpr std::int32_t answer_bytes_max = 8 << 20;
+constexpr std::int32_t response_bytes_max = 8 << 20;
 
 std::string zeros(std::int32_t size) {
   return std::string(
-      static_cast<std::size_t>(std::clamp(size, 0, answer_bytes_max)), '\0');
+      static_cast<std::size_t>(std::clamp(size, 0, response_bytes_max)), '\0');
 }
 
 error status_of(const wire::EchoStatus& wanted) {

@@ -114,17 +114,17 @@ result<void> check_answer(const api_request& wanted, const std::string& body) {
 
 } // namespace
 
-result<std::string> ask_api(const api_request& wanted) {
-  const auto sent = request_of(wanted);
+result<std::string> ask_api(const api_request& request) {
+  const auto sent = request_of(request);
   MUSTER_TRY(sent);
   // The Consul API would treat an account token as an ACL token and reject it.
-  const auto node = is_consuls(wanted.target)
-                        ? node_client::without_login(wanted.at)
-                        : node_client::of_user(wanted.at);
+  const auto node = is_consuls(request.target)
+                        ? node_client::without_login(request.at)
+                        : node_client::of_user(request.at);
   MUSTER_TRY(node);
   const auto body = node->ask(*sent);
   MUSTER_TRY(body);
-  if (const auto done = check_answer(wanted, *body); !done)
+  if (const auto done = check_answer(request, *body); !done)
     return fail(done.error().code, node->name() + " rejected the request: "
                                        + done.error().message);
   return for_output(*body);

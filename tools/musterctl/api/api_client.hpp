@@ -20,6 +20,6 @@ struct api_request {
 
 /// Returns the response body to print. A rejected request is an error even if
 /// its status is 200.
-result<std::string> ask_api(const api_request& wanted);
+result<std::string> ask_api(const api_request& request);
 
 } // namespace muster::ctl

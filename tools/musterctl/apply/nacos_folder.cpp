@@ -391,15 +391,15 @@ private:
 } // namespace nacos_apply
 } // namespace
 
-result<std::string> apply_nacos_folder(conflux::command_options wanted) {
-  if (wanted.server.empty())
-    wanted.server = variable("MUSTER_ADDR");
-  if (wanted.server.empty())
-    wanted.server = node_options().node;
-  if (wanted.output.empty())
-    wanted.output = "table";
+result<std::string> apply_nacos_folder(conflux::command_options options) {
+  if (options.server.empty())
+    options.server = variable("MUSTER_ADDR");
+  if (options.server.empty())
+    options.server = node_options().node;
+  if (options.output.empty())
+    options.output = "table";
   try {
-    nacos_apply::run(wanted).execute_command();
+    nacos_apply::run(options).execute_command();
     return std::string();
   } catch (const conflux::stop& ended) {
     return fail(ended.why.code, printable(ended.why.message));

@@ -42,10 +42,12 @@ void warn_of_groups_without_directory(const std::vector<std::string>& paths);
 /// The outcome for each config. It is printed even if the run fails.
 class report {
 public:
-  explicit report(const conflux::command_options& wanted)
-      : output_(wanted.output), is_dry_(wanted.is_dry || wanted.fails_on_drift),
-        fails_on_drift_(wanted.fails_on_drift
-                        || (wanted.is_dry && wanted.has_detailed_exit_code)) {}
+  explicit report(const conflux::command_options& options)
+      : output_(options.output),
+        is_dry_(options.is_dry || options.fails_on_drift),
+        fails_on_drift_(options.fails_on_drift
+                        || (options.is_dry && options.has_detailed_exit_code)) {
+  }
 
   bool is_dry() const noexcept { return is_dry_; }
 

@@ -64,8 +64,8 @@ result<Answer> ask_for(const node_client& node, const node_request& what,
 
 } // namespace
 
-result<backup_client> backup_client::open(const node_options& wanted) {
-  auto node = node_client::of_user(wanted);
+result<backup_client> backup_client::open(const node_options& options) {
+  auto node = node_client::of_user(options);
   MUSTER_TRY(node);
   backup_client out(std::move(*node));
   std::random_device device;
@@ -111,8 +111,8 @@ node_request backup_client::request(const char* method,
           .at_most = step_timeout};
 }
 
-result<void> backup_client::order(const node_request& what) const {
-  MUSTER_TRY(node_.ask(what));
+result<void> backup_client::order(const node_request& request) const {
+  MUSTER_TRY(node_.ask(request));
   return {};
 }
 

@@ -31,7 +31,7 @@ class backup_client {
 public:
   /// Starts a new backup. Requests also carry CONSUL_HTTP_TOKEN and
   /// APOLLO_TOKEN.
-  static result<backup_client> open(const node_options& wanted);
+  static result<backup_client> open(const node_options& options);
   /// Returns a client for the same backup at another member.
   result<backup_client> at(const std::string& address) const;
 
@@ -50,7 +50,7 @@ public:
 private:
   explicit backup_client(node_client node) : node_(std::move(node)) {}
   node_request request(const char* method, const char* path) const;
-  result<void> order(const node_request& what) const;
+  result<void> order(const node_request& request) const;
 
   node_client node_;
   std::string id_;

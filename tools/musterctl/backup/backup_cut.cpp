@@ -42,20 +42,20 @@ result<void> backup_cut::find_members() {
   const auto first = members_.front().client;
   const auto known = first.survey();
   MUSTER_TRY(known);
-  members_.front().said = *known;
+  members_.front().survey_result = *known;
   const auto meet = [&](const backup_survey::other& who) -> result<member> {
     const auto client = first.at(who.address);
     MUSTER_TRY(client);
-    const auto said = client->survey();
-    MUSTER_TRY(said);
+    const auto survey_result = client->survey();
+    MUSTER_TRY(survey_result);
     // From this host, the address may reach a node of another cluster.
-    if (said->process != who.process
-        || said->partitions.size() != known->partitions.size())
+    if (survey_result->process != who.process
+        || survey_result->partitions.size() != known->partitions.size())
       return fail(errc::unavailable,
                   who.address
                       + " has restarted, or is not in the same cluster as "
                       + first.name());
-    return member{*client, *said};
+    return member{*client, *survey_result};
   };
   std::vector<std::future<result<member>>> others;
   others.reserve(known->others.size());
@@ -72,14 +72,14 @@ result<void> backup_cut::find_members() {
 
 /// Prefers leaders: they never lag, and they are spread across the members.
 result<void> backup_cut::choose_sources() {
-  about_.positions.resize(members_.front().said.partitions.size());
+  about_.positions.resize(members_.front().survey_result.partitions.size());
   for (std::size_t p = 0; p < about_.positions.size(); ++p) {
     auto& best =
         *std::ranges::max_element(members_, {}, [p](const member& each) {
-          const auto& there = each.said.partitions[p];
+          const auto& there = each.survey_result.partitions[p];
           return std::pair{there.held, there.leads};
         });
-    if (!best.said.partitions[p].held)
+    if (!best.survey_result.partitions[p].held)
       return fail(errc::unavailable,
                   "no reachable member has partition " + std::to_string(p));
     best.pins.emplace_back(p);
@@ -87,10 +87,10 @@ result<void> backup_cut::choose_sources() {
   }
   const auto newest =
       std::ranges::max_element(members_, {}, [](const member& each) {
-        return std::pair{each.said.runs.data_format,
-                         each.said.runs.command_set};
+        return std::pair{each.survey_result.runs.data_format,
+                         each.survey_result.runs.command_set};
       });
-  about_.made_by = newest->said.runs;
+  about_.made_by = newest->survey_result.runs;
   return {};
 }
 

@@ -39,7 +39,7 @@ public:
 private:
   struct member {
     backup_client client;
-    backup_survey said = {};
+    backup_survey survey_result = {};
     std::vector<partition_id> pins = {};
   };
 

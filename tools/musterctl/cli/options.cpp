@@ -55,10 +55,10 @@ void add_global_options(CLI::App& root) {
       ->group(global_options);
 }
 
-void add_node_options(CLI::App& group, node_options& wanted) {
+void add_node_options(CLI::App& group, node_options& options) {
   if (auto address = variable("MUSTER_ADDR"); !address.empty())
-    wanted.node = std::move(address);
-  declare_node_options(group, &wanted.node, &wanted.ca);
+    options.node = std::move(address);
+  declare_node_options(group, &options.node, &options.ca);
   // Commands inherit this.
   group.fallthrough();
 }

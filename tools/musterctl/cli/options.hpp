@@ -21,7 +21,7 @@ void add_global_options(CLI::App& root);
 
 /// Adds `--node` and `--ca` for the commands of `group`. Call it before those
 /// are added. MUSTER_ADDR is the default.
-void add_node_options(CLI::App& group, node_options& wanted);
+void add_node_options(CLI::App& group, node_options& options);
 
 /// Adds `--output table|json|yaml`. `format` must live as long as the parser.
 void add_output_option(CLI::App& command, std::string& format);

@@ -53,8 +53,9 @@ result<json::value> data_in(const std::string& body) {
   return value_at(*envelope, "data");
 }
 
-result<json::value> ask_data(const node_client& at, const node_request& what) {
-  const auto body = at.ask(what);
+result<json::value> ask_data(const node_client& at,
+                             const node_request& request) {
+  const auto body = at.ask(request);
   MUSTER_TRY(body);
   return data_in(*body);
 }

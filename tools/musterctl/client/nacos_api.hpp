@@ -21,7 +21,7 @@ result<boost::json::object> ask_json(const node_client& at, const char* path);
 /// Returns an envelope's data. Some rejections come with status 200.
 result<boost::json::value> data_in(const std::string& body);
 result<boost::json::value> ask_data(const node_client& at,
-                                    const node_request& what);
+                                    const node_request& request);
 
 struct list_kind {
   const char* path;                      ///< without `/list`

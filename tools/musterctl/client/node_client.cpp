@@ -304,12 +304,12 @@ std::vector<std::string> addresses_in(const std::string& nodes) {
   return out;
 }
 
-result<node_client> node_client::open(const node_options& wanted,
+result<node_client> node_client::open(const node_options& options,
                                       bool as_user) {
   constexpr milliseconds probe_timeout{3'000};
   std::vector<node_client> all;
-  for (const auto& address : addresses_in(wanted.node)) {
-    auto one = open_one({address, wanted.ca}, as_user);
+  for (const auto& address : addresses_in(options.node)) {
+    auto one = open_one({address, options.ca}, as_user);
     MUSTER_TRY(one);
     all.push_back(std::move(*one));
   }
@@ -331,17 +331,17 @@ result<node_client> node_client::open(const node_options& wanted,
   if (reachable != nullptr)
     return *reachable;
   return fail(errc::unavailable,
-              "none of these nodes can be reached: " + printable(wanted.node));
+              "none of these nodes can be reached: " + printable(options.node));
 }
 
-result<node_client> node_client::open_one(const node_options& wanted,
+result<node_client> node_client::open_one(const node_options& options,
                                           bool as_user) {
-  auto where = address_in(wanted.node);
+  auto where = address_in(options.node);
   MUSTER_TRY(where);
   node_client out(std::move(*where));
   const auto last = last_login(out.where_);
   MUSTER_TRY(last);
-  auto ca = choose_ca(wanted, *last);
+  auto ca = choose_ca(options, *last);
   MUSTER_TRY(ca);
   out.ca_ = std::move(*ca);
   if (out.ca_) {
@@ -357,12 +357,12 @@ result<node_client> node_client::open_one(const node_options& wanted,
   return out;
 }
 
-result<node_client> node_client::without_login(const node_options& wanted) {
-  return open(wanted, false);
+result<node_client> node_client::without_login(const node_options& options) {
+  return open(options, false);
 }
 
-result<node_client> node_client::of_user(const node_options& wanted) {
-  return open(wanted, true);
+result<node_client> node_client::of_user(const node_options& options) {
+  return open(options, true);
 }
 
 result<node_client> node_client::direct(const std::string& node,
@@ -452,14 +452,14 @@ error node_client::failure(const node_response& response) const {
           why.reason};
 }
 
-result<std::string> node_client::ask(const node_request& what) const {
-  auto response = send(what);
+result<std::string> node_client::ask(const node_request& request) const {
+  auto response = send(request);
   MUSTER_TRY(response);
   if (response->status == 200)
     return std::move(response->body);
   // Nacos reports missing credentials as a wrong password.
   if (response->status == 403 && login_.token.empty()
-      && !what.path.contains("/login")
+      && !request.path.contains("/login")
       && refusal_in(403, response->body).reason
              == error_reason::wrong_credentials)
     response->status = 401;

@@ -91,9 +91,9 @@ std::pair<std::string, std::string> client_certificate();
 /// in plain text.
 class node_client {
 public:
-  static result<node_client> without_login(const node_options& wanted);
+  static result<node_client> without_login(const node_options& options);
   /// Authenticates with MUSTER_TOKEN, or else with the node's saved login.
-  static result<node_client> of_user(const node_options& wanted);
+  static result<node_client> of_user(const node_options& options);
   /// Ignores saved logins and variables. Without `trusted`, it uses no TLS.
   static result<node_client>
   direct(const std::string& node,
@@ -111,13 +111,13 @@ public:
   /// Returns the response, whatever its status, or the transport's error.
   result<node_response> fetch(const node_request& request) const;
   /// Like `fetch`, but an error also says what it means for the user.
-  result<node_response> send(const node_request& what) const;
+  result<node_response> send(const node_request& request) const;
   /// Describes a response whose status is not 200.
   error failure(const node_response& response) const;
 
   /// Returns the body of a response with status 200. `unauthenticated` means
   /// that a new login is needed; the message explains how to log in.
-  result<std::string> ask(const node_request& what) const;
+  result<std::string> ask(const node_request& request) const;
 
   const host_port& where() const noexcept { return where_; }
   /// HOST:PORT
@@ -132,8 +132,9 @@ public:
 
 private:
   explicit node_client(host_port where);
-  static result<node_client> open(const node_options& wanted, bool as_user);
-  static result<node_client> open_one(const node_options& wanted, bool as_user);
+  static result<node_client> open(const node_options& options, bool as_user);
+  static result<node_client> open_one(const node_options& options,
+                                      bool as_user);
 
   host_port where_;
   std::string name_;

@@ -139,10 +139,10 @@ result<member_table> cluster_client::confirmed_members() {
   return fail(errc::unavailable, "partition 0 has no leader");
 }
 
-result<bool> cluster_client::change(const member_change& what,
+result<bool> cluster_client::change(const member_change& update,
                                     const std::string& address) {
-  const auto body = node_.ask({.method = what.method,
-                               .path = members_path + what.path,
+  const auto body = node_.ask({.method = update.method,
+                               .path = members_path + update.path,
                                .query = {{"address", address}}});
   MUSTER_TRY(body);
   const auto parsed = parse_or_null(*body);

@@ -67,7 +67,7 @@ public:
   /// Returns the list of the first member that can confirm it.
   result<member_table> confirmed_members();
   /// Returns false if the member was already in the requested state.
-  result<bool> change(const member_change& what, const std::string& address);
+  result<bool> change(const member_change& update, const std::string& address);
 
 private:
   void remember(const member_table& seen);

@@ -45,7 +45,8 @@ void collect_fault(fault_list& faults, const std::string& path,
 }
 
 /// Returns the configs in the folder's applications that have no file.
-configs_by_path strays_of(const client& api_client, const wanted_folder& folder,
+configs_by_path strays_of(const client& api_client,
+                          const desired_folder& folder,
                           const std::string& tenant) {
   std::set<std::string> known;
   for (const auto& config : folder.configs)
@@ -86,7 +87,7 @@ void validate_deletion(const client& api_client, const json::value& config) {
 }
 
 configs_by_path deletions_for(const client& api_client,
-                              const wanted_folder& folder, bool prunes,
+                              const desired_folder& folder, bool prunes,
                               report& outcome, fault_list& faults) {
   std::set<std::string> tenants;
   if (prunes || outcome.is_dry())
@@ -110,7 +111,7 @@ configs_by_path deletions_for(const client& api_client,
 }
 
 std::vector<plan> plans_for(const client& api_client,
-                            const wanted_folder& folder,
+                            const desired_folder& folder,
                             const std::string& message, report& outcome,
                             fault_list& faults) {
   std::vector<plan> plans;

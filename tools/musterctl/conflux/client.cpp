@@ -44,16 +44,16 @@ void add_defaults(command_options& to) {
 
 } // namespace
 
-result<std::string> execute_command(command& what, command_options wanted) {
+result<std::string> execute_command(command& change, command_options options) {
   try {
-    add_defaults(wanted);
-    return what(wanted);
+    add_defaults(options);
+    return change(options);
   } catch (const stop& ended) {
     // The server's denial omits the resource, which an ID must not reveal.
     std::string resource;
-    if (ended.why.code == errc::permission_denied && &what != &apply_folder)
+    if (ended.why.code == errc::permission_denied && &change != &apply_folder)
       for (const auto& part :
-           {wanted.tenant, wanted.app, wanted.env, wanted.name})
+           {options.tenant, options.app, options.env, options.name})
         if (!part.empty())
           resource.append(resource.empty() ? "" : "/").append(part);
     return fail(ended.why.code,
@@ -113,11 +113,11 @@ void print_notice(const std::string& line) {
   std::fprintf(stderr, "%s\n", printable(line).c_str());
 }
 
-std::string segment(const std::string& name, const std::string& what) {
+std::string segment(const std::string& name, const std::string& subject) {
   if (name.empty())
-    refuse(what + " is required");
+    refuse(subject + " is required");
   if (name == "." || name == ".." || name.contains('/'))
-    refuse(what + ": '" + name + "' is not a valid name");
+    refuse(subject + ": '" + name + "' is not a valid name");
   return '/' + percent_encode(name);
 }
 
@@ -143,13 +143,14 @@ std::string content_of(const json::value& version) {
              : text;
 }
 
-client client::without_login(const command_options& wanted) {
-  return client(
-      must(node_client::without_login({with_port(wanted.server), wanted.ca})));
+client client::without_login(const command_options& options) {
+  return client(must(
+      node_client::without_login({with_port(options.server), options.ca})));
 }
 
-client client::of_user(const command_options& wanted) {
-  client out(must(node_client::of_user({with_port(wanted.server), wanted.ca})));
+client client::of_user(const command_options& options) {
+  client out(
+      must(node_client::of_user({with_port(options.server), options.ca})));
   out.renew();
   return out;
 }

@@ -29,15 +29,15 @@ void print_notice(const std::string& line);
 
 /// Returns `/` and the name as one path segment. Throws `stop` if the name is
 /// invalid.
-std::string segment(const std::string& name, const std::string& what);
+std::string segment(const std::string& name, const std::string& subject);
 
 /// Adds Conflux's JSON bodies, errors and token renewal to `node_client`.
 /// All calls block. A rejected request throws `stop` with the node's reason.
 class client {
 public:
   /// Renews a saved login that has expired or expires soon.
-  static client of_user(const command_options& wanted);
-  static client without_login(const command_options& wanted);
+  static client of_user(const command_options& options);
+  static client without_login(const command_options& options);
 
   json::value get(const std::string& target) const {
     return send("GET", target, nullptr);

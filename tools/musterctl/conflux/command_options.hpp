@@ -40,7 +40,7 @@ struct command_options {
 };
 
 /// Returns the text to print. Throws `stop` (documents.hpp).
-using command = std::string(const command_options& wanted);
+using command = std::string(const command_options& options);
 
 command get_config, list_configs, list_versions, create_config;
 command apply_release, roll_back, release_status;
@@ -51,6 +51,6 @@ command apply_folder;
 
 /// Runs a command, with defaults from ~/.conflux/config.yaml for missing
 /// arguments.
-result<std::string> execute_command(command& what, command_options wanted);
+result<std::string> execute_command(command& change, command_options options);
 
 } // namespace muster::ctl::conflux

@@ -85,18 +85,18 @@ json::object pairs_in(const std::vector<std::string>& words,
   return out;
 }
 
-std::string to_yaml(const json::value& what) {
+std::string to_yaml(const json::value& value) {
   std::string out;
-  write_yaml(out, what, 0);
+  write_yaml(out, value, 0);
   return out;
 }
 
-std::string shown_as(const std::string& output, const json::value& what,
+std::string shown_as(const std::string& output, const json::value& value,
                      const std::vector<std::string>& columns) {
   if (output == "json")
-    return printable(json::serialize(what)) + '\n';
+    return printable(json::serialize(value)) + '\n';
   if (output == "yaml")
-    return to_yaml(what);
+    return to_yaml(value);
   text_table table{columns, {}};
   for (auto& name : table.names)
     name = ascii::upper(name);
@@ -109,10 +109,10 @@ std::string shown_as(const std::string& output, const json::value& what,
         row.back() = "-";
     }
   };
-  if (what.is_array())
-    std::ranges::for_each(what.get_array(), add);
+  if (value.is_array())
+    std::ranges::for_each(value.get_array(), add);
   else
-    add(what);
+    add(value);
   return as_table(table);
 }
 

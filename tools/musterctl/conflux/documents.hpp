@@ -31,11 +31,11 @@ std::string pairs_text(const json::value& mapping);
 json::object pairs_in(const std::vector<std::string>& words,
                       const std::string& flag);
 
-std::string to_yaml(const json::value& what);
+std::string to_yaml(const json::value& value);
 
 /// `json` and `yaml` print the whole value. Other formats print a table with
 /// these columns, for the object or for each element of the list.
-std::string shown_as(const std::string& output, const json::value& what,
+std::string shown_as(const std::string& output, const json::value& value,
                      const std::vector<std::string>& columns);
 
 } // namespace muster::ctl::conflux

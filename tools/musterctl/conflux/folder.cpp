@@ -54,7 +54,7 @@ json::value retention_of(const json::value& given) {
                       {"rules", rules}};
 }
 
-void read_guards(const json::value& side, wanted_config& to) {
+void read_guards(const json::value& side, desired_config& to) {
   if (const auto& given = value_at(side, "approval_settings");
       !given.is_null()) {
     allow_only(given, "approval_settings", {"required", "webhook_id"});
@@ -88,7 +88,7 @@ std::string format_of(const json::value& side) {
 
 /// Runs the server's check locally, because the API cannot validate rules
 /// without storing them.
-void check_rules(const wanted_config& config) {
+void check_rules(const desired_config& config) {
   model::releases::rule_list rules;
   std::set<std::map<std::string, std::string>> seen;
   for (const auto& wanted : config.rules) {
@@ -130,7 +130,7 @@ constexpr layout conflux_layout{"TENANT/APP/ENV/NAME", 3, ".conflux"};
 
 /// Returns whether contents are used byte for byte.
 bool describe(file_tree& files, const json::value& side, const fs::path& at,
-              wanted_config& to) {
+              desired_config& to) {
   allow_only(side, "an options file",
              {"format", "description", "schema_file", "retention_policy",
               "approval_settings", "encryption", "verbatim", "rules"});
@@ -158,9 +158,9 @@ bool describe(file_tree& files, const json::value& side, const fs::path& at,
   return is_verbatim;
 }
 
-wanted_config config_in(file_tree& files, const fs::path& file) {
+desired_config config_in(file_tree& files, const fs::path& file) {
   const std::vector<std::string> parts(file.begin(), file.end());
-  wanted_config config;
+  desired_config config;
   config.tenant = parts[0];
   config.app = parts[1];
   config.env = parts[2];
@@ -179,8 +179,8 @@ bool can_be_config(const std::string& name) {
   return conflux_layout.can_be_config(name);
 }
 
-wanted_folder read_folder(const std::string& path) {
-  wanted_folder out;
+desired_folder read_folder(const std::string& path) {
+  desired_folder out;
   out.applications = read_tree(path, conflux_layout,
                                [&out](file_tree& files, const fs::path& file) {
                                  out.configs.push_back(config_in(files, file));

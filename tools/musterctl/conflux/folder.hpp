@@ -11,14 +11,14 @@
 /// the network.
 namespace muster::ctl::conflux {
 
-struct wanted_rule {
+struct desired_rule {
   json::object labels; ///< empty for the default release
   std::int64_t priority = 0;
   std::string file; ///< the path shown in messages
   std::string content;
 };
 
-struct wanted_config {
+struct desired_config {
   std::string tenant;
   std::string app;
   std::string env;
@@ -32,21 +32,21 @@ struct wanted_config {
   json::value approval;
   std::optional<bool> encrypts;
   std::string kek;
-  std::vector<wanted_rule> rules; ///< the default release is the last
+  std::vector<desired_rule> rules; ///< the default release is the last
 
   std::string path() const {
     return tenant + '/' + app + '/' + env + '/' + name;
   }
 };
 
-struct wanted_folder {
-  std::vector<wanted_config> configs; ///< sorted by path
+struct desired_folder {
+  std::vector<desired_config> configs; ///< sorted by path
   /// The tenant and name of each application folder, including empty ones.
   std::vector<std::pair<std::string, std::string>> applications;
 };
 
 /// Throws `stop` after it has printed the errors of all files.
-wanted_folder read_folder(const std::string& path);
+desired_folder read_folder(const std::string& path);
 
 /// False for side files and for the names that `apply` ignores.
 bool can_be_config(const std::string& name);

@@ -19,7 +19,7 @@ namespace {
 /// content.
 constexpr int opened_max = 20;
 
-command_options name_of(const wanted_config& config) {
+command_options name_of(const desired_config& config) {
   command_options out;
   out.tenant = config.tenant;
   out.app = config.app;
@@ -67,7 +67,7 @@ json::array rules_of(const plan& what) {
   return out;
 }
 
-json::object content_given(const plan& what, const wanted_rule& rule) {
+json::object content_given(const plan& what, const desired_rule& rule) {
   const auto& wanted = *what.wanted;
   json::object out{{"content", rule.content}, {"description", what.comment}};
   if (!wanted.format.empty())
@@ -195,7 +195,7 @@ void compare_settings(plan& to) {
 }
 
 /// Shows the options that call for another version even of the same content.
-void compare_storage(plan& to, const wanted_rule& rule,
+void compare_storage(plan& to, const desired_rule& rule,
                      const json::value& before) {
   const auto& wanted = *to.wanted;
   const auto add = [&](const char* option, const std::string& old_value,
@@ -216,7 +216,7 @@ void compare_storage(plan& to, const wanted_rule& rule,
 
 /// A new rule is compared with the default release, which its clients got so
 /// far.
-void compare_content(plan& to, history& known, const wanted_rule& rule,
+void compare_content(plan& to, history& known, const desired_rule& rule,
                      std::int64_t released) {
   if (released == 0)
     released = released_for(to.there, nullptr);
@@ -259,7 +259,7 @@ json::value proposal_for(const client& api_client, const plan& what) {
 
 /// Returns the version's ID, and makes the next write expect that version.
 std::int64_t add_version(const client& api_client, plan& change,
-                         const wanted_rule& rule) {
+                         const desired_rule& rule) {
   const auto added =
       send_if_unchanged(api_client, change.there, "POST", "/versions",
                         content_given(change, rule));
@@ -278,14 +278,14 @@ bool plan::needs_approval() const {
   return value_at(approval, "required") == true;
 }
 
-plan make_plan(const client& api_client, const wanted_config& wanted,
+plan make_plan(const client& api_client, const desired_config& requested,
                const std::string& message) {
   plan out;
-  out.wanted = &wanted;
-  out.comment = message.empty() ? wanted.description : message;
-  out.there = api_client.find(path_by_name(name_of(wanted)));
+  out.wanted = &requested;
+  out.comment = message.empty() ? requested.description : message;
+  out.there = api_client.find(path_by_name(name_of(requested)));
   history known(api_client, out.there);
-  for (const auto& rule : wanted.rules) {
+  for (const auto& rule : requested.rules) {
     const auto released = released_for(out.there, rule.labels);
     out.versions.push_back(known.find(out, rule.content, released));
     if (released == 0 || out.versions.back() != released)
@@ -303,55 +303,55 @@ plan make_plan(const client& api_client, const wanted_config& wanted,
 }
 
 /// Also validates existing versions, because they must match the new schema.
-void validate(const client& api_client, const plan& what) {
-  for (const auto& rule : what.wanted->rules)
+void validate(const client& api_client, const plan& plan) {
+  for (const auto& rule : plan.wanted->rules)
     try {
-      auto given = with_settings(content_given(what, rule), what);
+      auto given = with_settings(content_given(plan, rule), plan);
       given["validate_only"] = true;
-      api_client.send("PUT", path_to_put(name_of(*what.wanted)), given);
+      api_client.send("PUT", path_to_put(name_of(*plan.wanted)), given);
     } catch (stop& refusal) {
-      if (rule.file != what.wanted->path())
+      if (rule.file != plan.wanted->path())
         refusal.why.message.insert(0, rule.file + ": ");
       throw;
     }
 }
 
-void follow(const client& api_client, plan& what) {
-  const auto& wanted = *what.wanted;
+void follow(const client& api_client, plan& plan) {
+  const auto& wanted = *plan.wanted;
   std::map<std::string_view, std::int64_t> made; // by content
-  if (what.there.is_null()) {
-    auto given = with_settings(content_given(what, wanted.rules.back()), what);
+  if (plan.there.is_null()) {
+    auto given = with_settings(content_given(plan, wanted.rules.back()), plan);
     given["namespace"] = json::object{
         {"tenant", wanted.tenant}, {"app", wanted.app}, {"env", wanted.env}};
     given["name"] = wanted.name;
-    what.there = api_client.send("POST", "/api/v1/mgt/configs", given);
+    plan.there = api_client.send("POST", "/api/v1/mgt/configs", given);
     if (wanted.rules.size() == 1)
       return;
-    made[wanted.rules.back().content] = integer_at(what.there, "version_id");
-  } else if (!what.settings.empty()) {
-    const auto revision = value_at(what.there, "revision");
-    what.there =
-        send_if_unchanged(api_client, what.there, "PUT", "", what.settings);
-    what.there.as_object()["revision"] = revision;
+    made[wanted.rules.back().content] = integer_at(plan.there, "version_id");
+  } else if (!plan.settings.empty()) {
+    const auto revision = value_at(plan.there, "revision");
+    plan.there =
+        send_if_unchanged(api_client, plan.there, "PUT", "", plan.settings);
+    plan.there.as_object()["revision"] = revision;
   }
-  if (!what.changes_rules())
+  if (!plan.changes_rules())
     return;
   for (std::size_t i = 0; i < wanted.rules.size(); ++i) {
-    if (what.versions[i] != 0)
+    if (plan.versions[i] != 0)
       continue;
     auto& id = made[wanted.rules[i].content];
     if (id == 0)
-      id = add_version(api_client, what, wanted.rules[i]);
-    what.versions[i] = id;
+      id = add_version(api_client, plan, wanted.rules[i]);
+    plan.versions[i] = id;
   }
   // `if_revision` protects a release that was made since the plan was built.
   const auto answer = send_if_unchanged(
-      api_client, what.there, "PUT", "/releases",
-      json::object{{"releases", rules_of(what)},
-                   {"comment", what.comment},
-                   {"if_revision", value_at(what.there, "revision")}});
+      api_client, plan.there, "PUT", "/releases",
+      json::object{{"releases", rules_of(plan)},
+                   {"comment", plan.comment},
+                   {"if_revision", value_at(plan.there, "revision")}});
   if (const auto& id = value_at(answer, "proposal_id"); !id.is_null())
-    what.proposal = json::object{{"id", id}, {"status", "PENDING"}};
+    plan.proposal = json::object{{"id", id}, {"status", "PENDING"}};
 }
 
 } // namespace muster::ctl::conflux

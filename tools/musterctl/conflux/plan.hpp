@@ -11,7 +11,7 @@
 namespace muster::ctl::conflux {
 
 struct plan {
-  const wanted_config* wanted = nullptr;
+  const desired_config* wanted = nullptr;
   std::string comment;
   json::value there; ///< the node's config; null if it must be created
   /// For each desired rule, a version with its content, or 0 if none exists
@@ -30,14 +30,14 @@ struct plan {
 };
 
 /// Changes nothing.
-plan make_plan(const client& api_client, const wanted_config& wanted,
+plan make_plan(const client& api_client, const desired_config& requested,
                const std::string& message);
 
 /// Throws `stop` if the node would reject a content or a setting. Changes
 /// nothing.
-void validate(const client& api_client, const plan& what);
+void validate(const client& api_client, const plan& plan);
 
 /// Applies the plan. Sets `proposal` if the rules now wait for approval.
-void follow(const client& api_client, plan& what);
+void follow(const client& api_client, plan& plan);
 
 } // namespace muster::ctl::conflux

@@ -130,15 +130,15 @@ void warn_of_consul_form(const std::string& value) {
 } // namespace kv
 } // namespace
 
-result<node_client> open_consul(const kv_request& wanted) {
-  const auto node = node_client::of_user(wanted.at);
+result<node_client> open_consul(const kv_request& request) {
+  const auto node = node_client::of_user(request.at);
   MUSTER_TRY(node);
   const auto token = variable("CONSUL_HTTP_TOKEN");
   if (!std::ranges::all_of(token, [](char c) { return c > ' ' && c < 127; }))
     return fail(errc::invalid_argument,
                 "CONSUL_HTTP_TOKEN is not a valid token");
-  const auto port = wanted.consul_port != 0
-                        ? result<std::uint16_t>(wanted.consul_port)
+  const auto port = request.consul_port != 0
+                        ? result<std::uint16_t>(request.consul_port)
                         : kv::find_port(*node);
   MUSTER_TRY(port);
   return node->at_port(*port, token);

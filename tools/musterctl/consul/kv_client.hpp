@@ -31,6 +31,6 @@ kv_command list_keys;
 kv_command remove_key;
 
 /// The node's Consul port, with CONSUL_HTTP_TOKEN instead of the login.
-result<node_client> open_consul(const kv_request& wanted);
+result<node_client> open_consul(const kv_request& request);
 
 } // namespace muster::ctl

@@ -187,9 +187,9 @@ result<secret> password_of(const std::string& user) {
 }
 
 result<database_url> url_of(const std::string& flag,
-                            const migration_options& wanted,
+                            const migration_options& options,
                             const secret& password) {
-  auto url = parse_database_url(wanted.from);
+  auto url = parse_database_url(options.from);
   if (!url)
     return fail(errc::invalid_argument, flag + ": " + url.error().message);
   if (!url->password.text.empty())
@@ -198,12 +198,12 @@ result<database_url> url_of(const std::string& flag,
         flag + ": other users can see a password on the command line; use "
             + flag + "-user to be prompted for it");
   url->password = password;
-  if (!wanted.user.empty())
-    url->user = wanted.user;
-  if (!wanted.time_zone.empty())
-    url->time_zone = wanted.time_zone;
-  if (!wanted.ca.empty()) {
-    url->tls_ca = wanted.ca;
+  if (!options.user.empty())
+    url->user = options.user;
+  if (!options.time_zone.empty())
+    url->time_zone = options.time_zone;
+  if (!options.ca.empty()) {
+    url->tls_ca = options.ca;
     if (url->tls_mode != "verify-ca")
       url->tls_mode = "verify-full";
   }
@@ -229,27 +229,27 @@ result<std::string> migration_summary(const std::string& totals_text,
   return dry_run ? "dry run: nothing was changed\n" : "";
 }
 
-result<std::string> migrate(const migration_options& wanted) {
-  const auto password = password_of(wanted.user);
+result<std::string> migrate(const migration_options& options) {
+  const auto password = password_of(options.user);
   MUSTER_TRY(password);
-  const auto node = node_client::of_user(wanted.to);
+  const auto node = node_client::of_user(options.to);
   MUSTER_TRY(node);
-  sender out(*node, wanted);
+  sender out(*node, options);
   // Check that the node is reachable and authorizes us before reading the
   // source.
   pb::ImportBatch nothing;
   nothing.set_dry_run(true);
   MUSTER_TRY(out.ask(nothing));
   const imports::record_sink take = std::bind_front(&sender::add, &out);
-  auto done = wanted.from.starts_with("http")
-                  ? read_nacos(wanted, *password, take,
+  auto done = options.from.starts_with("http")
+                  ? read_nacos(options, *password, take,
                                std::bind_front(&sender::refuse, &out))
-                  : read_database(wanted, *password, take);
+                  : read_database(options, *password, take);
   if (done)
     done = out.finish();
   if (!done)
-    return migration_aborted(done.error(), out.sent() > 0 && !wanted.dry_run);
-  return migration_summary(out.totals_text(), out.refused(), wanted.dry_run);
+    return migration_aborted(done.error(), out.sent() > 0 && !options.dry_run);
+  return migration_summary(out.totals_text(), out.refused(), options.dry_run);
 }
 
 } // namespace muster::ctl

@@ -28,13 +28,13 @@ struct migration_options {
 /// Sends all records of the source to a node. Prints each difference as it is
 /// found and then the totals; progress goes to standard error. Returns the
 /// closing message, or an error, including when any record was rejected.
-result<std::string> migrate(const migration_options& wanted);
+result<std::string> migrate(const migration_options& options);
 
 /// Prompts for the password, unless `user` is empty.
 result<secret> password_of(const std::string& user);
-/// Parses the database URL in `wanted.from`. `flag` is used in messages.
+/// Parses the database URL in `options.from`. `flag` is used in messages.
 result<database_url> url_of(const std::string& flag,
-                            const migration_options& wanted,
+                            const migration_options& options,
                             const secret& password);
 
 /// The results of an aborted and of a completed migration.

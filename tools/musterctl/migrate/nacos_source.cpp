@@ -343,13 +343,14 @@ result<nacos_endpoint> base_of(const migration_options& wanted) {
 
 } // namespace
 
-result<void> read_nacos(const migration_options& wanted, const secret& password,
+result<void> read_nacos(const migration_options& options,
+                        const secret& password,
                         const imports::record_sink& take,
                         const refusal_sink& refuse) {
   return storage::sql::guarded([&] {
-    nacos_reader source(must(base_of(wanted)), take, refuse);
-    if (!wanted.user.empty())
-      source.log_in(wanted.user, password);
+    nacos_reader source(must(base_of(options)), take, refuse);
+    if (!options.user.empty())
+      source.log_in(options.user, password);
     source.read_all();
     std::fputs("Nacos' API does not list tag releases, capacities or the "
                "history of deleted configs; only its database has them\n",

@@ -16,7 +16,8 @@ using refusal_sink =
 /// Reads a running Nacos by its v3 API, or by v1 if it has none: namespaces,
 /// accounts, and each config with its beta and its history. Changes nothing
 /// there. Blocks.
-result<void> read_nacos(const migration_options& wanted, const secret& password,
+result<void> read_nacos(const migration_options& options,
+                        const secret& password,
                         const imports::record_sink& take,
                         const refusal_sink& refuse);
 

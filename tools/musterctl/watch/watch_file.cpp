@@ -307,20 +307,20 @@ void keep_copying(const watch_request& wanted, sdk::client& configs,
 } // namespace watching
 } // namespace
 
-result<std::string> watch_config(const watch_request& wanted) {
+result<std::string> watch_config(const watch_request& request) {
   try {
     // The client's thread inherits the mask.
     sigset_t signals;
     sigemptyset(&signals);
     for (const int each : {SIGUSR1, SIGTERM, SIGINT})
       sigaddset(&signals, each);
-    if (!wanted.is_once)
+    if (!request.is_once)
       pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-    const auto configs = watching::open_client(wanted);
-    if (wanted.is_once)
-      watching::copy_once(wanted, *configs);
+    const auto configs = watching::open_client(request);
+    if (request.is_once)
+      watching::copy_once(request, *configs);
     else
-      watching::keep_copying(wanted, *configs, signals);
+      watching::keep_copying(request, *configs, signals);
     return std::string();
   } catch (const conflux::stop& ended) {
     return fail(ended.why.code, printable(ended.why.message));

@@ -25,6 +25,6 @@ struct watch_request {
 };
 
 /// Writes each version of the config to the file until SIGTERM or SIGINT.
-result<std::string> watch_config(const watch_request& wanted);
+result<std::string> watch_config(const watch_request& request);
 
 } // namespace muster::ctl

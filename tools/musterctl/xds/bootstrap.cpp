@@ -116,37 +116,38 @@ object node_of(const bootstrap_options& wanted, object metadata) {
 } // namespace xds_files
 } // namespace
 
-std::string envoy_bootstrap(const bootstrap_options& wanted) {
+std::string envoy_bootstrap(const bootstrap_options& options) {
   using namespace xds_files;
   auto service = with("envoy_grpc", with("cluster_name", cluster_name));
-  if (!wanted.authorization.empty())
+  if (!options.authorization.empty())
     service["initial_metadata"] = list_with(
-        object{{"key", "authorization"}, {"value", wanted.authorization}});
+        object{{"key", "authorization"}, {"value", options.authorization}});
   const object aggregated{{"ads", object{}}, {"resource_api_version", "V3"}};
   object out;
-  out["node"] = node_of(wanted, {{"LISTENER_ADDRESS", wanted.listener.host},
-                                 {"LISTENER_PORT", wanted.listener.port}});
+  out["node"] = node_of(options, {{"LISTENER_ADDRESS", options.listener.host},
+                                  {"LISTENER_PORT", options.listener.port}});
   out["admin"] =
-      with("address", socket_address("127.0.0.1", wanted.admin_port));
+      with("address", socket_address("127.0.0.1", options.admin_port));
   out["dynamic_resources"] = {
       {"ads_config",
-       object{{"api_type", wanted.is_delta ? "DELTA_GRPC" : "GRPC"},
+       object{{"api_type", options.is_delta ? "DELTA_GRPC" : "GRPC"},
               {"transport_api_version", "V3"},
               {"set_node_on_first_message_only", true},
               {"grpc_services", list_with(service)}}},
       {"cds_config", aggregated},
       {"lds_config", aggregated}};
-  out["static_resources"] = with("clusters", list_with(server_cluster(wanted)));
+  out["static_resources"] =
+      with("clusters", list_with(server_cluster(options)));
   return conflux::shown_as("json", out, {});
 }
 
-std::string grpc_bootstrap(const bootstrap_options& wanted) {
+std::string grpc_bootstrap(const bootstrap_options& options) {
   using namespace xds_files;
-  auto credentials = with("type", wanted.ca_file.empty() ? "insecure" : "tls");
-  if (!wanted.ca_file.empty())
-    credentials["config"] = with("ca_certificate_file", wanted.ca_file);
+  auto credentials = with("type", options.ca_file.empty() ? "insecure" : "tls");
+  if (!options.ca_file.empty())
+    credentials["config"] = with("ca_certificate_file", options.ca_file);
   array servers;
-  for (const auto& one : wanted.servers)
+  for (const auto& one : options.servers)
     servers.push_back(
         object{{"server_uri",
                 (one.host.contains(':') ? "[" + one.host + "]" : one.host) + ":"
@@ -154,11 +155,11 @@ std::string grpc_bootstrap(const bootstrap_options& wanted) {
                {"channel_creds", list_with(credentials)},
                {"server_features", list_with("xds_v3")}});
   object metadata;
-  if (!wanted.authorization.empty())
-    metadata["AUTHORIZATION"] = wanted.authorization;
+  if (!options.authorization.empty())
+    metadata["AUTHORIZATION"] = options.authorization;
   return conflux::shown_as(
       "json",
-      object{{"xds_servers", servers}, {"node", node_of(wanted, metadata)}},
+      object{{"xds_servers", servers}, {"node", node_of(options, metadata)}},
       {});
 }
 

@@ -25,7 +25,7 @@ struct bootstrap_options {
 };
 
 /// Both are JSON.
-std::string envoy_bootstrap(const bootstrap_options& wanted);
-std::string grpc_bootstrap(const bootstrap_options& wanted);
+std::string envoy_bootstrap(const bootstrap_options& options);
+std::string grpc_bootstrap(const bootstrap_options& options);
 
 } // namespace muster::ctl

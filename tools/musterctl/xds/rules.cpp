@@ -30,8 +30,8 @@ std::vector<std::string> texts_at(const boost::json::value& in,
 } // namespace
 
 result<boost::json::value> call_xds(const node_client& node,
-                                    const node_request& what) {
-  const auto response = node.send(what);
+                                    const node_request& request) {
+  const auto response = node.send(request);
   MUSTER_TRY(response);
   if (response->status == 404)
     return fail(errc::failed_precondition,
@@ -86,15 +86,15 @@ void show_remarks(const rule_findings& found) {
 }
 
 result<boost::json::value> explain(const node_client& node,
-                                   const explained_request& what,
+                                   const explained_request& request,
                                    const std::string& space,
                                    const std::vector<std::string>& labels) {
   node_request sent{.method = "POST",
                     .path = "/muster/v1/xds/explain",
-                    .form = {{"url", what.url},
-                             {"method", what.method},
+                    .form = {{"url", request.url},
+                             {"method", request.method},
                              {"namespaceId", space}}};
-  for (const auto& one : what.headers)
+  for (const auto& one : request.headers)
     sent.form.emplace_back("header", one);
   for (const auto& one : labels)
     sent.form.emplace_back("label", one);

@@ -12,7 +12,7 @@ namespace muster::ctl {
 
 /// Sends a request to a route that exists only if xDS is enabled.
 result<boost::json::value> call_xds(const node_client& node,
-                                    const node_request& what);
+                                    const node_request& request);
 
 /// What would happen if a rule were published.
 struct rule_findings {
@@ -37,7 +37,7 @@ struct explained_request {
   std::vector<std::string> headers;
 };
 result<boost::json::value> explain(const node_client& node,
-                                   const explained_request& what,
+                                   const explained_request& request,
                                    const std::string& space,
                                    const std::vector<std::string>& labels);
 std::string explanation_as_text(const boost::json::value& explanation);

@@ -52,14 +52,16 @@ struct account_domain {
   static applied apply(const apply_step& step, const pb::SecretDraw& command);
   static applied apply(const apply_step& step, const pb::UserAdopt& command);
 
-  static void query(const state_reader& state, const pb::UsersRead& what,
-                    pb::Users& answer);
-  static void query(const state_reader& state, const pb::RoleBindingsRead& what,
-                    pb::RoleBindings& answer);
-  static void query(const state_reader& state, const pb::PermissionsRead& what,
-                    pb::Permissions& answer);
-  static void query(const state_reader& state, const pb::RowsRead& what,
-                    pb::Rows& answer);
+  static void query(const state_reader& state, const pb::UsersRead& request,
+                    pb::Users& output);
+  static void query(const state_reader& state,
+                    const pb::RoleBindingsRead& request,
+                    pb::RoleBindings& output);
+  static void query(const state_reader& state,
+                    const pb::PermissionsRead& request,
+                    pb::Permissions& output);
+  static void query(const state_reader& state, const pb::RowsRead& request,
+                    pb::Rows& output);
 };
 
 } // namespace muster::model

@@ -56,10 +56,10 @@ void fill(object& in, std::string_view name, const std::string& text) {
     in[name] = text;
 }
 
-change put(const object& index, release given, std::uint64_t now_ms) {
-  auto& card = given.card;
+change put(const object& index, release input, std::uint64_t now_ms) {
+  auto& card = input.card;
   const auto version = text_in(card, "version");
-  card["registrationType"] = given.registration;
+  card["registrationType"] = input.registration;
   fill(card, "registrationType", text_in(index, "registrationType"));
   fill(card, "registrationType", "URL");
   change out;
@@ -67,7 +67,7 @@ change put(const object& index, release given, std::uint64_t now_ms) {
   auto& row = version_row(array_at(out.index, "versionDetails"), version);
   fill(row, "createdAt", rfc3339_seconds(now_ms));
   row["updatedAt"] = rfc3339_seconds(now_ms);
-  const auto latest = given.as_latest || index.empty()
+  const auto latest = input.as_latest || index.empty()
                           ? version
                           : text_in(index, "latestPublishedVersion");
   copy_members(out.index, card, {"name"});

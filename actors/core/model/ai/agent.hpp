@@ -27,7 +27,7 @@ struct release {
 void fill(object& in, std::string_view name, const std::string& text);
 
 /// Adds or overwrites a prepared version. An empty index creates the agent.
-change put(const object& index, release given, std::uint64_t now_ms);
+change put(const object& index, release input, std::uint64_t now_ms);
 /// Copies the members that lists show from the latest version to the index.
 void describe(object& index, const object& latest);
 /// A blank version erases all versions.

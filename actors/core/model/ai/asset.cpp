@@ -328,9 +328,9 @@ std::vector<std::string> versions_with(const object& index,
   return out;
 }
 
-void check_remark(std::string_view what, std::string_view text) {
+void check_remark(std::string_view subject, std::string_view text) {
   if (text.size() > remark_bytes_max)
-    reject(fault::invalid, in_backticks(what) + " has more than "
+    reject(fault::invalid, in_backticks(subject) + " has more than "
                                + std::to_string(remark_bytes_max) + " bytes");
 }
 

@@ -93,6 +93,6 @@ void check_access(const layout& kind, const object& index,
                   std::string_view name, std::string_view user, bool is_admin,
                   bool is_required);
 /// Limits descriptions, messages and tags, which are stored in the index.
-void check_remark(std::string_view what, std::string_view text);
+void check_remark(std::string_view subject, std::string_view text);
 
 } // namespace muster::model::ai::asset

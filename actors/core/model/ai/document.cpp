@@ -33,10 +33,11 @@ void reject(fault kind, std::string text) {
   throw rejection{kind, {code_of(kind), std::move(text)}};
 }
 
-object parse_object(std::string_view text, std::string_view what) {
+object parse_object(std::string_view text, std::string_view subject) {
   auto parsed = parse_value(text);
   if (!parsed.is_object())
-    reject(fault::invalid, std::string(what) + " is invalid. Can't be parsed.");
+    reject(fault::invalid,
+           std::string(subject) + " is invalid. Can't be parsed.");
   return std::move(parsed.get_object());
 }
 
@@ -93,13 +94,13 @@ void copy_members(object& to, const object& from, member_names names) {
   }
 }
 
-void check_word(std::string_view what, std::string_view word,
+void check_word(std::string_view subject, std::string_view word,
                 std::size_t bytes_max, std::string_view signs) {
   if (word.empty())
     reject(fault::missing,
-           "Required parameter " + in_backticks(what) + " not present");
+           "Required parameter " + in_backticks(subject) + " not present");
   if (word.size() > bytes_max || !ascii::is_made_of(word, signs))
-    reject(fault::invalid, in_backticks(what) + " must have at most "
+    reject(fault::invalid, in_backticks(subject) + " must have at most "
                                + std::to_string(bytes_max)
                                + " letters, digits or characters from "
                                + in_backticks(signs));

@@ -83,10 +83,11 @@ value parse_value(std::string_view text);
 /// Returns compact JSON with the members in their order. These bytes are
 /// stored, so they must never change. For the same reason, remove a member with
 /// `stable_erase`: the order after `erase` depends on the version of Boost.
-std::string stored_json(const value& what);
+std::string stored_json(const value& value);
 std::string stored_json(const object& members);
-/// Rejects anything but a JSON object. `what` names the parameter in the error.
-object parse_object(std::string_view text, std::string_view what);
+/// Rejects anything but a JSON object. `subject` names the parameter in the
+/// error.
+object parse_object(std::string_view text, std::string_view subject);
 
 /// These return an empty value if the member is absent or has another type.
 std::string text_in(const object& from, std::string_view name);
@@ -108,7 +109,7 @@ void copy_members(object& to, const object& from, member_names names);
 // -- names and versions -------------------------------------------------------
 
 /// Checks that `word` has only ASCII letters, digits and characters of `signs`.
-void check_word(std::string_view what, std::string_view word,
+void check_word(std::string_view subject, std::string_view word,
                 std::size_t bytes_max, std::string_view signs);
 void check_version(std::string_view version);
 /// Returns the name in backticks.

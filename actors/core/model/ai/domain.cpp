@@ -150,15 +150,16 @@ applied ai_domain::apply(const apply_step& step, const pb::AiCommand& command) {
   }
 }
 
-void ai_domain::query(const state_reader& state, const pb::AiQuery& what,
-                      pb::AiAnswer& answer) {
-  answer.set_is_indexed(ai::is_indexed(state));
-  if (what.has_pending() && (answer.is_indexed() || what.pending().may_scan()))
-    ai::find_pending(state, what.pending().from(), answer);
-  if (what.has_mcp_name() && answer.is_indexed())
-    for (const auto& id : ai::mcp_ids_named(state, what.mcp_name().space(),
-                                            what.mcp_name().name()))
-      answer.add_mcp_ids(id);
+void ai_domain::query(const state_reader& state, const pb::AiQuery& request,
+                      pb::AiAnswer& output) {
+  output.set_is_indexed(ai::is_indexed(state));
+  if (request.has_pending()
+      && (output.is_indexed() || request.pending().may_scan()))
+    ai::find_pending(state, request.pending().from(), output);
+  if (request.has_mcp_name() && output.is_indexed())
+    for (const auto& id : ai::mcp_ids_named(state, request.mcp_name().space(),
+                                            request.mcp_name().name()))
+      output.add_mcp_ids(id);
 }
 
 } // namespace muster::model

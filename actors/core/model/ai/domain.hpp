@@ -26,8 +26,8 @@ struct ai_domain {
 
   static result<void> check(const pb::AiCommand& command);
   static applied apply(const apply_step& step, const pb::AiCommand& command);
-  static void query(const state_reader& state, const pb::AiQuery& what,
-                    pb::AiAnswer& answer);
+  static void query(const state_reader& state, const pb::AiQuery& request,
+                    pb::AiAnswer& output);
 };
 
 } // namespace muster::model

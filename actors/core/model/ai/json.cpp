@@ -177,9 +177,9 @@ value parse_value(std::string_view text) {
   return json_parser(to_utf8(text)).parse();
 }
 
-std::string stored_json(const value& what) {
+std::string stored_json(const value& value) {
   std::string out;
-  write_value(out, what);
+  write_value(out, value);
   return out;
 }
 

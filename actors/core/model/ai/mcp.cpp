@@ -68,12 +68,12 @@ void mark_latest(object& index) {
       (*one)["is_latest"] = text_in(*one, "version") == latest;
 }
 
-change put(const object& index, std::string_view id, release given,
+change put(const object& index, std::string_view id, release input,
            std::uint64_t now_ms) {
-  auto& spec = given.spec;
+  auto& spec = input.spec;
   const auto version = version_of(spec);
   const bool is_new = !has_version(index, version);
-  const bool is_latest = given.as_latest || index.empty()
+  const bool is_latest = input.as_latest || index.empty()
                          || text_in(index, "latestPublishedVersion") == version;
   change out;
   out.index = index;
@@ -83,7 +83,7 @@ change put(const object& index, std::string_view id, release given,
   copy_members(object_at(spec, "versionDetail"), row,
                {"version", "release_date"});
   spec["id"] = id;
-  add_tools(out, id, given);
+  add_tools(out, id, input);
   if (is_latest) {
     copy_members(out.index, spec, {"id", "name"});
     describe(out.index, spec);
@@ -91,12 +91,12 @@ change put(const object& index, std::string_view id, release given,
   }
   mark_latest(out.index);
   out.parts[spec_part(id, version)] = stored_json(spec);
-  if (text_in(given.endpoint, "type") == "DIRECT") {
-    const auto at = instance_at(object_in(given.endpoint, "data"));
+  if (text_in(input.endpoint, "type") == "DIRECT") {
+    const auto at = instance_at(object_in(input.endpoint, "data"));
     out.services[text_in(backend_of(spec), "serviceName")] =
         object{{"address", at.ip},
                {"port", std::int64_t{at.port}},
-               {"replace", is_new || given.replaces_endpoints}};
+               {"replace", is_new || input.replaces_endpoints}};
   }
   return out;
 }

@@ -33,7 +33,7 @@ const object& backend_of(const object& spec);
 void mark_latest(object& index);
 
 /// Adds or overwrites a prepared version. An empty index creates the server.
-change put(const object& index, std::string_view id, release given,
+change put(const object& index, std::string_view id, release input,
            std::uint64_t now_ms);
 /// Copies the members that lists show from the latest version to the index.
 void describe(object& index, const object& latest);

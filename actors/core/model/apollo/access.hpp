@@ -34,9 +34,10 @@ struct apollo_access_domain {
   using commands = packed_command<number, change>;
   using queries = packed_query<number, read, found>;
 
-  static result<void> check(const change& what);
-  static applied apply(const apply_step& step, const change& what);
-  static void query(const state_reader& state, const read& what, found& answer);
+  static result<void> check(const change& update);
+  static applied apply(const apply_step& step, const change& update);
+  static void query(const state_reader& state, const read& request,
+                    found& output);
 };
 
 } // namespace muster::model
@@ -48,10 +49,10 @@ inline constexpr const char* built_in_user = "apollo";
 inline constexpr std::string_view user_token_prefix = "apollo_pat_";
 
 /// Validates and stores a consumer with a new ID. Rejects a name or token that
-/// is already in use. Keeps the stamps of `wanted`. Drops roles that are
+/// is already in use. Keeps the stamps of `desired`. Drops roles that are
 /// unknown or refer to something that does not exist.
 result<pb::apollo::access::Consumer>
-make_consumer(work& on, pb::apollo::access::Consumer wanted);
+make_consumer(work& on, pb::apollo::access::Consumer desired);
 
 /// Finds a consumer by its application ID.
 std::optional<pb::apollo::access::Consumer>

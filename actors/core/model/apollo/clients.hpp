@@ -43,9 +43,10 @@ struct apollo_clients_domain {
   /// Whether the visit is valid and can be recorded.
   static bool fits(const pb::apollo::clients::Visit& visit);
 
-  static result<void> check(const change& what);
-  static applied apply(const apply_step& step, const change& what);
-  static void query(const state_reader& state, const read& what, found& answer);
+  static result<void> check(const change& update);
+  static applied apply(const apply_step& step, const change& update);
+  static void query(const state_reader& state, const read& request,
+                    found& output);
 };
 
 } // namespace muster::model

@@ -208,14 +208,14 @@ ap::Commit write(work& on, std::uint64_t namespace_id, ap::Commit change) {
       *told.add_updated() = std::move(one);
   }
   for (auto& one : *change.mutable_created()) {
-    one.set_id(on.draw("item"));
+    one.set_id(on.allocate_id("item"));
     on.stamp(*one.mutable_stamps());
     items::put(on.state, item_key(namespace_id, one), one);
     if (!one.key().empty())
       *told.add_created() = std::move(one);
   }
   if (told.ByteSizeLong() > 0) {
-    told.set_id(on.draw("commit"));
+    told.set_id(on.allocate_id("commit"));
     on.stamp(*told.mutable_stamps());
     commits::put(on.state, newest_first(namespace_id, told.id()), told);
   }
@@ -288,17 +288,17 @@ ap::Commit difference_of(item_list present, item_list wanted,
 }
 
 result<ap::Commit> set_items(work& on, ap::Namespace& in, item_list wanted,
-                             edited_by whom) {
+                             edited_by editor) {
   const auto present = items_of(on.state, in.id());
-  return apply_commit(on, in, present, replacement_of(present, wanted), whom);
+  return apply_commit(on, in, present, replacement_of(present, wanted), editor);
 }
 
 result<ap::Commit> change_items(work& on, ap::Namespace& in, item_list wanted,
                                 std::span<const std::string> erased,
-                                edited_by whom) {
+                                edited_by editor) {
   const auto present = rows_of<items>(on.state, encode(in.id()));
   return apply_commit(on, in, present, difference_of(present, wanted, erased),
-                      whom);
+                      editor);
 }
 
 } // namespace muster::model::apollo

@@ -30,21 +30,22 @@ enum class edited_by : std::uint8_t {
   copying, ///< only the fixed limits above apply
 };
 
-/// Replaces all items with `wanted`, in that order. Existing items keep their
+/// Replaces all items with `desired`, in that order. Existing items keep their
 /// IDs.
 result<ap::Commit> set_items(work& on, ap::Namespace& in,
-                             std::span<const ap::Item> wanted, edited_by whom);
+                             std::span<const ap::Item> desired,
+                             edited_by editor);
 
 /// Appends new keys, and comments and blank lines unless an equal one exists.
 /// Other items keep their lines. Keys in `erased` need not exist.
 result<ap::Commit> change_items(work& on, ap::Namespace& in,
-                                std::span<const ap::Item> wanted,
+                                std::span<const ap::Item> desired,
                                 std::span<const std::string> erased,
-                                edited_by whom);
+                                edited_by editor);
 
 /// Returns the commit that `change_items` would produce.
 ap::Commit difference_of(std::span<const ap::Item> present,
-                         std::span<const ap::Item> wanted,
+                         std::span<const ap::Item> desired,
                          std::span<const std::string> erased = {});
 
 /// The length of a string as Java counts it.

@@ -18,16 +18,16 @@ using env_list = std::span<const std::string>;
 
 /// Also creates the definition `application` and adds the application to each
 /// of `envs`.
-result<ap::App> make_app(work& on, ap::App wanted, env_list envs);
+result<ap::App> make_app(work& on, ap::App desired, env_list envs);
 
 /// Also creates a namespace for each of the application's definitions. Creating
 /// the cluster `default` adds the application to that environment; other
 /// clusters require it.
-result<ap::Cluster> make_cluster(work& on, ap::Cluster wanted);
+result<ap::Cluster> make_cluster(work& on, ap::Cluster desired);
 
-/// `wanted.name` is the full name, with prefix and suffix. Also creates the
+/// `desired.name` is the full name, with prefix and suffix. Also creates the
 /// namespace in each of the application's clusters in `envs` that lacks it.
-result<ap::Definition> make_definition(work& on, ap::Definition wanted,
+result<ap::Definition> make_definition(work& on, ap::Definition desired,
                                        env_list envs);
 
 /// The name must be one of the application's definitions, or a public one to

@@ -30,9 +30,10 @@ struct apollo_migration_domain {
   using commands = packed_command<number, change>;
   using queries = packed_query<number, read, found>;
 
-  static result<void> check(const change& what);
-  static applied apply(const apply_step& step, const change& what);
-  static void query(const state_reader& state, const read& what, found& answer);
+  static result<void> check(const change& update);
+  static applied apply(const apply_step& step, const change& update);
+  static void query(const state_reader& state, const read& request,
+                    found& output);
 };
 
 } // namespace muster::model

@@ -10,7 +10,7 @@
 
 namespace muster::model::apollo {
 
-std::uint64_t work::draw(std::string_view kind, std::uint64_t floor) {
+std::uint64_t work::allocate_id(std::string_view kind, std::uint64_t floor) {
   std::uint64_t last = 0;
   if (const auto stored = state.get(sequence_table, kind);
       stored && !key_codec::decode(*stored, last))
@@ -26,7 +26,7 @@ std::string work::generate_name() {
                        std::back_inserter(name),
                        [](char c) { return c >= '0' && c <= '9'; });
   name += '-';
-  auto bits = mix(by.nonce() ^ mix(draw("name")));
+  auto bits = mix(by.nonce() ^ mix(allocate_id("name")));
   for (int digit = 0; digit < 16; ++digit, bits >>= 4U)
     name += "0123456789abcdef"[bits & 15U];
   return name;
@@ -86,7 +86,7 @@ std::vector<ap::Item> items_of(const state_reader& state,
 
 void announce(work& on, const ap::Namespace& changed) {
   ap::Notice notice;
-  notice.set_id(on.draw("notice", on.time_ms));
+  notice.set_id(on.allocate_id("notice", on.time_ms));
   *notice.mutable_place() = changed.place();
   if (!changed.parent_cluster().empty())
     notice.mutable_place()->set_cluster(changed.parent_cluster());

@@ -20,7 +20,7 @@ struct work {
   const ap::Author& by;
 
   /// Returns an ID above all earlier ones of this kind, and at least `floor`.
-  std::uint64_t draw(std::string_view kind, std::uint64_t floor = 1);
+  std::uint64_t allocate_id(std::string_view kind, std::uint64_t floor = 1);
   /// Generates a release key or branch name, such as
   /// `20240101120000-0123456789abcdef`.
   std::string generate_name();

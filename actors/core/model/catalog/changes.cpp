@@ -220,27 +220,27 @@ pb::TxnResult apply_txn(const apply_step& step, const pb::Txn& txn,
   return out;
 }
 
-applied register_all(const apply_step& step, const pb::Registration& what) {
+applied register_all(const apply_step& step, const pb::Registration& command) {
   draft_state draft(step.state);
-  if (auto why = put_all(on_draft(step, draft), what))
+  if (auto why = put_all(on_draft(step, draft), command))
     return step.refuse(errc::failed_precondition, std::move(*why));
   draft.write_to(step.state);
   return step.done(0, false);
 }
 
-applied deregister(const apply_step& step, const pb::Deregistration& what) {
-  const auto& host = what.host();
-  if (!what.if_critical().empty()) {
+applied deregister(const apply_step& step, const pb::Deregistration& command) {
+  const auto& host = command.host();
+  if (!command.if_critical().empty()) {
     const auto check =
-        check_table::get(step.state, on_host(host, what.if_critical()));
+        check_table::get(step.state, on_host(host, command.if_critical()));
     if (!check || check->status() != pb::CheckRecord::CRITICAL)
       return step.done(0, false);
   }
-  if (what.service_id().empty() && what.check_id().empty())
+  if (command.service_id().empty() && command.check_id().empty())
     return step.done(0, erase_host(step, host));
-  const bool existed = what.service_id().empty()
-                           ? erase_check(step, host, what.check_id())
-                           : erase_service(step, host, what.service_id());
+  const bool existed = command.service_id().empty()
+                           ? erase_check(step, host, command.check_id())
+                           : erase_service(step, host, command.service_id());
   erase_host_if_unused(step, host);
   return step.done(0, existed);
 }

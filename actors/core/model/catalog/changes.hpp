@@ -18,9 +18,9 @@ pb::TxnResult apply_txn(const apply_step& step, const pb::Txn& txn,
                         at_read_limit then = at_read_limit::continues);
 
 /// Fails with `failed_precondition` and the reason.
-applied register_all(const apply_step& step, const pb::Registration& what);
+applied register_all(const apply_step& step, const pb::Registration& command);
 
 /// `existed` is false if there was nothing to remove.
-applied deregister(const apply_step& step, const pb::Deregistration& what);
+applied deregister(const apply_step& step, const pb::Deregistration& command);
 
 } // namespace muster::model::catalog

@@ -45,18 +45,18 @@ void touch_kind_of(const apply_step& step, std::string_view key) {
 }
 
 applied change_documents(const apply_step& step,
-                         const pb::DocumentChange& what) {
-  for (const auto& guard : what.guards())
+                         const pb::DocumentChange& change) {
+  for (const auto& guard : change.guards())
     if (!holds(step.state, guard))
       return step.refuse(errc::aborted,
                          guard.kind()
                              + " was modified concurrently; try again");
-  for (const auto& each : what.writes())
+  for (const auto& each : change.writes())
     if (!each.session().empty()
         && !step.state.get(session_table::id, each.session()))
       return step.refuse(errc::failed_precondition,
                          "invalid session \"" + each.session() + '"');
-  for (const auto& each : what.writes())
+  for (const auto& each : change.writes())
     write_document(step, each);
   return step.done(0, false);
 }

@@ -12,7 +12,7 @@ namespace muster::model::catalog {
 /// Fails with `aborted` if a guard does not hold, and with
 /// `failed_precondition` if the session does not exist.
 applied change_documents(const apply_step& step,
-                         const pb::DocumentChange& what);
+                         const pb::DocumentChange& change);
 
 void erase_documents_of(const apply_step& step, const std::string& session);
 

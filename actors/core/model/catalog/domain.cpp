@@ -109,9 +109,9 @@ applied catalog_domain::apply(const apply_step& step,
   return catalog::apply_change(step, parsed);
 }
 
-void catalog_domain::query(const state_reader& state, const pb::RowsRead& what,
-                           pb::Rows& answer) {
-  read_rows(state, watched_tables, what, answer);
+void catalog_domain::query(const state_reader& state,
+                           const pb::RowsRead& request, pb::Rows& output) {
+  read_rows(state, watched_tables, request, output);
 }
 
 } // namespace muster::model

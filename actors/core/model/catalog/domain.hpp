@@ -36,8 +36,8 @@ struct catalog_domain {
 
   static result<void> check(const std::string& change);
   static applied apply(const apply_step& step, const std::string& change);
-  static void query(const state_reader& state, const pb::RowsRead& what,
-                    pb::Rows& answer);
+  static void query(const state_reader& state, const pb::RowsRead& request,
+                    pb::Rows& output);
 };
 
 } // namespace muster::model

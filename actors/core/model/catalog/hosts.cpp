@@ -202,19 +202,21 @@ refusal put_check(const apply_step& step, pb::CheckRecord record,
   return std::nullopt;
 }
 
-bool update_check(const apply_step& step, const pb::CheckUpdate& what) {
-  const auto key = on_host(what.host(), what.id());
+bool update_check(const apply_step& step, const pb::CheckUpdate& change) {
+  const auto key = on_host(change.host(), change.id());
   auto record = check_table::get(step.state, key);
-  if (!record || (what.has_renewals() && what.renewals() != record->renewals()))
+  if (!record
+      || (change.has_renewals() && change.renewals() != record->renewals()))
     return false;
-  if (what.renews()) {
+  if (change.renews()) {
     record->set_renewals(record->renewals() + 1);
     check_table::put(step.state, key, *record, record);
   }
-  if (record->status() == what.status() && record->output() == what.output())
+  if (record->status() == change.status()
+      && record->output() == change.output())
     return true;
-  record->set_status(what.status());
-  record->set_output(what.output());
+  record->set_status(change.status());
+  record->set_output(change.output());
   return !put_check(step, std::move(*record));
 }
 

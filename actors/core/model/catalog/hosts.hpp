@@ -29,7 +29,7 @@ refusal put_check(const apply_step& step, pb::CheckRecord record,
                   bool keeps_status = false);
 
 /// Returns false if the check does not exist or was renewed in the meantime.
-bool update_check(const apply_step& step, const pb::CheckUpdate& what);
+bool update_check(const apply_step& step, const pb::CheckUpdate& change);
 
 /// Deletes an implicit host if nothing is registered on it.
 void erase_host_if_unused(const apply_step& step, std::string_view name);

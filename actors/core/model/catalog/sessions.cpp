@@ -49,36 +49,37 @@ void end(const apply_step& step, const std::string& id,
 
 } // namespace
 
-applied create_session(const apply_step& step, const pb::SessionCreate& what) {
-  if (session_table::get(step.state, what.id()))
+applied create_session(const apply_step& step,
+                       const pb::SessionCreate& command) {
+  if (session_table::get(step.state, command.id()))
     return step.refuse(errc::already_exists,
                        "a session with this ID already exists");
-  if (auto why = missing_need(step.state, what.record()))
+  if (auto why = missing_need(step.state, command.record()))
     return step.refuse(errc::failed_precondition, std::move(*why));
-  auto record = what.record();
+  auto record = command.record();
   record.set_create_index(step.index.value);
   record.set_modify_index(step.index.value);
-  session_table::put(step.state, what.id(), record, std::nullopt);
+  session_table::put(step.state, command.id(), record, std::nullopt);
   touch(step, all_sessions);
   return step.done(0, false);
 }
 
-applied renew_session(const apply_step& step, const pb::SessionRenew& what) {
-  const auto was = session_table::get(step.state, what.id());
+applied renew_session(const apply_step& step, const pb::SessionRenew& command) {
+  const auto was = session_table::get(step.state, command.id());
   if (!was)
     return step.done(0, false);
   auto record = *was;
   record.set_renewals(record.renewals() + 1);
-  session_table::put(step.state, what.id(), record, was);
+  session_table::put(step.state, command.id(), record, was);
   return step.done(0, true);
 }
 
-applied end_session(const apply_step& step, const pb::SessionEnd& what) {
-  const auto session = session_table::get(step.state, what.id());
+applied end_session(const apply_step& step, const pb::SessionEnd& command) {
+  const auto session = session_table::get(step.state, command.id());
   if (!session
-      || (what.has_renewals() && what.renewals() != session->renewals()))
+      || (command.has_renewals() && command.renewals() != session->renewals()))
     return step.done(0, false);
-  end(step, what.id(), *session);
+  end(step, command.id(), *session);
   return step.done(0, true);
 }
 

@@ -123,22 +123,23 @@ applied checks_domain::apply(const apply_step& step,
   return step.done(0, changes > 0);
 }
 
-void checks_domain::query(const state_reader& state, const pb::ChecksRead& what,
-                          pb::ChecksFound& answer) {
-  *answer.mutable_switches() = switches_in(state);
-  if (what.persistent())
+void checks_domain::query(const state_reader& state,
+                          const pb::ChecksRead& request,
+                          pb::ChecksFound& output) {
+  *output.mutable_switches() = switches_in(state);
+  if (request.persistent())
     state.scan(table_id::service, {},
                [&](std::string_view row, std::string_view value) {
                  if (!service_table::parse(value).ephemeral())
-                   name_service(row, *answer.add_persistent());
+                   name_service(row, *output.add_persistent());
                  return true;
                });
   std::string last;
-  if (what.overridden())
+  if (request.overridden())
     state.scan(table_id::instance_override, {},
                [&](std::string_view row, std::string_view) {
                  if (last.empty() || !row.starts_with(last)) {
-                   auto& key = *answer.add_overridden();
+                   auto& key = *output.add_overridden();
                    name_service(row, key);
                    last = key_of(key);
                  }

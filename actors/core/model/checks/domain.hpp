@@ -21,8 +21,8 @@ struct checks_domain {
 
   static result<void> check(const pb::ChecksChange& command);
   static applied apply(const apply_step& step, const pb::ChecksChange& command);
-  static void query(const state_reader& state, const pb::ChecksRead& what,
-                    pb::ChecksFound& answer);
+  static void query(const state_reader& state, const pb::ChecksRead& request,
+                    pb::ChecksFound& output);
 };
 
 } // namespace muster::model

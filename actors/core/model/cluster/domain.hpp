@@ -29,8 +29,8 @@ struct cluster_domain {
   static applied apply(const apply_step& step,
                        const pb::CompareTables& command);
 
-  static void query(const state_reader& state, const pb::MembershipRead& what,
-                    pb::Membership& answer);
+  static void query(const state_reader& state,
+                    const pb::MembershipRead& request, pb::Membership& output);
 };
 
 } // namespace muster::model

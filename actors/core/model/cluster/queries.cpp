@@ -10,9 +10,9 @@ std::optional<pb::MembershipRecord> membership(const state_reader& state) {
 }
 
 void cluster_domain::query(const state_reader& state, const pb::MembershipRead&,
-                           pb::Membership& answer) {
+                           pb::Membership& output) {
   if (auto record = membership(state))
-    *answer.mutable_record() = std::move(*record);
+    *output.mutable_record() = std::move(*record);
 }
 
 } // namespace muster::model

@@ -38,8 +38,9 @@ struct config_admin_domain {
 
   static result<void> check(const pb::ConfigChange& command);
   static applied apply(const apply_step& step, const pb::ConfigChange& command);
-  static void query(const state_reader& state, const pb::ConfigQuestion& what,
-                    pb::ConfigFindings& answer);
+  static void query(const state_reader& state,
+                    const pb::ConfigQuestion& request,
+                    pb::ConfigFindings& output);
 };
 
 } // namespace muster::model

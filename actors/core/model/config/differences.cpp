@@ -26,14 +26,14 @@ config_changed config_event(const state_reader& after, config_key key,
 
 void config_domain::differences(const state_reader& before,
                                 const state_reader& after,
-                                const change_sink& tell) {
+                                const change_sink& notify) {
   visit_row_differences(
       before, after, table_id::config,
       [&](std::string_view key, const auto* was, const auto* is) {
         auto change = config_event(after, take_config_key(key), !was, !is);
         // Caches on other nodes also need to know of a new type or time.
         change.content_changed = !was || !is || !same_formal(*was, *is);
-        tell(std::move(change));
+        notify(std::move(change));
       });
   std::optional<config_key> told;
   visit_row_differences(
@@ -48,7 +48,7 @@ void config_domain::differences(const state_reader& before,
             || !same_delivery(gray_table::parse(*was), gray_table::parse(*is));
         if (change.content_changed)
           told = config;
-        tell(std::move(change));
+        notify(std::move(change));
       });
 }
 

@@ -36,13 +36,13 @@ struct config_domain {
   static applied apply(const apply_step& step, const pb::HistoryTrim& command);
 
   static void query(const state_reader& state, const std::string& space,
-                    pb::ConfigNames& answer);
-  static void query(const state_reader& state, bool, pb::ConfigCounts& answer);
-  static void query(const state_reader& state, const pb::HistoryRead& what,
-                    pb::HistoryRows& answer);
+                    pb::ConfigNames& output);
+  static void query(const state_reader& state, bool, pb::ConfigCounts& output);
+  static void query(const state_reader& state, const pb::HistoryRead& request,
+                    pb::HistoryRows& output);
 
   static void differences(const state_reader& before, const state_reader& after,
-                          const change_sink& tell);
+                          const change_sink& notify);
 };
 
 } // namespace muster::model

@@ -52,8 +52,8 @@ void managed_write::publish(pb::ConfigPublish formal) {
     run(std::move(formal));
 }
 
-void managed_write::gather(const applied& one) {
-  for (const auto& told : one.events) {
+void managed_write::gather(const applied& applied) {
+  for (const auto& told : applied.events) {
     const auto& part = std::get<config_changed>(told.what);
     auto& all = change_ ? *change_ : change_.emplace();
     all.content_changed |= part.content_changed;

@@ -50,7 +50,7 @@ public:
   applied finish(bool keeps_name, const std::string& owner = {});
 
 private:
-  void gather(const applied& one);
+  void gather(const applied& applied);
 
   const apply_step& step_;
   const config_manager& by_;

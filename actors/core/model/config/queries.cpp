@@ -54,26 +54,26 @@ config_key from_wire(const pb::ConfigName& in) {
 }
 
 void config_domain::query(const state_reader& state, const std::string& space,
-                          pb::ConfigNames& answer) {
+                          pb::ConfigNames& output) {
   for (const auto& key : config_names(state, space))
-    to_wire(key, *answer.add_names());
+    to_wire(key, *output.add_names());
 }
 
 void config_domain::query(const state_reader& state, bool,
-                          pb::ConfigCounts& answer) {
+                          pb::ConfigCounts& output) {
   for (const auto& [space, count] : config_counts(state)) {
-    auto& row = *answer.add_rows();
+    auto& row = *output.add_rows();
     row.set_space(space);
     row.set_count(count);
   }
 }
 
 void config_domain::query(const state_reader& state,
-                          const pb::HistoryRead& what,
-                          pb::HistoryRows& answer) {
-  for (auto& row :
-       history(state, from_wire(what.config()), what.before(), what.limit()))
-    *answer.add_rows() = std::move(row);
+                          const pb::HistoryRead& request,
+                          pb::HistoryRows& output) {
+  for (auto& row : history(state, from_wire(request.config()), request.before(),
+                           request.limit()))
+    *output.add_rows() = std::move(row);
 }
 
 } // namespace muster::model

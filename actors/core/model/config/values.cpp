@@ -10,7 +10,7 @@ namespace muster::model {
 
 namespace {
 
-constexpr std::size_t answer_bytes_max = 32U << 20U;
+constexpr std::size_t response_bytes_max = 32U << 20U;
 
 /// Returns the log index at which an id was created.
 std::uint64_t index_of(std::uint64_t id) {
@@ -103,34 +103,34 @@ applied config_value_domain::apply(const apply_step& step,
 }
 
 void config_value_domain::query(const state_reader& state,
-                                const pb::ConfigValuesRead& what,
-                                pb::ConfigValues& answer) {
-  const auto& name = what.name();
+                                const pb::ConfigValuesRead& request,
+                                pb::ConfigValues& output) {
+  const auto& name = request.name();
   const auto first =
       key_of(config_key{name.space(), name.group(), name.data_id()});
   std::size_t bytes = 0;
   state.scan(config_table::id, first,
              [&](std::string_view row, std::string_view stored) {
                config_key key;
-               if (!is_asked(what, row, key))
+               if (!is_asked(request, row, key))
                  return false;
                auto record = config_table::parse(stored);
-               auto& out = *answer.add_rows();
+               auto& out = *output.add_rows();
                out.set_data_id(std::move(key.data_id));
                out.set_created(index_of(record.id()));
                out.set_revision(record.revision());
-               if (what.with_content())
+               if (request.with_content())
                  out.set_content(std::move(*record.mutable_content()));
-               answer.set_revision(std::max(answer.revision(), out.revision()));
+               output.set_revision(std::max(output.revision(), out.revision()));
                bytes += out.data_id().size() + out.content().size();
-               return bytes <= answer_bytes_max;
+               return bytes <= response_bytes_max;
              });
-  if (bytes > answer_bytes_max) {
-    answer.clear_rows();
-    answer.set_is_too_much(true);
-  } else if (what.is_prefix() || answer.rows().empty()) {
-    answer.set_revision(
-        std::max(answer.revision(), newest_in_history(state, what, first)));
+  if (bytes > response_bytes_max) {
+    output.clear_rows();
+    output.set_is_too_much(true);
+  } else if (request.is_prefix() || output.rows().empty()) {
+    output.set_revision(
+        std::max(output.revision(), newest_in_history(state, request, first)));
   }
 }
 

@@ -22,8 +22,9 @@ struct config_value_domain {
   static result<void> check(const pb::ConfigValueWrite& command);
   static applied apply(const apply_step& step,
                        const pb::ConfigValueWrite& command);
-  static void query(const state_reader& state, const pb::ConfigValuesRead& what,
-                    pb::ConfigValues& answer);
+  static void query(const state_reader& state,
+                    const pb::ConfigValuesRead& request,
+                    pb::ConfigValues& output);
 };
 
 } // namespace muster::model

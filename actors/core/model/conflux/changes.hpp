@@ -21,7 +21,7 @@ struct work {
   cx::Changed out = {};
 
   /// Returns an ID above all earlier ones of this kind, and at least `floor`.
-  std::uint64_t draw(std::string_view kind, std::uint64_t floor = 1);
+  std::uint64_t allocate_id(std::string_view kind, std::uint64_t floor = 1);
 };
 
 // -- configs.cpp
@@ -30,10 +30,10 @@ struct work {
 /// has no quotas.
 result<cx::Tenant> active_tenant(const work& on, const std::string& name);
 
-result<void> create(work& on, const cx::Change::Create& what);
-result<void> add_version(work& on, const cx::Change::AddVersion& what);
-result<void> act(work& on, const cx::Change::Act& what);
-result<void> configure(work& on, const cx::Change::Configure& what);
+result<void> create(work& on, const cx::Change::Create& change);
+result<void> add_version(work& on, const cx::Change::AddVersion& change);
+result<void> act(work& on, const cx::Change::Act& change);
+result<void> configure(work& on, const cx::Change::Configure& change);
 result<void> remove(work& on, std::uint64_t id);
 result<void> promote(work& on, std::uint64_t id);
 result<void> prune(work& on, std::uint64_t id);
@@ -43,14 +43,14 @@ result<void> execute(work& on, const cx::Proposal& approved);
 // -- proposals.cpp
 
 result<void> propose(work& on, const cx::Config& config, cx::Plan plan);
-result<void> decide(work& on, const cx::Change::Decide& what);
+result<void> decide(work& on, const cx::Change::Decide& change);
 /// Ends the proposals of a deleted config.
 void end_proposals(work& on, std::uint64_t config);
 std::vector<cx::Proposal> open_proposals(const state_reader& state,
                                          std::uint64_t config);
 result<void> add_webhook(work& on, cx::Webhook hook);
 result<void> remove_webhook(work& on, std::uint64_t id);
-void delivered(work& on, const cx::Change::Delivered& what);
+void delivered(work& on, const cx::Change::Delivered& change);
 
 // -- plans.cpp
 

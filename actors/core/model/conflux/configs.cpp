@@ -104,7 +104,7 @@ void erase_version(work& on, edit& it, const cx::Version& row) {
 cx::Release next_release(work& on, const cx::Name& name) {
   cx::Release out;
   *out.mutable_name() = name;
-  out.set_revision(on.draw("revision", on.index));
+  out.set_revision(on.allocate_id("revision", on.index));
   out.set_time_ms(on.time_ms);
   out.set_actor(on.actor);
   return out;
@@ -181,8 +181,8 @@ result<cx::Tenant> active_tenant(const work& on, const std::string& name) {
   return made;
 }
 
-result<void> create(work& on, const cx::Change::Create& what) {
-  const auto& given = what.config();
+result<void> create(work& on, const cx::Change::Create& change) {
+  const auto& given = change.config();
   const auto& name = given.name();
   auto tenant = active_tenant(on, name.tenant());
   MUSTER_TRY(tenant);
@@ -198,7 +198,7 @@ result<void> create(work& on, const cx::Change::Create& what) {
   edit it{std::nullopt, {}, std::move(*tenant)};
   it.tenant.set_configs(it.tenant.configs() + 1);
   auto& config = it.config;
-  config.set_id(on.draw("config"));
+  config.set_id(on.allocate_id("config"));
   *config.mutable_name() = name;
   config.set_format(given.format().empty() ? "text" : given.format());
   config.set_schema(given.schema());
@@ -207,30 +207,30 @@ result<void> create(work& on, const cx::Change::Create& what) {
   if (given.has_approval())
     *config.mutable_approval() = given.approval();
   config.set_created_ms(on.time_ms);
-  MUSTER_TRY(store_version(on, it, what.first()));
+  MUSTER_TRY(store_version(on, it, change.first()));
   config.add_rules()->set_version(1);
   release(on, config, 1, {});
   save(on, it);
   return {};
 }
 
-result<void> add_version(work& on, const cx::Change::AddVersion& what) {
-  auto it = open(on, what.config());
+result<void> add_version(work& on, const cx::Change::AddVersion& change) {
+  auto it = open(on, change.config());
   MUSTER_TRY(it);
-  MUSTER_TRY(store_version(on, *it, what.version()));
+  MUSTER_TRY(store_version(on, *it, change.version()));
   save(on, *it);
   return {};
 }
 
-result<void> act(work& on, const cx::Change::Act& what) {
-  auto it = open(on, what.config());
+result<void> act(work& on, const cx::Change::Act& change) {
+  auto it = open(on, change.config());
   MUSTER_TRY(it);
-  if (what.has_if_revision()
-      && what.if_revision() != it->config.release_revision())
+  if (change.has_if_revision()
+      && change.if_revision() != it->config.release_revision())
     return fail(errc::aborted,
                 "the rules have changed: the current revision is "
                     + to_string(it->config.release_revision()));
-  auto plan = what.plan();
+  auto plan = change.plan();
   if (plan.publish().has_fresh()) {
     auto& publish = *plan.mutable_publish();
     MUSTER_TRY(store_version(on, *it, std::move(*publish.mutable_fresh())));
@@ -256,15 +256,15 @@ result<void> execute(work& on, const cx::Proposal& approved) {
   return done;
 }
 
-result<void> configure(work& on, const cx::Change::Configure& what) {
-  auto it = open(on, what.config());
+result<void> configure(work& on, const cx::Change::Configure& change) {
+  auto it = open(on, change.config());
   MUSTER_TRY(it);
-  if (what.has_schema())
-    it->config.set_schema(what.schema());
-  if (what.has_retention())
-    *it->config.mutable_retention() = what.retention();
-  if (what.has_approval()) {
-    *it->config.mutable_approval() = what.approval();
+  if (change.has_schema())
+    it->config.set_schema(change.schema());
+  if (change.has_retention())
+    *it->config.mutable_retention() = change.retention();
+  if (change.has_approval()) {
+    *it->config.mutable_approval() = change.approval();
     MUSTER_TRY(check_webhook(on, it->config));
   }
   it->config.set_updated_ms(on.time_ms);

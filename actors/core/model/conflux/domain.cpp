@@ -15,7 +15,7 @@ namespace muster::model {
 
 namespace releases {
 
-std::uint64_t work::draw(std::string_view kind, std::uint64_t floor) {
+std::uint64_t work::allocate_id(std::string_view kind, std::uint64_t floor) {
   const auto last = state.get(singles_table, kind);
   const auto next = std::max(floor, last ? parse_count(*last) + 1 : 1);
   state.put(singles_table, kind, encode(next));

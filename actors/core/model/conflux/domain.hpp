@@ -48,8 +48,8 @@ struct releases_domain {
   static result<void> check(const pb::conflux::Change& change);
   static applied apply(const apply_step& step,
                        const pb::conflux::Change& change);
-  static void query(const state_reader& state, const pb::conflux::Read& what,
-                    pb::conflux::Found& answer);
+  static void query(const state_reader& state, const pb::conflux::Read& request,
+                    pb::conflux::Found& output);
 };
 
 } // namespace muster::model

@@ -230,25 +230,25 @@ applied release_mirror_domain::apply(const apply_step& step,
 }
 
 void release_mirror_domain::query(const state_reader& state,
-                                  const pb::conflux::MirrorsRead& what,
-                                  pb::conflux::Mirrors& answer) {
+                                  const pb::conflux::MirrorsRead& request,
+                                  pb::conflux::Mirrors& output) {
   using releases::unmirrored;
-  if (what.blocked())
-    return releases::list_blocked(state, answer);
-  const auto owed = unmirrored::read(state, {}, what.from(), page_rows_max);
-  answer.set_next(owed.next);
+  if (request.blocked())
+    return releases::list_blocked(state, output);
+  const auto owed = unmirrored::read(state, {}, request.from(), page_rows_max);
+  output.set_next(owed.next);
   std::size_t bytes = 0;
   for (const auto& [key, row] : owed.rows) {
     if (bytes >= page_bytes_max)
-      return answer.set_next(key);
+      return output.set_next(key);
     const auto home = federated::home_of(state, row.name().tenant());
     if (home && !home->takes_writes) {
       // This sorts after all keys of the tenant.
       auto next = key_codec::encode(row.name().tenant());
       ++next.back();
-      return answer.set_next(next);
+      return output.set_next(next);
     }
-    auto& mirror = *answer.add_mirrors() = releases::mirror_of(state, row);
+    auto& mirror = *output.add_mirrors() = releases::mirror_of(state, row);
     mirror.set_takes_over(home && !mirror.is_deleted());
     bytes += mirror.ByteSizeLong();
   }

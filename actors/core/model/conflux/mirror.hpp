@@ -32,8 +32,8 @@ struct release_mirror_domain {
   static applied apply(const apply_step& step,
                        const pb::conflux::Mirror& mirror);
   static void query(const state_reader& state,
-                    const pb::conflux::MirrorsRead& what,
-                    pb::conflux::Mirrors& answer);
+                    const pb::conflux::MirrorsRead& request,
+                    pb::conflux::Mirrors& output);
 };
 
 namespace releases {

@@ -60,7 +60,7 @@ void move_to(work& on, Proposal& row, Proposal::Status status,
   proposals::put(on.state, proposal_key(row.id()), row);
   for (const auto& hook : who_hears(on.state, row)) {
     cx::Delivery owed;
-    owed.set_id(on.draw("delivery"));
+    owed.set_id(on.allocate_id("delivery"));
     owed.set_webhook(hook.id());
     owed.set_event_type(event_of(row));
     *owed.mutable_proposal() = row;
@@ -125,7 +125,7 @@ result<void> propose(work& on, const cx::Config& config, cx::Plan plan) {
                 error_reason::tenant_quota);
   forget_ended(on);
   auto& row = *on.out.mutable_proposal();
-  row.set_id(on.draw("proposal"));
+  row.set_id(on.allocate_id("proposal"));
   row.set_config(config.id());
   *row.mutable_name() = config.name();
   row.set_proposer(on.actor);
@@ -145,16 +145,16 @@ result<void> propose(work& on, const cx::Config& config, cx::Plan plan) {
   return {};
 }
 
-result<void> decide(work& on, const cx::Change::Decide& what) {
-  auto row = proposals::get(on.state, proposal_key(what.proposal()));
+result<void> decide(work& on, const cx::Change::Decide& change) {
+  auto row = proposals::get(on.state, proposal_key(change.proposal()));
   if (!row)
     return fail(errc::not_found,
-                "there is no proposal " + to_string(what.proposal()));
-  MUSTER_TRY(check_decision(on, *row, what.to()));
+                "there is no proposal " + to_string(change.proposal()));
+  MUSTER_TRY(check_decision(on, *row, change.to()));
   const auto done =
-      what.to() == Proposal::EXECUTED ? execute(on, *row) : result<void>{};
+      change.to() == Proposal::EXECUTED ? execute(on, *row) : result<void>{};
   if (done)
-    move_to(on, *row, what.to(), what.comment());
+    move_to(on, *row, change.to(), change.comment());
   else
     move_to(on, *row, Proposal::FAILED, done.error().message);
   *on.out.mutable_proposal() = std::move(*row);
@@ -177,7 +177,7 @@ result<void> add_webhook(work& on, cx::Webhook hook) {
                 "a tenant has at most " + to_string(limits::webhooks_max)
                     + " webhooks",
                 error_reason::tenant_quota);
-  hook.set_id(on.draw("webhook"));
+  hook.set_id(on.allocate_id("webhook"));
   webhooks::put(on.state, encode(hook.id()), hook, std::nullopt);
   *on.out.mutable_webhook() = std::move(hook);
   return {};
@@ -194,15 +194,15 @@ result<void> remove_webhook(work& on, std::uint64_t id) {
   return {};
 }
 
-void delivered(work& on, const cx::Change::Delivered& what) {
-  const auto key = encode(what.delivery());
+void delivered(work& on, const cx::Change::Delivered& change) {
+  const auto key = encode(change.delivery());
   auto row = deliveries::get(on.state, key);
   if (!row)
     return;
-  if (what.again_at_ms() == 0)
+  if (change.again_at_ms() == 0)
     return deliveries::erase(on.state, key, *row);
   row->set_tries(row->tries() + 1);
-  row->set_due_ms(what.again_at_ms());
+  row->set_due_ms(change.again_at_ms());
   deliveries::put(on.state, key, *row);
 }
 

@@ -266,9 +266,9 @@ private:
 } // namespace releases
 
 void releases_domain::query(const state_reader& state,
-                            const pb::conflux::Read& what,
-                            pb::conflux::Found& answer) {
-  releases::inquiry(state, what, answer).run();
+                            const pb::conflux::Read& request,
+                            pb::conflux::Found& output) {
+  releases::inquiry(state, request, output).run();
 }
 
 } // namespace muster::model

@@ -45,8 +45,8 @@ result<void> check_label(const Label& label) {
 
 } // namespace
 
-result<void> check_part(std::string_view what, std::string_view text) {
-  return check_word(what, text, part_bytes_max, "_-.");
+result<void> check_part(std::string_view subject, std::string_view text) {
+  return check_word(subject, text, part_bytes_max, "_-.");
 }
 
 result<void> check_name(const pb::conflux::Name& name) {
@@ -92,20 +92,20 @@ bool same_label_name(std::string_view a, std::string_view b) {
   return ascii::equal_ignoring_case(a, b);
 }
 
-bool has_labels(const label_list& given, const label_list& wanted) {
+bool has_labels(const label_list& labels, const label_list& wanted) {
   return std::all_of(wanted.begin(), wanted.end(), [&](const Label& one) {
-    return std::any_of(given.begin(), given.end(), [&](const Label& other) {
+    return std::any_of(labels.begin(), labels.end(), [&](const Label& other) {
       return one.value() == other.value()
              && same_label_name(one.name(), other.name());
     });
   });
 }
 
-const Rule* match(const rule_list& rules, const label_list& given) {
+const Rule* match(const rule_list& rules, const label_list& labels) {
   const Rule* best = nullptr;
   for (const auto& rule : rules)
     if ((!best || rule.priority() > best->priority())
-        && has_labels(given, rule.labels()))
+        && has_labels(labels, rule.labels()))
       best = &rule;
   return best;
 }

@@ -21,8 +21,8 @@ inline constexpr int rules_max = 64;  ///< per config
 using label_list = google::protobuf::RepeatedPtrField<pb::conflux::Label>;
 using rule_list = google::protobuf::RepeatedPtrField<pb::conflux::Rule>;
 
-/// Validates a tenant or application name. `what` names it in the message.
-result<void> check_part(std::string_view what, std::string_view text);
+/// Validates a tenant or application name. `subject` names it in the message.
+result<void> check_part(std::string_view subject, std::string_view text);
 result<void> check_name(const pb::conflux::Name& name);
 /// Validates a rule's labels. A client's labels are not restricted.
 result<void> check_labels(const label_list& labels);
@@ -30,12 +30,13 @@ result<void> check_rules(const rule_list& rules);
 
 /// Ignores letter case.
 bool same_label_name(std::string_view a, std::string_view b);
-/// Whether each of `wanted` is among `given`.
-bool has_labels(const label_list& given, const label_list& wanted);
+/// Whether each of `wanted` is among `labels`.
+bool has_labels(const label_list& labels, const label_list& wanted);
 
 /// Returns the highest-priority rule whose labels the client has, and the first
 /// of them on a tie. Returns null if no rule matches.
-const pb::conflux::Rule* match(const rule_list& rules, const label_list& given);
+const pb::conflux::Rule* match(const rule_list& rules,
+                               const label_list& labels);
 /// Returns the rule without labels, or null.
 const pb::conflux::Rule* default_rule(const rule_list& rules);
 

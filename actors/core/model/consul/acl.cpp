@@ -173,18 +173,19 @@ verdict check_token_update(const evaluation& in, const std::string& accessor,
 } // namespace acl_rules
 } // namespace
 
-verdict put_acl_record(const evaluation& in, const pb::ConsulWrite::Put& what) {
-  if (auto why = acl_rules::check_record(in, what))
+verdict put_acl_record(const evaluation& in,
+                       const pb::ConsulWrite::Put& command) {
+  if (auto why = acl_rules::check_record(in, command))
     return why;
-  in.put(what.kind(), what.name(), what.body());
+  in.put(command.kind(), command.name(), command.body());
   return std::nullopt;
 }
 
 verdict erase_acl_record(const evaluation& in,
-                         const pb::ConsulWrite::Erase& what) {
+                         const pb::ConsulWrite::Erase& command) {
   using namespace acl_rules;
-  const auto& kind = what.kind();
-  const auto& name = what.name();
+  const auto& kind = command.kind();
+  const auto& name = command.name();
   if (const auto* builtin = find_builtin(kind, name))
     return violated(cause::builtin_deleted, kind, builtin->name);
   if (kind == acl_tokens && name == anonymous_accessor)
@@ -205,40 +206,42 @@ verdict erase_acl_record(const evaluation& in,
   return std::nullopt;
 }
 
-verdict put_token(const evaluation& in, const pb::ConsulWrite::TokenPut& what) {
+verdict put_token(const evaluation& in,
+                  const pb::ConsulWrite::TokenPut& command) {
   using namespace acl_rules;
-  const auto mode = what.mode();
+  const auto mode = command.mode();
   if (mode == token_put::SEED
-      && in.stored.find(acl_secrets, what.secret_digest()))
+      && in.stored.find(acl_secrets, command.secret_digest()))
     return std::nullopt;
-  const auto accessor = json_string_at(what.body(), "AccessorID");
+  const auto accessor = json_string_at(command.body(), "AccessorID");
   verdict why;
   if (mode == token_put::UPDATE)
-    why = check_token_update(in, accessor, what.body());
+    why = check_token_update(in, accessor, command.body());
   else if (mode != token_put::SEED) // which must never lock the operator out
-    why = check_new_token(in, what);
+    why = check_new_token(in, command);
   if (!why)
-    why = check_links(in, what.body());
+    why = check_links(in, command.body());
   if (why)
     return why;
   std::string link = R"({"AccessorID":)";
-  link.append(catalog::json_member(what.body(), "AccessorID")).push_back('}');
-  in.put(acl_secrets, what.secret_digest(), std::move(link));
-  in.put(acl_tokens, accessor, what.body());
+  link.append(catalog::json_member(command.body(), "AccessorID"))
+      .push_back('}');
+  in.put(acl_secrets, command.secret_digest(), std::move(link));
+  in.put(acl_tokens, accessor, command.body());
   if (mode == token_put::BOOTSTRAP || mode == token_put::SEED)
     in.put(acl_bootstrap, {}, "{}");
   return std::nullopt;
 }
 
 void erase_expired_tokens(const evaluation& in,
-                          const pb::ConsulWrite::ExpiredTokens& what) {
+                          const pb::ConsulWrite::ExpiredTokens& command) {
   using namespace acl_rules;
-  for (const auto& accessor : what.accessors())
+  for (const auto& accessor : command.accessors())
     if (const auto one = in.stored.find(acl_tokens, accessor))
       // The times are UTC in one format, so text order is chronological.
       if (const auto at =
               json_string_at(one->body(), catalog::document_field::expiration);
-          !at.empty() && at <= what.until())
+          !at.empty() && at <= command.until())
         erase_token(in, accessor);
 }
 

@@ -91,7 +91,7 @@ applied consul_domain::apply(const apply_step& step,
   row_recorder rows{step.state, catalog_domain::watched_tables};
   auto out = catalog::apply_change(
       {step.time_ms, step.partition, step.index, rows}, *change);
-  rows.tell(step, out);
+  rows.emit_events(step, out);
   return out;
 }
 

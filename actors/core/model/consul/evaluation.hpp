@@ -13,7 +13,7 @@ using cause = violation::cause;
 /// Nullopt if the write is valid.
 using verdict = std::optional<violation>;
 
-violation violated(cause what, std::string_view kind,
+violation violated(cause reason, std::string_view kind,
                    std::string_view subject = {}, std::uint64_t number = 0);
 
 /// One run of the rules: what they read, and the writes that they collect.
@@ -30,23 +30,26 @@ struct evaluation {
 };
 
 // acl.cpp
-verdict put_acl_record(const evaluation& in, const pb::ConsulWrite::Put& what);
+verdict put_acl_record(const evaluation& in,
+                       const pb::ConsulWrite::Put& command);
 verdict erase_acl_record(const evaluation& in,
-                         const pb::ConsulWrite::Erase& what);
-verdict put_token(const evaluation& in, const pb::ConsulWrite::TokenPut& what);
+                         const pb::ConsulWrite::Erase& command);
+verdict put_token(const evaluation& in,
+                  const pb::ConsulWrite::TokenPut& command);
 void erase_expired_tokens(const evaluation& in,
-                          const pb::ConsulWrite::ExpiredTokens& what);
+                          const pb::ConsulWrite::ExpiredTokens& command);
 
 // queries.cpp
-verdict put_query(const evaluation& in, const pb::ConsulWrite::Put& what);
-verdict erase_query(const evaluation& in, const pb::ConsulWrite::Erase& what);
+verdict put_query(const evaluation& in, const pb::ConsulWrite::Put& command);
+verdict erase_query(const evaluation& in,
+                    const pb::ConsulWrite::Erase& command);
 
 // mesh.cpp
 verdict edit_intentions(const evaluation& in,
-                        const pb::ConsulWrite::IntentionEdit& what);
+                        const pb::ConsulWrite::IntentionEdit& command);
 /// Sets the port and the virtual IPs in `registration`.
 verdict assign_addresses(const evaluation& in,
-                         const pb::ConsulWrite::MeshRegistration& what,
+                         const pb::ConsulWrite::MeshRegistration& command,
                          pb::Registration& registration);
 
 } // namespace muster::model::consul

@@ -102,52 +102,52 @@ std::string virtual_ip_of(const evaluation& in, const std::string& name,
 } // namespace
 
 verdict edit_intentions(const evaluation& in,
-                        const pb::ConsulWrite::IntentionEdit& what) {
+                        const pb::ConsulWrite::IntentionEdit& command) {
   constexpr auto kind = catalog::document_kind::intentions;
-  const auto was = in.stored.find(kind, what.destination());
-  const std::string_view entry = was ? was->body() : what.empty_entry();
+  const auto was = in.stored.find(kind, command.destination());
+  const std::string_view entry = was ? was->body() : command.empty_entry();
   const auto list = catalog::json_member(entry, "Sources");
   auto sources = catalog::json_parts(list);
-  const bool is_by_id = !what.removed_id().empty();
+  const bool is_by_id = !command.removed_id().empty();
   const auto removed = std::erase_if(sources, [&](std::string_view one) {
     return catalog::json_string_at(one, is_by_id ? "LegacyID" : "Name")
-           == (is_by_id ? what.removed_id() : what.removed_name());
+           == (is_by_id ? command.removed_id() : command.removed_name());
   });
   if (is_by_id && removed == 0)
     return violated(cause::outdated, kind);
-  if (!what.added().empty()) {
-    const auto name = catalog::json_string_at(what.added(), "Name");
+  if (!command.added().empty()) {
+    const auto name = catalog::json_string_at(command.added(), "Name");
     for (const auto one : sources)
       if (catalog::json_string_at(one, "Name") == name)
         return violated(cause::duplicate_source, kind, name, sources.size());
-    sources.emplace_back(what.added());
+    sources.emplace_back(command.added());
   }
   if (sources.empty()) {
-    in.erase(kind, what.destination());
+    in.erase(kind, command.destination());
     return std::nullopt;
   }
   if (list.empty()) // only a damaged entry has no list
     return violated(cause::outdated, kind);
   auto body = mesh_rules::with_sources(entry, list, sources);
   // An entry that an older version stored can always be made smaller.
-  if (body.size() > what.bytes_max() && body.size() > entry.size())
+  if (body.size() > command.bytes_max() && body.size() > entry.size())
     return violated(cause::too_large, kind, {}, body.size());
-  in.put(kind, what.destination(), std::move(body));
+  in.put(kind, command.destination(), std::move(body));
   return std::nullopt;
 }
 
 verdict assign_addresses(const evaluation& in,
-                         const pb::ConsulWrite::MeshRegistration& what,
+                         const pb::ConsulWrite::MeshRegistration& command,
                          pb::Registration& registration) {
-  if (what.has_port() && !registration.services().empty())
-    if (auto why = mesh_rules::assign_port(in, what.port(), registration))
+  if (command.has_port() && !registration.services().empty())
+    if (auto why = mesh_rules::assign_port(in, command.port(), registration))
       return why;
-  auto next = what.first_virtual_ip();
+  auto next = command.first_virtual_ip();
   std::map<std::string, std::string> addresses;
   const auto count =
-      std::min(what.mesh_names_size(), registration.services_size());
+      std::min(command.mesh_names_size(), registration.services_size());
   for (int at = 0; at < count; ++at) {
-    const auto& name = what.mesh_names(at);
+    const auto& name = command.mesh_names(at);
     if (name.empty())
       continue;
     if (!addresses.contains(name))

@@ -42,26 +42,28 @@ bool is_name_taken(const evaluation& in, const std::string& name,
 } // namespace query_rules
 } // namespace
 
-verdict put_query(const evaluation& in, const pb::ConsulWrite::Put& what) {
-  const auto was = in.stored.find(query_rules::kind, what.name());
-  if (what.is_update() && !query_rules::is_as_authorized(was, what))
+verdict put_query(const evaluation& in, const pb::ConsulWrite::Put& command) {
+  const auto was = in.stored.find(query_rules::kind, command.name());
+  if (command.is_update() && !query_rules::is_as_authorized(was, command))
     return violated(cause::outdated, query_rules::kind);
-  if (const auto name = query_rules::name_of(what.body());
+  if (const auto name = query_rules::name_of(command.body());
       name && (!was || name != query_rules::name_of(was->body()))
-      && query_rules::is_name_taken(in, *name, what.name()))
+      && query_rules::is_name_taken(in, *name, command.name()))
     return violated(cause::name_taken, query_rules::kind, *name);
-  const auto session = catalog::json_string_at(what.body(), "Session");
+  const auto session = catalog::json_string_at(command.body(), "Session");
   if (!session.empty() && !in.stored.has_session(session))
     return violated(cause::missing_session, query_rules::kind, session);
-  in.put(query_rules::kind, what.name(), what.body()).set_session(session);
+  in.put(query_rules::kind, command.name(), command.body())
+      .set_session(session);
   return std::nullopt;
 }
 
-verdict erase_query(const evaluation& in, const pb::ConsulWrite::Erase& what) {
+verdict erase_query(const evaluation& in,
+                    const pb::ConsulWrite::Erase& command) {
   if (!query_rules::is_as_authorized(
-          in.stored.find(query_rules::kind, what.name()), what))
+          in.stored.find(query_rules::kind, command.name()), command))
     return violated(cause::outdated, query_rules::kind);
-  in.erase(query_rules::kind, what.name());
+  in.erase(query_rules::kind, command.name());
   return std::nullopt;
 }
 

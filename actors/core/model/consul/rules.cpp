@@ -45,9 +45,9 @@ verdict evaluate_documents(const evaluation& in, const pb::ConsulWrite& write) {
 
 } // namespace
 
-violation violated(cause what, std::string_view kind, std::string_view subject,
-                   std::uint64_t number) {
-  return {what, std::string(kind), std::string(subject), number};
+violation violated(cause reason, std::string_view kind,
+                   std::string_view subject, std::uint64_t number) {
+  return {reason, std::string(kind), std::string(subject), number};
 }
 
 pb::DocumentChange::Write& evaluation::put(std::string_view kind,

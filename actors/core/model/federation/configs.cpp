@@ -259,10 +259,10 @@ std::vector<std::string> page_of_keys(const state_reader& state,
 } // namespace config_copies
 } // namespace
 
-applied mark_homes(const apply_step& step, const wire::Change::Homes& given) {
+applied mark_homes(const apply_step& step, const wire::Change::Homes& input) {
   using config_copies::marker_table;
   const std::string start(namespace_refusal_start);
-  for (const auto& home : given.homes()) {
+  for (const auto& home : input.homes()) {
     const auto key = key_codec::encode(home.space());
     if (const auto was = marker_table::get(step.state, key);
         was && was->revision() > home.revision())
@@ -347,46 +347,46 @@ applied discard_conflict(const apply_step& step, const wire::Conflict& named) {
   return step.done(0, existed);
 }
 
-void read_configs(const state_reader& state, const wire::Read::Rows& what,
-                  wire::Found& answer) {
+void read_configs(const state_reader& state, const wire::Read::Rows& query,
+                  wire::Found& output) {
   using namespace config_copies;
   const auto keys =
-      what.keys().empty()
-          ? page_of_keys(state, what, *answer.mutable_next())
-          : std::vector<std::string>(what.keys().begin(), what.keys().end());
+      query.keys().empty()
+          ? page_of_keys(state, query, *output.mutable_next())
+          : std::vector<std::string>(query.keys().begin(), query.keys().end());
   std::size_t bytes = 0;
   for (const auto& key : keys) {
     auto [config, revision] = load(state, key);
-    auto& row = *answer.add_configs();
+    auto& row = *output.add_configs();
     row.set_key(key);
     row.set_revision(revision);
-    if (what.with_bodies())
+    if (query.with_bodies())
       row.set_body(config.SerializeAsString());
     row.set_digest(digest_of(std::move(config)));
     if (auto received = received_table::get(state, key))
       *row.mutable_received() = std::move(*received);
     bytes += row.body().size();
-    if (!what.keys().empty() && bytes > page_bytes_max)
+    if (!query.keys().empty() && bytes > page_bytes_max)
       break;
   }
 }
 
-void read_conflicts(const state_reader& state, const wire::Read::Rows& what,
-                    wire::Found& answer) {
+void read_conflicts(const state_reader& state, const wire::Read::Rows& query,
+                    wire::Found& output) {
   std::size_t bytes = 0;
-  state.scan(conflict_table_id, std::max(what.from(), what.prefix()),
+  state.scan(conflict_table_id, std::max(query.from(), query.prefix()),
              [&](std::string_view key, std::string_view value) {
-               if (!key.starts_with(what.prefix()))
+               if (!key.starts_with(query.prefix()))
                  return false;
-               if (std::cmp_equal(answer.conflicts_size(), page_rows_max)
+               if (std::cmp_equal(output.conflicts_size(), page_rows_max)
                    || bytes > page_bytes_max) {
-                 answer.set_next(std::string(key));
+                 output.set_next(std::string(key));
                  return false;
                }
                bytes += value.size();
-               auto& one = *answer.add_conflicts() =
+               auto& one = *output.add_conflicts() =
                    config_copies::conflict_table::parse(value);
-               if (!what.with_bodies() && one.has_config())
+               if (!query.with_bodies() && one.has_config())
                  one.mutable_config()->Clear();
                return true;
              });

@@ -354,19 +354,19 @@ applied federation_domain::apply(const apply_step& step,
 }
 
 void federation_domain::query(const state_reader& state,
-                              const pb::federation::Read& what,
-                              pb::federation::Found& answer) {
-  if (what.has_state())
-    federated::link_rules::read_state(state, *answer.mutable_state());
-  else if (what.has_catalog())
-    federated::read_catalog(state, what.catalog(), answer);
-  else if (what.has_configs())
-    federated::read_configs(state, what.configs(), answer);
-  else if (what.has_conflicts())
-    federated::read_conflicts(state, what.conflicts(), answer);
+                              const pb::federation::Read& request,
+                              pb::federation::Found& output) {
+  if (request.has_state())
+    federated::link_rules::read_state(state, *output.mutable_state());
+  else if (request.has_catalog())
+    federated::read_catalog(state, request.catalog(), output);
+  else if (request.has_configs())
+    federated::read_configs(state, request.configs(), output);
+  else if (request.has_conflicts())
+    federated::read_conflicts(state, request.conflicts(), output);
   else if (const auto until =
-               state.get(federated::invitation_table_id, what.invitation()))
-    answer.set_invitation_expires_ms(parse_count(*until));
+               state.get(federated::invitation_table_id, request.invitation()))
+    output.set_invitation_expires_ms(parse_count(*until));
 }
 
 } // namespace muster::model

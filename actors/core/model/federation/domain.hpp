@@ -31,8 +31,9 @@ struct federation_domain {
   /// `removes_grays`, and with `aborted` if it is late or from another home.
   static applied apply(const apply_step& step,
                        const pb::federation::Change& command);
-  static void query(const state_reader& state, const pb::federation::Read& what,
-                    pb::federation::Found& answer);
+  static void query(const state_reader& state,
+                    const pb::federation::Read& request,
+                    pb::federation::Found& output);
 };
 
 } // namespace muster::model

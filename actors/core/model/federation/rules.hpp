@@ -28,20 +28,20 @@ std::size_t count_rows(const state_reader& state, table_id table);
 
 applied change_home(const apply_step& step, const wire::HomeChange& change);
 
-applied mark_homes(const apply_step& step, const wire::Change::Homes& given);
+applied mark_homes(const apply_step& step, const wire::Change::Homes& input);
 applied copy_config(const apply_step& step, const wire::ConfigCopy& copy);
 applied apply_conflict(const apply_step& step, const wire::ConfigCopy& kept);
 applied discard_conflict(const apply_step& step, const wire::Conflict& named);
-void read_configs(const state_reader& state, const wire::Read::Rows& what,
-                  wire::Found& answer);
-void read_conflicts(const state_reader& state, const wire::Read::Rows& what,
-                    wire::Found& answer);
+void read_configs(const state_reader& state, const wire::Read::Rows& query,
+                  wire::Found& output);
+void read_conflicts(const state_reader& state, const wire::Read::Rows& query,
+                    wire::Found& output);
 
 applied copy_catalog(const apply_step& step,
-                     const wire::Change::Catalog& given);
+                     const wire::Change::Catalog& input);
 applied mark_stale(const apply_step& step,
-                   const wire::Change::MarkStale& given);
-void read_catalog(const state_reader& state, const wire::Read::Rows& what,
-                  wire::Found& answer);
+                   const wire::Change::MarkStale& input);
+void read_catalog(const state_reader& state, const wire::Read::Rows& query,
+                  wire::Found& output);
 
 } // namespace muster::model::federated

@@ -32,10 +32,10 @@ bool set_stale(pb::SyncedInstance& one, bool is_stale) {
 } // namespace
 
 applied copy_catalog(const apply_step& step,
-                     const wire::Change::Catalog& given) {
+                     const wire::Change::Catalog& input) {
   using service_copies::copy_table;
-  for (auto copy : given.services()) {
-    const auto key = key_codec::encode(given.datacenter()) + copy.name();
+  for (auto copy : input.services()) {
+    const auto key = key_codec::encode(input.datacenter()) + copy.name();
     const auto was = copy_table::get(step.state, key);
     if ((was ? was->digest() : 0) == copy.digest())
       continue;
@@ -51,11 +51,11 @@ applied copy_catalog(const apply_step& step,
 }
 
 applied mark_stale(const apply_step& step,
-                   const wire::Change::MarkStale& given) {
+                   const wire::Change::MarkStale& input) {
   constexpr std::size_t instances_at_once = 2'000;
   pb::SyncChange change;
-  change.set_source(federation::source_of(given.datacenter()));
-  auto page = synced_entries(step.state, change.source(), false, given.from(),
+  change.set_source(federation::source_of(input.datacenter()));
+  auto page = synced_entries(step.state, change.source(), false, input.from(),
                              page_rows_max);
   std::size_t instances = 0;
   for (const auto& [key, entry] : page.rows) {
@@ -67,7 +67,7 @@ applied mark_stale(const apply_step& step,
     auto stored = stored_instances(step.state, change.source(), entry);
     bool has_changed = false;
     for (auto& one : *stored.mutable_instances())
-      has_changed |= service_copies::set_stale(one, given.is_stale());
+      has_changed |= service_copies::set_stale(one, input.is_stale());
     if (has_changed)
       *change.add_instances() = std::move(stored);
   }
@@ -76,41 +76,41 @@ applied mark_stale(const apply_step& step,
   return out;
 }
 
-void read_catalog(const state_reader& state, const wire::Read::Rows& what,
-                  wire::Found& answer) {
+void read_catalog(const state_reader& state, const wire::Read::Rows& query,
+                  wire::Found& output) {
   using service_copies::copy_table;
   if (const auto index = state.get(catalog_index_table_id, only_row))
-    answer.set_catalog_index(parse_count(*index));
+    output.set_catalog_index(parse_count(*index));
   std::size_t bytes = 0;
   const auto add = [&](std::string_view value) {
-    auto& copy = *answer.add_services() = copy_table::parse(value);
+    auto& copy = *output.add_services() = copy_table::parse(value);
     bytes += value.size();
-    if (!what.with_bodies())
+    if (!query.with_bodies())
       copy.clear_body();
   };
   const auto is_full = [&] {
-    return std::cmp_equal(answer.services_size(), page_rows_max)
+    return std::cmp_equal(output.services_size(), page_rows_max)
            || bytes > page_bytes_max;
   };
-  for (const auto& name : what.keys()) {
+  for (const auto& name : query.keys()) {
     if (is_full())
       return;
-    if (const auto value = state.get(catalog_table_id, what.prefix() + name))
+    if (const auto value = state.get(catalog_table_id, query.prefix() + name))
       add(*value);
     else
-      answer.add_services()->set_name(name);
+      output.add_services()->set_name(name);
   }
-  if (!what.keys().empty())
+  if (!query.keys().empty())
     return;
-  state.scan(catalog_table_id, std::max(what.from(), what.prefix()),
+  state.scan(catalog_table_id, std::max(query.from(), query.prefix()),
              [&](std::string_view key, std::string_view value) {
-               if (!key.starts_with(what.prefix()))
+               if (!key.starts_with(query.prefix()))
                  return false;
                if (is_full())
-                 answer.set_next(std::string(key));
+                 output.set_next(std::string(key));
                else
                  add(value);
-               return answer.next().empty();
+               return output.next().empty();
              });
 }
 

@@ -226,7 +226,7 @@ void put_row(const apply_step& step, const imported& one,
   row_recorder rows{step.state, told};
   row.set_revision(step.index.value);
   Table::put(rows, imports::key_of(one), row);
-  rows.tell(step, out);
+  rows.emit_events(step, out);
 }
 
 pb::UserRecord new_user(const apply_step& step, const imported& one) {
@@ -311,8 +311,8 @@ applied import_domain::apply(const apply_step& step, const std::string& bytes) {
 }
 
 void import_domain::query(const state_reader& state, const std::string& bytes,
-                          std::string& answer) {
-  answer = to_bytes(judge(state, parse(bytes)));
+                          std::string& response) {
+  response = to_bytes(judge(state, parse(bytes)));
 }
 
 } // namespace muster::model

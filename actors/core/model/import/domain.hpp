@@ -30,7 +30,7 @@ struct import_domain {
   static result<void> check(const std::string& bytes);
   static applied apply(const apply_step& step, const std::string& bytes);
   static void query(const state_reader& state, const std::string& bytes,
-                    std::string& answer);
+                    std::string& response);
 };
 
 } // namespace muster::model

@@ -55,91 +55,91 @@ std::string_view name_of(record_kind kind) {
   return row_of(kind).name;
 }
 
-std::string key_of(const record& one) {
-  const auto& right = one.permission();
-  switch (one.what_case()) {
+std::string key_of(const record& row) {
+  const auto& right = row.permission();
+  switch (row.what_case()) {
   case record::kConfig:
-    return model::key_of(one.key());
+    return model::key_of(row.key());
   case record::kGray:
-    return model::gray_key(model::key_of(one.key()), one.name());
+    return model::gray_key(model::key_of(row.key()), row.name());
   case record::kHistory:
-    return model::history_key(model::key_of(one.key()), one.history().nid());
+    return model::history_key(model::key_of(row.key()), row.history().nid());
   case record::kRole:
-    return key_codec::encode(one.role().role(), one.role().user());
+    return key_codec::encode(row.role().role(), row.role().user());
   case record::kPermission:
     return key_codec::encode(right.role(), right.resource(), right.action());
   default:
-    return key_codec::encode(one.name());
+    return key_codec::encode(row.name());
   }
 }
 
-partition_id partition_of(const record& one, std::uint64_t count) {
-  if (!belongs_to_config(one))
+partition_id partition_of(const record& row, std::uint64_t count) {
+  if (!belongs_to_config(row))
     return partition_id{0};
-  return model::config_partition(one.key().namespace_id(), one.key().group(),
+  return model::config_partition(row.key().namespace_id(), row.key().group(),
                                  count);
 }
 
-record with_public_as(record one, std::string_view spelling) {
-  const auto& resource = one.permission().resource();
+record with_public_as(record row, std::string_view spelling) {
+  const auto& resource = row.permission().resource();
   const auto colon = resource.find(':');
   if (colon == 0
       || (colon == public_namespace.size()
           && resource.starts_with(public_namespace)))
-    one.mutable_permission()->mutable_resource()->replace(0, colon, spelling);
-  return one;
+    row.mutable_permission()->mutable_resource()->replace(0, colon, spelling);
+  return row;
 }
 
-std::string name_of(const record& one) {
-  if (one.has_role())
-    return one.role().role() + " of " + one.role().user();
-  if (const auto& right = one.permission(); one.has_permission())
+std::string name_of(const record& row) {
+  if (row.has_role())
+    return row.role().role() + " of " + row.role().user();
+  if (const auto& right = row.permission(); row.has_permission())
     return right.role() + " " + right.resource() + " " + right.action();
-  if (!belongs_to_config(one))
-    return one.name();
-  const auto& key = one.key();
+  if (!belongs_to_config(row))
+    return row.name();
+  const auto& key = row.key();
   return key.namespace_id() + "/" + key.group() + "/" + key.data_id()
-         + (one.has_gray() ? " " + one.name() : "");
+         + (row.has_gray() ? " " + row.name() : "");
 }
 
-result<void> check_key(const record& one) {
+result<void> check_key(const record& row) {
   using model::account_domain;
   using model::missing;
-  const auto& key = one.key();
-  if (belongs_to_config(one)
+  const auto& key = row.key();
+  if (belongs_to_config(row)
       && (key.namespace_id().empty() || key.group().empty()
           || key.data_id().empty()))
     return missing("namespace, group or dataId");
-  if ((one.has_gray() || one.has_space()) && one.name().empty())
+  if ((row.has_gray() || row.has_space()) && row.name().empty())
     return missing("name");
-  if (one.has_space() && one.name() == public_namespace)
+  if (row.has_space() && row.name() == public_namespace)
     return fail(errc::invalid_argument,
                 "the namespace public is built in and cannot be imported");
-  if (one.has_role())
-    return account_domain::check(one.role());
-  if (one.has_permission())
-    return account_domain::check(one.permission());
-  if (one.has_user()) {
+  if (row.has_role())
+    return account_domain::check(row.role());
+  if (row.has_permission())
+    return account_domain::check(row.permission());
+  if (row.has_user()) {
     pb::UserPut put;
-    put.set_name(one.name());
-    put.set_password_hash(one.user().password_hash());
+    put.set_name(row.name());
+    put.set_password_hash(row.user().password_hash());
     return account_domain::check(put);
   }
   return {};
 }
 
-result<void> check(const record& one) {
-  if (one.what_case() == record::WHAT_NOT_SET
-      || !record::Policy_IsValid(one.policy()))
+result<void> check(const record& row) {
+  if (row.what_case() == record::WHAT_NOT_SET
+      || !record::Policy_IsValid(row.policy()))
     return fail(errc::invalid_argument, "unknown record type");
-  MUSTER_TRY(check_key(one));
-  MUSTER_TRY(model::check_texts(one));
-  if (one.has_config())
-    return check_digest(one.config());
-  if (one.has_gray())
-    return one.gray().rule_type().empty() ? model::missing("a readable rule")
-                                          : check_digest(one.gray());
-  if (one.has_history() && one.history().source_nid() == 0)
+  MUSTER_TRY(check_key(row));
+  MUSTER_TRY(model::check_texts(row));
+  if (row.has_config())
+    return check_digest(row.config());
+  if (row.has_gray())
+    return row.gray().rule_type().empty() ? model::missing("a readable rule")
+                                          : check_digest(row.gray());
+  if (row.has_history() && row.history().source_nid() == 0)
     return model::missing("nid");
   return {};
 }

@@ -135,24 +135,26 @@ applied lock_domain::apply(const apply_step& step, const LockChange& change) {
   return step.done(was->fence(), true);
 }
 
-void lock_domain::query(const state_reader& state, const pb::LocksRead& what,
-                        pb::Locks& answer) {
+void lock_domain::query(const state_reader& state, const pb::LocksRead& request,
+                        pb::Locks& output) {
   using key_codec::encode;
-  answer.set_held(count_held(state));
-  const auto limit = std::clamp(what.limit(), 1U, rows_max);
+  output.set_held(count_held(state));
+  const auto limit = std::clamp(request.limit(), 1U, rows_max);
   page<LockRecord> found;
-  if (what.has_key()) {
-    if (auto row = lock_table::get(state, encode(what.space(), what.key())))
-      *answer.add_rows() = std::move(*row);
-  } else if (what.has_from_key()) {
-    found = lock_table::read(state, encode(what.space()),
-                             encode(what.space(), what.from_key()), limit);
-  } else if (what.has_after_version()) {
+  if (request.has_key()) {
+    if (auto row =
+            lock_table::get(state, encode(request.space(), request.key())))
+      *output.add_rows() = std::move(*row);
+  } else if (request.has_from_key()) {
+    found =
+        lock_table::read(state, encode(request.space()),
+                         encode(request.space(), request.from_key()), limit);
+  } else if (request.has_after_version()) {
     found = lock_table::read_by<locks_by_version>(
-        state, {}, encode(what.after_version() + 1), limit);
+        state, {}, encode(request.after_version() + 1), limit);
   }
   for (auto& each : found.rows)
-    *answer.add_rows() = std::move(each.second);
+    *output.add_rows() = std::move(each.second);
 }
 
 } // namespace muster::model

@@ -28,8 +28,8 @@ struct lock_domain {
 
   static result<void> check(const pb::LockChange& change);
   static applied apply(const apply_step& step, const pb::LockChange& change);
-  static void query(const state_reader& state, const pb::LocksRead& what,
-                    pb::Locks& answer);
+  static void query(const state_reader& state, const pb::LocksRead& request,
+                    pb::Locks& output);
 };
 
 } // namespace muster::model

@@ -23,8 +23,8 @@ public:
   }
 
   /// Takes the rows after `last_seen_version`, in version order.
-  void hear(const pb::Locks& news, steady_time now) {
-    for (const auto& row : news.rows()) {
+  void observe(const pb::Locks& updates, steady_time now) {
+    for (const auto& row : updates.rows()) {
       last_seen_version_ = row.version();
       const auto left =
           row.is_expired() ? kept_for : milliseconds{row.ttl_ms()};
@@ -32,7 +32,7 @@ public:
     }
   }
 
-  /// Forgets all timers. The rows have to be passed to `hear` again.
+  /// Forgets all timers. The rows have to be passed to `observe` again.
   void restart() {
     last_seen_version_ = 0;
     timers_.clear();
@@ -70,7 +70,7 @@ public:
 
   void swept() { sweep_.Clear(); }
 
-  /// Nothing becomes due until `hear` gets new rows.
+  /// Nothing becomes due until `observe` gets new rows.
   bool is_idle() const { return timers_.empty() && size() == 0; }
 
 private:

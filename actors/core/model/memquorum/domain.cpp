@@ -268,24 +268,25 @@ applied memory_domain::apply(const apply_step& step, const Change& change) {
   return step.refuse(errc::unimplemented, "unknown shard operation");
 }
 
-void memory_domain::query(const state_reader& state, const Read& what,
-                          Found& answer) {
-  if (what.has_value()) {
-    const auto key = memory::value_row(what.value().user(), what.value().key());
+void memory_domain::query(const state_reader& state, const Read& request,
+                          Found& output) {
+  if (request.has_value()) {
+    const auto key =
+        memory::value_row(request.value().user(), request.value().key());
     if (auto value = state.get(values, key))
-      answer.set_value(std::move(*value));
-  } else if (what.has_keys()) {
-    read_keys(state, what.keys(), answer);
-  } else if (what.has_entries()) {
-    read_entries(state, what.entries(), answer);
-  } else if (what.has_group()) {
-    const auto key = encode(what.group().topic(), what.group().group());
+      output.set_value(std::move(*value));
+  } else if (request.has_keys()) {
+    read_keys(state, request.keys(), output);
+  } else if (request.has_entries()) {
+    read_entries(state, request.entries(), output);
+  } else if (request.has_group()) {
+    const auto key = encode(request.group().topic(), request.group().group());
     if (auto group = group_table::get(state, key))
-      *answer.mutable_group() = std::move(*group);
-  } else if (what.has_positions_of()) {
-    scan_prefix(state, position_table::id, encode(what.positions_of()),
-                [&answer](std::string_view /*key*/, std::string_view row) {
-                  *answer.add_positions() = position_table::parse(row);
+      *output.mutable_group() = std::move(*group);
+  } else if (request.has_positions_of()) {
+    scan_prefix(state, position_table::id, encode(request.positions_of()),
+                [&output](std::string_view /*key*/, std::string_view row) {
+                  *output.add_positions() = position_table::parse(row);
                   return true;
                 });
   }

@@ -39,8 +39,8 @@ struct memory_domain {
   static result<void> check(const pb::memory::Change& change);
   static applied apply(const apply_step& step,
                        const pb::memory::Change& change);
-  static void query(const state_reader& state, const pb::memory::Read& what,
-                    pb::memory::Found& answer);
+  static void query(const state_reader& state, const pb::memory::Read& request,
+                    pb::memory::Found& output);
 
   static bool is_lease_free(const pb::memory::Group& group,
                             std::uint64_t now_ms) {

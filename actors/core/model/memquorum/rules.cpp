@@ -45,10 +45,10 @@ owned_key split_key(std::string_view combined) noexcept {
   return {rest.substr(0, colon), key.empty() ? combined : key};
 }
 
-result<void> check_name(std::string_view what, std::string_view name,
+result<void> check_name(std::string_view subject, std::string_view name,
                         std::size_t bytes_max) {
-  const auto refuse = [what](const std::string& why) {
-    return fail(errc::invalid_argument, std::string(what) + why);
+  const auto refuse = [subject](const std::string& why) {
+    return fail(errc::invalid_argument, std::string(subject) + why);
   };
   if (name.empty())
     return refuse(" is required");

@@ -43,9 +43,9 @@ struct owned_key {
 /// `unknown` of the user `default`. The views point into `combined`.
 owned_key split_key(std::string_view combined) noexcept;
 
-/// Fails with `invalid_argument`, naming `what`, unless `name` is 1 to
+/// Fails with `invalid_argument`, naming `subject`, unless `name` is 1 to
 /// `bytes_max` bytes of UTF-8.
-result<void> check_name(std::string_view what, std::string_view name,
+result<void> check_name(std::string_view subject, std::string_view name,
                         std::size_t bytes_max = name_bytes_max);
 result<void> check_key(std::string_view user, std::string_view key);
 result<void> check_value(std::string_view value);

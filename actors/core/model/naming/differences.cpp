@@ -24,7 +24,7 @@ service_key service_of(std::string_view row) {
 
 void naming_domain::differences(const state_reader& before,
                                 const state_reader& after,
-                                const change_sink& tell) {
+                                const change_sink& notify) {
   for (const auto table :
        {table_id::service, table_id::instance, table_id::instance_override,
         synced_instances_table}) {
@@ -35,7 +35,7 @@ void naming_domain::differences(const state_reader& before,
           const auto key = service_of(row);
           if (told == key)
             return;
-          tell(service_changed{key, table == table_id::service && !is});
+          notify(service_changed{key, table == table_id::service && !is});
           told = key;
         });
   }

@@ -48,13 +48,13 @@ struct naming_domain {
   static applied apply(const apply_step& step,
                        const pb::OverrideRemove& command);
 
-  static void query(const state_reader& state, const pb::NamespacesRead& what,
-                    pb::Namespaces& answer);
+  static void query(const state_reader& state,
+                    const pb::NamespacesRead& request, pb::Namespaces& answer);
   static void query(const state_reader& state, const pb::ServicesRead& what,
                     pb::ServiceNames& answer);
 
   static void differences(const state_reader& before, const state_reader& after,
-                          const change_sink& tell);
+                          const change_sink& notify);
 };
 
 } // namespace muster::model

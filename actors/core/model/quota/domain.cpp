@@ -182,22 +182,24 @@ applied quota_domain::apply(const apply_step& step,
              : config_admin_domain::apply(step, command.part());
 }
 
-void quota_domain::query(const state_reader& state, const pb::QuotaQuery& what,
-                         pb::QuotaUsage& answer) {
-  const auto space = key_codec::encode(what.space());
+void quota_domain::query(const state_reader& state,
+                         const pb::QuotaQuery& request,
+                         pb::QuotaUsage& output) {
+  const auto space = key_codec::encode(request.space());
   if (const auto count = state.get(table_id::config_count, space))
-    answer.set_in_namespace(parse_count(*count));
+    output.set_in_namespace(parse_count(*count));
   if (auto record = namespace_table::get(state, space))
-    *answer.mutable_space() = std::move(*record);
-  if (what.data_id().empty())
+    *output.mutable_space() = std::move(*record);
+  if (request.data_id().empty())
     return;
-  const auto key = space + key_codec::encode(what.group(), what.data_id());
-  answer.set_exists(state.get(config_table::id, key).has_value());
+  const auto key =
+      space + key_codec::encode(request.group(), request.data_id());
+  output.set_exists(state.get(config_table::id, key).has_value());
   const auto row = quota::load_reservations(state);
   // A config that was created in another way must not count twice.
   for (const auto& one : row.all())
     if (!quota::config_exists(state, one.key()))
-      *answer.add_reservations() = one;
+      *output.add_reservations() = one;
 }
 
 } // namespace muster::model

@@ -61,8 +61,8 @@ struct quota_domain {
   static result<void> check(const pb::QuotaChange& command);
   static applied apply(const apply_step& step, const pb::QuotaChange& command);
   /// `config::finder` adds `in_cluster` and `in_group` from its indexes.
-  static void query(const state_reader& state, const pb::QuotaQuery& what,
-                    pb::QuotaUsage& answer);
+  static void query(const state_reader& state, const pb::QuotaQuery& request,
+                    pb::QuotaUsage& output);
 };
 
 } // namespace muster::model

@@ -36,9 +36,9 @@ applied suspension_domain::apply(const apply_step& step,
 
 void suspension_domain::query(const state_reader& state,
                               const pb::SuspensionRead& /*what*/,
-                              pb::SuspensionRecord& answer) {
+                              pb::SuspensionRecord& output) {
   if (const auto record = suspension_table::get(state, record_key))
-    answer = *record;
+    output = *record;
 }
 
 std::string

@@ -25,8 +25,9 @@ struct suspension_domain {
 
   static result<void> check(const pb::Resume& command);
   static applied apply(const apply_step& step, const pb::Resume& command);
-  static void query(const state_reader& state, const pb::SuspensionRead& what,
-                    pb::SuspensionRecord& answer);
+  static void query(const state_reader& state,
+                    const pb::SuspensionRead& request,
+                    pb::SuspensionRecord& output);
 
   /// Returns the stored form of a record that suspends all integrations.
   static std::string all_suspended(pb::SuspensionRecord::Cause cause);

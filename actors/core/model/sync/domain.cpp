@@ -240,15 +240,15 @@ applied sync_domain::apply(const apply_step& step,
   return out;
 }
 
-void sync_domain::query(const state_reader& state, const pb::SyncRead& what,
-                        pb::SyncFound& answer) {
-  if (what.source().empty())
-    return sync_rows::list_sources(state, answer);
-  auto found = synced_entries(state, what.source(), what.of_configs(),
-                              what.from(), sync_rows::page_entries_max);
+void sync_domain::query(const state_reader& state, const pb::SyncRead& request,
+                        pb::SyncFound& output) {
+  if (request.source().empty())
+    return sync_rows::list_sources(state, output);
+  auto found = synced_entries(state, request.source(), request.of_configs(),
+                              request.from(), sync_rows::page_entries_max);
   for (auto& [key, entry] : found.rows)
-    *answer.add_entries() = std::move(entry);
-  answer.set_next(std::move(found.next));
+    *output.add_entries() = std::move(entry);
+  output.set_next(std::move(found.next));
 }
 
 } // namespace muster::model

@@ -25,8 +25,8 @@ struct sync_domain {
   /// A config is refused with `already_exists` if it has another owner, and
   /// with `aborted` if a newer change has been applied.
   static applied apply(const apply_step& step, const pb::SyncChange& command);
-  static void query(const state_reader& state, const pb::SyncRead& what,
-                    pb::SyncFound& answer);
+  static void query(const state_reader& state, const pb::SyncRead& request,
+                    pb::SyncFound& output);
 };
 
 /// One page of what a source has stored.

@@ -18,21 +18,22 @@ std::unexpected<error> stopping() {
 
 } // namespace
 
-log_in_queue::log_in_queue(asker ask, const queue_limits& limits)
+login_queue::login_queue(waiter ask, const queue_limits& limits)
     : ask_(std::move(ask)), waiting_max_(limits.waiting_max) {
   for (unsigned i = 0; i < std::max(1U, limits.threads); ++i)
     threads_.emplace_back([this](const std::stop_token& stop) { work(stop); });
 }
 
-log_in_queue::log_in_queue(directory& whom, const queue_limits& limits)
-    : log_in_queue(
-        [&whom](const std::string& name, const std::string& password,
-                const std::stop_token& stop) {
-          return whom.log_in(name, password, stop);
+login_queue::login_queue(directory& users, const queue_limits& limits)
+    : login_queue(
+        [&users](const std::string& name, const std::string& password,
+                 const std::stop_token& stop) {
+          return users.log_in(name, password, stop);
         },
         limits) {}
 
-void log_in_queue::log_in(std::string name, std::string password, answer then) {
+void login_queue::log_in(std::string name, std::string password,
+                         callback then) {
   const auto entered = [&]() -> result<void> {
     const std::lock_guard lock(mutex_);
     if (is_stopped_)
@@ -51,7 +52,7 @@ void log_in_queue::log_in(std::string name, std::string password, answer then) {
   then(std::unexpected(entered.error()));
 }
 
-void log_in_queue::stop() {
+void login_queue::stop() {
   std::deque<job> left;
   std::vector<std::jthread> threads;
   {
@@ -69,7 +70,7 @@ void log_in_queue::stop() {
   // The threads are joined here.
 }
 
-void log_in_queue::work(const std::stop_token& stop) {
+void login_queue::work(const std::stop_token& stop) {
   for (;;) {
     job now;
     {

@@ -24,26 +24,26 @@ struct queue_limits {
 
 /// Runs directory logins on a few threads that it owns, so that no actor or
 /// connection blocks. It can be called on any thread.
-class log_in_queue {
+class login_queue {
 public:
   /// Must not throw.
-  using answer = std::move_only_function<void(result<identity>)>;
+  using callback = std::move_only_function<void(result<identity>)>;
   /// Lets tests replace directory::log_in().
-  using asker = std::function<result<identity>(
+  using waiter = std::function<result<identity>(
       const std::string&, const std::string&, const std::stop_token&)>;
 
-  explicit log_in_queue(asker ask, const queue_limits& limits = {});
-  /// `whom` must outlive the queue.
-  explicit log_in_queue(directory& whom, const queue_limits& limits = {});
-  log_in_queue(const log_in_queue&) = delete;
-  log_in_queue& operator=(const log_in_queue&) = delete;
-  ~log_in_queue() { stop(); }
+  explicit login_queue(waiter ask, const queue_limits& limits = {});
+  /// `users` must outlive the queue.
+  explicit login_queue(directory& users, const queue_limits& limits = {});
+  login_queue(const login_queue&) = delete;
+  login_queue& operator=(const login_queue&) = delete;
+  ~login_queue() { stop(); }
 
   /// Calls `then` once, on a queue thread, with the result of
   /// directory::log_in(). It calls `then` immediately on the caller's thread
   /// with `resource_exhausted` if the queue is full, or with `unavailable`
   /// after `stop`.
-  void log_in(std::string name, std::string password, answer then);
+  void log_in(std::string name, std::string password, callback then);
 
   /// Cancels running logins, completes all calls and joins the threads. Must
   /// not be called from a callback.
@@ -52,12 +52,12 @@ public:
 private:
   struct job {
     std::string name, password;
-    answer then;
+    callback then;
   };
 
   void work(const std::stop_token& stop);
 
-  const asker ask_;
+  const waiter ask_;
   const std::size_t waiting_max_;
 
   std::mutex mutex_;

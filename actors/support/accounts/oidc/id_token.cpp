@@ -76,7 +76,7 @@ result<void> check_audience(const json::object& claims,
   return {};
 }
 
-result<void> check_times(const json::object& claims, const pending_log_in& what,
+result<void> check_times(const json::object& claims, const pending_login& what,
                          wall_time now) {
   const auto end = time_of(claims, "exp");
   const auto made = time_of(claims, "iat");
@@ -115,7 +115,7 @@ result<void> check_signature(std::string_view token, const key_set& keys) {
 
 result<json::object> check_id_token(std::string_view token, const key_set& keys,
                                     const configuration& of,
-                                    const pending_log_in& what, wall_time now) {
+                                    const pending_login& login, wall_time now) {
   if (token.size() > token_bytes_max || std::ranges::count(token, '.') != 2)
     return refuse("is too large or is not a signed JWT (encrypted tokens are "
                   "not supported)");
@@ -127,8 +127,8 @@ result<json::object> check_id_token(std::string_view token, const key_set& keys,
   if (member_text(*claims, "iss") != of.values.issuer)
     return refuse("is from another issuer (iss)");
   MUSTER_TRY(check_audience(*claims, of.values.client_id));
-  MUSTER_TRY(check_times(*claims, what, now));
-  if (!crypto::constant_time_equal(member_text(*claims, "nonce"), what.nonce))
+  MUSTER_TRY(check_times(*claims, login, now));
+  if (!crypto::constant_time_equal(member_text(*claims, "nonce"), login.nonce))
     return refuse("is for another login (nonce)");
   return std::move(*claims);
 }

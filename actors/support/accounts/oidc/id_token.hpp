@@ -26,7 +26,7 @@ inline constexpr std::chrono::seconds clock_skew{60};
 result<boost::json::object> check_id_token(std::string_view token,
                                            const key_set& keys,
                                            const configuration& of,
-                                           const pending_log_in& what,
+                                           const pending_login& login,
                                            wall_time now);
 
 /// Finds a claim by a dot-separated path; names may contain dots themselves.

@@ -169,7 +169,7 @@ bool public_key::has_signed(std::string_view text,
       how == algorithm::es256 ? std::string_view(der) : signature;
   const auto* digest = how == algorithm::eddsa ? nullptr : EVP_sha256();
   const digest_context with{EVP_MD_CTX_new()};
-  const bool is_right =
+  const bool is_correct =
       with && !shown.empty()
       && EVP_DigestVerifyInit(with.get(), nullptr, digest, nullptr, key.get())
              == 1
@@ -177,7 +177,7 @@ bool public_key::has_signed(std::string_view text,
                           bytes_of(text), text.size())
              == 1;
   ERR_clear_error();
-  return is_right;
+  return is_correct;
 }
 
 result<key_set> key_set::read(std::string_view text) {

@@ -21,7 +21,7 @@ constexpr std::size_t drawn_chars = 43;
 constexpr std::size_t plain_bytes = time_bytes + 3 * drawn_chars;
 constexpr auto sealed_bytes = iv_bytes + plain_bytes + aes_gcm::tag_bytes;
 
-std::string to_bytes(const pending_log_in& what) {
+std::string to_bytes(const pending_login& what) {
   auto seconds =
       static_cast<std::uint64_t>(what.begun.time_since_epoch().count());
   std::string out(time_bytes, '\0');
@@ -30,7 +30,7 @@ std::string to_bytes(const pending_log_in& what) {
   return out + what.state + what.nonce + what.verifier;
 }
 
-pending_log_in from_bytes(std::string_view text) {
+pending_login from_bytes(std::string_view text) {
   std::uint64_t seconds = 0;
   for (const char c : text.substr(0, time_bytes))
     seconds = seconds << 8U | static_cast<unsigned char>(c);
@@ -47,7 +47,7 @@ pending_log_in from_bytes(std::string_view text) {
 
 } // namespace
 
-pending_log_in pending_log_in::begin(wall_time now) {
+pending_login pending_login::begin(wall_time now) {
   const auto drawn = [] {
     return encode(base64::url, accounts::random_bytes(32));
   };
@@ -57,9 +57,9 @@ pending_log_in pending_log_in::begin(wall_time now) {
           .verifier = drawn()};
 }
 
-std::string seal(const pending_log_in& what, std::string_view key,
+std::string seal(const pending_login& login, std::string_view key,
                  std::string_view provider) {
-  const auto plain = to_bytes(what);
+  const auto plain = to_bytes(login);
   MUSTER_INVARIANT(plain.size() == plain_bytes,
                    "a pending login has random values of the expected size");
   auto sealed = accounts::random_bytes(iv_bytes);
@@ -69,9 +69,9 @@ std::string seal(const pending_log_in& what, std::string_view key,
   return encode(base64::url, sealed);
 }
 
-result<pending_log_in> unseal(std::string_view text,
-                              std::span<const std::string> keys,
-                              std::string_view provider, wall_time now) {
+result<pending_login> unseal(std::string_view text,
+                             std::span<const std::string> keys,
+                             std::string_view provider, wall_time now) {
   constexpr auto sealed_chars = (sealed_bytes * 4 + 2) / 3;
   const auto sealed =
       text.size() == sealed_chars ? decode(base64::url, text) : std::nullopt;

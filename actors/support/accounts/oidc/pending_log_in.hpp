@@ -15,27 +15,27 @@ inline constexpr std::chrono::minutes log_in_time{10};
 
 /// The state of a login between the browser's two requests. Anyone who has it
 /// can complete the login, so only the browser keeps it; see seal().
-struct pending_log_in {
+struct pending_login {
   std::chrono::sys_seconds begun;
   std::string state;    ///< returned by the provider through the browser
   std::string nonce;    ///< the provider writes it into the ID token
   std::string verifier; ///< proves who started the login (RFC 7636)
 
   /// Generates 32 random bytes for each string.
-  static pending_log_in begin(wall_time now);
+  static pending_login begin(wall_time now);
 
-  bool operator==(const pending_log_in&) const = default;
+  bool operator==(const pending_login&) const = default;
 };
 
 /// Encrypts and authenticates the state with AES-256-GCM. `key` has 32 bytes.
 /// The result is valid only for `provider`.
-std::string seal(const pending_log_in& what, std::string_view key,
+std::string seal(const pending_login& login, std::string_view key,
                  std::string_view provider);
 
 /// Fails with `unauthenticated` if the text was not sealed with one of the
 /// keys, is for another provider, or has expired.
-result<pending_log_in> unseal(std::string_view text,
-                              std::span<const std::string> keys,
-                              std::string_view provider, wall_time now);
+result<pending_login> unseal(std::string_view text,
+                             std::span<const std::string> keys,
+                             std::string_view provider, wall_time now);
 
 } // namespace muster::oidc

@@ -18,20 +18,20 @@ provider::provider(configuration from, const clock& time)
     : from_(std::move(from)), time_(time) {}
 
 std::optional<result<std::string>>
-login_step::begin(const pending_log_in& what) {
+login_step::begin(const pending_login& login) {
   if (failure_)
     return std::unexpected(*failure_);
   if (!has_metadata())
     return std::nullopt;
-  return authorization_url(at_.from_, *metadata_, what);
+  return authorization_url(at_.from_, *metadata_, login);
 }
 
-std::optional<result<identity>> login_step::finish(const pending_log_in& what,
+std::optional<result<identity>> login_step::finish(const pending_login& login,
                                                    const callback& with) {
   const auto& settings = at_.from_;
   if (failure_)
     return std::unexpected(*failure_);
-  if (!crypto::constant_time_equal(with.state, what.state))
+  if (!crypto::constant_time_equal(with.state, login.state))
     return fail(errc::unauthenticated, "the callback does not belong to the "
                                        "browser's most recent login (state)");
   if (!with.error.empty() || with.code.empty())
@@ -45,13 +45,13 @@ std::optional<result<identity>> login_step::finish(const pending_log_in& what,
                 "the callback is from another provider (iss)");
   if (!token_) {
     wanted_ = wanted::token;
-    request_ = token_request(settings, *metadata_, what, with.code);
+    request_ = token_request(settings, *metadata_, login, with.code);
     return std::nullopt;
   }
   if (!has_keys())
     return std::nullopt;
   const auto claims =
-      check_id_token(*token_, *keys_, settings, what, at_.time_.wall());
+      check_id_token(*token_, *keys_, settings, login, at_.time_.wall());
   if (claims)
     return identity_of(*claims, settings);
   if (claims.error().code != errc::not_found)
@@ -100,8 +100,8 @@ bool login_step::may_refresh_keys() {
          || at_.keys_.value != keys_;
 }
 
-void login_step::get(wanted what, const http_url& from) {
-  wanted_ = what;
+void login_step::get(wanted needed, const http_url& from) {
+  wanted_ = needed;
   request_ = {.to = from, .headers = {{"Accept", "application/json"}}};
 }
 

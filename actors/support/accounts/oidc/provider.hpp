@@ -62,10 +62,10 @@ public:
   explicit login_step(provider& at) : at_(at) {}
 
   /// Where the browser goes to log in. Fails with `unavailable`.
-  std::optional<result<std::string>> begin(const pending_log_in& what);
+  std::optional<result<std::string>> begin(const pending_login& login);
 
   /// Who logged in. Fails with `unauthenticated` or `unavailable`.
-  std::optional<result<identity>> finish(const pending_log_in& what,
+  std::optional<result<identity>> finish(const pending_login& login,
                                          const callback& with);
 
   const http_request& request() const noexcept { return request_; }
@@ -79,7 +79,7 @@ private:
   bool has_metadata();
   bool has_keys();
   bool may_refresh_keys();
-  void get(wanted what, const http_url& from);
+  void get(wanted needed, const http_url& from);
   result<void> accept(const provider_response& response);
 
   provider& at_;

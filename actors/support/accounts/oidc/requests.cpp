@@ -43,28 +43,28 @@ std::string basic_credentials(const configuration& of) {
 
 std::string authorization_url(const configuration& of,
                               const provider_metadata& at,
-                              const pending_log_in& what) {
+                              const pending_login& login) {
   const auto& v = of.values;
-  const auto challenge = challenge_of(what.verifier);
+  const auto challenge = challenge_of(login.verifier);
   const auto& endpoint = at.authorization_endpoint;
   return endpoint + (endpoint.contains('?') ? '&' : '?')
          + form_of({{"response_type", "code"},
                     {"client_id", v.client_id},
                     {"redirect_uri", v.redirect_uri},
                     {"scope", v.scope},
-                    {"state", what.state},
-                    {"nonce", what.nonce},
+                    {"state", login.state},
+                    {"nonce", login.nonce},
                     {"code_challenge", challenge},
                     {"code_challenge_method", "S256"}});
 }
 
 http_request token_request(const configuration& of, const provider_metadata& at,
-                           const pending_log_in& what, std::string_view code) {
+                           const pending_login& login, std::string_view code) {
   const auto& v = of.values;
   fields form{{"grant_type", "authorization_code"},
               {"code", code},
               {"redirect_uri", v.redirect_uri},
-              {"code_verifier", what.verifier}};
+              {"code_verifier", login.verifier}};
   http_request out{
       .to = at.token_endpoint,
       .method = "POST",

@@ -28,11 +28,11 @@ struct provider_response {
 /// Builds the browser's login URL for the code flow with PKCE (S256).
 std::string authorization_url(const configuration& of,
                               const provider_metadata& at,
-                              const pending_log_in& what);
+                              const pending_login& login);
 
 /// Builds the request that exchanges the authorization code for tokens.
 http_request token_request(const configuration& of, const provider_metadata& at,
-                           const pending_log_in& what, std::string_view code);
+                           const pending_login& login, std::string_view code);
 
 /// Returns the ID token. Fails with `unauthenticated` and the reason if the
 /// provider rejected the request, or `unavailable` if the response is invalid.

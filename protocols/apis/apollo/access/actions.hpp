@@ -8,8 +8,8 @@
 /// The operations that are reported as available to a user token.
 namespace muster::apollo::actions {
 
-constexpr unsigned bit_of(right one) {
-  return 1U << static_cast<unsigned>(one);
+constexpr unsigned bit_of(right permission) {
+  return 1U << static_cast<unsigned>(permission);
 }
 
 inline constexpr unsigned none = 0;

@@ -295,16 +295,17 @@ bool is_user(const api::node& node, std::string_view name) {
 }
 
 std::vector<std::string> audit_resources(const common::route& /*row*/,
-                                         const http::request& asked) {
+                                         const http::request& request) {
   std::string out = "apollo";
-  for (const auto& [name, value] : asked.path_values)
+  for (const auto& [name, value] : request.path_values)
     if (name != "token")
       out.append("/").append(value);
   return {audit::clip(out)};
 }
 
-void record_in_audit_log(const common::context& request, const api_caller& who,
-                         std::string_view author, unsigned status) {
+void record_in_audit_log(const common::context& request,
+                         const api_caller& caller, std::string_view author,
+                         unsigned status) {
   using record = pb::AuditRecord;
   const auto& log = api_context_of(request).audit;
   const auto& asked = request.request;
@@ -315,16 +316,16 @@ void record_in_audit_log(const common::context& request, const api_caller& who,
   if (!log || only_reads || status == 403)
     return;
   std::string detail;
-  if (who.is == api_caller::kind::consumer && !author.empty())
+  if (caller.is == api_caller::kind::consumer && !author.empty())
     detail.append(" operator=").append(author);
-  if (who.is == api_caller::kind::user_token)
-    detail.append(" token=").append(who.more->standing.token().prefix());
+  if (caller.is == api_caller::kind::user_token)
+    detail.append(" token=").append(caller.more->standing.token().prefix());
   if (common::params query; query.parse(asked.query))
     for (const auto* name : {"userId", "appId", "type", "envs", "key"})
       if (const auto value = query.find(name))
         detail.append(" ").append(name).append("=").append(*value);
-  if (!who.more->subject.empty())
-    detail.append(" ").append(who.more->subject);
+  if (!caller.more->subject.empty())
+    detail.append(" ").append(caller.more->subject);
   if (!asked.change_details.empty())
     detail.append(" ").append(asked.change_details.text());
   auto needs = request.row->needs;
@@ -332,7 +333,7 @@ void record_in_audit_log(const common::context& request, const api_caller& who,
   const common::audited_request what{
       .needs = needs,
       .outcome = status < 400 ? record::DONE : record::FAILED,
-      .who = who.caller,
+      .who = caller.caller,
       .changes = common::audit_operation(asked.verb, request.row->pattern),
       .subject = (flags & row_flag::changes_accounts) != 0 ? record::ACCOUNTS
                                                            : record::CONFIG};

@@ -38,12 +38,13 @@ bool is_user(const api::node& node, std::string_view name);
 
 /// Returns the names of the request's resources for the audit log.
 std::vector<std::string> audit_resources(const common::route& row,
-                                         const http::request& asked);
+                                         const http::request& request);
 
 /// Records a write request in the audit log; the listener records rejections.
 /// `author` is empty if the request failed before the author was known.
-void record_in_audit_log(const common::context& request, const api_caller& who,
-                         std::string_view author, unsigned status);
+void record_in_audit_log(const common::context& request,
+                         const api_caller& caller, std::string_view author,
+                         unsigned status);
 
 /// A consumer's token is part of one route's path.
 inline constexpr common::secret_path paths_with_secrets[] = {

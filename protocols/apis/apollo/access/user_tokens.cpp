@@ -116,7 +116,7 @@ const std::string& owner_of(const call& in) {
 }
 
 bool is_available(const call& in, right one) {
-  return !is_system_right(one) || in.who.may(one, {});
+  return !is_system_permission(one) || in.who.may(one, {});
 }
 
 std::string name_in(call& in, std::string_view written) {

@@ -110,12 +110,12 @@ std::string_view without_suffix(std::string_view name) {
 }
 
 // Not a coroutine, because every read of a config would allocate its frame.
-awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
+awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& query,
                                      trace_context trace) {
   if (api::is_closed(node))
     return refuse_while_closed();
   const auto meta = frontend::with_timeout(node, client_read_timeout, trace);
-  return read<clients_domain>(node, meta, what, consistency::local);
+  return read<clients_domain>(node, meta, query, consistency::local);
 }
 
 std::optional<http::response> check_access_key(const common::context& c,

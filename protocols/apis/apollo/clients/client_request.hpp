@@ -38,7 +38,7 @@ parse_client_request(const common::context& c, const common::params& query,
 std::string_view without_suffix(std::string_view name);
 
 /// Reads from this node's tables.
-awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
+awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& query,
                                      trace_context trace = {});
 
 /// Returns 401 if the application has access keys and none signed the request.

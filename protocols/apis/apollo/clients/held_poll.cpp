@@ -54,9 +54,10 @@ std::string topic_of_notice(const frontend::row_change& change) {
 held_poll::held_poll(std::shared_ptr<frontend::watch_group> polls,
                      const std::string& env, std::string app,
                      std::string cluster, std::string data_center,
-                     std::vector<name> wanted)
-    : watcher(std::move(polls)), names(std::move(wanted)), app_(std::move(app)),
-      cluster_(std::move(cluster)), data_center_(std::move(data_center)) {
+                     std::vector<name> requested)
+    : watcher(std::move(polls)), names(std::move(requested)),
+      app_(std::move(app)), cluster_(std::move(cluster)),
+      data_center_(std::move(data_center)) {
   using frontend::row_selector;
   using model::apollo::home;
   watch(row_selector::whole_table(home, model::apollo::renewal_table));

@@ -22,10 +22,10 @@ public:
     std::string public_owner = {};
   };
 
-  /// `wanted` has each name once, letter case ignored.
+  /// `requested` has each name once, letter case ignored.
   held_poll(std::shared_ptr<frontend::watch_group> polls,
             const std::string& env, std::string app, std::string cluster,
-            std::string data_center, std::vector<name> wanted);
+            std::string data_center, std::vector<name> requested);
 
   std::vector<name> names;
   /// A notice concerned this poll since the tables were last read.

@@ -25,26 +25,26 @@ std::uint64_t visit_key(const client_fetch_log::visit& one) {
 
 } // namespace
 
-void client_fetch_log::add(visit one, bool had_other_release) {
-  const auto key = visit_key(one);
-  const recent_fetch now{one.release(), one.seen_ms()};
+void client_fetch_log::add(visit target, bool had_other_release) {
+  const auto key = visit_key(target);
+  const recent_fetch now{target.release(), target.seen_ms()};
   recent_.update(key, [&](std::optional<recent_fetch>& last) {
     if (!had_other_release && last && last->release == now.release
         && now.time_ms < last->time_ms + visits_domain::quiet_ms)
       return;
-    if (visits_domain::fits(one) && enqueue(key, std::move(one), false))
+    if (visits_domain::fits(target) && enqueue(key, std::move(target), false))
       last = now;
     else
       ++dropped;
   });
 }
 
-bool client_fetch_log::enqueue(std::uint64_t key, visit one, bool is_retry) {
+bool client_fetch_log::enqueue(std::uint64_t key, visit target, bool is_retry) {
   return waiting_.update(key, [&](std::optional<visit>& queued) {
     if (!queued && !places_.take())
       return false;
     if (!queued || !is_retry)
-      queued = std::move(one);
+      queued = std::move(target);
     return true;
   });
 }

@@ -23,7 +23,7 @@ public:
   /// Skips a visit with no new information. `had_other_release` means that the
   /// client sent another release's key, which it may have received from another
   /// node.
-  void add(visit one, bool had_other_release);
+  void add(visit target, bool had_other_release);
   /// Takes as many visits as fit into one command.
   batch take();
   /// Requeues visits that may not have been written.
@@ -39,7 +39,7 @@ private:
 
   /// Keeps the later of two visits with the same key. Returns false if the
   /// buffer is full.
-  bool enqueue(std::uint64_t key, visit one, bool is_retry);
+  bool enqueue(std::uint64_t key, visit target, bool is_retry);
 
   common::permits places_{waiting_max};
   /// The keys are hashes of client and namespace. One shard, so that the oldest

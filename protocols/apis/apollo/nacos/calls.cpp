@@ -83,20 +83,20 @@ partition_id partition_of(const api::node& node, const ap::Link& config) {
                                  node.facts().partitions);
 }
 
-awaitable<result<nx::Found>> read_nacos(api::node& node, nx::Read what) {
-  return read<links_domain>(node, {}, what, consistency::local);
+awaitable<result<nx::Found>> read_nacos(api::node& node, nx::Read query) {
+  return read<links_domain>(node, {}, query, consistency::local);
 }
 
 awaitable<result<nx::Changed>> change_nacos(const frontend::job_round& round,
-                                            nx::Change what) {
-  return write_links({round, model::apollo::home}, std::move(what));
+                                            nx::Change change) {
+  return write_links({round, model::apollo::home}, std::move(change));
 }
 
 awaitable<result<nx::Found>> read_versions(api::node& node,
-                                           nx::Read::Versions what) {
-  const frontend::store client(node, {}, partition_of(node, what.config()));
+                                           nx::Read::Versions query) {
+  const frontend::store client(node, {}, partition_of(node, query.config()));
   nx::Read whole;
-  *whole.mutable_versions() = std::move(what);
+  *whole.mutable_versions() = std::move(query);
   return client.read<links_domain>(whole, consistency::linearizable,
                                    parse_error);
 }

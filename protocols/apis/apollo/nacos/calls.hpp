@@ -15,14 +15,14 @@ namespace nx = muster::pb::apollo::nacos;
 partition_id partition_of(const api::node& node, const ap::Link& config);
 
 /// Reads from this node's copy of partition 0.
-awaitable<result<nx::Found>> read_nacos(api::node& node, nx::Read what);
+awaitable<result<nx::Found>> read_nacos(api::node& node, nx::Read query);
 /// The write is fenced by the round's term.
 awaitable<result<nx::Changed>> change_nacos(const frontend::job_round& round,
-                                            nx::Change what);
+                                            nx::Change change);
 
 /// The result reflects every write acknowledged by any node.
 awaitable<result<nx::Found>> read_versions(api::node& node,
-                                           nx::Read::Versions what);
+                                           nx::Read::Versions query);
 
 /// Replaces the version's content with its parsed values, or with the reason
 /// why it is invalid as a namespace called `name`.

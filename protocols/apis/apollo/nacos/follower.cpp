@@ -103,24 +103,24 @@ awaitable<bool> follower::read_links(const frontend::job_round& round) {
   co_return true;
 }
 
-awaitable<bool> follower::watch(link& one) {
+awaitable<bool> follower::watch(link& link) {
   const auto change_inbox = change_inbox_.lock();
   if (!change_inbox)
     co_return false;
-  const auto config = key_of(one.stored.row().link());
+  const auto config = key_of(link.stored.row().link());
   const auto meta = frontend::with_timeout(node_);
   const common::call_scope by{node_, meta};
   const auto done =
       co_await common::watch_configs(by, *change_inbox, std::span(&config, 1));
-  one.is_watched = done.has_value();
-  co_return one.is_watched;
+  link.is_watched = done.has_value();
+  co_return link.is_watched;
 }
 
-awaitable<bool> follower::follow(const frontend::job_round& round, link& one) {
-  const auto& row = one.stored.row();
+awaitable<bool> follower::follow(const frontend::job_round& round, link& link) {
+  const auto& row = link.stored.row();
   nx::Read::Versions what;
   *what.mutable_config() = row.link();
-  *what.mutable_after() = one.stored.followed();
+  *what.mutable_after() = link.stored.followed();
   auto found = co_await read_versions(node_, std::move(what));
   if (!found)
     co_return false;
@@ -139,12 +139,12 @@ awaitable<bool> follower::follow(const frontend::job_round& round, link& one) {
       co_return false;
     }
     const auto& now = done->link().followed();
-    if (!now.problem().empty() && now.md5() != one.stored.followed().md5())
+    if (!now.problem().empty() && now.md5() != link.stored.followed().md5())
       spdlog::warn(
           "Apollo namespace {} of {} in {} cannot follow its Nacos config and "
           "keeps its last release; GET nacos-links shows the cause",
           row.place().name(), row.place().app(), row.place().env());
-    *one.stored.mutable_followed() = now;
+    *link.stored.mutable_followed() = now;
   }
   co_return true;
 }

@@ -205,17 +205,17 @@ ap::Author call::author(std::string_view named) {
   return author_named(author_);
 }
 
-step read_step(std::uint32_t domain, std::string what, continuation then) {
-  auto out = trip(&run_read, domain, std::move(what), std::move(then));
+step read_step(std::uint32_t domain, std::string subject, continuation then) {
+  auto out = trip(&run_read, domain, std::move(subject), std::move(then));
   out.is_read = true;
   return out;
 }
 
-step change_step(std::uint32_t domain, std::string what, continuation then) {
-  return trip(&run_write, domain, std::move(what), std::move(then));
+step change_step(std::uint32_t domain, std::string subject, continuation then) {
+  return trip(&run_write, domain, std::move(subject), std::move(then));
 }
 
-awaitable<http::response> run(caller_check* check, operation& what,
+awaitable<http::response> run(caller_check* check, operation& op,
                               common::context& request, body_is body) {
   const auto* who =
       static_cast<const api_caller*>(request.admission->principal());
@@ -231,7 +231,7 @@ awaitable<http::response> run(caller_check* check, operation& what,
   }
   if (check != nullptr)
     check(in);
-  auto now = what(in);
+  auto now = op(in);
   while (!in.fault() && std::holds_alternative<step::later>(now.next)) {
     if (check == nullptr && !now.is_read && !request.admission->is_checked) {
       in.refuse(pipeline::report_unchecked(request.row->pattern));

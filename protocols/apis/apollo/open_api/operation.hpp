@@ -110,7 +110,7 @@ private:
 struct step {
   using later = std::function<awaitable<step>(call&)>;
 
-  step(http::response answer) : next(std::move(answer)) {}
+  step(http::response response) : next(std::move(response)) {}
   step(const std::unexpected<error>& why) : next(respond(why.error())) {}
   step(later then) : next(std::move(then)) {}
 
@@ -122,8 +122,8 @@ struct step {
 using operation = step(call&);
 using continuation = std::function<step(call&, const result<std::string>&)>;
 
-step read_step(std::uint32_t domain, std::string what, continuation then);
-step change_step(std::uint32_t domain, std::string what, continuation then);
+step read_step(std::uint32_t domain, std::string subject, continuation then);
+step change_step(std::uint32_t domain, std::string subject, continuation then);
 
 template <class Answer, class Then>
 continuation make_continuation(Then then) {
@@ -137,8 +137,8 @@ continuation make_continuation(Then then) {
 
 /// `then(call&, const Domain::found&)` returns the next step.
 template <class Domain, class Then>
-step ask(const typename Domain::read& what, Then then) {
-  return read_step(Domain::number, what.SerializeAsString(),
+step ask(const typename Domain::read& query, Then then) {
+  return read_step(Domain::number, query.SerializeAsString(),
                    make_continuation<typename Domain::found>(std::move(then)));
 }
 
@@ -164,16 +164,16 @@ step lookup(const typename Domain::read& query, Then then) {
 
 /// Calls `then(call&, const Domain::changed&)`, or responds with the error.
 template <class Domain, class Then>
-step propose(const typename Domain::change& what, Then then) {
+step propose(const typename Domain::change& change, Then then) {
   return change_step(
-      Domain::number, what.SerializeAsString(),
+      Domain::number, change.SerializeAsString(),
       make_continuation<typename Domain::changed>(std::move(then)));
 }
 /// This overload responds with an empty body.
 template <class Domain>
-step propose(const typename Domain::change& what) {
+step propose(const typename Domain::change& change) {
   return propose<Domain>(
-      what, [](call&, const typename Domain::changed&) { return ok(); });
+      change, [](call&, const typename Domain::changed&) { return ok(); });
 }
 
 enum class body_is : std::uint8_t { json, anything };
@@ -197,7 +197,7 @@ inline void any_caller(call& /*in*/) {}
 inline constexpr std::nullptr_t in_operation = nullptr;
 
 /// `check` is null for `in_operation`.
-awaitable<http::response> run(caller_check* check, operation& what,
+awaitable<http::response> run(caller_check* check, operation& op,
                               common::context& request, body_is body);
 
 template <operation& What, auto Needs, body_is Body>
@@ -232,10 +232,10 @@ constexpr common::route row(http::method verb, std::string_view pattern,
       .body_bytes_max = bytes_max};
 }
 
-/// Returns `one` with a `row_flag` added.
-constexpr common::route flagged(std::uint8_t flag, common::route one) {
-  one.needs.product_flags |= flag;
-  return one;
+/// Returns `target` with a `row_flag` added.
+constexpr common::route flagged(std::uint8_t flag, common::route target) {
+  target.needs.product_flags |= flag;
+  return target;
 }
 
 /// Marks every route in `rows` as an account change.

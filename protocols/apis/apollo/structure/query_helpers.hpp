@@ -23,9 +23,9 @@ inline st::Read question(const call& in, st::Read::Kind kind) {
   return out;
 }
 
-inline void set_window(st::Read& what, call::window shown) {
-  what.set_page(shown.page);
-  what.set_size(shown.size);
+inline void set_window(st::Read& query, call::window shown) {
+  query.set_page(shown.page);
+  query.set_size(shown.size);
 }
 
 /// `named` is the operator given in the body.

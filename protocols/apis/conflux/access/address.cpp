@@ -30,11 +30,11 @@ constexpr common::route rows[] = {
 } // namespace
 
 common::product
-address_product(std::shared_ptr<const address_dependencies> parts) {
+address_product(std::shared_ptr<const address_dependencies> deps) {
   return {.name = "muster",
           .context_path = "/muster",
           .routes = address_api::rows,
-          .parts = std::move(parts)};
+          .parts = std::move(deps)};
 }
 
 } // namespace muster::conflux

@@ -16,6 +16,6 @@ struct address_dependencies final : common::product_dependencies {
 /// Reports on the main port where this API listens. `musterctl login` uses it,
 /// so that it never sends a token to another program's port on the same host.
 common::product
-address_product(std::shared_ptr<const address_dependencies> parts);
+address_product(std::shared_ptr<const address_dependencies> deps);
 
 } // namespace muster::conflux

@@ -13,7 +13,7 @@
 namespace muster::conflux {
 
 /// Reads a non-negative integer, also from a string; otherwise returns nothing.
-std::optional<std::uint64_t> count_in(const json::value& given);
+std::optional<std::uint64_t> count_in(const json::value& input);
 
 pb::Name whole(std::string_view tenant);
 
@@ -31,16 +31,16 @@ struct role_grantee {
 /// Validates `{username, password?}`. It changes nothing, and its result never
 /// causes an existing user to be modified.
 awaitable<result<role_grantee>> validate_grantee(const call& by,
-                                                 json::object given);
+                                                 json::object input);
 /// Creates the user if needed, grants the role and returns the response body.
 awaitable<result<json::object>> create_user_with_role(const call& by,
-                                                      role_grantee who,
+                                                      role_grantee grantee,
                                                       std::string tenant,
                                                       std::string role);
 
-/// Returns the user's roles that start with `front`, without that prefix.
+/// Returns the user's roles that start with `prefix`, without that prefix.
 json::array roles_of(const api::node& node, std::string_view user,
-                     std::string_view front);
+                     std::string_view prefix);
 
 awaitable<result<http::response>> log_in(common::context& request);
 awaitable<result<http::response>> refresh(common::context& request);

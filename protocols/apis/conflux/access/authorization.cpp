@@ -70,21 +70,21 @@ result<void> authorize(const call& by, act wants, const pb::Name& what,
 
 } // namespace
 
-result<void> admit(const call& by, act wants, const pb::Name& what,
+result<void> admit(const call& by, act wants, const pb::Name& name,
                    const pb::Tenant* tenant) {
-  auto verdict = authorize(by, wants, what, tenant);
+  auto verdict = authorize(by, wants, name, tenant);
   if (verdict)
     by.mark_checked();
   else
-    record_in_audit_log(by, wants, what, &verdict.error());
+    record_in_audit_log(by, wants, name, &verdict.error());
   return verdict;
 }
 
 awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
-                                      pb::Change what) {
+                                      pb::Change update) {
   MUSTER_CO_TRY(by.require_checked(name_of(does)));
-  auto detail = by.shared.audit ? detail_of(what) : std::string();
-  auto done = co_await change(by.node, by.meta, std::move(what));
+  auto detail = by.shared.audit ? detail_of(update) : std::string();
+  auto done = co_await change(by.node, by.meta, std::move(update));
   if (done && done->version() != 0)
     detail += " version=" + std::to_string(done->version());
   if (done && done->has_proposal())

@@ -16,14 +16,14 @@ namespace muster::conflux {
 /// `permission_denied` for a missing permission or a suspended tenant, and with
 /// `resource_exhausted` (reason `tenant_rate_limit`) if this minute's
 /// quota is used up. Rejections are recorded in the audit log.
-result<void> admit(const call& by, act wants, const pb::Name& what,
+result<void> admit(const call& by, act wants, const pb::Name& name,
                    const pb::Tenant* tenant);
 
 /// Runs `change` for an admitted caller and records the outcome in the audit
 /// log. Use it for every change that a request makes. It changes nothing unless
 /// the caller was admitted.
 awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
-                                      pb::Change what);
+                                      pb::Change update);
 
 /// Audits an action that does not go through `change`. `failure` is null on
 /// success. `detail` must not contain content or secrets.

@@ -260,21 +260,21 @@ result<bool> is_allowed(const access::caller& who, const std::string& tenant,
 } // namespace
 
 json::array roles_of(const api::node& node, std::string_view user,
-                     std::string_view front) {
+                     std::string_view prefix) {
   const auto table_snapshot = node.account_snapshot();
   const auto found =
       table_snapshot ? table_snapshot->roles_of_users().find(user) : nullptr;
-  return found ? names_below(*found, front) : json::array{};
+  return found ? names_below(*found, prefix) : json::array{};
 }
 
 awaitable<result<role_grantee>> validate_grantee(const call& by,
-                                                 json::object given) {
+                                                 json::object input) {
   const auto table_snapshot = snapshot_for(by);
   MUSTER_CO_TRY(table_snapshot);
-  role_grantee out{string_at(given, "username")};
+  role_grantee out{string_at(input, "username")};
   if (out.name.empty())
-    out.name = string_at(given, "name");
-  const bool has_password = !given["password"].is_null();
+    out.name = string_at(input, "name");
+  const bool has_password = !input["password"].is_null();
   if ((*table_snapshot)->users().find(out.name)) {
     if (has_password)
       co_return fail(errc::already_exists,
@@ -290,7 +290,7 @@ awaitable<result<role_grantee>> validate_grantee(const call& by,
   if (!has_password)
     out.generated_password = common::authenticator::generate_password();
   auto password =
-      has_password ? string_at(given, "password") : out.generated_password;
+      has_password ? string_at(input, "password") : out.generated_password;
   auto hash = co_await by.shared.authn->hash(std::move(password));
   MUSTER_CO_TRY(hash);
   out.hash = std::move(*hash);
@@ -298,28 +298,28 @@ awaitable<result<role_grantee>> validate_grantee(const call& by,
 }
 
 awaitable<result<json::object>> create_user_with_role(const call& by,
-                                                      role_grantee who,
+                                                      role_grantee grantee,
                                                       std::string tenant,
                                                       std::string role) {
   auto full_name = role_to_give(by, tenant, role);
   MUSTER_CO_TRY(full_name);
   MUSTER_CO_TRY(check_assignments(by, tenant));
-  if (!who.hash.empty()) {
+  if (!grantee.hash.empty()) {
     Command command;
     auto& put = *command.mutable_user_put();
-    put.set_name(who.name);
+    put.set_name(grantee.name);
     put.set_mode(muster::pb::UserPut::CREATE);
-    put.set_password_hash(who.hash);
-    MUSTER_CO_TRY(
-        co_await propose(by, std::move(command), tenant, "make " + who.name));
+    put.set_password_hash(grantee.hash);
+    MUSTER_CO_TRY(co_await propose(by, std::move(command), tenant,
+                                   "make " + grantee.name));
   }
-  MUSTER_CO_TRY(co_await bind(by, tenant, who.name, std::move(*full_name)));
+  MUSTER_CO_TRY(co_await bind(by, tenant, grantee.name, std::move(*full_name)));
   json::object view;
-  view["username"] = who.name;
-  view["created"] = !who.hash.empty();
-  view["roles"] = roles_of(by.node, who.name, roles_prefix(tenant));
-  if (!who.generated_password.empty())
-    view["password"] = who.generated_password;
+  view["username"] = grantee.name;
+  view["created"] = !grantee.hash.empty();
+  view["roles"] = roles_of(by.node, grantee.name, roles_prefix(tenant));
+  if (!grantee.generated_password.empty())
+    view["password"] = grantee.generated_password;
   co_return view;
 }
 

@@ -226,8 +226,8 @@ awaitable<result<json::object>> look_up(std::shared_ptr<audit::recorder> log,
 
 } // namespace
 
-std::optional<std::uint64_t> count_in(const json::value& given) {
-  return given::whole_number<std::uint64_t>(given);
+std::optional<std::uint64_t> count_in(const json::value& input) {
+  return extract::whole_number<std::uint64_t>(input);
 }
 
 pb::Name whole(std::string_view tenant) {

@@ -488,13 +488,13 @@ std::expected<plan, fault> make_plan(std::string_view query,
   return out;
 }
 
-json::object error_of(const fault& what) {
+json::object error_of(const fault& reason) {
   json::object out;
-  out["message"] = what.message;
-  if (what.at.line != 0) {
+  out["message"] = reason.message;
+  if (reason.at.line != 0) {
     json::object at;
-    at["line"] = what.at.line;
-    at["column"] = what.at.column;
+    at["line"] = reason.at.line;
+    at["column"] = reason.at.column;
     out["locations"].emplace_array().push_back(std::move(at));
   }
   return out;
@@ -528,46 +528,47 @@ json::object response_builder::finish() {
   return out;
 }
 
-void response_builder::add_field_error(const field& asked,
+void response_builder::add_field_error(const field& selected,
                                        std::string_view code,
                                        std::string_view message) {
-  auto out = error_of({std::string(message), asked.at});
+  auto out = error_of({std::string(message), selected.at});
   out["path"] = path_;
   out["extensions"].emplace_object()["code"] = code;
   errors_.push_back(std::move(out));
 }
 
 std::optional<json::value>
-response_builder::complete(const field& asked, std::string_view wrappers,
+response_builder::complete(const field& selected, std::string_view wrappers,
                            const json::value& found) {
-  bytes_ += value_bytes + asked.key.size();
+  bytes_ += value_bytes + selected.key.size();
   if (is_full())
     return std::nullopt;
   const bool is_required = wrappers.starts_with('!');
   wrappers.remove_prefix(is_required ? 1 : 0);
   std::optional<json::value> out;
   if (found.is_null() && is_required)
-    add_field_error(asked, "INTERNAL", "a non-nullable field is null");
+    add_field_error(selected, "INTERNAL", "a non-nullable field is null");
   else if (found.is_null())
     return json::value();
   else if (!wrappers.empty())
-    out = complete_list(asked, wrappers.substr(1), found.as_array());
-  else if (find_type(asked.declared->type.name)->keyword == "type")
-    out = complete_object(asked, found);
+    out = complete_list(selected, wrappers.substr(1), found.as_array());
+  else if (find_type(selected.declared->type.name)->keyword == "type")
+    out = complete_object(selected, found);
   else
-    out = complete_leaf(asked, found);
+    out = complete_leaf(selected, found);
   if (!out && !is_required)
     out.emplace();
   return out;
 }
 
 std::optional<json::value>
-response_builder::complete_list(const field& asked, std::string_view wrappers,
+response_builder::complete_list(const field& selected,
+                                std::string_view wrappers,
                                 const json::array& found) {
   json::array out;
   for (const auto& each : found) {
     path_.push_back(out.size());
-    auto value = complete(asked, wrappers, each);
+    auto value = complete(selected, wrappers, each);
     path_.pop_back();
     if (!value || is_full())
       return std::nullopt;
@@ -577,14 +578,14 @@ response_builder::complete_list(const field& asked, std::string_view wrappers,
 }
 
 std::optional<json::value>
-response_builder::complete_object(const field& asked,
+response_builder::complete_object(const field& selected,
                                   const json::value& found) {
-  const auto& type = asked.declared->type.name;
+  const auto& type = selected.declared->type.name;
   const auto* members = &found.as_object();
   if (const auto* name = members->if_contains("name"); name && type == "__Type")
     members = &described_type(name->as_string()).as_object();
   json::object out;
-  for (const auto& each : asked.below) {
+  for (const auto& each : selected.below) {
     const auto& name = each.declared->name;
     json::value own;
     if (name == "__typename")
@@ -601,9 +602,9 @@ response_builder::complete_object(const field& asked,
   return json::value(std::move(out));
 }
 
-json::value response_builder::complete_leaf(const field& asked,
+json::value response_builder::complete_leaf(const field& selected,
                                             const json::value& found) {
-  const auto& type = *find_type(asked.declared->type.name);
+  const auto& type = *find_type(selected.declared->type.name);
   if (!found.is_string()) {
     const auto text = json::serialize(found);
     bytes_ += text.size();

@@ -45,7 +45,7 @@ std::expected<plan, fault> make_plan(std::string_view query,
                                      const json::object& variables);
 
 /// `{message, locations}`
-json::object error_of(const fault& what);
+json::object error_of(const fault& reason);
 
 /// Builds the response by selecting the requested fields from the root results.
 class response_builder {
@@ -60,16 +60,16 @@ public:
 
 private:
   /// Returns nullopt if the value is null but its type is non-null.
-  std::optional<json::value> complete(const field& asked,
+  std::optional<json::value> complete(const field& selected,
                                       std::string_view wrappers,
                                       const json::value& found);
-  std::optional<json::value> complete_list(const field& asked,
+  std::optional<json::value> complete_list(const field& selected,
                                            std::string_view wrappers,
                                            const json::array& found);
-  std::optional<json::value> complete_object(const field& asked,
+  std::optional<json::value> complete_object(const field& selected,
                                              const json::value& found);
-  json::value complete_leaf(const field& asked, const json::value& found);
-  void add_field_error(const field& asked, std::string_view code,
+  json::value complete_leaf(const field& selected, const json::value& found);
+  void add_field_error(const field& selected, std::string_view code,
                        std::string_view message);
 
   json::object data_;

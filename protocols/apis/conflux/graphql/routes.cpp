@@ -30,8 +30,8 @@ constexpr milliseconds field_timeout{5'000};
 
 awaitable<result<api_response>> fetch_content(const call& by,
                                               json::object all) {
-  auto name = given::name_parts(all);
-  auto labels = given::labels(all);
+  auto name = extract::name_parts(all);
+  auto labels = extract::labels(all);
   MUSTER_CO_TRY(name);
   MUSTER_CO_TRY(labels);
   const auto got = co_await fetch(by, std::move(*name), std::move(*labels));

@@ -62,7 +62,7 @@ result<std::vector<pb::Label>> labels_of(const v1::FetchConfigRequest& wanted,
     if (name.starts_with(prefix))
       add(name.substr(prefix.size()), value);
   });
-  return given::labels(all);
+  return extract::labels(all);
 }
 
 awaitable<result<std::string>> fetch_config(const call& by,

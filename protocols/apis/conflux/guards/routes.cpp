@@ -51,19 +51,19 @@ struct order {
 
 result<order> order_of(const json::object& all) {
   MUSTER_TRY(
-      given::check_known_fields(all, " kek_id from_kek_id cursor limit "));
+      extract::check_known_fields(all, " kek_id from_kek_id cursor limit "));
   if (all.contains("id"))
     return fail(errc::invalid_argument, "\"id\" is not supported here; select "
                                         "configs by tenant, app, env and name");
-  auto below = given::name_parts(all);
+  auto below = extract::name_parts(all);
   MUSTER_TRY(below);
   pb::Read page;
-  MUSTER_TRY(given::page(all, page));
-  const auto to = given::text(all, "kek_id");
-  const auto from = given::text(all, "from_kek_id");
+  MUSTER_TRY(extract::page(all, page));
+  const auto to = extract::text(all, "kek_id");
+  const auto from = extract::text(all, "from_kek_id");
   MUSTER_TRY(to);
   MUSTER_TRY(from);
-  auto at = mark::of(given::text(all, "cursor").value_or(""));
+  auto at = mark::of(extract::text(all, "cursor").value_or(""));
   MUSTER_TRY(at);
   return order{std::move(*below), *to, *from,
                all.contains("limit") ? page.limit() : 1'000, std::move(*at)};

@@ -191,15 +191,15 @@ result<json::value> read_json(std::string_view text) {
   }
 }
 
-void add_target(const http::request& request, json::object& given) {
+void add_target(const http::request& request, json::object& input) {
   const auto query = query_of(request);
   for (const auto& [name, value] : query.all())
-    given[name] = value;
+    input[name] = value;
   // An ID could select a different config than the path does.
   if (!request.path_value("name").empty())
-    given.erase("id");
+    input.erase("id");
   for (const auto& [name, value] : request.path_values)
-    given[name] = value;
+    input[name] = value;
 }
 
 result<json::object> request_fields_of(const http::request& request) {
@@ -231,20 +231,20 @@ http::response respond(const error& why) {
   return out;
 }
 
-awaitable<http::response> run(operation& what, common::context& request,
-                              result<json::object> given) {
-  if (!given)
-    co_return respond(given.error());
-  describe_change(request, *given);
+awaitable<http::response> run(operation& op, common::context& request,
+                              result<json::object> input) {
+  if (!input)
+    co_return respond(input.error());
+  describe_change(request, *input);
   const auto by = call_of(request);
-  const auto done = co_await what(by, std::move(*given));
+  const auto done = co_await op(by, std::move(*input));
   co_return done ? respond(done->status, done->body) : respond(done.error());
 }
 
-awaitable<http::response> run(operation& what, common::context& request) {
+awaitable<http::response> run(operation& op, common::context& request) {
   if (request.request.body.size() > common::large_input_bytes)
-    return run_with_large_body(what, request);
-  return run(what, request, request_fields_of(request.request));
+    return run_with_large_body(op, request);
+  return run(op, request, request_fields_of(request.request));
 }
 
 common::product product_of(std::string_view context_path,

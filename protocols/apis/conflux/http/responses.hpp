@@ -15,11 +15,11 @@ inline constexpr common::permission any_account{
     common::scope::accounts, common::action::read, common::resource::identity};
 /// The chain requires an authenticated caller, and rejects a success that
 /// `admit` has not allowed. The audit log records requests with `writes`.
-constexpr common::permission in_tenant(common::action what,
+constexpr common::permission in_tenant(common::action action,
                                        common::audited recorded,
                                        common::audit_subject subject) {
   return {.where = common::scope::accounts,
-          .what = what,
+          .what = action,
           .of = common::resource::identity,
           .recorded = recorded,
           .subject = subject,
@@ -45,7 +45,7 @@ call call_of(const common::context& request);
 result<json::object> request_fields_of(const http::request& request);
 /// The two steps of `request_fields_of`.
 result<json::value> read_json(std::string_view text);
-void add_target(const http::request& request, json::object& given);
+void add_target(const http::request& request, json::object& input);
 
 http::response respond(unsigned status, const json::value& body);
 /// Returns `{"error":"QuotaExceeded","message":"…"}` with the matching status.
@@ -54,9 +54,9 @@ http::response respond(unsigned status, const json::value& body);
 http::response respond(const error& why);
 
 /// Handles a route that consists of one operation.
-awaitable<http::response> run(operation& what, common::context& request);
-awaitable<http::response> run(operation& what, common::context& request,
-                              result<json::object> given);
+awaitable<http::response> run(operation& op, common::context& request);
+awaitable<http::response> run(operation& op, common::context& request,
+                              result<json::object> input);
 template <operation& What>
 awaitable<http::response> serve(common::context& request) {
   return run(What, request);

@@ -172,8 +172,8 @@ bool is_request(const json::value& body) {
   return all != nullptr
          && (all->contains("content")
              || (!all->empty()
-                 && given::check_known_fields(*all,
-                                              given::content_field_names)));
+                 && extract::check_known_fields(*all,
+                                                extract::content_field_names)));
 }
 
 body_read as_file(const http::request& request, std::string_view if_format) {

@@ -84,7 +84,7 @@ awaitable<result<pb::Found>> read_config(const call& by, pb::Read what) {
 }
 
 awaitable<result<api_response>> collect(const call& by, json::object all) {
-  MUSTER_CO_TRY(given::check_known_fields(all, ""));
+  MUSTER_CO_TRY(extract::check_known_fields(all, ""));
   MUSTER_CO_TRY(admit(by, act::admin, {}, nullptr));
   by.shared.background_jobs->collect_soon();
   api_response out{202, json::object{{"service_status", "RUNNING"}}};
@@ -110,9 +110,9 @@ awaitable<result<api_response>> status(const call& by, json::object /*all*/) {
 }
 
 awaitable<result<api_response>> preview(const call& by, json::object all) {
-  auto what = given::config_named(all);
+  auto what = extract::config_named(all);
   MUSTER_CO_TRY(what);
-  MUSTER_CO_TRY(given::page(all, *what));
+  MUSTER_CO_TRY(extract::page(all, *what));
   if (!all.contains("limit"))
     what->set_limit(verdicts_default);
   what->set_retention_at(true);
@@ -124,7 +124,7 @@ awaitable<result<api_response>> preview(const call& by, json::object all) {
 }
 
 awaitable<result<api_response>> in_nacos(const call& by, json::object all) {
-  auto what = given::config_named(all);
+  auto what = extract::config_named(all);
   MUSTER_CO_TRY(what);
   const auto found = co_await read_config(by, std::move(*what));
   MUSTER_CO_TRY(found);

@@ -21,20 +21,20 @@ using settings = pb::Change::Configure;
 /// Everything needed to create a config.
 struct whole_config {
   pb::Name name;
-  given::content first;
+  extract::content first;
   settings wanted;
 };
 
 result<whole_config> whole_config_of(const json::object& asked) {
-  MUSTER_TRY(given::check_known_fields(
-      asked, std::string(given::content_field_names)
-                 .append(given::settings_field_names)));
-  auto name = given::name_parts(asked);
+  MUSTER_TRY(extract::check_known_fields(
+      asked, std::string(extract::content_field_names)
+                 .append(extract::settings_field_names)));
+  auto name = extract::name_parts(asked);
   MUSTER_TRY(name);
-  MUSTER_TRY(given::check_name(*name));
-  auto first = given::content_of(asked);
+  MUSTER_TRY(extract::check_name(*name));
+  auto first = extract::content_of(asked);
   MUSTER_TRY(first);
-  auto wanted = given::settings(asked);
+  auto wanted = extract::settings(asked);
   MUSTER_TRY(wanted);
   return whole_config{std::move(*name), std::move(*first), std::move(*wanted)};
 }
@@ -138,7 +138,7 @@ awaitable<result<api_response>> make(const call& by, whole_config it,
 
 /// Whether the default release already equals `wanted`.
 awaitable<result<bool>> is_released(const call& by, const pb::Config& config,
-                                    const given::content& wanted) {
+                                    const extract::content& wanted) {
   const auto* rule = model::releases::default_rule(config.rules());
   // Without read permission, the result would leak information about the
   // content.
@@ -247,7 +247,7 @@ api_response done_with(unsigned status, std::string_view message) {
 awaitable<result<fetched>> fetch(const call& by, pb::Name name,
                                  std::vector<pb::Label> labels,
                                  consistency how) {
-  MUSTER_CO_TRY(given::check_name(name));
+  MUSTER_CO_TRY(extract::check_name(name));
   pb::Read what;
   *what.mutable_name() = name;
   auto& shown = *what.mutable_resolve();
@@ -303,11 +303,11 @@ awaitable<result<api_response>> put_config(const call& by, json::object asked) {
 
 awaitable<result<api_response>> list_configs(const call& by,
                                              json::object asked) {
-  const auto below = given::name_parts(asked);
+  const auto below = extract::name_parts(asked);
   MUSTER_CO_TRY(below);
   pb::Read what;
   *what.mutable_configs_below() = *below;
-  MUSTER_CO_TRY(given::page(asked, what));
+  MUSTER_CO_TRY(extract::page(asked, what));
   std::function<bool(pb::Found&)> filter_page = [&by](pb::Found& page) {
     return sift_configs(by.caller, page);
   };
@@ -334,8 +334,9 @@ awaitable<result<api_response>> get_config(const call& by, json::object asked) {
 
 awaitable<result<api_response>> update_config(const call& by,
                                               json::object asked) {
-  MUSTER_CO_TRY(given::check_change_fields(asked, given::settings_field_names));
-  auto wanted = given::settings(asked);
+  MUSTER_CO_TRY(
+      extract::check_change_fields(asked, extract::settings_field_names));
+  auto wanted = extract::settings(asked);
   MUSTER_CO_TRY(wanted);
   const auto found = co_await locate(by, asked, act::write);
   MUSTER_CO_TRY(found);
@@ -355,8 +356,8 @@ awaitable<result<api_response>> update_config(const call& by,
 
 awaitable<result<api_response>> delete_config(const call& by,
                                               json::object asked) {
-  MUSTER_CO_TRY(given::check_change_fields(asked, "validate_only"));
-  const auto is_only_checked = given::flag(asked, "validate_only");
+  MUSTER_CO_TRY(extract::check_change_fields(asked, "validate_only"));
+  const auto is_only_checked = extract::flag(asked, "validate_only");
   MUSTER_CO_TRY(is_only_checked);
   const auto found = co_await locate(by, asked, act::remove);
   if (*is_only_checked)
@@ -386,8 +387,9 @@ awaitable<result<api_response>> delete_config(const call& by,
 
 awaitable<result<api_response>> create_version(const call& by,
                                                json::object asked) {
-  MUSTER_CO_TRY(given::check_change_fields(asked, given::content_field_names));
-  auto content = given::content_of(asked);
+  MUSTER_CO_TRY(
+      extract::check_change_fields(asked, extract::content_field_names));
+  auto content = extract::content_of(asked);
   MUSTER_CO_TRY(content);
   const auto found = co_await locate(by, asked, act::write);
   MUSTER_CO_TRY(found);
@@ -420,7 +422,7 @@ awaitable<result<api_response>> list_versions(const call& by,
                                               json::object asked) {
   pb::Read what;
   what.set_versions(true);
-  MUSTER_CO_TRY(given::page(asked, what));
+  MUSTER_CO_TRY(extract::page(asked, what));
   const auto found = co_await locate(by, asked, act::read, std::move(what));
   MUSTER_CO_TRY(found);
   json::array items;
@@ -431,7 +433,7 @@ awaitable<result<api_response>> list_versions(const call& by,
 
 awaitable<result<api_response>> get_version(const call& by,
                                             json::object asked) {
-  const auto id = given::number(asked, "version_id");
+  const auto id = extract::number(asked, "version_id");
   MUSTER_CO_TRY(id);
   pb::Read what;
   what.set_version(*id);

@@ -22,30 +22,30 @@ struct way {
 };
 
 constexpr way by_rules{"rules", "releases rules description if_revision",
-                       &given::rules};
+                       &extract::rules};
 constexpr way by_rollback{
     "rollback", "version_id target_version_id mode description if_revision",
-    &given::rollback};
+    &extract::rollback};
 constexpr way by_publish{
     "publish",
     "content content_encoding encoding format description encryption "
     "validate_only version_id strategy label. make_default_after_mins "
     "if_revision",
-    &given::publish};
+    &extract::publish};
 
 awaitable<result<api_response>> change_rules(const call& by, const way& how,
                                              json::object asked) {
-  MUSTER_CO_TRY(given::check_change_fields(asked, how.words));
+  MUSTER_CO_TRY(extract::check_change_fields(asked, how.words));
   auto plan = how.read_plan(asked);
   MUSTER_CO_TRY(plan);
   const auto found = co_await locate(by, asked, act::publish);
   MUSTER_CO_TRY(found);
   const auto& config = found->configs(0);
-  if (given::has_content(asked)) {
+  if (extract::has_content(asked)) {
     if (!may(by.caller, act::write, config.name()))
       co_return std::unexpected(
           admit(by, act::write, config.name(), nullptr).error());
-    auto content = given::content_of(asked);
+    auto content = extract::content_of(asked);
     MUSTER_CO_TRY(content);
     const bool is_only_checked = content->is_only_checked;
     auto fresh =
@@ -73,11 +73,11 @@ struct wanted_proposals {
 };
 
 result<wanted_proposals> wanted_of(const json::object& asked) {
-  const auto below = given::name_parts(asked);
+  const auto below = extract::name_parts(asked);
   MUSTER_TRY(below);
-  const auto word = given::text(asked, "status");
+  const auto word = extract::text(asked, "status");
   MUSTER_TRY(word);
-  const auto config = given::number(asked, "config_id");
+  const auto config = extract::number(asked, "config_id");
   MUSTER_TRY(config);
   wanted_proposals out{below->tenant(), {}, *config};
   for (int one = 0; one < pb::Proposal::Status_ARRAYSIZE; ++one)
@@ -105,7 +105,7 @@ bool sift_proposals(const access::caller& who, const wanted_proposals& wanted,
 
 awaitable<result<pb::Proposal>>
 find_proposal(const call& by, const json::object& asked, act wants) {
-  const auto id = given::proposal_id(asked);
+  const auto id = extract::proposal_id(asked);
   MUSTER_CO_TRY(id);
   pb::Read what;
   what.set_proposal(*id);
@@ -122,9 +122,9 @@ find_proposal(const call& by, const json::object& asked, act wants) {
 
 awaitable<result<api_response>> decide(const call& by, json::object asked,
                                        status to) {
-  const auto comment = given::text(asked, "comment");
+  const auto comment = extract::text(asked, "comment");
   MUSTER_CO_TRY(comment);
-  const auto approver = given::text(asked, "approver");
+  const auto approver = extract::text(asked, "approver");
   MUSTER_CO_TRY(approver);
   const auto it = co_await find_proposal(by, asked, act::publish);
   MUSTER_CO_TRY(it);
@@ -169,12 +169,12 @@ awaitable<result<api_response>> rollback(const call& by, json::object asked) {
 }
 
 awaitable<result<api_response>> resolve(const call& by, json::object asked) {
-  if (const auto known = given::check_known_fields(asked, "labels label.");
+  if (const auto known = extract::check_known_fields(asked, "labels label.");
       !known)
     co_return fail(errc::invalid_argument,
                    known.error().message
                        + "; pass labels as label.<name>=<value>");
-  const auto labels = given::labels(asked);
+  const auto labels = extract::labels(asked);
   MUSTER_CO_TRY(labels);
   const auto found = co_await locate(by, asked, act::read);
   MUSTER_CO_TRY(found);
@@ -201,7 +201,7 @@ awaitable<result<api_response>> list_proposals(const call& by,
   MUSTER_CO_TRY(wanted);
   pb::Read what;
   what.set_proposals_of(wanted->tenant);
-  MUSTER_CO_TRY(given::page(asked, what));
+  MUSTER_CO_TRY(extract::page(asked, what));
   std::function<bool(pb::Found&)> filter_page = [&by,
                                                  &wanted](pb::Found& page) {
     return sift_proposals(by.caller, *wanted, page);

@@ -17,7 +17,7 @@
 #include "protocols/apis/conflux/guards/content.hpp"
 #include "protocols/base/text/words.hpp"
 
-namespace muster::conflux::given {
+namespace muster::conflux::extract {
 
 namespace {
 
@@ -526,4 +526,4 @@ result<pb::Change::Act> rollback(const json::object& all) {
   return in.finish(std::move(out));
 }
 
-} // namespace muster::conflux::given
+} // namespace muster::conflux::extract

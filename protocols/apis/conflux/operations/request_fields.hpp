@@ -15,7 +15,7 @@
 
 /// Converts request fields to record fields, without I/O. Numbers and booleans
 /// may be given as strings. Errors are `invalid_argument` and name the field.
-namespace muster::conflux::given {
+namespace muster::conflux::extract {
 
 using accounts::sha256_hex;
 
@@ -85,4 +85,4 @@ result<pb::Change::Act> rules(const json::object& all);
 result<pb::Change::Act> publish(const json::object& all);
 result<pb::Change::Act> rollback(const json::object& all);
 
-} // namespace muster::conflux::given
+} // namespace muster::conflux::extract

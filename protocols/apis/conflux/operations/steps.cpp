@@ -30,7 +30,7 @@ std::string actor_of(const access::caller& caller) {
 
 /// A config cannot be renamed, so a request must not appear to rename it.
 result<void> check_same_name(const json::object& asked, const pb::Name& is) {
-  const auto named = given::name_parts(asked);
+  const auto named = extract::name_parts(asked);
   MUSTER_TRY(named);
   const auto fits = [](const std::string& part, const std::string& real) {
     return part.empty() || part == real;
@@ -54,7 +54,7 @@ result<void> admit_to(const call& by, const json::object& asked, act wants,
   if (!is_there)
     return fail(errc::not_found, "there is no config " + path_text(name));
   if (!value_at(asked, "if_etag").is_null()) {
-    const auto etag = given::text(asked, "if_etag");
+    const auto etag = extract::text(asked, "if_etag");
     MUSTER_TRY(etag);
     MUSTER_TRY(model::releases_domain::check_etag(found.configs(0), *etag));
   }
@@ -78,7 +78,7 @@ result<void> check_size(std::size_t size, const api_context& shared,
 result<std::string> examine(const pb::Version& version,
                             std::string_view schema) {
   MUSTER_TRY(check_content(version.format(), version.content(), schema));
-  return given::sha256_hex(version.content());
+  return extract::sha256_hex(version.content());
 }
 
 /// Returns the key of the latest version, or "" if that is not encrypted.
@@ -101,30 +101,30 @@ const pb::Tenant* tenant_in(const pb::Found& found) {
   return found.tenants().empty() ? nullptr : &found.tenants(0);
 }
 
-awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
-                                    act wants, pb::Read what) {
-  const auto named = given::config_named(asked);
+awaitable<result<pb::Found>> locate(const call& by, const json::object& request,
+                                    act wants, pb::Read query) {
+  const auto named = extract::config_named(request);
   MUSTER_CO_TRY(named);
-  what.MergeFrom(*named);
-  auto found = co_await read(by.node, by.meta, std::move(what),
+  query.MergeFrom(*named);
+  auto found = co_await read(by.node, by.meta, std::move(query),
                              consistency::linearizable);
   if (found)
-    MUSTER_CO_TRY(admit_to(by, asked, wants, *named, *found));
+    MUSTER_CO_TRY(admit_to(by, request, wants, *named, *found));
   co_return found;
 }
 
 awaitable<result<pb::Found>>
-filtered_page(const call& by, pb::Read what,
+filtered_page(const call& by, pb::Read query,
               std::function<bool(pb::Found&)> filter_page) {
   by.mark_checked();
   for (std::size_t pages = 0;; ++pages) {
     const auto how =
         pages == 0 ? consistency::linearizable : consistency::local;
-    auto found = co_await read(by.node, by.meta, what, how);
+    auto found = co_await read(by.node, by.meta, query, how);
     if (!found || filter_page(*found) || found->next().empty()
         || pages == empty_pages_max)
       co_return found;
-    what.set_from(found->next());
+    query.set_from(found->next());
   }
 }
 
@@ -162,27 +162,27 @@ api_response page_of(std::string_view name, json::array items,
 }
 
 pb::Change change_by(const call& by, std::string_view kind,
-                     const json::object& asked) {
+                     const json::object& request) {
   pb::Change out;
   out.set_actor(actor_of(by.caller));
   if (frontend::is_upgrade_complete(by.node,
                                     model::releases_domain::etag_command_set))
-    out.set_if_etag(given::text(asked, "if_etag").value_or(""));
+    out.set_if_etag(extract::text(request, "if_etag").value_or(""));
   if (const auto& key = by.idempotency_key; !key.empty()) {
     // The hash includes the key, which is not stored, so it reveals nothing
     // about encrypted content.
-    out.set_idempotency_key(given::sha256_hex(key));
-    out.set_request_hash(given::sha256_hex(key + " " + std::string(kind) + " "
-                                           + given::fingerprint(asked)));
+    out.set_idempotency_key(extract::sha256_hex(key));
+    out.set_request_hash(extract::sha256_hex(key + " " + std::string(kind) + " "
+                                             + extract::fingerprint(request)));
   }
   return out;
 }
 
 awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
                                        const pb::Tenant* tenant,
-                                       given::content what) {
-  auto& version = what.version;
-  if (!what.if_format.empty() && what.if_format != config.format())
+                                       extract::content content) {
+  auto& version = content.version;
+  if (!content.if_format.empty() && content.if_format != config.format())
     co_return fail(errc::invalid_argument, "\"content\" is missing");
   if (version.format().empty())
     version.set_format(config.format());
@@ -205,15 +205,15 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
 
   // Default to the config's setting, so that an omitted flag never stores a
   // secret in plain text. Validation also encrypts, to test the key.
-  if (!what.is_sealed.value_or(config.is_encrypted()))
+  if (!content.is_sealed.value_or(config.is_encrypted()))
     co_return std::move(version);
-  if (what.kek.empty() && !what.is_sealed) {
+  if (content.kek.empty() && !content.is_sealed) {
     auto kek = co_await latest_kek(by, config);
     MUSTER_CO_TRY(kek);
-    what.kek = std::move(*kek);
+    content.kek = std::move(*kek);
   }
   co_return co_await seal(*by.shared.seals, config.name(), std::move(version),
-                          std::move(what.kek));
+                          std::move(content.kek));
 }
 
 api_response valid() {

@@ -17,16 +17,16 @@ namespace muster::conflux::steps {
 /// Returns null if the result has no tenant.
 const pb::Tenant* tenant_in(const pb::Found& found);
 
-/// Runs `what` on the named config, seeing all acknowledged writes, and
+/// Runs `query` on the named config, seeing all acknowledged writes, and
 /// authorizes the caller. The result contains that config.
-awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
-                                    act wants, pb::Read what = {});
+awaitable<result<pb::Found>> locate(const call& by, const json::object& request,
+                                    act wants, pb::Read query = {});
 
-/// Returns the first page, starting at `what.from`, that is not empty after
+/// Returns the first page, starting at `query.from`, that is not empty after
 /// `filter_page`, which must remove what the caller cannot list. It returns
 /// whether it kept anything.
 awaitable<result<pb::Found>>
-filtered_page(const call& by, pb::Read what,
+filtered_page(const call& by, pb::Read query,
               std::function<bool(pb::Found&)> filter_page);
 /// Returns the suspended tenants among those of a list's entries. Listing one
 /// tenant counts as a request of that tenant, and is rejected like its others.
@@ -39,13 +39,13 @@ api_response page_of(std::string_view name, json::array items,
 /// Starts a change with this caller and its idempotency key. `kind`
 /// distinguishes requests that have the same fields.
 pb::Change change_by(const call& by, std::string_view kind,
-                     const json::object& asked);
+                     const json::object& request);
 
 /// Prepares a version for storage: validates it against `config`, hashes it and
 /// encrypts it if required.
 awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
                                        const pb::Tenant* tenant,
-                                       given::content what);
+                                       extract::content content);
 /// The response to `validate_only`.
 api_response valid();
 

@@ -52,25 +52,25 @@ std::vector<std::string> notice_queue::keys() const {
   return out;
 }
 
-void notice_queue::push(const notice_ptr& what) {
-  const auto found = keys_.find(what->key);
+void notice_queue::push(const notice_ptr& change) {
+  const auto found = keys_.find(change->key);
   if (found == keys_.end())
     return;
   auto& state = found->second;
-  if (what->what == notice::kind::lagged) {
+  if (change->what == notice::kind::lagged) {
     state = {.revision = 0, .has_lost = true};
     has_lost_ = true;
     return;
   }
-  if (what->revision != 0 && what->revision <= state.revision)
+  if (change->revision != 0 && change->revision <= state.revision)
     return;
-  state.revision = std::max(state.revision, what->revision);
+  state.revision = std::max(state.revision, change->revision);
   if (waiting_.size() >= watch_limits::kept) {
     keys_.find(waiting_.front()->key)->second.has_lost = true;
     has_lost_ = true;
     waiting_.erase(waiting_.begin());
   }
-  waiting_.push_back(what);
+  waiting_.push_back(change);
 }
 
 std::vector<notice_ptr> notice_queue::take() {

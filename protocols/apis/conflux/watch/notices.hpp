@@ -59,7 +59,7 @@ public:
 
   /// Ignores other keys, and a revision that is not newer than the key's last.
   /// A full queue drops its oldest notice.
-  void push(const notice_ptr& what);
+  void push(const notice_ptr& change);
   /// Oldest first, after one `lagged` for each key that has lost notices.
   std::vector<notice_ptr> take();
 

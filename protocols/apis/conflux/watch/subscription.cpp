@@ -153,12 +153,12 @@ awaitable<std::vector<notice_ptr>> subscription::take() {
   co_return place_.take();
 }
 
-result<void> subscription::may_read_keys(const access::caller& who) {
-  if (!who.who)
+result<void> subscription::may_read_keys(const access::caller& caller) {
+  if (!caller.who)
     return fail(errc::unauthenticated, "token expired or revoked");
   for (const auto& key : place_.keys())
     if (const auto name = name_of_key(key);
-        !name || !may(who, act::read, *name))
+        !name || !may(caller, act::read, *name))
       return fail(errc::permission_denied,
                   "the permission to read " + key + " was revoked");
   return {};

@@ -42,7 +42,7 @@ public:
 
 private:
   void on_change(const frontend::row_change& change, std::size_t tag) override;
-  result<void> may_read_keys(const access::caller& who);
+  result<void> may_read_keys(const access::caller& caller);
 
   api::node& node_;
   const api_context& shared_;

@@ -84,7 +84,7 @@ result<void> take_retries(const json::value* policy, pb::Webhook& into) {
     return refused;
   for (const auto& each : policy->get_object()) {
     const auto said =
-        given::number(policy->get_object(), each.key()).value_or(0);
+        extract::number(policy->get_object(), each.key()).value_or(0);
     if (each.key() == "max_attempts" && said >= 1 && said <= 100)
       into.set_tries_max(static_cast<std::uint32_t>(said));
     else if (each.key() == "initial_delay_ms" && said >= 10
@@ -98,14 +98,14 @@ result<void> take_retries(const json::value* policy, pb::Webhook& into) {
 
 result<pb::Webhook> webhook_of(const json::object& all,
                                const api_context& shared) {
-  MUSTER_TRY(given::check_known_fields(
+  MUSTER_TRY(extract::check_known_fields(
       all, " target_url event_types secret_token retry_policy "));
   pb::Webhook out;
   for (const auto& [word, into] : {std::pair{"tenant", out.mutable_tenant()},
                                    {"name", out.mutable_name()},
                                    {"target_url", out.mutable_url()},
                                    {"secret_token", out.mutable_secret()}}) {
-    auto said = given::text(all, word);
+    auto said = extract::text(all, word);
     MUSTER_TRY(said);
     *into = std::move(*said);
   }
@@ -115,10 +115,11 @@ result<pb::Webhook> webhook_of(const json::object& all,
     return fail(errc::invalid_argument,
                 "a webhook applies to one \"tenant\" or to all tenants; it "
                 "cannot be limited further");
-  for (const auto& step : {given::check_name(tenant_named(out.tenant()), false),
-                           check_target(*shared.webhooks, out.url()),
-                           take_events(all.if_contains("event_types"), out),
-                           take_retries(all.if_contains("retry_policy"), out)})
+  for (const auto& step :
+       {extract::check_name(tenant_named(out.tenant()), false),
+        check_target(*shared.webhooks, out.url()),
+        take_events(all.if_contains("event_types"), out),
+        take_retries(all.if_contains("retry_policy"), out)})
     MUSTER_TRY(step);
   return out;
 }
@@ -161,10 +162,10 @@ awaitable<result<api_response>> list_webhooks(const call& by,
                                               json::object all) {
   pb::Read what;
   what.set_webhooks(true);
-  MUSTER_CO_TRY(given::page(all, what));
+  MUSTER_CO_TRY(extract::page(all, what));
   if (!all.contains("limit"))
     what.set_limit(1'000);
-  const auto tenant = given::text(all, "tenant");
+  const auto tenant = extract::text(all, "tenant");
   MUSTER_CO_TRY(tenant);
   if (!tenant->empty())
     MUSTER_CO_TRY(admit(by, act::admin, tenant_named(*tenant), nullptr));
@@ -176,7 +177,7 @@ awaitable<result<api_response>> list_webhooks(const call& by,
 
 awaitable<result<api_response>> remove_webhook(const call& by,
                                                json::object all) {
-  const auto id = given::number(all, "id");
+  const auto id = extract::number(all, "id");
   MUSTER_CO_TRY(id);
   pb::Read what;
   what.set_webhook(*id);
@@ -259,13 +260,13 @@ result<pb::Change> signed_decision(std::string_view body, std::uint64_t signer,
   const auto* all = said ? said->if_object() : nullptr;
   const std::string verb = approves ? "approve" : "reject";
   const auto id = proposal_text(about.id());
-  if (all == nullptr || given::text(*all, "proposal_id").value_or("") != id
-      || given::text(*all, "decision").value_or("") != verb)
+  if (all == nullptr || extract::text(*all, "proposal_id").value_or("") != id
+      || extract::text(*all, "decision").value_or("") != verb)
     return fail(errc::unauthenticated,
                 R"(the signed body must have "proposal_id": ")" + id
                     + R"(" and "decision": ")" + verb + '"');
-  const auto approver = given::text(*all, "approver");
-  const auto comment = given::text(*all, "comment");
+  const auto approver = extract::text(*all, "approver");
+  const auto comment = extract::text(*all, "comment");
   MUSTER_TRY(approver);
   MUSTER_TRY(comment);
   if (approves && !approver->empty() && *approver == about.proposer())
@@ -292,7 +293,7 @@ awaitable<result<api_response>> decide_signed(const call& by,
   auto asked = signed_decision(request.body, *signer, about, approves);
   MUSTER_CO_TRY(asked);
   asked->set_idempotency_key(by.idempotency_key);
-  asked->set_request_hash(given::sha256_hex(request.body));
+  asked->set_request_hash(extract::sha256_hex(request.body));
   // This principal is only for the audit log and has no permissions.
   auto named = std::make_shared<access::principal>();
   named->name = asked->actor();
@@ -317,7 +318,7 @@ awaitable<http::response> decide(common::context& request, bool approves) {
     co_return respond(not_signed().error());
   json::object named;
   named["id"] = asked.path_value("id");
-  const auto id = given::proposal_id(named);
+  const auto id = extract::proposal_id(named);
   if (!id)
     co_return respond(id.error());
   pb::Read what;

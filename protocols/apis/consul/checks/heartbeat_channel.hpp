@@ -50,11 +50,11 @@ public:
   }
   void close() { receiver_ = nullptr; }
 
-  void submit(request one) const {
+  void submit(request request) const {
     if (const auto to = receiver_.load())
-      (*to)(std::move(one));
+      (*to)(std::move(request));
     else
-      one.done({});
+      request.done({});
   }
 
   /// Heartbeats of this node's clients that were confirmed.

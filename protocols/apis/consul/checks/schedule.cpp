@@ -227,10 +227,10 @@ void schedule::follow(const cluster::member_list& members,
   }
 }
 
-void schedule::restart_ttl(entry& one) const {
-  one.runs_at =
-      std::max(now_, ttls_start_at_) + span_of(one.record->probe().ttl_ms());
-  one.wanted.reset();
+void schedule::restart_ttl(entry& item) const {
+  item.runs_at =
+      std::max(now_, ttls_start_at_) + span_of(item.record->probe().ttl_ms());
+  item.wanted.reset();
 }
 
 /// Visits only the hosts and checks that have changed.
@@ -344,30 +344,32 @@ void schedule::remove(const place& where) {
 }
 
 /// Uses rendezvous hashing, so only a joining or leaving node's checks move.
-void schedule::assign(entry& one) {
-  const auto weight = [&](node_id id) { return mix(one.hash ^ mix(id.value)); };
-  const auto owner = is_ttl(*one.record) && ttl_owner_.value != 0
+void schedule::assign(entry& item) {
+  const auto weight = [&](node_id id) {
+    return mix(item.hash ^ mix(id.value));
+  };
+  const auto owner = is_ttl(*item.record) && ttl_owner_.value != 0
                          ? ttl_owner_
                          : *std::ranges::max_element(live_, {}, weight);
   const bool is_mine = owner == self_;
-  if (std::exchange(one.is_mine, is_mine) == is_mine)
+  if (std::exchange(item.is_mine, is_mine) == is_mine)
     return;
-  wake(one, now_);
-  if (is_ttl(*one.record))
+  wake(item, now_);
+  if (is_ttl(*item.record))
     return;
-  one.wanted.reset();
-  if (is_alias(*one.record))
-    one.runs_at = now_;
+  item.wanted.reset();
+  if (is_alias(*item.record))
+    item.runs_at = now_;
   else if (is_mine)
-    shared_.start(one.ticket, now_, interval_of(*one.record));
+    shared_.start(item.ticket, now_, interval_of(*item.record));
   else
-    shared_.stop(one.ticket);
+    shared_.stop(item.ticket);
 }
 
-void schedule::plan_removal(entry& one) const {
-  const auto& check = *one.record;
+void schedule::plan_removal(entry& item) const {
+  const auto& check = *item.record;
   const auto& probe = check.probe();
-  one.removes_at = never;
+  item.removes_at = never;
   if (check.status() != critical || check.service_id().empty()
       || probe.deregister_after_ms() == 0)
     return;
@@ -380,69 +382,69 @@ void schedule::plan_removal(entry& one) const {
       span_of(probe.ttl_ms()) + span_of(probe.timeout_ms()) + repeat_after
       + interval_of(check)
             * std::clamp(probe.success_before_passing(), 1U, 100U);
-  one.removes_at = now_ + std::max(after - past, std::min(after, chance));
+  item.removes_at = now_ + std::max(after - past, std::min(after, chance));
 }
 
-void schedule::wake(const entry& one, steady_time at) {
-  shared_.set_timer(one.ticket, one.is_mine ? at : never);
+void schedule::wake(const entry& item, steady_time at) {
+  shared_.set_timer(item.ticket, item.is_mine ? at : never);
 }
 
-void schedule::run(entry& one) {
-  one.runs_at = never;
-  if (is_ttl(*one.record))
-    want(one,
-         expiry(muster::catalog::latest_output(*table_snapshot_, *one.record)));
+void schedule::run(entry& item) {
+  item.runs_at = never;
+  if (is_ttl(*item.record))
+    want(item, expiry(muster::catalog::latest_output(*table_snapshot_,
+                                                     *item.record)));
   else
-    want(one, mirror(*table_snapshot_, *one.record));
+    want(item, mirror(*table_snapshot_, *item.record));
 }
 
-void schedule::process_due_check(entry& one, effects& out) {
-  const auto& check = *one.record;
-  if (one.runs_at <= now_)
-    run(one);
-  if (proposes_at(one) <= now_) {
+void schedule::process_due_check(entry& item, effects& out) {
+  const auto& check = *item.record;
+  if (item.runs_at <= now_)
+    run(item);
+  if (proposes_at(item) <= now_) {
     auto& update = *out.changes.emplace_back().mutable_check_update();
     update.set_host(check.host());
     update.set_id(check.id());
-    update.set_status(one.wanted->status);
-    update.set_output(one.wanted->output);
+    update.set_status(item.wanted->status);
+    update.set_output(item.wanted->output);
     if (is_ttl(check))
       update.set_renewals(check.renewals());
-    one.repeats_at = now_ + repeat_after;
+    item.repeats_at = now_ + repeat_after;
   }
-  if (one.removes_at <= now_) {
-    one.removes_at = now_ + repeat_after;
-    if (!one.wanted || one.wanted->status == critical) {
+  if (item.removes_at <= now_) {
+    item.removes_at = now_ + repeat_after;
+    if (!item.wanted || item.wanted->status == critical) {
       auto& removal = *out.changes.emplace_back().mutable_deregistration();
       removal.set_host(check.host());
       removal.set_service_id(check.service_id());
       removal.set_if_critical(check.id());
     }
   }
-  wake(one, std::min({one.runs_at, proposes_at(one), one.removes_at}));
+  wake(item, std::min({item.runs_at, proposes_at(item), item.removes_at}));
 }
 
-void schedule::want(entry& one, finding what) {
+void schedule::want(entry& item, finding what) {
   auto& text = what.output;
-  text = to_utf8(text).substr(0, check_output_limit(one.record->probe())
+  text = to_utf8(text).substr(0, check_output_limit(item.record->probe())
                                      + preface_max);
   text.resize(utf8_prefix(text));
-  if (!one.wanted || one.wanted->status != what.status)
-    one.repeats_at = {};
-  one.wanted = std::move(what);
+  if (!item.wanted || item.wanted->status != what.status)
+    item.repeats_at = {};
+  item.wanted = std::move(what);
 }
 
-steady_time schedule::proposes_at(const entry& one) {
-  const auto& check = *one.record;
-  if (!one.wanted)
+steady_time schedule::proposes_at(const entry& item) {
+  const auto& check = *item.record;
+  if (!item.wanted)
     return never;
-  if (one.wanted->status != check.status())
-    return one.repeats_at;
-  if (one.wanted->output == check.output())
+  if (item.wanted->status != check.status())
+    return item.repeats_at;
+  if (item.wanted->output == check.output())
     return never;
   return check.output().empty() || is_ttl(check)
-             ? one.repeats_at
-             : std::max(one.repeats_at, one.output_at);
+             ? item.repeats_at
+             : std::max(item.repeats_at, item.output_at);
 }
 
 } // namespace muster::consul::checks

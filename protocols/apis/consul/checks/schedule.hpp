@@ -83,19 +83,19 @@ private:
   };
 
   void follow(const cluster::member_list& members, const leadership& led);
-  void restart_ttl(entry& one) const;
+  void restart_ttl(entry& item) const;
   void follow(muster::catalog::table_snapshot_ptr table_snapshot);
   void compare(const host* was, const host* is);
   void note(const place& where, const muster::catalog::check_ptr& record);
   entry& add(const place& where, const muster::catalog::check_ptr& record);
   void remove(const place& where);
-  void assign(entry& one);
-  void plan_removal(entry& one) const;
-  void wake(const entry& one, steady_time at);
-  void run(entry& one);
-  void process_due_check(entry& one, effects& out);
-  static void want(entry& one, finding what);
-  static steady_time proposes_at(const entry& one);
+  void assign(entry& item);
+  void plan_removal(entry& item) const;
+  void wake(const entry& item, steady_time at);
+  void run(entry& item);
+  void process_due_check(entry& item, effects& out);
+  static void want(entry& item, finding what);
+  static steady_time proposes_at(const entry& item);
 
   steady_time now_{};
   wall_time wall_{};

@@ -356,7 +356,7 @@ reply consul_zone::addresses_of(const question& what, const found_service& of,
                                 int depth) const {
   auto most = std::min(what.answers_max, answers_most);
   if (what.is_small)
-    most = std::min(most, settings_.small_answers_max);
+    most = std::min(most, settings_.small_responses_max);
   if (settings_.addresses_max != 0)
     most = std::min(most, settings_.addresses_max);
   const bool both =
@@ -386,7 +386,7 @@ reply consul_zone::servers_of(const question& what, const found_service& of,
                               const name& domain, int depth) const {
   auto most = std::min(what.answers_max, srv_answers_most);
   if (what.is_small)
-    most = std::min(most, settings_.small_answers_max);
+    most = std::min(most, settings_.small_responses_max);
   reply out{.follow_ttl = of.ttl};
   std::set<std::pair<std::string, std::uint16_t>> given;
   std::set<std::string> beside;
@@ -498,9 +498,9 @@ std::uint32_t service_ttl_rules::of(std::string_view service) const noexcept {
 
 result<std::shared_ptr<const dns::zone>>
 make_dns_zone(std::vector<std::shared_ptr<const catalog>> catalogs,
-              server_list servers, const dns_settings& wanted) {
+              server_list servers, const dns_settings& settings) {
   std::vector<name> domains;
-  for (const auto& text : {wanted.domain, wanted.other_domain}) {
+  for (const auto& text : {settings.domain, settings.other_domain}) {
     if (text.empty() && !domains.empty())
       continue;
     auto domain = name::parse(text);
@@ -510,7 +510,7 @@ make_dns_zone(std::vector<std::shared_ptr<const catalog>> catalogs,
     domains.push_back(std::move(*domain));
   }
   return std::make_shared<consul_zone>(std::move(catalogs), std::move(servers),
-                                       std::move(domains), wanted);
+                                       std::move(domains), settings);
 }
 
 } // namespace muster::consul

@@ -35,7 +35,7 @@ struct dns_settings {
   std::uint32_t negative_ttl = 0; ///< for negative responses
   bool only_passing = false;
   /// The most records for clients that accept only 512 bytes.
-  std::size_t small_answers_max = 3;
+  std::size_t small_responses_max = 3;
   /// Limits A and AAAA records on any transport. 0 means unlimited.
   std::size_t addresses_max = 0;
   bool sets_tc_flag = false;  ///< set TC when records are omitted
@@ -50,6 +50,6 @@ using server_list = std::function<std::vector<listed_node>()>;
 /// invalid.
 result<std::shared_ptr<const dns::zone>>
 make_dns_zone(std::vector<std::shared_ptr<const catalog>> catalogs,
-              server_list servers, const dns_settings& wanted);
+              server_list servers, const dns_settings& settings);
 
 } // namespace muster::consul

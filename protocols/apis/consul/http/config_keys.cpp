@@ -116,7 +116,7 @@ awaitable<reply> list_folders(const effects& by, v1::call& c,
     if (const auto key = c.at.config_prefix + each + '/';
         key.starts_with(c.name) && c.shows(kind::key, ruled_as(c, key)))
       found.add(key, pb::KvRecord::default_instance());
-  co_return found.finish(1).when(v1::news::at_once);
+  co_return found.finish(1).when(v1::wait_end::at_once);
 }
 
 awaitable<reply> read(const effects& by, v1::call& c, const config_path& path) {

@@ -203,10 +203,10 @@ awaitable<result<api::done>> effects::catch_up() const {
 }
 
 awaitable<result<model::outcome>>
-effects::change(const pb::CatalogChange& what) const {
+effects::change(const pb::CatalogChange& update) const {
   return common::ask(node.catalog_manager(),
                      api::change_catalog{make_request_meta(node, trace),
-                                         command_of(node, what)});
+                                         command_of(node, update)});
 }
 
 awaitable<bool> effects::confirm(const pb::CheckUpdate& heartbeat) const {
@@ -236,17 +236,17 @@ effects::write(const pb::ConsulWrite& record) const {
 }
 
 awaitable<v1::outcome>
-effects::order(const v1::membership_command& what) const {
+effects::order(const v1::membership_command& command) const {
   using kind = api::change_member::what;
   if (node.facts().standalone)
     co_return v1::outcome{
         errc::failed_precondition,
         "this node is standalone, so it has no Raft peers to change"};
   const auto meta = make_request_meta(node, trace);
-  if (what.leads) {
+  if (command.leads) {
     const common::call_scope by{node, meta};
     common::leadership_transfer wanted{
-        {what.who},
+        {command.who},
         meta.deadline,
         {errc::deadline_exceeded, "leadership transfer timeout"}};
     const auto led =
@@ -255,20 +255,20 @@ effects::order(const v1::membership_command& what) const {
       co_return v1::outcome{led.error().code, led.error().message};
     co_return v1::outcome{};
   }
-  api::change_member message{meta, kind::remove, what.who};
+  api::change_member message{meta, kind::remove, command.who};
   const auto done = co_await common::ask(node.placement(), std::move(message));
   if (!done)
     co_return v1::outcome{done.error().code, done.error().message};
   co_return v1::outcome{done->code, done->message};
 }
 
-awaitable<v1::outcome> effects::work(v1::slow_work what) const {
+awaitable<v1::outcome> effects::work(v1::slow_work task) const {
   const common::held_permit one(parts.work_permits);
   if (!one)
     co_return too_many_slow_requests();
-  const auto start = [this, &what](auto done) {
+  const auto start = [this, &task](auto done) {
     boost::asio::post(parts.workers,
-                      [job = std::move(what), done] { done(job()); });
+                      [job = std::move(task), done] { done(job()); });
   };
   auto made = co_await common::wait_for<std::string>(start);
   if (!made)
@@ -329,8 +329,8 @@ awaitable<void> effects::announce() const {
 
 std::shared_ptr<const void>
 start_catalog_jobs(frontend::job_context context,
-                   const std::shared_ptr<const http_dependencies>& parts) {
-  const auto state = std::make_shared<catalog_maintenance>(context.node, parts);
+                   const std::shared_ptr<const http_dependencies>& deps) {
+  const auto state = std::make_shared<catalog_maintenance>(context.node, deps);
   auto out = std::make_shared<catalog_jobs>(context);
   out->own_entries.start(
       [state](frontend::job_round& round) { return state->maintain(round); });

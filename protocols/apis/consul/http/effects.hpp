@@ -37,12 +37,13 @@ struct effects {
 
   /// Waits until this node has applied every write acknowledged by any node.
   awaitable<result<api::done>> catch_up() const;
-  awaitable<result<model::outcome>> change(const pb::CatalogChange& what) const;
+  awaitable<result<model::outcome>>
+  change(const pb::CatalogChange& update) const;
   /// Returns true if the check's TTL has restarted without a write.
   awaitable<bool> confirm(const pb::CheckUpdate& heartbeat) const;
   awaitable<result<model::outcome>> write(const pb::ConsulWrite& record) const;
-  awaitable<v1::outcome> order(const v1::membership_command& what) const;
-  awaitable<v1::outcome> work(v1::slow_work what) const;
+  awaitable<v1::outcome> order(const v1::membership_command& command) const;
+  awaitable<v1::outcome> work(v1::slow_work task) const;
   awaitable<v1::outcome> download(const v1::download& what) const;
 
   /// Registers this node and its configured token in the catalog.
@@ -54,7 +55,7 @@ struct effects {
 /// is destroyed, which must happen before the pool stops.
 std::shared_ptr<const void>
 start_catalog_jobs(frontend::job_context context,
-                   const std::shared_ptr<const http_dependencies>& parts);
+                   const std::shared_ptr<const http_dependencies>& deps);
 
 /// Proposes what the health checks found. Expired timers are proposed only if a
 /// majority responds now, because otherwise heartbeats may be waiting for it.

@@ -174,7 +174,7 @@ public:
   /// Executes the reply's effects until there is a final response.
   awaitable<void> settle(reply& said);
   bool may_wait(const reply& said) const {
-    return said.ends_wait == v1::news::not_yet
+    return said.ends_wait == v1::wait_end::not_yet
            || (to_.is(v1::blocks) && options_.index != 0);
   }
   awaitable<void> hold(reply& said);
@@ -509,10 +509,10 @@ awaitable<void> exchange::hold(reply& said) {
       now() + options_.wait
       + milliseconds(1
                      + accounts::random_number<std::uint64_t>() % (spread + 1));
-  const auto news = common::actor_bridge::here().open_inbox();
+  const auto changes = common::actor_bridge::here().open_inbox();
   if (call_.remote)
     of_copy_ = std::make_unique<frontend::watcher>(by_.parts.watchers);
-  const auto wake = [&] { of_copy_ ? of_copy_->wake() : news->wake(); };
+  const auto wake = [&] { of_copy_ ? of_copy_->wake() : changes->wake(); };
   // Each thread resolves a token to its own object; this is the I/O thread's.
   auto token = call_.who;
   std::optional<interval_hook> guard;
@@ -536,10 +536,10 @@ awaitable<void> exchange::hold(reply& said) {
     call_.selected.clear();
     call_.remote = nullptr;
     if (!is_watching) { // register first, compare second
-      is_watching = co_await watch(*news, std::move(names));
+      is_watching = co_await watch(*changes, std::move(names));
       latest = is_watching ? now() : std::min(latest, now() + watch_pause);
     }
-    const bool has_watches = co_await wait(*news, latest);
+    const bool has_watches = co_await wait(*changes, latest);
     is_watching &= has_watches;
     const bool needs_preparing = !has_leader() && !from_.client_gone();
     if (!needs_preparing && decide_if_cheap(said)) {

@@ -95,7 +95,7 @@ boost::asio::awaitable<v1::reply> forward(common::context& from,
                                             gone.get_token());
   auto response = co_await std::move(pending);
   from.client.on_gone({});
-  auto out = v1::text_reply({}, 500).when(v1::news::at_once);
+  auto out = v1::text_reply({}, 500).when(v1::wait_end::at_once);
   if (!response || response->status < 200 || response->status > 599) {
     out.body =
         "No path to datacenter: "

@@ -100,7 +100,7 @@ public:
     out_.end();
     auto list = v1::json_reply(std::move(body_));
     list.index = 1;
-    return std::move(list).when(v1::news::at_once);
+    return std::move(list).when(v1::wait_end::at_once);
   }
 
 private:

@@ -101,9 +101,9 @@ std::vector<std::string> name_resources(const common::route& row,
 
 } // namespace
 
-common::product http_product(std::shared_ptr<const http_dependencies> parts,
+common::product http_product(std::shared_ptr<const http_dependencies> deps,
                              port_kind port) {
-  const auto& at = *parts->api_context;
+  const auto& at = *deps->api_context;
   const bool denies =
       at.acl_enabled && at.otherwise == acl::default_policy::deny;
   return {.name = "consul",
@@ -111,7 +111,7 @@ common::product http_product(std::shared_ptr<const http_dependencies> parts,
           .routes = port == port_kind::main ? routes<port_kind::main>()
                                             : routes<port_kind::own>(),
           .refuse = denies ? &refuse<true> : &refuse<false>,
-          .parts = std::move(parts),
+          .parts = std::move(deps),
           .paths = {.slashes_in_values = true, .head_like_get = false},
           .name_resources = &name_resources,
           .audit = {.body_reports_failure =

@@ -15,7 +15,7 @@ struct http_dependencies;
 enum class port_kind : std::uint8_t { own, main };
 
 /// The listener must not parse form bodies for this product.
-common::product http_product(std::shared_ptr<const http_dependencies> parts,
+common::product http_product(std::shared_ptr<const http_dependencies> deps,
                              port_kind port = port_kind::own);
 
 /// The routes without their dependencies, for listing them.

@@ -142,10 +142,10 @@ std::optional<v1::reply> refuse_target(const http::request& request) {
   return std::nullopt;
 }
 
-http::response to_response(v1::reply said, const http::request& request,
+http::response to_response(v1::reply response, const http::request& request,
                            bool denies) {
-  const bool may_shrink = !said.type.ends_with("gzip");
-  auto out = bare(std::move(said));
+  const bool may_shrink = !response.type.ends_with("gzip");
+  auto out = bare(std::move(response));
   if (out.status == 307)
     return out;
   out.headers.emplace_back("X-Consul-Default-ACL-Policy",

@@ -22,7 +22,7 @@ std::string_view caller_of(const http::request& request,
 std::optional<v1::reply> refuse_target(const http::request& request);
 
 /// Adds the common headers. `denies` is whether the default ACL policy is deny.
-http::response to_response(v1::reply said, const http::request& request,
+http::response to_response(v1::reply response, const http::request& request,
                            bool denies);
 
 http::response refusal_response(const common::refusal& why,

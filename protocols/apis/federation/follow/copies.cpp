@@ -68,7 +68,7 @@ async<listing> copies::list(const std::vector<wire::Home>& homes,
   co_return out;
 }
 
-async<void> copies::store(const receiver::work& given,
+async<void> copies::store(const receiver::work& input,
                           const std::vector<wire::Home>& homes,
                           entry_problems& problems) const {
   constexpr std::size_t problems_max = 100;
@@ -87,7 +87,7 @@ async<void> copies::store(const receiver::work& given,
     return home != homes.end()
            && keep_if_valid(config_copy_in(entry, *home, source_), configs);
   };
-  for (const auto& [key, entry] : given.entries) {
+  for (const auto& [key, entry] : input.entries) {
     problems.erase(key);
     if (!entry.is_too_large() && take(entry))
       continue;

@@ -29,7 +29,7 @@ public:
   async<listing> list(const std::vector<wire::Home>& homes,
                       removal_guard& guard) const;
   /// After a failure, any of the entries may have been stored.
-  async<void> store(const receiver::work& given,
+  async<void> store(const receiver::work& input,
                     const std::vector<wire::Home>& homes,
                     entry_problems& problems) const;
   async<void> mark_stale(bool is_stale) const;

@@ -35,7 +35,7 @@ awaitable<result<void>> api_client::offload(std::function<void()> job) const {
 }
 
 awaitable<result<api_client::prepared>>
-api_client::prepare(api_request what, std::stop_token stop) {
+api_client::prepare(api_request req, std::stop_token stop) {
   if (!known_ || time_.steady() - read_at_ >= credentials_lifetime) {
     result<credentials> read;
     std::function<void()> job = [&] { read = load_credentials(source_); };
@@ -45,28 +45,28 @@ api_client::prepare(api_request what, std::stop_token stop) {
     known_ = std::move(*read);
     read_at_ = time_.steady();
   }
-  prepared out{{known_->server, std::move(what.method)},
+  prepared out{{known_->server, std::move(req.method)},
                {request_timeout, response_bytes_max, known_->tls}};
   out.options.stop = std::move(stop);
   auto& request = out.request;
-  request.url.path += what.path;
-  request.url.query = std::move(what.query);
-  request.set_header("Accept", std::move(what.accept));
+  request.url.path += req.path;
+  request.url.query = std::move(req.query);
+  request.set_header("Accept", std::move(req.accept));
   if (!known_->authorization.empty())
     request.set_header("Authorization", known_->authorization);
-  if (what.content_type.empty())
-    what.content_type = request.method == "PATCH"
-                            ? "application/merge-patch+json"
-                            : "application/json";
-  if (!what.body.empty())
-    request.set_header("Content-Type", std::move(what.content_type));
-  request.body = std::move(what.body);
+  if (req.content_type.empty())
+    req.content_type = request.method == "PATCH"
+                           ? "application/merge-patch+json"
+                           : "application/json";
+  if (!req.body.empty())
+    request.set_header("Content-Type", std::move(req.content_type));
+  request.body = std::move(req.body);
   co_return out;
 }
 
-awaitable<result<outbound::response>> api_client::send(api_request what,
+awaitable<result<outbound::response>> api_client::send(api_request req,
                                                        std::stop_token stop) {
-  auto call = co_await prepare(std::move(what), std::move(stop));
+  auto call = co_await prepare(std::move(req), std::move(stop));
   MUSTER_CO_TRY(call);
   auto response = co_await outbound::fetch(std::move(call->request),
                                            std::move(call->options));

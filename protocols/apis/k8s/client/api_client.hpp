@@ -36,14 +36,14 @@ public:
 
   /// Returns the response, whatever its status.
   boost::asio::awaitable<result<outbound::response>>
-  send(api_request what, std::stop_token stop = {});
+  send(api_request req, std::stop_token stop = {});
 
   /// For a caller that streams the response.
   struct prepared {
     outbound::request request;
     outbound::call_options options;
   };
-  boost::asio::awaitable<result<prepared>> prepare(api_request what,
+  boost::asio::awaitable<result<prepared>> prepare(api_request req,
                                                    std::stop_token stop);
   void forget_credentials() { known_.reset(); }
 

@@ -24,22 +24,22 @@ constexpr std::size_t error_body_bytes_max = std::size_t{64} << 10U;
 
 std::shared_ptr<follower>
 follower::start(const boost::asio::any_io_executor& executor,
-                std::shared_ptr<api_client> client, watched_objects what,
+                std::shared_ptr<api_client> client, watched_objects objects,
                 std::shared_ptr<object_store> into, listener callbacks) {
-  auto out =
-      std::make_shared<follower>(executor, std::move(client), std::move(what),
-                                 std::move(into), std::move(callbacks));
+  auto out = std::make_shared<follower>(executor, std::move(client),
+                                        std::move(objects), std::move(into),
+                                        std::move(callbacks));
   boost::asio::co_spawn(executor, run(out), boost::asio::detached);
   return out;
 }
 
 follower::follower(const boost::asio::any_io_executor& executor,
-                   std::shared_ptr<api_client> client, watched_objects what,
+                   std::shared_ptr<api_client> client, watched_objects objects,
                    std::shared_ptr<object_store> into, listener callbacks)
     : client_(std::move(client)), store_(std::move(into)),
       callbacks_(std::move(callbacks)),
-      kind_(what.path.substr(what.path.rfind('/') + 1)),
-      state_(std::move(what), *store_,
+      kind_(objects.path.substr(objects.path.rfind('/') + 1)),
+      state_(std::move(objects), *store_,
              stable_hash(kind_, to_unix_ms(client_->time().wall()))),
       pause_(executor) {}
 

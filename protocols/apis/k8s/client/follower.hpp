@@ -27,12 +27,12 @@ public:
   /// Runs until `stop`.
   static std::shared_ptr<follower>
   start(const boost::asio::any_io_executor& executor,
-        std::shared_ptr<api_client> client, watched_objects what,
+        std::shared_ptr<api_client> client, watched_objects objects,
         std::shared_ptr<object_store> into, listener callbacks);
 
   /// Use `start`.
   follower(const boost::asio::any_io_executor& executor,
-           std::shared_ptr<api_client> client, watched_objects what,
+           std::shared_ptr<api_client> client, watched_objects objects,
            std::shared_ptr<object_store> into, listener callbacks);
 
   /// The listener is not called afterwards.

@@ -24,8 +24,8 @@ struct watched_objects {
 /// `follower`.
 class watch_state {
 public:
-  watch_state(watched_objects what, object_store& into, std::uint64_t seed)
-      : what_(std::move(what)), into_(into), random_(seed) {}
+  watch_state(watched_objects objects, object_store& into, std::uint64_t seed)
+      : what_(std::move(objects)), into_(into), random_(seed) {}
 
   bool is_watching() const noexcept { return is_watching_; }
   /// The next page of the list, or else the watch.

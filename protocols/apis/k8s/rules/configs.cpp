@@ -114,7 +114,7 @@ result<projection> projection_of(const sync_rules& rules,
 }
 
 projection_plan plan_projection(const json::value& object, bool is_secret,
-                                const projection& wanted,
+                                const projection& requested,
                                 const label_map& contents) {
   projection_plan out;
   const auto listed =
@@ -124,7 +124,7 @@ projection_plan plan_projection(const json::value& object, bool is_secret,
   for (const auto key : own)
     data[key] = nullptr;
   std::string keys;
-  for (const auto& [key, config] : wanted) {
+  for (const auto& [key, config] : requested) {
     const auto content = contents.find(key);
     const auto* why =
         content == contents.end() ? "does not exist"

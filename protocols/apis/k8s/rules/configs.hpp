@@ -43,10 +43,10 @@ struct projection_plan {
   std::size_t keys = 0;
   std::vector<std::string> problems;
 };
-/// `contents` has the configs of `wanted` that exist, by the same keys. Only
+/// `contents` has the configs of `requested` that exist, by the same keys. Only
 /// keys that Muster has added are changed or removed.
 projection_plan plan_projection(const json::value& object, bool is_secret,
-                                const projection& wanted,
+                                const projection& requested,
                                 const label_map& contents);
 
 } // namespace muster::k8s

@@ -101,23 +101,23 @@ void clusters::stop() {
   watchers_->wait_empty(milliseconds{1'000});
 }
 
-awaitable<bool> clusters::run(slot& one, frontend::job_round& round) {
+awaitable<bool> clusters::run(slot& target, frontend::job_round& round) {
   if (round.is_superseded())
     co_return true;
-  if (!one.running || one.term != round.stop_token()) {
-    one.end_task();
-    auto parts = one.parts;
-    parts.wake = [&one] { one.job.wake(); };
-    one.running = one.make(std::move(parts));
-    one.term = round.stop_token();
-    one.on_term_end.emplace(one.term, [this, &one] {
-      on_loop([&one] {
-        if (one.term.stop_requested())
-          one.end_task();
+  if (!target.running || target.term != round.stop_token()) {
+    target.end_task();
+    auto parts = target.parts;
+    parts.wake = [&target] { target.job.wake(); };
+    target.running = target.make(std::move(parts));
+    target.term = round.stop_token();
+    target.on_term_end.emplace(target.term, [this, &target] {
+      on_loop([&target] {
+        if (target.term.stop_requested())
+          target.end_task();
       });
     });
   }
-  co_return co_await one.running->run(round);
+  co_return co_await target.running->run(round);
 }
 
 bool clusters::has(std::string_view cluster, std::string_view name) const {

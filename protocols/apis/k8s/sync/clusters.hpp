@@ -53,7 +53,7 @@ private:
   struct slot;
   void add(const task_dependencies& shared, std::string_view name,
            std::shared_ptr<task> (*make)(task_dependencies));
-  boost::asio::awaitable<bool> run(slot& one, frontend::job_round& round);
+  boost::asio::awaitable<bool> run(slot& target, frontend::job_round& round);
   void on_loop(std::function<void()> call);
   bool leads() const;
 

@@ -151,8 +151,8 @@ config_export::plan(frontend::job_round& round, std::string id) {
 
 } // namespace
 
-std::shared_ptr<task> make_config_export(task_dependencies parts) {
-  return std::make_shared<config_export>(std::move(parts));
+std::shared_ptr<task> make_config_export(task_dependencies deps) {
+  return std::make_shared<config_export>(std::move(deps));
 }
 
 } // namespace muster::k8s

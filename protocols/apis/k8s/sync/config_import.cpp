@@ -219,8 +219,8 @@ awaitable<result<void>> config_import::reconcile(frontend::job_round& round) {
 
 } // namespace
 
-std::shared_ptr<task> make_config_import(task_dependencies parts) {
-  return std::make_shared<config_import>(std::move(parts));
+std::shared_ptr<task> make_config_import(task_dependencies deps) {
+  return std::make_shared<config_import>(std::move(deps));
 }
 
 } // namespace muster::k8s

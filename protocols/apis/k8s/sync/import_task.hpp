@@ -18,8 +18,8 @@ namespace muster::k8s {
 ///   rebuilds the ledger from linearizable reads.
 class import_task : public task {
 public:
-  import_task(task_dependencies parts, bool of_configs)
-      : task(std::move(parts)), of_configs_(of_configs) {}
+  import_task(task_dependencies deps, bool of_configs)
+      : task(std::move(deps)), of_configs_(of_configs) {}
 
   result<void> release() override;
 

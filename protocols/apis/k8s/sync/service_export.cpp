@@ -130,8 +130,8 @@ service_export::plan(frontend::job_round& round, std::string id) {
 
 } // namespace
 
-std::shared_ptr<task> make_service_export(task_dependencies parts) {
-  return std::make_shared<service_export>(std::move(parts));
+std::shared_ptr<task> make_service_export(task_dependencies deps) {
+  return std::make_shared<service_export>(std::move(deps));
 }
 
 } // namespace muster::k8s

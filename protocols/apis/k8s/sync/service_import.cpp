@@ -351,8 +351,8 @@ awaitable<result<void>> service_import::reconcile(frontend::job_round& round) {
 
 } // namespace
 
-std::shared_ptr<task> make_service_import(task_dependencies parts) {
-  return std::make_shared<service_import>(std::move(parts));
+std::shared_ptr<task> make_service_import(task_dependencies deps) {
+  return std::make_shared<service_import>(std::move(deps));
 }
 
 } // namespace muster::k8s

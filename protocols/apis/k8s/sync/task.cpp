@@ -53,7 +53,7 @@ steady_time task::now() const {
   return parts_.node.time().steady();
 }
 
-void task::add_follower(watched_objects what,
+void task::add_follower(watched_objects objects,
                         std::shared_ptr<object_store> into,
                         std::function<std::uint64_t()> lists) {
   follower::listener callbacks{
@@ -62,9 +62,9 @@ void task::add_follower(watched_objects what,
         followers_[index].last_failure = reason;
         note_error(reason);
       }};
-  followers_.push_back({nullptr, std::move(lists), what.path, {}});
+  followers_.push_back({nullptr, std::move(lists), objects.path, {}});
   followers_.back().runs =
-      follower::start(parts_.executor, parts_.client, std::move(what),
+      follower::start(parts_.executor, parts_.client, std::move(objects),
                       std::move(into), std::move(callbacks));
 }
 

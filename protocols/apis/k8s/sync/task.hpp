@@ -54,7 +54,7 @@ struct task_dependencies {
 /// - A failure to create a Kubernetes event never fails a round.
 class task : public std::enable_shared_from_this<task> {
 public:
-  explicit task(task_dependencies parts) : parts_(std::move(parts)) {}
+  explicit task(task_dependencies deps) : parts_(std::move(deps)) {}
   task(const task&) = delete;
   task& operator=(const task&) = delete;
   virtual ~task();
@@ -86,10 +86,10 @@ protected:
 
   template <class Object>
   std::shared_ptr<collection<Object>>
-  follow(watched_objects what,
+  follow(watched_objects objects,
          std::optional<Object> (*read)(const json::value&)) {
     auto out = std::make_shared<collection<Object>>(read);
-    add_follower(std::move(what), out, [out] { return out->lists(); });
+    add_follower(std::move(objects), out, [out] { return out->lists(); });
     return out;
   }
   /// The number of complete lists of each collection.
@@ -123,7 +123,7 @@ private:
     bool is_failing() const { return runs->failing_since().has_value(); }
   };
 
-  void add_follower(watched_objects what, std::shared_ptr<object_store> into,
+  void add_follower(watched_objects objects, std::shared_ptr<object_store> into,
                     std::function<std::uint64_t()> lists);
   boost::asio::awaitable<void> create_events(frontend::job_round& round);
   std::string_view state() const;
@@ -149,9 +149,9 @@ private:
   steady_time next_events_at_{}, repeat_events_at_{};
 };
 
-std::shared_ptr<task> make_service_import(task_dependencies parts);
-std::shared_ptr<task> make_service_export(task_dependencies parts);
-std::shared_ptr<task> make_config_import(task_dependencies parts);
-std::shared_ptr<task> make_config_export(task_dependencies parts);
+std::shared_ptr<task> make_service_import(task_dependencies deps);
+std::shared_ptr<task> make_service_export(task_dependencies deps);
+std::shared_ptr<task> make_config_import(task_dependencies deps);
+std::shared_ptr<task> make_config_export(task_dependencies deps);
 
 } // namespace muster::k8s

@@ -199,7 +199,7 @@ result<properties> checked_properties(std::string_view text) {
   return out;
 }
 
-void warn_about_limitations(const properties& given) {
+void warn_about_limitations(const properties& input) {
   // Their metadata cache keeps a freed entry when a topic's ID changes, and no
   // property turns that cache or topic IDs off.
   constexpr int cache_broken_in = 0x02040000;
@@ -213,8 +213,8 @@ void warn_about_limitations(const properties& given) {
   // Earlier versions send the client nonce twice, which Kafka 4 rejects.
   constexpr int scram_fixed_in = 0x02060100;
   for (const auto* name : {"sasl.mechanism", "sasl.mechanisms"})
-    if (const auto found = given.find(name);
-        found != given.end() && found->second.starts_with("SCRAM-")
+    if (const auto found = input.find(name);
+        found != input.end() && found->second.starts_with("SCRAM-")
         && rd_kafka_version() < scram_fixed_in)
       spdlog::warn("input from Kafka: {}={} cannot authenticate to Kafka 4 "
                    "with librdkafka {}, even with the right password. Install "
@@ -223,32 +223,32 @@ void warn_about_limitations(const properties& given) {
                    name, found->second, rd_kafka_version_str());
 }
 
-void warning_log::add(std::string_view what) {
-  log(what, ordinary_);
+void warning_log::add(std::string_view subject) {
+  log(subject, ordinary_);
 }
 
-void warning_log::add_important(std::string_view what) {
-  log(what, important_);
+void warning_log::add_important(std::string_view subject) {
+  log(subject, important_);
 }
 
-void warning_log::log(std::string_view what, log_limit& limit) {
+void warning_log::log(std::string_view subject, log_limit& limit) {
   ++count_;
   if (const auto now = steady_clock::now();
       now - limit.since > milliseconds{60'000})
     limit = {now, {}};
   // librdkafka alternates between a few messages for one problem.
   if (is_silent_ || limit.lines.size() == lines_a_minute
-      || std::ranges::find(limit.lines, what) != limit.lines.end())
+      || std::ranges::find(limit.lines, subject) != limit.lines.end())
     return;
-  limit.lines.emplace_back(what);
-  spdlog::warn("input from Kafka: {}{}", what,
+  limit.lines.emplace_back(subject);
+  spdlog::warn("input from Kafka: {}{}", subject,
                limit.lines.size() == lines_a_minute
                    ? " (suppressing further messages for a minute)"
                    : "");
 }
 
-void warning_log::post(std::string what) {
-  if (posted_.push(std::move(what)) == common::push_result::full)
+void warning_log::post(std::string subject) {
+  if (posted_.push(std::move(subject)) == common::push_result::full)
     ++count_;
 }
 
@@ -258,10 +258,10 @@ void warning_log::flush() {
 }
 
 result<std::unique_ptr<consumer>>
-consumer::join(const properties& given, const std::string& topic,
+consumer::join(const properties& input, const std::string& topic,
                std::shared_ptr<warning_log> warning_sink) {
   const auto handle =
-      make_handle({&defaults(), &given, &fixed()}, warning_sink.get());
+      make_handle({&defaults(), &input, &fixed()}, warning_sink.get());
   MUSTER_TRY(handle);
   rd_kafka_poll_set_consumer(*handle);
   std::unique_ptr<consumer> made(
@@ -386,9 +386,9 @@ std::int64_t consumer::skip_markers(std::int32_t partition,
   return std::max(next, position_of(handle_, topic_, partition));
 }
 
-result<std::unique_ptr<prober>> prober::open(const properties& given,
+result<std::unique_ptr<prober>> prober::open(const properties& input,
                                              const std::string& topic) {
-  auto outside = given;
+  auto outside = input;
   outside.erase("group.id");
   const properties own{{"enable.partition.eof", "true"},
                        {"isolation.level", "read_uncommitted"},

@@ -36,17 +36,17 @@ result<properties> checked_properties(std::string_view text);
 
 /// Logs a warning for each known bug of this librdkafka that can affect the
 /// node.
-void warn_about_limitations(const properties& given);
+void warn_about_limitations(const properties& input);
 
 /// A warning log that is limited to a few lines per minute. The Kafka thread
 /// writes it; `post`, `silence` and `count` may be called on any thread.
 class warning_log {
 public:
-  void add(std::string_view what);
+  void add(std::string_view subject);
   /// Has its own limit, so that a flood of other warnings cannot hide it.
-  void add_important(std::string_view what);
+  void add_important(std::string_view subject);
   /// Queues a warning from one of librdkafka's threads until the next `flush`.
-  void post(std::string what);
+  void post(std::string subject);
   void flush();
   /// Stops logging permanently, because the log is about to be destroyed.
   void silence() noexcept { is_silent_ = true; }
@@ -59,7 +59,7 @@ private:
     std::vector<std::string> lines;
   };
 
-  void log(std::string_view what, log_limit& limit);
+  void log(std::string_view subject, log_limit& limit);
 
   std::atomic<std::uint64_t> count_{0};
   std::atomic<bool> is_silent_{false};
@@ -81,7 +81,7 @@ public:
   };
 
   static result<std::unique_ptr<consumer>>
-  join(const properties& given, const std::string& topic,
+  join(const properties& input, const std::string& topic,
        std::shared_ptr<warning_log> warning_sink);
   ~consumer();
 
@@ -114,7 +114,7 @@ private:
 /// uses it.
 class prober {
 public:
-  static result<std::unique_ptr<prober>> open(const properties& given,
+  static result<std::unique_ptr<prober>> open(const properties& input,
                                               const std::string& topic);
   ~prober();
 

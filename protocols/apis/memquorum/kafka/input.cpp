@@ -226,7 +226,7 @@ private:
         continue;
       if (its_runs.size() > 1)
         return fail(errc::aborted, "the partition's offsets were reset");
-      its.heard(came);
+      its.on_contact(came);
       all.emplace_back(&its, its.plan_for(run));
     }
     return carry_out(all);
@@ -426,12 +426,12 @@ void show(const std::shared_ptr<shared_state>& shared,
 } // namespace
 
 result<std::shared_ptr<const void>>
-start_input(const input_settings& wanted, frontend::job_context context,
+start_input(const input_settings& settings, frontend::job_context context,
             common::metrics_registry& metrics) {
-  auto given = properties_of(wanted);
+  auto given = properties_of(settings);
   MUSTER_TRY(given);
   // Here librdkafka reads the certificates and detects conflicting settings.
-  auto looks = prober::open(*given, wanted.topic);
+  auto looks = prober::open(*given, settings.topic);
   if (!looks)
     return fail(errc::invalid_argument,
                 "memquorum.kafka: " + looks.error().message);
@@ -440,7 +440,7 @@ start_input(const input_settings& wanted, frontend::job_context context,
   show(shared, metrics);
   auto out = std::make_shared<running_input>(context, shared);
   out->job.start_blocking([context, count = shard_count(context.node), shared,
-                           topic = wanted.topic, all = std::move(*given),
+                           topic = settings.topic, all = std::move(*given),
                            probe = std::shared_ptr<prober>(std::move(*looks))](
                               frontend::job_round& round) {
     return read_topic({context.node, context.pool, count, round.stop_token()},

@@ -21,7 +21,7 @@ struct input_settings {
 /// destroyed. Do that before the pool stops; it takes at most 2 s. Only invalid
 /// settings cause an error, because unreachable brokers are waited for.
 result<std::shared_ptr<const void>>
-start_input(const input_settings& wanted, frontend::job_context context,
+start_input(const input_settings& settings, frontend::job_context context,
             common::metrics_registry& metrics);
 
 } // namespace muster::memquorum::kafka

@@ -169,31 +169,31 @@ awaitable<object> server_detail(const session& s, std::string_view id,
   }
 }
 
-void require_service(const session& s, action what, const service_key& key,
+void require_service(const session& s, action action, const service_key& key,
                      std::string_view server) {
   if (!mcp::is_own_service(key, s.space, server)
-      && !s.who.may(what, resource_name(naming_type, key.view())))
+      && !s.who.may(action, resource_name(naming_type, key.view())))
     reject(fault::denied,
            "authorization failed for service " + grouped_name(key));
 }
 
-awaitable<std::string> put_server(const session& s, mcp::release given,
+awaitable<std::string> put_server(const session& s, mcp::release input,
                                   put_mode mode) {
-  mcp::prepare(given, s.space);
-  const auto name = text_in(given.spec, "name");
+  mcp::prepare(input, s.space);
+  const auto name = text_in(input.spec, "name");
   s.require(action::write, name);
-  for (const auto& key : mcp::services_of(given.spec, s.space))
+  for (const auto& key : mcp::services_of(input.spec, s.space))
     require_service(s, action::read, key, name);
   for (attempts tries;; tries.next()) {
-    const auto server = co_await target_of(s, given.spec, mode);
+    const auto server = co_await target_of(s, input.spec, mode);
     auto request = request_for(s, server, name);
     auto& put = *request.mutable_put();
     put.set_mode(mode);
-    put.set_document(serialize(given.spec));
-    put.set_tools(serialize(given.tools));
-    put.set_endpoint(serialize(given.endpoint));
-    put.set_as_latest(given.as_latest);
-    put.set_replaces_endpoints(given.replaces_endpoints);
+    put.set_document(serialize(input.spec));
+    put.set_tools(serialize(input.tools));
+    put.set_endpoint(serialize(input.endpoint));
+    put.set_as_latest(input.as_latest);
+    put.set_replaces_endpoints(input.replaces_endpoints);
     auto planned = decide(server, request, s.now_ms());
     check_direct(s, *planned.next);
     const auto done = co_await commit(s, server, request, std::move(planned));
@@ -252,19 +252,19 @@ awaitable<object> agent_detail(const session& s, std::string_view name,
   }
 }
 
-awaitable<void> put_agent(const session& s, agent::release given,
+awaitable<void> put_agent(const session& s, agent::release input,
                           put_mode mode) {
-  agent::prepare(given.card);
-  const auto name = text_in(given.card, "name");
-  const auto version = text_in(given.card, "version");
+  agent::prepare(input.card);
+  const auto name = text_in(input.card, "name");
+  const auto version = text_in(input.card, "version");
   for (attempts tries;; tries.next()) {
     const auto found = co_await find_agent(s, action::write, name);
     auto request = request_for(s, found, name);
     auto& put = *request.mutable_put();
     put.set_mode(mode);
-    put.set_document(serialize(given.card));
-    put.set_registration(given.registration);
-    put.set_as_latest(given.as_latest);
+    put.set_document(serialize(input.card));
+    put.set_registration(input.registration);
+    put.set_as_latest(input.as_latest);
     auto planned = decide(found, request, s.now_ms());
     if (planned.next)
       co_await check_card_is_free(s, found, name, version);
@@ -284,17 +284,17 @@ awaitable<void> remove_agent(const session& s, std::string_view name,
   }
 }
 
-bool is_visible(const session& s, const entry& one) {
-  return model::ai::asset::is_visible(one.index, s.user(),
+bool is_visible(const session& s, const entry& item) {
+  return model::ai::asset::is_visible(item.index, s.user(),
                                       access::may_everything(s.who));
 }
 
-awaitable<void> complete_asset(const session& s, entry& one) {
-  if (!asset::is_foreign(one.index))
+awaitable<void> complete_asset(const session& s, entry& item) {
+  if (!asset::is_foreign(item.index))
     co_return;
   const auto descriptor =
-      co_await read_part(s, one, asset::descriptor_part(one.stem));
-  asset::adopt(one.index, descriptor);
+      co_await read_part(s, item, asset::descriptor_part(item.stem));
+  asset::adopt(item.index, descriptor);
 }
 
 awaitable<entry> open_asset(const session& s, const layout& kind,
@@ -303,19 +303,20 @@ awaitable<entry> open_asset(const session& s, const layout& kind,
 }
 
 awaitable<object> asset_detail(const session& s, const layout& kind,
-                               const asset_choice& wanted) {
+                               const asset_choice& requested) {
   for (attempts tries;; tries.next()) {
-    const auto found = co_await open_asset(s, kind, wanted.name);
-    auto out = asset::choose(kind, found.index, wanted.version, wanted.label);
+    const auto found = co_await open_asset(s, kind, requested.name);
+    auto out =
+        asset::choose(kind, found.index, requested.version, requested.label);
     const auto version = text_in(out, "version");
-    const auto what =
-        "version " + in_backticks(version) + " of " + in_backticks(wanted.name);
-    if (wanted.only_served && !asset::is_served(found.index, out))
+    const auto what = "version " + in_backticks(version) + " of "
+                      + in_backticks(requested.name);
+    if (requested.only_served && !asset::is_served(found.index, out))
       reject(fault::not_found, what + " is not online");
-    if (has(out, "md5") && text_in(out, "md5") == wanted.known_md5)
+    if (has(out, "md5") && text_in(out, "md5") == requested.known_md5)
       co_return out;
     auto content = co_await read_part(
-        s, found, asset::content_part(kind, wanted.name, version));
+        s, found, asset::content_part(kind, requested.name, version));
     const bool is_whole = co_await is_current(s, found);
     if (!is_whole)
       continue;
@@ -326,7 +327,7 @@ awaitable<object> asset_detail(const session& s, const layout& kind,
       out["md5"] = common::md5_hex(serialize(content));
     for (auto& member : content)
       out.emplace(member.key(), std::move(member.value()));
-    out[kind.name_member] = wanted.name;
+    out[kind.name_member] = requested.name;
     out["namespaceId"] = s.space;
     if (asset::is_spec(kind))
       out["bizTags"] = serialize(array_in(found.index, "bizTags"));

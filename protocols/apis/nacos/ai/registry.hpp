@@ -27,12 +27,12 @@ awaitable<object> server_detail(const session& s, std::string_view id,
                                 std::string_view name, std::string_view version,
                                 bool healthy_only = false);
 /// Returns the server's id.
-awaitable<std::string> put_server(const session& s, mcp::release given,
+awaitable<std::string> put_server(const session& s, mcp::release input,
                                   put_mode mode);
 awaitable<void> remove_server(const session& s, std::string_view id,
                               std::string_view name, std::string_view version);
 /// A server's permissions cover only its own services.
-void require_service(const session& s, access::action what,
+void require_service(const session& s, access::action action,
                      const service_key& key, std::string_view server);
 
 // -- agents -------------------------------------------------------------------
@@ -42,7 +42,7 @@ awaitable<entry> open_agent(const session& s, std::string_view name);
 awaitable<object> agent_detail(const session& s, std::string_view name,
                                std::string_view version,
                                std::string_view registration);
-awaitable<void> put_agent(const session& s, agent::release given,
+awaitable<void> put_agent(const session& s, agent::release input,
                           put_mode mode);
 /// Succeeds if the agent or version does not exist.
 awaitable<void> remove_agent(const session& s, std::string_view name,
@@ -51,9 +51,9 @@ awaitable<void> remove_agent(const session& s, std::string_view name,
 // -- prompts and skills -------------------------------------------------------
 
 /// A private skill is visible only to its owner and to administrators.
-bool is_visible(const session& s, const entry& one);
+bool is_visible(const session& s, const entry& item);
 /// Adds the members that an index written by Nacos lacks.
-awaitable<void> complete_asset(const session& s, entry& one);
+awaitable<void> complete_asset(const session& s, entry& item);
 /// Rejects an unknown asset.
 awaitable<entry> open_asset(const session& s, const layout& kind,
                             std::string_view name);
@@ -68,7 +68,7 @@ struct asset_choice {
 };
 /// Returns the content with `version` and `md5` added.
 awaitable<object> asset_detail(const session& s, const layout& kind,
-                               const asset_choice& wanted);
+                               const asset_choice& requested);
 
 enum class if_absent : std::uint8_t { reject, create };
 /// Adds the steps of a change. It is called after the asset has been found, and

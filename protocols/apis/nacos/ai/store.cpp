@@ -351,8 +351,8 @@ bool session::may_read(std::string_view name) const {
   return who.may(access::action::read, resource_of(space, name));
 }
 
-void session::require(access::action what, std::string_view name) const {
-  if (!who.may(what, resource_of(space, name)))
+void session::require(access::action action, std::string_view name) const {
+  if (!who.may(action, resource_of(space, name)))
     reject(fault::denied, "authorization failed!");
 }
 

@@ -43,7 +43,7 @@ struct session {
   std::uint64_t now_ms() const;
   std::string user() const;
   bool may_read(std::string_view name) const;
-  void require(access::action what, std::string_view name) const;
+  void require(access::action action, std::string_view name) const;
 };
 
 /// Validates the namespace that a client sent and applies the default.

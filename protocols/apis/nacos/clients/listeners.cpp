@@ -146,9 +146,9 @@ constexpr common::route table[] = {
 } // namespace listener_api
 } // namespace
 
-common::product listeners_product(std::shared_ptr<const http_parts> parts,
+common::product listeners_product(std::shared_ptr<const http_parts> deps,
                                   std::string context_path) {
-  auto out = product_beside(listener_api::table, std::move(parts),
+  auto out = product_beside(listener_api::table, std::move(deps),
                             std::move(context_path));
   out.name_resources = &resources_of;
   return out;

@@ -361,9 +361,9 @@ constexpr common::route table[] = {
 } // namespace naming_api
 } // namespace
 
-common::product naming_product(std::shared_ptr<const http_parts> parts,
+common::product naming_product(std::shared_ptr<const http_parts> deps,
                                std::string context_path) {
-  auto out = product_beside(naming_api::table, std::move(parts),
+  auto out = product_beside(naming_api::table, std::move(deps),
                             std::move(context_path));
   out.name_resources = &resources_of;
   return out;

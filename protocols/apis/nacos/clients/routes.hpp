@@ -9,11 +9,11 @@
 namespace muster::nacos::clients {
 
 /// Routes for a config's listeners and for a client's configs and cache.
-common::product listeners_product(std::shared_ptr<const http_parts> parts,
+common::product listeners_product(std::shared_ptr<const http_parts> deps,
                                   std::string context_path);
 
 /// Routes for a service's subscribers and publishers, and a client's services.
-common::product naming_product(std::shared_ptr<const http_parts> parts,
+common::product naming_product(std::shared_ptr<const http_parts> deps,
                                std::string context_path);
 
 } // namespace muster::nacos::clients

@@ -276,11 +276,12 @@ awaitable<void> answer(std::shared_ptr<const http_parts> parts,
 
 } // namespace
 
-awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked asked) {
-  auto found = co_await survey_here(parts_of(c), c.request.meta, asked);
+awaitable<or_error<pb::Watchers>> survey(context& c,
+                                         pb::WatchersAsked request) {
+  auto found = co_await survey_here(parts_of(c), c.request.meta, request);
   MUSTER_CO_TRY(found);
   if (!same_letters(c.request.params().get("aggregation"), "false")) {
-    const auto added = co_await add_others(c, asked, *found);
+    const auto added = co_await add_others(c, request, *found);
     MUSTER_CO_TRY(added);
   }
   auto& all = *found->mutable_all();
@@ -293,8 +294,8 @@ awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked asked) {
 
 api::question_handler
 survey_query_handler(api::node& node, common::io_pool& pool,
-                     std::shared_ptr<const http_parts> parts) {
-  return [&node, &pool, with = std::move(parts)](
+                     std::shared_ptr<const http_parts> deps) {
+  return [&node, &pool, with = std::move(deps)](
              const std::string& question,
              const std::function<void(result<std::string>)>& say) {
     pb::WatchersAsked asked;

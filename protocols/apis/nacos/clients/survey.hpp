@@ -14,13 +14,13 @@ namespace muster::nacos::clients {
 
 /// Returns the watchers sorted by id, from this node only if the request has
 /// `aggregation=false`. Fails rather than return an incomplete list.
-awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked asked);
+awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked request);
 
 /// Returns the handler for other members' surveys. `node` and `pool` must
 /// outlive it.
 api::question_handler
 survey_query_handler(api::node& node, common::io_pool& pool,
-                     std::shared_ptr<const http_parts> parts);
+                     std::shared_ptr<const http_parts> deps);
 
 inline key_view key_of(const pb::WatchedName& name) {
   return {name.space(), name.group(), name.name()};

@@ -7,12 +7,12 @@
 
 namespace muster::nacos {
 
-std::string resource_name(std::string_view type, const key_view& what) {
+std::string resource_name(std::string_view type, const key_view& key) {
   const auto or_all = [](std::string_view name) {
     return blank(name) ? std::string_view{"*"} : name;
   };
-  return accounts::resource_name(type, {space_or_public(what.space),
-                                        or_all(what.group), or_all(what.name)});
+  return accounts::resource_name(
+      type, {space_or_public(key.space), or_all(key.group), or_all(key.name)});
 }
 
 std::vector<std::string>

@@ -16,7 +16,7 @@ inline constexpr std::string_view naming_type = "naming";
 
 /// Returns `<namespace>:<group>:<type>/<name>`. A blank group or name becomes
 /// `*`, which requires permission for all groups or names.
-std::string resource_name(std::string_view type, const key_view& what);
+std::string resource_name(std::string_view type, const key_view& key);
 
 inline bool is_readable(const access::caller& reader, std::string_view type,
                         const key_view& key) {

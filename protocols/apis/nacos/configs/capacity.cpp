@@ -275,12 +275,12 @@ publish_within_capacity(common::call_scope by, key_view key,
 
 awaitable<result<model::outcome>>
 change_part_within_capacity(common::call_scope by, key_view key,
-                            pb::ConfigChange what,
+                            pb::ConfigChange update,
                             const capacity_rules& rules) {
-  auto& part = *what.mutable_part();
+  auto& part = *update.mutable_part();
   part.set_parts_max(rules.parts_max);
   if (!is_enforced(rules) || !part.has_content())
-    co_return co_await change(by, what);
+    co_return co_await change(by, update);
   const auto bounds = co_await bounds_of(by, key, rules);
   MUSTER_CO_TRY(bounds);
   const auto& nearest = bounds->back().limits;
@@ -289,10 +289,10 @@ change_part_within_capacity(common::call_scope by, key_view key,
   part.set_parts_max(nearest.max_aggr_count());
   pb::Command plain;
   plain.set_time_ms(to_unix_ms(by.node.time().wall()));
-  model::pack(model::config_admin_domain::number, what, plain);
+  model::pack(model::config_admin_domain::number, update, plain);
   MUSTER_CO_TRY(model::check_command(plain));
   pb::QuotaChange write;
-  *write.mutable_part() = std::move(what);
+  *write.mutable_part() = std::move(update);
   co_return co_await write_within_quotas(by, key, *bounds, std::move(write));
 }
 

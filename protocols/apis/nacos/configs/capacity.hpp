@@ -49,7 +49,8 @@ publish_within_capacity(common::call_scope by, key_view key,
 /// The same for a change to a part of an aggregated config.
 awaitable<result<model::outcome>>
 change_part_within_capacity(common::call_scope by, key_view key,
-                            pb::ConfigChange what, const capacity_rules& rules);
+                            pb::ConfigChange update,
+                            const capacity_rules& rules);
 
 struct namespace_summary {
   std::optional<pb::NamespaceRecord> record; ///< `public` has none

@@ -21,11 +21,11 @@ question question_about(question::Kind kind, const key_view& key);
 /// Queries the partition of the key, or partition 0 if there is no key, and
 /// repeats until the result is complete.
 awaitable<result<findings>> run_config_query(common::call_scope by,
-                                             const question& what);
+                                             const question& query);
 
 /// Proposes the change to the partition that `run_config_query` would choose.
 awaitable<result<model::outcome>> change(common::call_scope by,
-                                         const pb::ConfigChange& what);
+                                         const pb::ConfigChange& update);
 
 /// Returns the total, and rows without contents, newest first.
 awaitable<result<findings>> history_page(common::call_scope by, key_view key,

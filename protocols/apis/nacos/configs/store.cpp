@@ -77,10 +77,10 @@ awaitable<result<findings>> inquire_all(common::call_scope by, questions open) {
       auto found = findings_in(answers[i]);
       MUSTER_CO_TRY(found);
       bytes += answers[i]->what->packed().body().size();
-      if (bytes > answer_bytes_max)
+      if (bytes > response_bytes_max)
         co_return fail(errc::out_of_range,
                        "these configs are over "
-                           + std::to_string(answer_bytes_max)
+                           + std::to_string(response_bytes_max)
                            + " bytes; request fewer at a time");
       if (!goes_on(open.at(asked[i]), *found))
         open.erase(asked[i]);
@@ -181,16 +181,16 @@ question question_about(question::Kind kind, const key_view& key) {
 }
 
 awaitable<result<findings>> run_config_query(common::call_scope by,
-                                             const question& what) {
-  return inquire_all(by, {{home_of(by, what), what}});
+                                             const question& query) {
+  return inquire_all(by, {{home_of(by, query), query}});
 }
 
 awaitable<result<model::outcome>> change(common::call_scope by,
-                                         const pb::ConfigChange& what) {
+                                         const pb::ConfigChange& update) {
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(to_unix_ms(by.node.time().wall()));
-  model::pack(domain, what, *command);
-  return common::propose(by, home_of(by, what), std::move(command));
+  model::pack(domain, update, *command);
+  return common::propose(by, home_of(by, update), std::move(command));
 }
 
 std::optional<partition_id> origin_of(const api::node& node, std::uint64_t id) {
@@ -238,24 +238,24 @@ find_by_ids(common::call_scope by, const std::vector<std::uint64_t>& ids,
 }
 
 awaitable<result<search_page>> search(common::call_scope by,
-                                      const search_request& wanted) {
-  auto what = question_for(wanted);
+                                      const search_request& request) {
+  auto what = question_for(request);
   MUSTER_CO_TRY(what);
   questions open;
-  if (wanted.group.empty() || wanted.group.contains('*')) {
-    what->set_limit(wanted.offset + wanted.limit);
+  if (request.group.empty() || request.group.contains('*')) {
+    what->set_limit(request.offset + request.limit);
     for (std::uint64_t p = 1; p <= by.node.facts().partitions; ++p)
       open.emplace(partition_id{p}, *what);
   } else {
-    what->set_offset(wanted.offset);
-    what->set_limit(wanted.limit);
-    open.emplace(home_of(by, wanted.space, wanted.group), *what);
+    what->set_offset(request.offset);
+    what->set_limit(request.limit);
+    open.emplace(home_of(by, request.space, request.group), *what);
   }
   const auto found = co_await inquire_all(by, std::move(open));
   MUSTER_CO_TRY(found);
   const auto ids =
-      merged_page(*found, wanted.offset - what->offset(), wanted.limit);
-  auto rows = co_await find_by_ids(by, ids, wanted.with_content);
+      merged_page(*found, request.offset - what->offset(), request.limit);
+  auto rows = co_await find_by_ids(by, ids, request.with_content);
   MUSTER_CO_TRY(rows);
   search_page out{found->total(), std::move(*rows)};
   co_return out;

@@ -26,7 +26,7 @@ struct stored_config {
 /// The limit on the rows of one page and the ids of one call.
 inline constexpr std::size_t rows_max = 10'000;
 /// A call whose records exceed this total size fails with `out_of_range`.
-inline constexpr std::size_t answer_bytes_max = 64U << 20U;
+inline constexpr std::size_t response_bytes_max = 64U << 20U;
 
 /// Selects configs in one namespace. An empty field does not filter.
 struct search_request {
@@ -62,7 +62,7 @@ find_by_ids(common::call_scope by, const std::vector<std::uint64_t>& ids,
             bool with_content);
 
 awaitable<result<search_page>> search(common::call_scope by,
-                                      const search_request& wanted);
+                                      const search_request& request);
 
 enum class if_present : std::uint8_t { overwrite, refuse };
 

@@ -182,9 +182,9 @@ std::vector<std::string> core_resources(const common::route& row,
 } // namespace
 
 void add_core(std::vector<common::product>& to,
-              std::shared_ptr<const http_parts> parts,
+              std::shared_ptr<const http_parts> deps,
               const std::string& context_path) {
-  to.push_back(product_beside(table, std::move(parts), context_path));
+  to.push_back(product_beside(table, std::move(deps), context_path));
   to.back().name_resources = &core_resources;
   if (context_path == "/nacos")
     to.push_back(product_beside(front_rows, nullptr, {}));

@@ -379,9 +379,9 @@ reply service_zone::texts_of(const question& what,
 
 result<std::shared_ptr<const dns::zone>>
 make_dns_zone(std::shared_ptr<dns::services> known,
-              const dns_settings& wanted) {
+              const dns_settings& settings) {
   std::vector<name> suffixes;
-  for (const auto& text : wanted.suffixes) {
+  for (const auto& text : settings.suffixes) {
     auto suffix = name::parse(text);
     if (!suffix || suffix->is_root())
       return fail(errc::invalid_argument,
@@ -391,7 +391,7 @@ make_dns_zone(std::shared_ptr<dns::services> known,
   if (suffixes.empty())
     return fail(errc::invalid_argument, "at least one domain is required");
   return std::make_shared<service_zone>(std::move(known), std::move(suffixes),
-                                        wanted);
+                                        settings);
 }
 
 } // namespace muster::nacos

@@ -33,6 +33,7 @@ struct dns_settings {
 /// Creates one zone for all suffixes, which also serves reverse lookups of
 /// instances. Fails with `invalid_argument` if a suffix is not a valid name.
 result<std::shared_ptr<const dns::zone>>
-make_dns_zone(std::shared_ptr<dns::services> known, const dns_settings& wanted);
+make_dns_zone(std::shared_ptr<dns::services> known,
+              const dns_settings& settings);
 
 } // namespace muster::nacos

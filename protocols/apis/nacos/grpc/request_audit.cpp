@@ -70,16 +70,17 @@ std::string instances_of(json_fields& in) {
 
 std::optional<record>
 audit_record_of(const message_type& type, const common::json_value& body,
-                const access::caller& who, std::string_view claimed,
-                const reply& answer, const api::client_info& from,
+                const access::caller& caller, std::string_view claimed,
+                const reply& response, const api::client_info& from,
                 const trace_context& trace) {
   json_fields in(body);
-  const auto sent = code_of(answer);
+  const auto sent = code_of(response);
   const common::audited_request what{.needs = type.needs,
-                                     .outcome = outcome_of(answer, sent),
-                                     .who = who,
+                                     .outcome = outcome_of(response, sent),
+                                     .who = caller,
                                      .claimed = claimed,
-                                     .changes = operation_of(type, in, answer)};
+                                     .changes =
+                                         operation_of(type, in, response)};
   if (!common::is_audited(what))
     return std::nullopt;
   const auto detail = instances_of(in);

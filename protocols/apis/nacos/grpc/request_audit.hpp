@@ -13,8 +13,8 @@ namespace muster::nacos::remote {
 /// be an object. `claimed` is the user named in the message's headers.
 std::optional<pb::AuditRecord>
 audit_record_of(const message_type& type, const common::json_value& body,
-                const access::caller& who, std::string_view claimed,
-                const reply& answer, const api::client_info& from,
+                const access::caller& caller, std::string_view claimed,
+                const reply& response, const api::client_info& from,
                 const trace_context& trace);
 
 } // namespace muster::nacos::remote

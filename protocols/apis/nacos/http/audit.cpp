@@ -334,9 +334,9 @@ constexpr common::route table[] = {
 } // namespace audit_api
 } // namespace
 
-common::product audit_product(std::shared_ptr<const audit_dependencies> parts,
+common::product audit_product(std::shared_ptr<const audit_dependencies> deps,
                               std::string context_path) {
-  return product_beside(audit_api::table, std::move(parts),
+  return product_beside(audit_api::table, std::move(deps),
                         std::move(context_path));
 }
 

@@ -16,7 +16,7 @@ struct audit_dependencies final : common::product_dependencies {
 
 /// Errors are formatted as in `http_product`, which has the same context path,
 /// comes first and handles the requests that match no route here either.
-common::product audit_product(std::shared_ptr<const audit_dependencies> parts,
+common::product audit_product(std::shared_ptr<const audit_dependencies> deps,
                               std::string context_path = "/nacos");
 
 } // namespace muster::nacos

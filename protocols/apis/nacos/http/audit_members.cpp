@@ -301,9 +301,9 @@ private:
 } // namespace
 
 boost::asio::awaitable<merged_audit_page>
-search_all_members(const common::context& c, const audit_dependencies& parts,
+search_all_members(const common::context& c, const audit_dependencies& deps,
                    const audit::question& filter) {
-  audit_members::cluster_search running(c, parts, filter);
+  audit_members::cluster_search running(c, deps, filter);
   co_return co_await running.run();
 }
 

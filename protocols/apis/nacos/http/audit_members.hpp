@@ -36,7 +36,7 @@ struct merged_audit_page {
 };
 
 boost::asio::awaitable<merged_audit_page>
-search_all_members(const common::context& c, const audit_dependencies& parts,
+search_all_members(const common::context& c, const audit_dependencies& deps,
                    const audit::question& filter);
 
 /// Serves the searches of other members. `log` may be null.

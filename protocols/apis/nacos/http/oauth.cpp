@@ -142,9 +142,9 @@ constexpr common::route table[] = {
 } // namespace oauth_api
 } // namespace
 
-common::product oauth_product(std::shared_ptr<const oauth_dependencies> parts,
+common::product oauth_product(std::shared_ptr<const oauth_dependencies> deps,
                               std::string context_path) {
-  return product_beside(oauth_api::table, std::move(parts),
+  return product_beside(oauth_api::table, std::move(deps),
                         std::move(context_path));
 }
 

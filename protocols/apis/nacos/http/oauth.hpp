@@ -26,7 +26,7 @@ struct oauth_dependencies final : common::product_dependencies {
 
 /// Errors are formatted as in `http_product`, which has the same context path,
 /// comes first and handles the requests that match no route here either.
-common::product oauth_product(std::shared_ptr<const oauth_dependencies> parts,
+common::product oauth_product(std::shared_ptr<const oauth_dependencies> deps,
                               std::string context_path = "/nacos");
 
 } // namespace muster::nacos

@@ -191,11 +191,11 @@ awaitable<result<pb::ChecksFound>> catch_up(context& c) {
 } // namespace
 
 awaitable<result<pb::ChecksFound>> read_stored(common::call_scope by,
-                                               pb::ChecksRead what,
+                                               pb::ChecksRead query,
                                                naming_switches& switches) {
   const frontend::store client(by.node, by.meta, naming_partition);
   auto found = co_await client.read<model::checks_domain>(
-      what, frontend::consistency::local, "the switches cannot be read");
+      query, frontend::consistency::local, "the switches cannot be read");
   MUSTER_CO_TRY(found);
   switches.follow(values_of(found->switches()));
   co_return found;

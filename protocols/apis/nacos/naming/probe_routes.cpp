@@ -143,11 +143,11 @@ probe_query_handler(std::shared_ptr<instance_checks> known) {
   };
 }
 
-common::product probes_product(std::shared_ptr<const http_parts> parts,
+common::product probes_product(std::shared_ptr<const http_parts> deps,
                                std::shared_ptr<instance_checks> known,
                                std::string context_path) {
   auto own = std::make_shared<probe_parts>();
-  own->nacos = std::move(parts);
+  own->nacos = std::move(deps);
   own->known = std::move(known);
   auto out = product_beside(rows, std::move(own), std::move(context_path));
   out.name_resources = &resources_of;

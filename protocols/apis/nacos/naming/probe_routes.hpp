@@ -19,7 +19,7 @@ inline constexpr std::string_view probes_topic = "probes";
 api::question_handler
 probe_query_handler(std::shared_ptr<instance_checks> known);
 
-common::product probes_product(std::shared_ptr<const http_parts> parts,
+common::product probes_product(std::shared_ptr<const http_parts> deps,
                                std::shared_ptr<instance_checks> known,
                                std::string context_path);
 

@@ -133,9 +133,9 @@ std::vector<std::string> name_resources(const route& asked,
 } // namespace
 } // namespace naming_admin
 
-common::product naming_admin_product(std::shared_ptr<const http_parts> parts,
+common::product naming_admin_product(std::shared_ptr<const http_parts> deps,
                                      std::string context_path) {
-  auto out = product_beside(naming_admin::rows, std::move(parts),
+  auto out = product_beside(naming_admin::rows, std::move(deps),
                             std::move(context_path));
   out.name_resources = &naming_admin::name_resources;
   out.audit.params = naming_admin::audited_params;

@@ -20,7 +20,7 @@ command_of(const api::node& node, const pb::ChecksChange& change) {
 
 /// Queries this node's tables and updates `switches` from the result.
 common::awaitable<result<pb::ChecksFound>>
-read_stored(common::call_scope by, pb::ChecksRead what,
+read_stored(common::call_scope by, pb::ChecksRead query,
             naming_switches& switches);
 
 } // namespace muster::nacos::naming_admin

@@ -178,8 +178,8 @@ void normalize(std::vector<endpoint>& all) {
   });
 }
 
-bool has_grpc_port(const endpoint& one) {
-  return grpc_port_of(one) != one.port;
+bool has_grpc_port(const endpoint& endpoint) {
+  return grpc_port_of(endpoint) != endpoint.port;
 }
 
 void use_grpc_ports(std::vector<endpoint>& all) {

@@ -44,7 +44,7 @@ void normalize(std::vector<endpoint>& all);
 
 /// Whether an instance serves gRPC on another port, as its metadata `gRPC_port`
 /// says. `use_grpc_ports` changes the endpoints to those ports.
-bool has_grpc_port(const endpoint& one);
+bool has_grpc_port(const endpoint& endpoint);
 void use_grpc_ports(std::vector<endpoint>& all);
 
 /// `all` is a part of the result of `endpoints_of`, in its order.

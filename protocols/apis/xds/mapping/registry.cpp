@@ -125,10 +125,11 @@ service_resources::find_cluster(std::string_view subset) const {
   return found != clusters.end() && found->subset == subset ? &*found : nullptr;
 }
 
-bool is_subset_empty(const naming::service_view& view, const subset& wanted) {
+bool is_subset_empty(const naming::service_view& view,
+                     const subset& requested) {
   std::vector<std::string> ignored;
   const auto all = endpoints_of(view, ignored);
-  return !all.empty() && members_of(wanted, all, {}).empty();
+  return !all.empty() && members_of(requested, all, {}).empty();
 }
 
 bool has_same_rule(const service_resources& a, const service_resources& b) {

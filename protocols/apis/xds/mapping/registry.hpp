@@ -87,7 +87,7 @@ std::shared_ptr<service_resources>
 encode_service(const service_input& from, std::vector<std::string>& problems);
 
 /// Whether the service has instances, but none in that subset.
-bool is_subset_empty(const naming::service_view& view, const subset& wanted);
+bool is_subset_empty(const naming::service_view& view, const subset& requested);
 
 /// Whether both have the routes of one rule, encoded with the same policy.
 bool has_same_rule(const service_resources& a, const service_resources& b);

@@ -222,27 +222,27 @@ registry_view::find_cluster(std::string_view name) const {
 
 // -- resources ----------------------------------------------------------------
 
-encoded_ptr registry_view::cluster_of(const cluster_resources& one) const {
+encoded_ptr registry_view::cluster_of(const cluster_resources& target) const {
   const auto client = std::to_underlying(scope_->kind);
-  if (scope_->source_cluster.empty() || one.uses_dns[client])
-    return one.cluster[client];
+  if (scope_->source_cluster.empty() || target.uses_dns[client])
+    return target.cluster[client];
   wire::Cluster changed;
-  changed.ParseFromString(one.cluster[client]->bytes);
+  changed.ParseFromString(target.cluster[client]->bytes);
   changed.clear_eds_cluster_config();
   set_config_source(*changed.mutable_eds_cluster_config()->mutable_eds_config(),
                     {scope_->source_cluster, scope_->is_source_delta});
   return make_encoded(changed.SerializeAsString());
 }
 
-encoded_ptr registry_view::endpoints_of(const cluster_resources& one) const {
+encoded_ptr registry_view::endpoints_of(const cluster_resources& target) const {
   const auto client = std::to_underlying(scope_->kind);
-  if (!one.by_locality)
-    return one.endpoints[client];
-  auto& known = encoded_for_scope_[&one];
+  if (!target.by_locality)
+    return target.endpoints[client];
+  auto& known = encoded_for_scope_[&target];
   if (!known)
-    known = encode_endpoints(localized(one.by_locality->members[client],
-                                       one.by_locality->policy, scope_->place,
-                                       scope_->labels));
+    known = encode_endpoints(localized(target.by_locality->members[client],
+                                       target.by_locality->policy,
+                                       scope_->place, scope_->labels));
   return known;
 }
 

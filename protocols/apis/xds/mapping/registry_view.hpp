@@ -103,8 +103,8 @@ private:
   const service_resources* by_cluster_name(std::string_view name) const;
   const service_resources* by_listener_name(std::string_view name) const;
   const service_resources* by_route_name(std::string_view name) const;
-  encoded_ptr cluster_of(const cluster_resources& one) const;
-  encoded_ptr endpoints_of(const cluster_resources& one) const;
+  encoded_ptr cluster_of(const cluster_resources& target) const;
+  encoded_ptr endpoints_of(const cluster_resources& target) const;
   encoded_ptr routes_of(const service_resources& service) const;
   encoded_ptr find_routes(std::string_view name) const;
   encoded_ptr outbound_listener() const;

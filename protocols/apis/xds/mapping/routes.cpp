@@ -279,16 +279,16 @@ bool applies_to(const route_match& match, const label_map& labels,
              || names_namespace(match.source_namespace, space));
 }
 
-bool matches(const text_match& wanted, std::string_view value) {
-  switch (wanted.how) {
+bool matches(const text_match& filter, std::string_view value) {
+  switch (filter.how) {
   case text_match::kind::exact:
-    return value == wanted.value;
+    return value == filter.value;
   case text_match::kind::prefix:
-    return value.starts_with(wanted.value);
+    return value.starts_with(filter.value);
   case text_match::kind::suffix:
-    return value.ends_with(wanted.value);
+    return value.ends_with(filter.value);
   case text_match::kind::regex:
-    return RE2::FullMatch(std::string(value), RE2(wanted.value, RE2::Quiet));
+    return RE2::FullMatch(std::string(value), RE2(filter.value, RE2::Quiet));
   case text_match::kind::present:
     break;
   }

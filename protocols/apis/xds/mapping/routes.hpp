@@ -15,7 +15,7 @@ namespace muster::xds {
 bool applies_to(const route_match& match, const label_map& labels,
                 std::string_view space);
 /// Whether a header, a path or a query parameter with this value matches.
-bool matches(const text_match& wanted, std::string_view value);
+bool matches(const text_match& filter, std::string_view value);
 
 /// The routes of a VirtualHost for requests to `service`. Without `routes`, all
 /// go to its own cluster, which has the policy `own`.

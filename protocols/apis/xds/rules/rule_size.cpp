@@ -64,26 +64,28 @@ std::size_t of(const traffic_policy& policy) {
 } // namespace sizes
 } // namespace
 
-std::size_t size_of(const route& one) {
-  const auto& match = one.match;
+std::size_t size_of(const route& target) {
+  const auto& match = target.match;
   auto out = sizeof(route) + match.path.value.size() + sizes::of(match.headers)
              + sizes::of(match.parameters) + sizes::of(match.source_labels)
-             + match.source_namespace.size() + sizes::of(one.targets)
-             + sizes::of(one.mirrors) + one.prefix_rewrite.size()
-             + one.host_rewrite.size() + sizes::of(one.request_headers)
-             + sizes::of(one.response_headers) + sizes::of(one.hash_inputs);
-  if (const auto& retry = one.retry)
+             + match.source_namespace.size() + sizes::of(target.targets)
+             + sizes::of(target.mirrors) + target.prefix_rewrite.size()
+             + target.host_rewrite.size() + sizes::of(target.request_headers)
+             + sizes::of(target.response_headers)
+             + sizes::of(target.hash_inputs);
+  if (const auto& retry = target.retry)
     out += retry->conditions.size() + 4 * retry->status_codes.size();
-  if (const auto& local = one.response)
+  if (const auto& local = target.response)
     out += local->body.size() + local->host.size() + local->path.size();
   const auto inverted = static_cast<std::size_t>(
       std::ranges::count_if(match.headers, &named_match::is_inverted));
   return out << std::min(inverted, doubled_conditions_max);
 }
 
-std::size_t size_of(const rule_document& one) {
-  auto out = sizes::of(one.warnings) + sizes::of(one.notes) + one.text.size();
-  for (const auto& rule : one.rules) {
+std::size_t size_of(const rule_document& document) {
+  auto out = sizes::of(document.warnings) + sizes::of(document.notes)
+             + document.text.size();
+  for (const auto& rule : document.rules) {
     const auto policy = sizes::of(rule.policy);
     out += sizeof(service_rule) + rule.service.service.size() + policy
            + sizes::of(rule.splits);

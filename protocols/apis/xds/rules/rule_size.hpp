@@ -17,7 +17,7 @@ inline constexpr std::string_view namespace_size_message =
 /// For gRPC, each inverted header condition doubles a route, up to this many.
 inline constexpr std::size_t doubled_conditions_max = 3;
 
-std::size_t size_of(const route& one);
-std::size_t size_of(const rule_document& one);
+std::size_t size_of(const route& target);
+std::size_t size_of(const rule_document& document);
 
 } // namespace muster::xds

@@ -319,32 +319,32 @@ result<client_info> parse_node(std::string_view bytes) {
 
 rpc::message response_encoder::encode(stream_mode mode,
                                       std::string_view type_url,
-                                      const response& what) {
+                                      const response& response) {
   wire::ResponseHead head;
-  head.set_version_info(version_text(what.version));
+  head.set_version_info(version_text(response.version));
   head.set_type_url(std::string(type_url));
-  head.set_nonce(std::to_string(what.nonce));
+  head.set_nonce(std::to_string(response.nonce));
   (mode == stream_mode::delta ? head.mutable_delta_control_plane()
                               : head.mutable_control_plane())
       ->set_identifier(server_id_);
   rpc::message out{head.SerializeAsString()};
-  for (const auto name : what.removed)
+  for (const auto name : response.removed)
     append_field(out.text, 6, name);
 
   std::size_t estimate = 0;
-  for (const auto& one : what.resources)
+  for (const auto& one : response.resources)
     estimate += one.body->bytes.size() + 2 * one.name.size() + 128;
   std::string body;
   body.reserve(estimate);
-  for (const auto& one : what.resources)
-    append_resource(body, mode, what.type, one);
+  for (const auto& one : response.resources)
+    append_resource(body, mode, response.type, one);
   if (body.size() < shared_body_min) {
     out.text += body;
     return out;
   }
   // Comparing the bytes ensures that no client gets another one's resources.
   out.shared = bodies_.find_or_make(
-      what.version + std::to_underlying(mode),
+      response.version + std::to_underlying(mode),
       [&body](const std::string& other) { return other == body; },
       [&body] { return std::make_shared<const std::string>(std::move(body)); });
   return out;

@@ -54,7 +54,7 @@ public:
       : server_id_(std::move(server_id)) {}
 
   rpc::message encode(stream_mode mode, std::string_view type_url,
-                      const response& what);
+                      const response& response);
 
 private:
   const std::string server_id_;

@@ -22,10 +22,10 @@ constexpr milliseconds run_slice{2};
 event_loop::event_loop(const stream_settings& settings, std::size_t name_bytes)
     : names(&key_of_name, name_bytes), encoder(settings.server_id) {}
 
-void event_loop::wake(session& one) {
-  if (std::exchange(one.is_woken, true))
+void event_loop::wake(session& session) {
+  if (std::exchange(session.is_woken, true))
     return;
-  woken_.push_back(one.weak_from_this());
+  woken_.push_back(session.weak_from_this());
   if (!std::exchange(is_scheduled_, true))
     boost::asio::post(common::actor_bridge::here().io(),
                       [self = shared_from_this()] { self->run_some(); });

@@ -39,7 +39,7 @@ public:
   event_loop(const stream_settings& settings, std::size_t name_bytes);
 
   /// Has `session::run` called soon. Wake-ups merge.
-  void wake(session& one);
+  void wake(session& session);
   /// Shows the snapshot to all streams.
   void show(snapshot_ptr snapshot);
   /// Null until the first snapshot.

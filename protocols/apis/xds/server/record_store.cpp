@@ -58,11 +58,11 @@ frontend::proposal proposal_of(std::vector<record_write> writes,
 } // namespace record_documents
 } // namespace
 
-std::optional<record_key> key_of_record(const catalog::document& one) {
-  const std::string_view name = one.name;
+std::optional<record_key> key_of_record(const catalog::document& document) {
+  const std::string_view name = document.name;
   if (name.substr(0, name.find('/')) != record_documents::kind)
     return std::nullopt;
-  return parse_document_name(one.own_name());
+  return parse_document_name(document.own_name());
 }
 
 std::optional<std::uint64_t> stored_age(const catalog::table_snapshot& in,

@@ -20,7 +20,7 @@ struct document;
 namespace muster::xds {
 
 /// Empty if the document is not a record.
-std::optional<record_key> key_of_record(const catalog::document& one);
+std::optional<record_key> key_of_record(const catalog::document& document);
 std::optional<std::uint64_t> stored_age(const catalog::table_snapshot& in,
                                         const service_key& service);
 /// The versions of a namespace's rules. They point into `in`.

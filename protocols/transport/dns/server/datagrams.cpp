@@ -112,10 +112,10 @@ ssize_t take_datagram(datagram_socket& socket, std::string& into,
   return size;
 }
 
-bool send_datagram(datagram_socket& socket, std::string_view what,
+bool send_datagram(datagram_socket& socket, std::string_view subject,
                    const envelope& to) {
   auto copy = to;
-  iovec part{const_cast<char*>(what.data()), what.size()};
+  iovec part{const_cast<char*>(subject.data()), subject.size()};
   msghdr head{};
   head.msg_name = &copy.from;
   head.msg_namelen = copy.from_size;
@@ -125,7 +125,7 @@ bool send_datagram(datagram_socket& socket, std::string_view what,
   head.msg_controllen = copy.to_size;
   forget_interface(head);
   return ::sendmsg(socket.native_handle(), &head, 0)
-         == static_cast<ssize_t>(what.size());
+         == static_cast<ssize_t>(subject.size());
 }
 
 } // namespace muster::dns

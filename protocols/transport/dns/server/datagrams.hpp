@@ -42,7 +42,7 @@ result<datagram_socket> open_datagrams(net::asio::io_context& io,
 ssize_t take_datagram(datagram_socket& socket, std::string& into,
                       envelope& about);
 /// Returns false if the kernel does not accept the datagram.
-bool send_datagram(datagram_socket& socket, std::string_view what,
+bool send_datagram(datagram_socket& socket, std::string_view subject,
                    const envelope& to);
 
 } // namespace muster::dns

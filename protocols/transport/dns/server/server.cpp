@@ -23,7 +23,7 @@ std::vector<std::string> products_of(const zone_list& zones) {
 
 } // namespace
 
-struct server::parts {
+struct server::implementation {
   common::io_pool& pool;
   std::shared_ptr<net::admission> guests;
   std::unique_ptr<net::listener> listener;
@@ -31,7 +31,7 @@ struct server::parts {
   std::vector<std::shared_ptr<worker>> workers;
 };
 
-server::server(std::unique_ptr<parts> all) : parts_(std::move(all)) {}
+server::server(std::unique_ptr<implementation> all) : parts_(std::move(all)) {}
 
 server::~server() {
   stop(milliseconds{0});
@@ -40,24 +40,25 @@ server::~server() {
 result<std::unique_ptr<server>> server::open(const api::node& node,
                                              common::io_pool& pool,
                                              zone_list zones,
-                                             server_settings wanted) {
+                                             server_settings settings) {
   auto guests = std::make_shared<net::admission>(
-      wanted.connections_max, wanted.connections_per_address);
+      settings.connections_max, settings.connections_per_address);
   auto listener =
-      net::listener::open(pool, wanted.address, wanted.port, guests);
+      net::listener::open(pool, settings.address, settings.port, guests);
   MUSTER_TRY(listener);
-  const asio::ip::udp::endpoint at(asio::ip::make_address(wanted.address),
+  const asio::ip::udp::endpoint at(asio::ip::make_address(settings.address),
                                    (*listener)->port());
   auto counted = std::make_shared<counts>(products_of(zones), pool.size());
-  auto core = std::make_shared<server_core>(
-      node, std::move(wanted.others), common::rate{wanted.requests_per_address},
-      wanted.idle, std::move(counted));
+  auto core =
+      std::make_shared<server_core>(node, std::move(settings.others),
+                                    common::rate{settings.requests_per_address},
+                                    settings.idle, std::move(counted));
   std::vector<std::shared_ptr<worker>> workers;
   for (std::size_t i = 0; i < pool.size(); ++i) {
     auto socket = open_datagrams(pool.io(i), at, i == 0);
     MUSTER_TRY(socket);
-    workers.push_back(std::make_shared<worker>(core, i, zones, wanted.seed + i,
-                                               std::move(*socket)));
+    workers.push_back(std::make_shared<worker>(
+        core, i, zones, settings.seed + i, std::move(*socket)));
   }
   for (std::size_t i = 0; i < workers.size(); ++i)
     pool.spawn(i, [one = workers[i]] { return one->serve_datagrams(); });
@@ -74,9 +75,9 @@ result<std::unique_ptr<server>> server::open(const api::node& node,
              });
            },
        .refuse = [](net::tcp_socket&) {}});
-  return std::unique_ptr<server>(new server(
-      std::make_unique<parts>(pool, std::move(guests), std::move(*listener),
-                              std::move(core), std::move(workers))));
+  return std::unique_ptr<server>(new server(std::make_unique<implementation>(
+      pool, std::move(guests), std::move(*listener), std::move(core),
+      std::move(workers))));
 }
 
 std::uint16_t server::port() const noexcept {

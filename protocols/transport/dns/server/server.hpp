@@ -39,7 +39,7 @@ public:
   static result<std::unique_ptr<server>> open(const api::node& node,
                                               common::io_pool& pool,
                                               zone_list zones,
-                                              server_settings wanted);
+                                              server_settings settings);
   ~server();
   server(const server&) = delete;
   server& operator=(const server&) = delete;
@@ -51,9 +51,9 @@ public:
   void stop(milliseconds grace);
 
 private:
-  struct parts;
-  explicit server(std::unique_ptr<parts> all);
-  const std::unique_ptr<parts> parts_;
+  struct implementation;
+  explicit server(std::unique_ptr<implementation> all);
+  const std::unique_ptr<implementation> parts_;
 };
 
 } // namespace muster::dns

@@ -53,10 +53,10 @@ trace::span begin_span(std::string_view message, transport by,
   return out;
 }
 
-void end_span(trace::span& traced, std::string_view answer) {
+void end_span(trace::span& traced, std::string_view response) {
   constexpr std::size_t code_at = 3; // in the lower half of that byte
-  if (traced && answer.size() > code_at) {
-    const auto code = static_cast<std::uint8_t>(answer[code_at]) & 0x0FU;
+  if (traced && response.size() > code_at) {
+    const auto code = static_cast<std::uint8_t>(response[code_at]) & 0x0FU;
     const auto word = code < rcode_names.size() ? rcode_names[code] : "OTHER";
     traced.set("dns.response_code", word);
     if (static_cast<outcome>(code) == outcome::failed)

@@ -11,7 +11,7 @@ namespace muster::dns {
 /// message starts a new trace.
 trace::span begin_span(std::string_view message, transport by,
                        const ip_address& sender);
-/// `answer` is the response as sent, or empty if there is none.
-void end_span(trace::span& traced, std::string_view answer);
+/// `response` is the response as sent, or empty if there is none.
+void end_span(trace::span& traced, std::string_view response);
 
 } // namespace muster::dns

@@ -119,8 +119,8 @@ bool worker::answer_one() {
   return true;
 }
 
-void worker::send(std::string_view what, const envelope& to) {
-  if (!send_datagram(socket_, what, to))
+void worker::send(std::string_view subject, const envelope& to) {
+  if (!send_datagram(socket_, subject, to))
     core_->counted->lost(thread_, dropped::not_sent);
 }
 

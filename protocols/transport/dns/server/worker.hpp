@@ -77,7 +77,7 @@ private:
   resolve_upstream(std::string message, std::unique_ptr<upstream_query> open);
   boost::asio::awaitable<std::string> answer_stream(std::string message,
                                                     ip_address sender);
-  void send(std::string_view what, const envelope& to);
+  void send(std::string_view subject, const envelope& to);
 
   const std::shared_ptr<server_core> core_;
   const std::size_t thread_;

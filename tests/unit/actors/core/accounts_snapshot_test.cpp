@@ -168,15 +168,16 @@ TEST_CASE("accounts: random permissions match a reference model") {
     for (auto left = chance.below(6); left > 0; --left)
       granted.push_back(
           {chance.resource(), std::array{"r", "w", "rw"}[chance.below(3)]});
-    const auto rights = accounts::build_access_role("r", granted);
+    const auto granted_role = accounts::build_access_role("r", granted);
     for (int n = 0; n < 30; ++n) {
       const auto resource = chance.resource();
       const auto what = asked_actions[chance.below(asked_actions.size())];
       CAPTURE(resource);
       const auto may = naive_may(granted, what, resource);
       allowed += may ? 1 : 0;
-      REQUIRE((rights->find(what, resource).says == access::verdict::allowed)
-              == may);
+      REQUIRE(
+          (granted_role->find(what, resource).says == access::verdict::allowed)
+          == may);
     }
   }
   CHECK(allowed > 300);
@@ -185,23 +186,24 @@ TEST_CASE("accounts: random permissions match a reference model") {
 TEST_CASE("accounts: a changed role matches a reference model") {
   account_commands chance(1);
   std::vector<accounts::permission> granted;
-  auto rights = *accounts::build_access_role("r", granted);
+  auto granted_role = *accounts::build_access_role("r", granted);
   for (int step = 0; step < 1'000; ++step) {
     CAPTURE(step);
     if (granted.size() > chance.below(10)) {
       std::swap(granted[chance.below(granted.size())], granted.back());
       if (const auto policy = accounts::policy_of(granted.back()))
-        rights.remove(*policy);
+        granted_role.remove(*policy);
       granted.pop_back();
     } else {
       granted.push_back({chance.resource(), chance.below(2) == 0 ? "r" : "w"});
       if (const auto policy = accounts::policy_of(granted.back()))
-        rights.add(*policy);
+        granted_role.add(*policy);
     }
     for (const auto what : asked_actions) {
       const auto resource = chance.resource();
-      REQUIRE((rights.find(what, resource).says == access::verdict::allowed)
-              == naive_may(granted, what, resource));
+      REQUIRE(
+          (granted_role.find(what, resource).says == access::verdict::allowed)
+          == naive_may(granted, what, resource));
     }
   }
 }

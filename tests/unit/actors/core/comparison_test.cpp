@@ -136,16 +136,16 @@ TEST_CASE("comparison: another log at the same index is a difference") {
 
 TEST_CASE("comparison: nothing is judged before the own tables are known") {
   comparisons c;
-  c.heard(node_id{2}, sum_of('a'));
-  c.heard(node_id{3}, sum_of('a'));
+  c.on_response(node_id{2}, sum_of('a'));
+  c.on_response(node_id{3}, sum_of('a'));
   CHECK(c.take_findings(start).empty());
   c.on_checksum_computed(node_id{1}, sum_of('b'), {nodes({1, 2, 3}), {}},
                          start + 1s);
-  const auto news = c.take_findings(start);
-  REQUIRE(news.size() == 1);
-  CHECK(news[0].at == log_index{7});
-  CHECK(news[0].differing == nodes({1}));
-  CHECK(news[0].is_over);
+  const auto findings = c.take_findings(start);
+  REQUIRE(findings.size() == 1);
+  CHECK(findings[0].at == log_index{7});
+  CHECK(findings[0].differing == nodes({1}));
+  CHECK(findings[0].is_over);
   CHECK(c.take_findings(start + 2s).empty());
 }
 
@@ -153,16 +153,16 @@ TEST_CASE("comparison: mismatches are reported at once, silent nodes last") {
   comparisons c;
   c.on_checksum_computed(node_id{1}, sum_of('a'), {nodes({1, 2, 3, 4}), {}},
                          start + 1s);
-  c.heard(node_id{2}, sum_of('a'));
+  c.on_response(node_id{2}, sum_of('a'));
   CHECK(c.take_findings(start).empty());
-  c.heard(node_id{3}, sum_of('a'));
+  c.on_response(node_id{3}, sum_of('a'));
   CHECK(c.take_findings(start).empty()); // member 4 has time
   const auto end = c.take_findings(start + 1s);
   REQUIRE(end.size() == 1);
   CHECK(end[0].is_over);
   CHECK(end[0].now.silent == nodes({4}));
   // Late, but wrong all the same.
-  c.heard(node_id{4}, sum_of('b'));
+  c.on_response(node_id{4}, sum_of('b'));
   const auto late = c.take_findings(start + 2s);
   REQUIRE(late.size() == 1);
   CHECK_FALSE(late[0].is_over);
@@ -176,14 +176,14 @@ TEST_CASE("comparison: the oldest ends early if too many are open") {
     c.on_checksum_computed(node_id{1}, sum_of('a', i), all, start + 1s);
   CHECK(c.take_findings(start).empty());
   c.on_checksum_computed(node_id{1}, sum_of('a', 9), all, start + 1s);
-  const auto news = c.take_findings(start);
-  REQUIRE(news.size() == 1);
-  CHECK(news[0].at == log_index{1});
-  CHECK(news[0].is_over);
-  CHECK(news[0].now.silent == nodes({2}));
+  const auto findings = c.take_findings(start);
+  REQUIRE(findings.size() == 1);
+  CHECK(findings[0].at == log_index{1});
+  CHECK(findings[0].is_over);
+  CHECK(findings[0].now.silent == nodes({2}));
   // Whatever others say, no more is kept.
   for (std::uint64_t i = 100; i < 200; ++i) {
-    c.heard(node_id{2}, sum_of('a', i));
+    c.on_response(node_id{2}, sum_of('a', i));
     c.take_findings(start);
   }
   CHECK(c.take_findings(start + 2s).empty());

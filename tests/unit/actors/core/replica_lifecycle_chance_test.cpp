@@ -74,7 +74,7 @@ public:
     default:
       answer(p, draw(3) > 0);
     }
-    core_.look(now_);
+    core_.tick(now_);
     carry_out();
   }
 
@@ -97,7 +97,7 @@ public:
       }
       if (const auto next = core_.next_poll_time())
         now_ = std::max(now_, *next);
-      core_.look(now_);
+      core_.tick(now_);
       carry_out();
     }
     check_end(members_speak);

@@ -69,7 +69,7 @@ struct node {
   }
   std::string after(int ms) {
     now += milliseconds{ms};
-    core.look(now);
+    core.tick(now);
     return told();
   }
   std::string ended(partition_id p) {
@@ -371,7 +371,7 @@ TEST_CASE("replica life: a rebuild ends when the group removes the node") {
     CHECK(n.core.is_rebuilding(one));
     REQUIRE(n.core.next_poll_time());
     n.now = *n.core.next_poll_time();
-    n.core.look(n.now);
+    n.core.tick(n.now);
     CHECK(!n.core.is_rebuilding(one));
     CHECK(!n.core.next_poll_time());
   }

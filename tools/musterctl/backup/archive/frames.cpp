@@ -52,9 +52,10 @@ result<void> check_free(const fs::path& path) {
 
 } // namespace
 
-std::unexpected<error> system_failure(const fs::path& path, const char* what) {
+std::unexpected<error> system_failure(const fs::path& path,
+                                      const char* subject) {
   const auto why = std::generic_category().message(errno);
-  return fail(errc::internal, path.string() + ": " + what + ": " + why);
+  return fail(errc::internal, path.string() + ": " + subject + ": " + why);
 }
 
 result<void> sync_directory(const fs::path& directory) {

@@ -81,6 +81,6 @@ result<void> sync_directory(const std::filesystem::path& directory);
 
 /// Builds the error "PATH: WHAT: " followed by the text for `errno`.
 std::unexpected<error> system_failure(const std::filesystem::path& path,
-                                      const char* what);
+                                      const char* subject);
 
 } // namespace muster::archive

@@ -56,19 +56,19 @@ void report_skipped_unit(const mg::Unit& unit, const std::string& why) {
   report("left out", unit, why);
 }
 
-sender::sender(node_client to, const migration_options& wanted,
+sender::sender(node_client to, const migration_options& options,
                std::string token)
-    : to_(std::move(to)), wanted_(wanted), token_(std::move(token)) {
+    : to_(std::move(to)), wanted_(options), token_(std::move(token)) {
   ask(comparing, mg::Read{}, 0);
 }
 
 mg::Answer sender::ask(const char* path,
-                       const google::protobuf::MessageLite& what,
+                       const google::protobuf::MessageLite& message,
                        int verdicts) const {
   node_request request{.method = "POST",
                        .path = "/openapi/v1/envs/"
                                + percent_encode(wanted_.apollo.env) + path,
-                       .bytes = to_bytes(what)};
+                       .bytes = to_bytes(message)};
   if (!token_.empty())
     request.headers.emplace_back("Authorization", token_);
   auto body = to_.ask(request);

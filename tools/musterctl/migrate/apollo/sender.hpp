@@ -21,7 +21,7 @@ class sender {
 public:
   /// An empty `token` selects the normal login. The constructor checks that the
   /// API accepts the credentials.
-  sender(node_client to, const migration_options& wanted, std::string token);
+  sender(node_client to, const migration_options& options, std::string token);
 
   /// Sends units other than namespaces. They must not depend on each other.
   void send(const std::vector<mg::Unit>& units);
@@ -43,7 +43,7 @@ private:
   /// Indexed by `mg::Verdict::Kind`.
   using counts = std::array<std::size_t, mg::Verdict::Kind_ARRAYSIZE>;
 
-  mg::Answer ask(const char* path, const google::protobuf::MessageLite& what,
+  mg::Answer ask(const char* path, const google::protobuf::MessageLite& message,
                  int verdicts) const;
   mg::Answer offer(const std::vector<mg::Unit>& units, bool to_take);
   mg::Verdict bring(const mg::Unit& unit, space& rows);

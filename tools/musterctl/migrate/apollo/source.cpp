@@ -245,15 +245,15 @@ std::string token_of(const apollo_options& wanted) {
 
 } // namespace
 
-result<std::string> migrate(const migration_options& wanted) {
-  const auto& also = wanted.apollo;
+result<std::string> migrate(const migration_options& options) {
+  const auto& also = options.apollo;
   std::optional<sender> out;
   const auto done = storage::sql::guarded([&] {
-    const auto password = must(password_of(wanted.user));
-    const auto url = must(url_of("--from", wanted, password));
+    const auto password = must(password_of(options.user));
+    const auto url = must(url_of("--from", options, password));
     std::optional<database_url> portal_url;
     if (!also.portal.empty()) {
-      auto other = wanted;
+      auto other = options;
       other.from = also.portal;
       const bool is_another = !also.portal_user.empty();
       if (is_another)
@@ -262,10 +262,10 @@ result<std::string> migrate(const migration_options& wanted) {
           must(url_of("--portal", other,
                       is_another ? must(password_of(other.user)) : password));
     }
-    const auto node = must(node_client::of_user(wanted.to));
+    const auto node = must(node_client::of_user(options.to));
     auto& to = out.emplace(
         must(node.at(cluster::address_text(node.where().host, also.port))),
-        wanted, token_of(also));
+        options, token_of(also));
     const auto open_portal = [&] {
       return open(*portal_url, "--portal", "ConsumerToken", "ApolloPortalDB");
     };
@@ -277,7 +277,7 @@ result<std::string> migrate(const migration_options& wanted) {
     if (portal_url)
       send_portal(open_portal(), to);
     to.finish();
-    return migration_summary(to.totals_text(), to.refused(), wanted.dry_run);
+    return migration_summary(to.totals_text(), to.refused(), options.dry_run);
   });
   if (!done)
     return migration_aborted(done.error(), out && out->has_written());

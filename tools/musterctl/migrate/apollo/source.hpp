@@ -7,6 +7,6 @@
 namespace muster::ctl::apollo {
 
 /// Like `ctl::migrate`, but reads Apollo's databases.
-result<std::string> migrate(const migration_options& wanted);
+result<std::string> migrate(const migration_options& options);
 
 } // namespace muster::ctl::apollo

@@ -137,10 +137,10 @@ cluster_state state_of(const cluster_resource& cluster,
   return out;
 }
 
-std::string_view name_of(step::kind what) {
+std::string_view name_of(step::kind kind) {
   static constexpr auto names =
       std::to_array<std::string_view>({"Add", "Restart", "Replace", "Remove"});
-  return names.at(static_cast<std::size_t>(what));
+  return names.at(static_cast<std::size_t>(kind));
 }
 
 } // namespace muster::k8s_operator

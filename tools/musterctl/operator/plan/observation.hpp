@@ -38,6 +38,6 @@ cluster_state state_of(const cluster_resource& cluster,
                        const observation& seen);
 
 /// The name of a step in the status.
-std::string_view name_of(step::kind what);
+std::string_view name_of(step::kind kind);
 
 } // namespace muster::k8s_operator

@@ -192,7 +192,7 @@ status_report report_status(const cluster_resource& cluster,
   return {std::move(status), std::move(events)};
 }
 
-json::value event_object(const cluster_resource& cluster, const event& what,
+json::value event_object(const cluster_resource& cluster, const event& event,
                          wall_time now) {
   const json::object subject{
       {"apiVersion", api_version},
@@ -203,9 +203,9 @@ json::value event_object(const cluster_resource& cluster, const event& what,
   return json::object{
       {"metadata", json::object{{"generateName", cluster.name + '-'}}},
       {"involvedObject", subject},
-      {"type", what.is_warning ? "Warning" : "Normal"},
-      {"reason", what.reason},
-      {"message", status_parts::bounded(what.message)},
+      {"type", event.is_warning ? "Warning" : "Normal"},
+      {"reason", event.reason},
+      {"message", status_parts::bounded(event.message)},
       {"source", json::object{{"component", operator_name}}},
       {"firstTimestamp", timestamp(now)},
       {"lastTimestamp", timestamp(now)},

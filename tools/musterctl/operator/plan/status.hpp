@@ -32,7 +32,7 @@ status_report report_status(const cluster_resource& cluster,
                             const verdict& outcome);
 
 /// The Event for the API server.
-json::value event_object(const cluster_resource& cluster, const event& what,
+json::value event_object(const cluster_resource& cluster, const event& event,
                          wall_time now);
 
 } // namespace muster::k8s_operator

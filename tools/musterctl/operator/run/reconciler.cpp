@@ -201,29 +201,29 @@ result<std::string> reconciler::ask(const ctl::node_client& node,
   return node.at_port(node_port, token_).ask(request);
 }
 
-result<void> reconciler::send(const planned_write& what) {
+result<void> reconciler::send(const planned_write& change) {
   if (!is_leader_())
     return fail(errc::cancelled, "stopped, because the Lease has expired");
-  if (what.member.empty()) {
-    const auto response = kube_.call(what.request);
+  if (change.member.empty()) {
+    const auto response = kube_.call(change.request);
     return response ? result<void>{} : std::unexpected(response.error());
   }
   if (!node_)
     return fail(errc::unavailable, "no member can be reached");
-  const auto response = ask(*node_, {.method = what.request.method,
-                                     .path = what.request.path,
-                                     .query = {{"address", what.member}},
+  const auto response = ask(*node_, {.method = change.request.method,
+                                     .path = change.request.path,
+                                     .query = {{"address", change.member}},
                                      .at_most = node_timeout});
   if (!response)
     return fail(errc::unavailable, response.error().message);
   return {};
 }
 
-void reconciler::record(const cluster_resource& cluster, const event& what) {
-  if (what.reason.empty())
+void reconciler::record(const cluster_resource& cluster, const event& event) {
+  if (event.reason.empty())
     return;
-  log_line(name_ + ": " + what.reason + ": " + what.message);
-  const auto object = event_object(cluster, what, system_clock().wall());
+  log_line(name_ + ": " + event.reason + ": " + event.message);
+  const auto object = event_object(cluster, event, system_clock().wall());
   if (const auto sent = kube_.call({.method = "POST",
                                     .path = cluster.path("events", {}),
                                     .body = json::serialize(object)});

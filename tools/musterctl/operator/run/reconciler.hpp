@@ -34,8 +34,8 @@ private:
                                    const json::value& pod);
   result<std::string> ask(const ctl::node_client& node,
                           const ctl::node_request& request);
-  result<void> send(const planned_write& what);
-  void record(const cluster_resource& cluster, const event& what);
+  result<void> send(const planned_write& change);
+  void record(const cluster_resource& cluster, const event& event);
 
   std::string name_;
   const operator_settings& settings_;

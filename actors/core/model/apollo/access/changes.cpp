@@ -259,7 +259,7 @@ result<void> make_token(work& on, acc::UserToken wanted, acc::UserToken& out) {
   }
   if (on.state.get(token_index::id, encode("hash", wanted.hash())))
     return refuse("the token already exists; create another one");
-  wanted.set_id(on.draw("user token"));
+  wanted.set_id(on.allocate_id("user token"));
   on.stamp(*wanted.mutable_stamps());
   user_tokens::put(on.state, encode(wanted.user(), wanted.id()), wanted);
   out = std::move(wanted);
@@ -321,40 +321,40 @@ result<void> apply_change(work& on, const apply_step& step, const Change& what,
 } // namespace apollo::callers
 
 result<pb::apollo::access::Consumer>
-apollo::make_consumer(work& on, pb::apollo::access::Consumer wanted) {
+apollo::make_consumer(work& on, pb::apollo::access::Consumer desired) {
   using namespace callers;
-  MUSTER_TRY(check_consumer(wanted));
-  if (consumer_named(on.state, wanted.app()))
+  MUSTER_TRY(check_consumer(desired));
+  if (consumer_named(on.state, desired.app()))
     return refuse("Consumer already exist");
-  if (on.state.get(consumers_by_token::id, token_key(wanted.token())))
+  if (on.state.get(consumers_by_token::id, token_key(desired.token())))
     return refuse(
         "another consumer already uses this token; choose a different one");
-  const auto asked = std::exchange(*wanted.mutable_roles(), {});
+  const auto asked = std::exchange(*desired.mutable_roles(), {});
   for (const auto& name : asked)
     if (const auto one = roles::role_named(name);
         one && is_there(on.state, one->of))
-      add_role(wanted, *one);
-  if (const auto owner = person_named(on.state, wanted.owner_name());
-      owner && wanted.owner_email().empty())
-    wanted.set_owner_email(owner->profile().email());
-  wanted.set_id(on.draw("consumer"));
-  if (!wanted.has_stamps())
-    on.stamp(*wanted.mutable_stamps());
-  consumers::put(on.state, app_key(wanted.app()), wanted);
-  return wanted;
+      add_role(desired, *one);
+  if (const auto owner = person_named(on.state, desired.owner_name());
+      owner && desired.owner_email().empty())
+    desired.set_owner_email(owner->profile().email());
+  desired.set_id(on.allocate_id("consumer"));
+  if (!desired.has_stamps())
+    on.stamp(*desired.mutable_stamps());
+  consumers::put(on.state, app_key(desired.app()), desired);
+  return desired;
 }
 
-result<void> apollo_access_domain::check(const change& what) {
+result<void> apollo_access_domain::check(const change& update) {
   using namespace apollo::callers;
-  MUSTER_TRY(check_texts({{"operator", what.by().user()}}));
-  return check_change(what);
+  MUSTER_TRY(check_texts({{"operator", update.by().user()}}));
+  return check_change(update);
 }
 
 applied apollo_access_domain::apply(const apply_step& step,
-                                    const change& what) {
+                                    const change& update) {
   changed out;
-  return apollo::apply_whole(step, what.by(), out, [&](apollo::work& on) {
-    return apollo::callers::apply_change(on, step, what, out);
+  return apollo::apply_whole(step, update.by(), out, [&](apollo::work& on) {
+    return apollo::callers::apply_change(on, step, update, out);
   });
 }
 

@@ -35,8 +35,8 @@ std::optional<kind> kind_named(std::string_view word) {
   return std::nullopt;
 }
 
-std::string_view word_of(kind one) {
-  return words.at(static_cast<std::size_t>(one));
+std::string_view word_of(kind kind) {
+  return words.at(static_cast<std::size_t>(kind));
 }
 
 std::optional<role> role_named(std::string_view name) {
@@ -63,16 +63,16 @@ std::optional<role> role_named(std::string_view name) {
   return std::nullopt;
 }
 
-std::string name_of(const role& one) {
-  std::string out(word_of(one.is));
-  if (one.is >= kind::create_app)
+std::string name_of(const role& role) {
+  std::string out(word_of(role.is));
+  if (role.is >= kind::create_app)
     return out;
-  out += "+" + lower(one.of.app());
-  if (one.is >= kind::modify_cluster)
-    out += "+" + one.of.env() + "+" + lower(one.of.cluster());
-  else if (one.is >= kind::modify)
-    out += "+" + lower(one.of.name())
-           + (one.of.env().empty() ? "" : "+" + one.of.env());
+  out += "+" + lower(role.of.app());
+  if (role.is >= kind::modify_cluster)
+    out += "+" + role.of.env() + "+" + lower(role.of.cluster());
+  else if (role.is >= kind::modify)
+    out += "+" + lower(role.of.name())
+           + (role.of.env().empty() ? "" : "+" + role.of.env());
   return out;
 }
 
@@ -164,22 +164,22 @@ bool is_there(const state_reader& state, const ap::Place& place) {
 }
 
 std::vector<std::string> bindings_of(const state_reader& state,
-                                     const roles::role& wanted) {
-  const auto name = roles::name_of(wanted);
+                                     const roles::role& desired) {
+  const auto name = roles::name_of(desired);
   return bindings_where(
-      state, wanted.is, wanted.of.app(),
+      state, desired.is, desired.of.app(),
       [&](const roles::role& one) { return roles::name_of(one) == name; });
 }
 
-void add_binding(work& on, const roles::role& given, std::string_view user) {
+void add_binding(work& on, const roles::role& granted, std::string_view user) {
   if (on.state.get(table_id::user, encode(user)))
     role_binding_table::put(
         on.state,
-        encode(std::string(roles::front) + roles::name_of(given), user), {});
+        encode(std::string(roles::front) + roles::name_of(granted), user), {});
 }
 
-void add_role(acc::Consumer& to, const roles::role& given) {
-  auto name = roles::name_of(given);
+void add_role(acc::Consumer& to, const roles::role& granted) {
+  auto name = roles::name_of(granted);
   if (std::ranges::find(to.roles(), name) == to.roles().end())
     to.add_roles(std::move(name));
 }

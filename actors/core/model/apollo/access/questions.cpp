@@ -227,29 +227,29 @@ apollo::consumer_named(const state_reader& state, std::string_view app) {
   return callers::consumers::get(state, app_key(app));
 }
 
-void apollo_access_domain::query(const state_reader& state, const read& what,
-                                 found& answer) {
+void apollo_access_domain::query(const state_reader& state, const read& request,
+                                 found& output) {
   using namespace apollo::callers;
-  switch (what.what_case()) {
+  switch (request.what_case()) {
   case read::kWho:
-    return find_standing(state, what.who(), answer);
+    return find_standing(state, request.who(), output);
   case read::kConsumers:
-    return list_consumers(state, what.consumers(), answer);
+    return list_consumers(state, request.consumers(), output);
   case read::kConsumer:
-    if (auto row = apollo::consumer_named(state, what.consumer()))
-      *answer.add_consumers() = std::move(*row);
+    if (auto row = apollo::consumer_named(state, request.consumer()))
+      *output.add_consumers() = std::move(*row);
     return;
   case read::kHolders:
-    for (const auto& name : what.holders().roles())
-      list_holders(state, name, *answer.add_holders());
+    for (const auto& name : request.holders().roles())
+      list_holders(state, name, *output.add_holders());
     return;
   case read::kUsers:
-    return list_users(state, what.users(), answer);
+    return list_users(state, request.users(), output);
   case read::kTokens:
-    return list_tokens(state, what.tokens(), answer);
+    return list_tokens(state, request.tokens(), output);
   case read::kSetting:
-    return answer.set_setting(
-        apollo::text_in(apollo::settings_of(state, {}), what.setting()));
+    return output.set_setting(
+        apollo::text_in(apollo::settings_of(state, {}), request.setting()));
   default:
     return;
   }

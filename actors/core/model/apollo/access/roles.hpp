@@ -33,13 +33,13 @@ struct role {
 
 /// Parses a word such as `ModifyNamespace`, in any letter case.
 std::optional<kind> kind_named(std::string_view word);
-std::string_view word_of(kind one);
+std::string_view word_of(kind kind);
 
 /// Parses a name such as `ModifyNamespace+shop+application+DEV`, in any letter
 /// case.
 std::optional<role> role_named(std::string_view name);
 /// Returns the canonical name. It uses only the parts of the place that the
 /// kind has.
-std::string name_of(const role& one);
+std::string name_of(const role& role);
 
 } // namespace muster::model::apollo::roles

@@ -54,9 +54,9 @@ bool is_there(const state_reader& state, const ap::Place& place);
 
 /// Returns the keys of the bindings that give users this role.
 std::vector<std::string> bindings_of(const state_reader& state,
-                                     const roles::role& wanted);
-void add_binding(work& on, const roles::role& given, std::string_view user);
+                                     const roles::role& desired);
+void add_binding(work& on, const roles::role& granted, std::string_view user);
 /// Does nothing if the consumer already has the role.
-void add_role(acc::Consumer& to, const roles::role& given);
+void add_role(acc::Consumer& to, const roles::role& granted);
 
 } // namespace muster::model::apollo::callers

@@ -109,7 +109,7 @@ void open_endpoint(const apply_step& step, const cl::Change::Opening& what) {
     // were lost, and would keep them until the next release.
     const ap::Author nobody;
     work on{step.state, step.time_ms, nobody};
-    renewal->set_id(on.draw("notice", step.time_ms));
+    renewal->set_id(on.allocate_id("notice", step.time_ms));
     serving::renewals::put(step.state, serving::renewal_key, *renewal);
   }
   for (const auto& one : known)
@@ -243,26 +243,26 @@ bool apollo_clients_domain::fits(const pb::apollo::clients::Visit& visit) {
          <= word_bytes_max;
 }
 
-result<void> apollo_clients_domain::check(const change& what) {
+result<void> apollo_clients_domain::check(const change& update) {
   constexpr std::size_t opening_bytes_max = std::size_t{1} << 20U;
-  if (what.has_visits() && what.visits().all_size() <= batch_max
-      && std::ranges::all_of(what.visits().all(), &fits))
+  if (update.has_visits() && update.visits().all_size() <= batch_max
+      && std::ranges::all_of(update.visits().all(), &fits))
     return {};
-  if (what.has_opening() && !what.opening().door().member().empty()
-      && what.ByteSizeLong() <= opening_bytes_max)
+  if (update.has_opening() && !update.opening().door().member().empty()
+      && update.ByteSizeLong() <= opening_bytes_max)
     return {};
   return apollo::refuse("the update of client instances or server addresses is "
                         "empty or too large");
 }
 
 applied apollo_clients_domain::apply(const apply_step& step,
-                                     const change& what) {
+                                     const change& update) {
   changed out;
-  if (what.has_opening()) {
-    apollo::open_endpoint(step, what.opening());
+  if (update.has_opening()) {
+    apollo::open_endpoint(step, update.opening());
   } else {
     apollo::forget_old(step);
-    for (const auto& one : what.visits().all())
+    for (const auto& one : update.visits().all())
       if (!apollo::note(step.state, one))
         out.set_dropped(out.dropped() + 1);
   }
@@ -271,22 +271,22 @@ applied apollo_clients_domain::apply(const apply_step& step,
   return outcome;
 }
 
-void apollo_clients_domain::query(const state_reader& state, const read& what,
-                                  found& answer) {
-  if (what.has_config())
-    apollo::serving::find_config(state, what.config(), answer);
-  else if (what.has_news())
-    apollo::serving::find_notifications(state, what.news(), answer);
-  else if (what.has_instances())
-    apollo::find_for_operators(state, what.instances(), answer);
-  else if (what.doors())
+void apollo_clients_domain::query(const state_reader& state,
+                                  const read& request, found& output) {
+  if (request.has_config())
+    apollo::serving::find_config(state, request.config(), output);
+  else if (request.has_news())
+    apollo::serving::find_notifications(state, request.news(), output);
+  else if (request.has_instances())
+    apollo::find_for_operators(state, request.instances(), output);
+  else if (request.doors())
     for (auto& one : apollo::rows_of<apollo::endpoint_rows>(state, {}))
-      *answer.add_doors() = std::move(one);
-  else if (what.oldest_visit())
+      *output.add_doors() = std::move(one);
+  else if (request.oldest_visit())
     for (auto& [key, one] : apollo::visits::read_by<apollo::visit_index>(
                                 state, key_codec::encode("seen"), {}, 1)
                                 .rows)
-      *answer.add_visits() = std::move(one);
+      *output.add_visits() = std::move(one);
 }
 
 } // namespace muster::model

@@ -177,17 +177,17 @@ void turn_into_differences(const value_list& held, cl::Served& out) {
 
 } // namespace
 
-void find_config(const state_reader& state, const cl::Read::Config& what,
-                 cl::Found& answer) {
-  const auto settings = settings_of(state, what.env());
-  add_guard(state, what.env(), what.client(), settings, answer);
-  answer.set_last_notice(last_notice(state));
-  auto& out = *answer.mutable_served();
-  out.set_cluster(what.client().cluster());
-  const auto from = owners_of(state, what.client().app(), what.name());
+void find_config(const state_reader& state, const cl::Read::Config& query,
+                 cl::Found& output) {
+  const auto settings = settings_of(state, query.env());
+  add_guard(state, query.env(), query.client(), settings, output);
+  output.set_last_notice(last_notice(state));
+  auto& out = *output.mutable_served();
+  out.set_cluster(query.client().cluster());
+  const auto from = owners_of(state, query.client().app(), query.name());
   std::vector<ap::Release> found;
   for (const auto* app : {&from.own, &from.of_public})
-    search(state, what, *app, [&](const ap::Namespace& row, bool is_meant) {
+    search(state, query, *app, [&](const ap::Namespace& row, bool is_meant) {
       auto release = is_meant ? current_release(state, row) : std::nullopt;
       if (!release)
         return false;
@@ -201,35 +201,35 @@ void find_config(const state_reader& state, const cl::Read::Config& what,
       found.push_back(std::move(*release));
       return true;
     });
-  if (found.empty() || out.release_key() == what.release_key())
+  if (found.empty() || out.release_key() == query.release_key())
     return;
   *out.mutable_values() = merged(found);
   if (flag_in(settings, "config-service.incremental.change.enabled"))
-    if (const auto held = held_values(state, what, from); !held.empty())
+    if (const auto held = held_values(state, query, from); !held.empty())
       turn_into_differences(held, out);
 }
 
-void find_notifications(const state_reader& state, const cl::Read::News& what,
-                        cl::Found& answer) {
-  const auto settings = settings_of(state, what.env());
-  add_guard(state, what.env(), what.client(), settings, answer);
-  answer.set_last_notice(last_notice(state));
+void find_notifications(const state_reader& state, const cl::Read::News& query,
+                        cl::Found& output) {
+  const auto settings = settings_of(state, query.env());
+  add_guard(state, query.env(), query.client(), settings, output);
+  output.set_last_notice(last_notice(state));
   const auto hold = number_in(settings, "long.polling.timeout", 60);
-  answer.set_hold_s(
+  output.set_hold_s(
       static_cast<std::uint32_t>(hold >= 1 && hold <= 90 ? hold : 60));
   const auto least =
       renewals::get(state, renewal_key).value_or(cl::Renewal{}).id();
-  const auto tried = clusters_of(what.client());
-  for (const auto& name : what.names()) {
-    auto& out = *answer.add_watched();
-    const auto from = owners_of(state, what.client().app(), name);
+  const auto tried = clusters_of(query.client());
+  for (const auto& name : query.names()) {
+    auto& out = *output.add_watched();
+    const auto from = owners_of(state, query.client().app(), name);
     out.set_public_owner(from.of_public);
     for (const auto* app : {&from.own, &from.of_public})
       for (const auto& cluster : tried)
         if (auto row =
                 app->empty()
                     ? std::nullopt
-                    : notices::get(state, key_of(place_of(what.env(), *app,
+                    : notices::get(state, key_of(place_of(query.env(), *app,
                                                           cluster, name)))) {
           row->set_id(std::max(row->id(), least));
           *out.add_notices() = std::move(*row);

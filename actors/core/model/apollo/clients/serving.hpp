@@ -12,9 +12,9 @@ namespace cl = pb::apollo::clients;
 using renewals = table<renewal_table, cl::Renewal>;
 inline constexpr const char* renewal_key = "renewal";
 
-void find_config(const state_reader& state, const cl::Read::Config& what,
-                 cl::Found& answer);
-void find_notifications(const state_reader& state, const cl::Read::News& what,
-                        cl::Found& answer);
+void find_config(const state_reader& state, const cl::Read::Config& query,
+                 cl::Found& output);
+void find_notifications(const state_reader& state, const cl::Read::News& query,
+                        cl::Found& output);
 
 } // namespace muster::model::apollo::serving

@@ -269,7 +269,7 @@ result<void> try_import(const state_reader& state,
     // The limits can be checked without the rows that earlier pieces will
     // create.
     ap::Namespace to_come;
-    to_come.set_id(~on.draw("trial"));
+    to_come.set_id(~on.allocate_id("trial"));
     *to_come.mutable_place() = place;
     return fill(on, to_come, piece);
   });
@@ -279,21 +279,22 @@ result<void> try_import(const state_reader& state,
 
 namespace muster::model {
 
-result<void> apollo_items_domain::check(const change& what) {
-  if (what.what_case() == change::WHAT_NOT_SET || what.by().user().empty()
-      || (what.has_put() && what.put().item().key().empty()))
+result<void> apollo_items_domain::check(const change& update) {
+  if (update.what_case() == change::WHAT_NOT_SET || update.by().user().empty()
+      || (update.has_put() && update.put().item().key().empty()))
     return apollo::refuse("the item change has no operator or no target");
-  if (what.ByteSizeLong() > bytes_max)
+  if (update.ByteSizeLong() > bytes_max)
     return apollo::refuse("a change of items has at most "
                           + std::to_string(bytes_max) + " bytes");
-  return what.has_sync() ? apollo::check_sync(what.sync())
-                         : apollo::check_import(what.bring());
+  return update.has_sync() ? apollo::check_sync(update.sync())
+                           : apollo::check_import(update.bring());
 }
 
-applied apollo_items_domain::apply(const apply_step& step, const change& what) {
+applied apollo_items_domain::apply(const apply_step& step,
+                                   const change& update) {
   changed out;
-  return apollo::apply_whole(step, what.by(), out, [&](apollo::work& on) {
-    return apollo::carry_out(on, what, out);
+  return apollo::apply_whole(step, update.by(), out, [&](apollo::work& on) {
+    return apollo::carry_out(on, update, out);
   });
 }
 

@@ -206,12 +206,12 @@ result<void> look_up(const state_reader& state, const Read& what, Found& out) {
 
 namespace muster::model {
 
-void apollo_items_domain::query(const state_reader& state, const read& what,
-                                found& answer) {
-  if (const auto seen = apollo::look_up(state, what, answer); !seen) {
-    answer.Clear();
-    answer.set_refusal(seen.error().message);
-    answer.set_is_not_found(seen.error().code == errc::not_found);
+void apollo_items_domain::query(const state_reader& state, const read& request,
+                                found& output) {
+  if (const auto seen = apollo::look_up(state, request, output); !seen) {
+    output.Clear();
+    output.set_refusal(seen.error().message);
+    output.set_is_not_found(seen.error().code == errc::not_found);
   }
 }
 

@@ -142,21 +142,21 @@ private:
             on_.state, key_of(place_of(env_, place.app(), place.cluster()))))
       place = place_of(env_, cluster->place().app(), cluster->place().cluster(),
                        place.name());
-    main.set_id(on_.draw("namespace"));
+    main.set_id(on_.allocate_id("namespace"));
     main.clear_release();
     main.clear_parent_cluster();
     main.set_branch(head.branch().place().cluster());
     if (head.has_branch()) {
       auto& branch = *stage.mutable_head()->mutable_branch();
-      branch.set_id(on_.draw("namespace"));
+      branch.set_id(on_.allocate_id("namespace"));
       *branch.mutable_place() =
           place_of(env_, place.app(), main.branch(), place.name());
       branch.clear_release();
       branch.clear_branch();
       branch.set_parent_cluster(place.cluster());
     }
-    stage.set_first_release(on_.draw("release"));
-    on_.draw("release", stage.first_release() + head.releases());
+    stage.set_first_release(on_.allocate_id("release"));
+    on_.allocate_id("release", stage.first_release() + head.releases());
     stages::put(on_.state, stage_key(env_), stage);
     out_.set_ticket(main.id());
     out_.set_first_release(stage.first_release());
@@ -190,7 +190,7 @@ private:
   result<void> add_rows(mg::Stage& stage, ap::Namespace& of,
                         const mg::Piece::Rows& rows) {
     for (auto row : rows.items()) {
-      row.set_id(on_.draw("item"));
+      row.set_id(on_.allocate_id("item"));
       const auto key = item_key(of.id(), row);
       if (on_.state.get(items::id, key))
         return refuse("the namespace has a duplicate item");
@@ -199,7 +199,7 @@ private:
       stage.set_item_bytes(stage.item_bytes() + bytes_of(row));
     }
     for (auto row : rows.commits()) {
-      row.set_id(on_.draw("commit"));
+      row.set_id(on_.allocate_id("commit"));
       commits::put(on_.state, newest_first(of.id(), row.id()), row);
     }
     for (auto row : rows.releases()) {
@@ -227,7 +227,7 @@ private:
           return refuse("history names a release of another namespace");
       if (lower(row.branch()) == lower(main.place().cluster()))
         row.set_branch(main.place().cluster());
-      row.set_id(on_.draw("history"));
+      row.set_id(on_.allocate_id("history"));
       histories::put(on_.state, newest_first(main.id(), row.id()), row);
     }
     return {};
@@ -339,44 +339,46 @@ namespace muster::model {
 
 namespace migration = apollo::migration;
 
-result<void> apollo_migration_domain::check(const change& what) {
-  if (!apollo::is_name(what.env()) || apollo::upper(what.env()) != what.env())
+result<void> apollo_migration_domain::check(const change& update) {
+  if (!apollo::is_name(update.env())
+      || apollo::upper(update.env()) != update.env())
     return apollo::refuse("invalid env format");
-  if (what.ByteSizeLong() > bytes_max + 1'024 || what.units_size() > rows_max)
+  if (update.ByteSizeLong() > bytes_max + 1'024
+      || update.units_size() > rows_max)
     return apollo::refuse("the migration request is too large for one command");
-  const int jobs = (what.units().empty() ? 0 : 1) + (what.has_piece() ? 1 : 0)
-                   + (what.sweeps() ? 1 : 0);
+  const int jobs = (update.units().empty() ? 0 : 1)
+                   + (update.has_piece() ? 1 : 0) + (update.sweeps() ? 1 : 0);
   if (jobs != 1)
     return apollo::refuse("one of units, a piece or a sweep is expected");
-  if (what.units_size() > 1
-      && std::ranges::any_of(what.units(), &migration::mg::Unit::has_head))
+  if (update.units_size() > 1
+      && std::ranges::any_of(update.units(), &migration::mg::Unit::has_head))
     return apollo::refuse("a namespace must be sent in a request of its own");
-  return migration::check_piece(what.piece());
+  return migration::check_piece(update.piece());
 }
 
 applied apollo_migration_domain::apply(const apply_step& step,
-                                       const change& what) {
+                                       const change& update) {
   changed out;
   return apollo::apply_whole(step, {}, out, [&](apollo::work& on) {
-    return migration::importer(on, what, out).run();
+    return migration::importer(on, update, out).run();
   });
 }
 
-void apollo_migration_domain::query(const state_reader& state, const read& what,
-                                    found& answer) {
-  for (const auto& unit : what.units())
-    *answer.add_verdicts() =
-        migration::judge(state, what.env(), what.overwrites(), unit);
-  if (!what.units().empty())
+void apollo_migration_domain::query(const state_reader& state,
+                                    const read& request, found& output) {
+  for (const auto& unit : request.units())
+    *output.add_verdicts() =
+        migration::judge(state, request.env(), request.overwrites(), unit);
+  if (!request.units().empty())
     return;
   constexpr std::size_t page_rows = 100;
   const auto page = migration::marks::read(
-      state, apollo::encode(what.of_portal() ? "" : what.env()), what.from(),
-      page_rows);
+      state, apollo::encode(request.of_portal() ? "" : request.env()),
+      request.from(), page_rows);
   for (const auto& [key, mark] : page.rows)
-    if (migration::digest_here(state, what.env(), mark.names()) != 0)
-      *answer.add_taken() = mark.names();
-  answer.set_next(page.next);
+    if (migration::digest_here(state, request.env(), mark.names()) != 0)
+      *output.add_taken() = mark.names();
+  output.set_next(page.next);
 }
 
 } // namespace muster::model

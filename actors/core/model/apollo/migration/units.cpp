@@ -147,14 +147,14 @@ bool is_granted(const state_reader& state, const mg::Grant& grant) {
 void store_consumer(work& on, const ap::access::Consumer& there) {
   auto row = with_roles_here(on.state, there);
   const auto was = consumer_named(on.state, row.app());
-  row.set_id(was ? was->id() : on.draw("consumer"));
+  row.set_id(was ? was->id() : on.allocate_id("consumer"));
   callers::consumers::put(on.state, app_key(row.app()), row, was);
 }
 
 void store_app(work& on, ap::App row) {
   const auto key = app_key(row.app());
   const auto was = apps::get(on.state, key);
-  row.set_id(was ? was->id() : on.draw("app"));
+  row.set_id(was ? was->id() : on.allocate_id("app"));
   if (was)
     row.set_app(was->app());
   apps::put(on.state, key, row);
@@ -169,7 +169,7 @@ std::string spelling_of(const state_reader& state, const std::string& app) {
 void store_definition(work& on, ap::Definition row) {
   const auto key = definition_key(row.app(), row.name());
   const auto was = definitions::get(on.state, key);
-  row.set_id(was ? was->id() : on.draw("definition"));
+  row.set_id(was ? was->id() : on.allocate_id("definition"));
   row.set_app(spelling_of(on.state, row.app()));
   if (was)
     row.set_name(was->name());
@@ -179,7 +179,7 @@ void store_definition(work& on, ap::Definition row) {
 void store_cluster(work& on, const std::string& env, ap::Cluster row) {
   const auto key = cluster_key(env, row.place());
   const auto was = clusters::get(on.state, key);
-  row.set_id(was ? was->id() : on.draw("cluster"));
+  row.set_id(was ? was->id() : on.allocate_id("cluster"));
   *row.mutable_place() =
       was ? was->place()
           : place_of(env, spelling_of(on.state, row.place().app()),
@@ -191,7 +191,7 @@ void store_keys(work& on, const std::string& env, const mg::Keys& all) {
   const auto place = place_of(env, spelling_of(on.state, all.app()));
   access_keys::erase_prefix(on.state, key_of(place));
   for (auto row : all.keys()) {
-    row.set_id(on.draw("access key"));
+    row.set_id(on.allocate_id("access key"));
     *row.mutable_place() = place;
     access_keys::put(on.state, key_of(place) + encode(row.id()), row);
   }

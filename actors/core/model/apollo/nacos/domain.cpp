@@ -103,23 +103,24 @@ result<void> change_home(work& on, const apply_step& step,
 
 } // namespace apollo
 
-std::uint32_t apollo_nacos_domain::command_set_of(const change& what) {
-  return what.show().takes_over() || what.claim().takes_over()
+std::uint32_t apollo_nacos_domain::command_set_of(const change& update) {
+  return update.show().takes_over() || update.claim().takes_over()
              ? takeover_command_set
              : command_set;
 }
 
-result<void> apollo_nacos_domain::check(const change& what) {
-  if (!apollo::is_good(what))
+result<void> apollo_nacos_domain::check(const change& update) {
+  if (!apollo::is_good(update))
     return fail(errc::invalid_argument,
                 "a name is empty or has more than 256 bytes, or the config is "
                 "too large for a namespace");
   return {};
 }
 
-applied apollo_nacos_domain::apply(const apply_step& step, const change& what) {
-  if (what.has_show())
-    return apollo::show_config(step, what.show());
+applied apollo_nacos_domain::apply(const apply_step& step,
+                                   const change& update) {
+  if (update.has_show())
+    return apollo::show_config(step, update.show());
   // If this were in `watched_tables`, a snapshot would report Nacos' namespaces
   // twice.
   static constexpr std::array borrowed{table_id::name_space};
@@ -127,21 +128,21 @@ applied apollo_nacos_domain::apply(const apply_step& step, const change& what) {
   changed out;
   auto done =
       apollo::apply_whole({step.time_ms, step.partition, step.index, rows},
-                          what.by(), out, [&](apollo::work& on) {
-                            return apollo::change_home(on, step, what, out);
+                          update.by(), out, [&](apollo::work& on) {
+                            return apollo::change_home(on, step, update, out);
                           });
-  rows.tell(step, done);
+  rows.emit_events(step, done);
   return done;
 }
 
-void apollo_nacos_domain::query(const state_reader& state, const read& what,
-                                found& answer) {
-  if (what.has_owed())
-    *answer.mutable_owed() = apollo::pending_for_mirror(state, what.owed());
-  else if (what.has_links())
-    apollo::list_links(state, what.links(), answer);
-  else if (what.has_versions())
-    apollo::list_versions(state, what.versions(), answer);
+void apollo_nacos_domain::query(const state_reader& state, const read& request,
+                                found& output) {
+  if (request.has_owed())
+    *output.mutable_owed() = apollo::pending_for_mirror(state, request.owed());
+  else if (request.has_links())
+    apollo::list_links(state, request.links(), output);
+  else if (request.has_versions())
+    apollo::list_versions(state, request.versions(), output);
 }
 
 } // namespace muster::model

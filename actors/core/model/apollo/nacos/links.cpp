@@ -34,7 +34,7 @@ nx::Linked linked_of(const state_reader& state, ap::Namespace row) {
 
 void tell_of_links(work& on) {
   on.state.put(links_domain::link_events_table, "links",
-               encode(on.draw("link")));
+               encode(on.allocate_id("link")));
 }
 
 result<void> release_version(work& on, ap::Namespace& row,
@@ -144,14 +144,14 @@ std::vector<nx::Version> replaced_since(const state_reader& state,
 
 } // namespace
 
-result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& wanted) {
-  MUSTER_TRY(define_public(on, wanted));
-  auto row = namespace_at(on.state, wanted.place());
+result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& requested) {
+  MUSTER_TRY(define_public(on, requested));
+  auto row = namespace_at(on.state, requested.place());
   if (!row)
-    row = make_namespace(on, wanted.place());
+    row = make_namespace(on, requested.place());
   MUSTER_TRY(row);
   if (row->has_link()) {
-    if (to_bytes(row->link()) != to_bytes(wanted.config()))
+    if (to_bytes(row->link()) != to_bytes(requested.config()))
       return refuse("this namespace is already linked to "
                     + name_of(row->link()) + "; remove that link first");
     return linked_of(on.state, std::move(*row));
@@ -162,13 +162,13 @@ result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& wanted) {
   if (!has_room_for_link(on.state))
     return refuse("there are " + std::to_string(links_domain::links_max)
                   + " links already, which is the limit; remove one first");
-  *row->mutable_link() = wanted.config();
+  *row->mutable_link() = requested.config();
   on.stamp(*row->mutable_stamps());
   put(on, *row);
-  MUSTER_TRY(release_version(on, *row, wanted.first()));
+  MUSTER_TRY(release_version(on, *row, requested.first()));
   nx::Followed first;
-  first.set_revision(wanted.first().revision());
-  first.set_md5(wanted.first().md5());
+  first.set_revision(requested.first().revision());
+  first.set_md5(requested.first().md5());
   followed_rows::put(on.state, key_of(row->place()), first);
   tell_of_links(on);
   return linked_of(on.state, std::move(*row));
@@ -215,11 +215,11 @@ void list_links(const state_reader& state, const ap::Place& below,
     *into.add_links() = linked_of(state, std::move(row));
 }
 
-void list_versions(const state_reader& state, const nx::Read::Versions& what,
+void list_versions(const state_reader& state, const nx::Read::Versions& query,
                    nx::Found& into) {
-  const auto key = model::key_of(nacos_key(what.config()));
-  auto revision = what.after().revision();
-  auto md5 = what.after().md5();
+  const auto key = model::key_of(nacos_key(query.config()));
+  auto revision = query.after().revision();
+  auto md5 = query.after().md5();
   auto now = config_table::get(state, key);
   if (now && manager_of(state, key) == &apollo_manager) {
     auto& mirrored = *into.add_versions();
@@ -227,8 +227,8 @@ void list_versions(const state_reader& state, const nx::Read::Versions& what,
     mirrored.set_md5(now->md5());
     return mirrored.set_problem("the config shows a release of Apollo itself");
   }
-  if (what.has_after())
-    for (auto& old : replaced_since(state, what.config(), revision)) {
+  if (query.has_after())
+    for (auto& old : replaced_since(state, query.config(), revision)) {
       revision = old.revision();
       if (std::exchange(md5, old.md5()) != old.md5())
         *into.add_versions() = std::move(old);
@@ -238,7 +238,7 @@ void list_versions(const state_reader& state, const nx::Read::Versions& what,
       into.add_versions()->set_revision(revision);
   } else if (const auto changed_at = now->revision(); changed_at > revision) {
     *into.add_versions() =
-        version_of(what.config(), std::move(*now), changed_at);
+        version_of(query.config(), std::move(*now), changed_at);
   }
 }
 

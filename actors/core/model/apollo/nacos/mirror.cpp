@@ -46,7 +46,7 @@ bool is_listed(const state_reader& state, const std::string& space) {
 }
 
 void begin_again(work& on, nx::Progress& progress) {
-  progress.set_epoch(on.draw("notice", on.time_ms));
+  progress.set_epoch(on.allocate_id("notice", on.time_ms));
   progress.set_cursor(0);
   progress_row::put(on.state, progress_key, progress);
 }

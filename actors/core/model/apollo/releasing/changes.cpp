@@ -186,7 +186,7 @@ private:
     if (!main_.branch().empty())
       return refuse("namespace not exist for " + in_words(what_.place()));
     main_.set_branch(on_.generate_name());
-    branch_.set_id(on_.draw("namespace"));
+    branch_.set_id(on_.allocate_id("namespace"));
     *branch_.mutable_place() = main_.place();
     branch_.mutable_place()->set_cluster(main_.branch());
     branch_.set_parent_cluster(main_.place().cluster());
@@ -298,15 +298,15 @@ result<void> check_change(const rp::Change& what) {
 
 namespace muster::model {
 
-result<void> apollo_releases_domain::check(const change& what) {
-  return apollo::releasing::check_change(what);
+result<void> apollo_releases_domain::check(const change& update) {
+  return apollo::releasing::check_change(update);
 }
 
 applied apollo_releases_domain::apply(const apply_step& step,
-                                      const change& what) {
+                                      const change& update) {
   changed out;
-  return apollo::apply_whole(step, what.by(), out, [&](apollo::work& on) {
-    return apollo::releasing::changer(on, what, out).run();
+  return apollo::apply_whole(step, update.by(), out, [&](apollo::work& on) {
+    return apollo::releasing::changer(on, update, out).run();
   });
 }
 

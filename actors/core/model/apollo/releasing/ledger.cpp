@@ -75,7 +75,7 @@ result<ap::Release> add_release(work& on, const ap::Namespace& main,
   if (row.ByteSizeLong() > release_bytes_max)
     return refuse("a release may have at most "
                   + std::to_string(release_bytes_max >> 20U) + " MiB");
-  row.set_id(on.draw("release"));
+  row.set_id(on.allocate_id("release"));
   row.set_key(on.generate_name());
   *row.mutable_place() = of.place();
   row.set_namespace_id(of.id());
@@ -146,14 +146,14 @@ std::string json_member(std::string_view name, const rule_list& rules) {
 }
 
 void record(work& on, const ap::Namespace& main, const ap::Namespace& of,
-            std::uint64_t previous_release, const release_action& what) {
+            std::uint64_t previous_release, const release_action& action) {
   ap::History line;
-  line.set_id(on.draw("history"));
+  line.set_id(on.allocate_id("history"));
   line.set_branch(of.place().cluster());
   line.set_release(of.release());
   line.set_previous_release(previous_release);
-  line.set_operation(what.operation);
-  line.set_context('{' + what.context + '}');
+  line.set_operation(action.operation);
+  line.set_context('{' + action.context + '}');
   on.stamp(*line.mutable_stamps());
   histories::put(on.state, newest_first(main.id(), line.id()), line);
   forget_old(on, main, of);
@@ -161,12 +161,13 @@ void record(work& on, const ap::Namespace& main, const ap::Namespace& of,
 
 result<ap::Release> release_main(work& on, ap::Namespace& main,
                                  value_list values, const rp::Note& note,
-                                 release_action what) {
+                                 release_action action) {
   ap::Release row;
   *row.mutable_values() = std::move(values);
-  what.context += (what.context.empty() ? "" : ",") + emergency_member(note);
+  action.context +=
+      (action.context.empty() ? "" : ",") + emergency_member(note);
   main.clear_locked_by();
-  auto made = add_release(on, main, main, std::move(row), note, what);
+  auto made = add_release(on, main, main, std::move(row), note, action);
   MUSTER_TRY(made);
   MUSTER_TRY(
       rebase(on, main, note, ap::History::MASTER_NORMAL_RELEASE_MERGE_TO_GRAY));

@@ -29,12 +29,12 @@ struct release_action {
 /// Adds an entry about `of` to the history of `main`, and applies the retention
 /// setting. `of` is `main` or its branch, and holds the release being recorded.
 void record(work& on, const ap::Namespace& main, const ap::Namespace& of,
-            std::uint64_t previous_release, const release_action& what);
+            std::uint64_t previous_release, const release_action& action);
 
 /// Like `publish`, but with a custom history entry.
 result<ap::Release> release_main(work& on, ap::Namespace& main,
                                  value_list values, const rp::Note& note,
-                                 release_action what);
+                                 release_action action);
 
 /// Releases the branch: the values of `main`, overridden by `own`, without
 /// `deleted`.

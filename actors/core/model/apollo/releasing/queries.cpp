@@ -115,7 +115,7 @@ void find(const state_reader& state, const rp::Read& what, rp::Found& answer) {
 } // namespace muster::model::apollo::releasing
 
 void muster::model::apollo_releases_domain::query(const state_reader& state,
-                                                  const read& what,
-                                                  found& answer) {
-  apollo::releasing::find(state, what, answer);
+                                                  const read& request,
+                                                  found& output) {
+  apollo::releasing::find(state, request, output);
 }

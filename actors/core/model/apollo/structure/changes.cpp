@@ -37,7 +37,7 @@ result<ap::AccessKey> create_key(work& on, ap::AccessKey row) {
   if (rows_of<access_keys>(on.state, key_of(place)).size() >= domain::keys_max)
     return refuse("AccessKeys count limit exceeded");
   row.mutable_place()->set_app(first->place().app());
-  row.set_id(on.draw("access key"));
+  row.set_id(on.allocate_id("access key"));
   on.stamp(*row.mutable_stamps());
   access_keys::put(on.state, key_of_key(row), row);
   return row;
@@ -370,23 +370,23 @@ result<void> check_parts(const st::Change& asked) {
 
 namespace muster::model {
 
-result<void> apollo_structure_domain::check(const change& asked) {
+result<void> apollo_structure_domain::check(const change& update) {
   constexpr std::size_t bytes_max = std::size_t{1} << 20U;
-  if (asked.ByteSizeLong() > bytes_max)
+  if (update.ByteSizeLong() > bytes_max)
     return apollo::refuse("the request is larger than 1 MiB");
-  if (asked.envs_size() > list_max
-      || std::ranges::any_of(asked.envs(), &std::string::empty))
+  if (update.envs_size() > list_max
+      || std::ranges::any_of(update.envs(), &std::string::empty))
     return apollo::refuse("the list of environments is not valid");
-  return apollo::structure::check_parts(asked);
+  return apollo::structure::check_parts(update);
 }
 
 applied apollo_structure_domain::apply(const apply_step& step,
-                                       const change& asked) {
+                                       const change& update) {
   changed out;
-  return apollo::apply_whole(step, asked.by(), out, [&](apollo::work& on) {
-    if (auto valid = check(asked); !valid)
+  return apollo::apply_whole(step, update.by(), out, [&](apollo::work& on) {
+    if (auto valid = check(update); !valid)
       return valid;
-    return apollo::structure::perform(on, asked, out);
+    return apollo::structure::perform(on, update, out);
   });
 }
 

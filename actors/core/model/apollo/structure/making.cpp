@@ -30,7 +30,7 @@ result<void> check_size(const char* member, const std::string& text) {
 
 template <class Row>
 void baptise(work& on, Row& row, std::string_view kind) {
-  row.set_id(on.draw(kind));
+  row.set_id(on.allocate_id(kind));
   if (!row.has_stamps())
     on.stamp(*row.mutable_stamps());
 }
@@ -124,14 +124,14 @@ result<ap::Cluster> structure::cluster_at(const state_reader& state,
   return std::move(*row);
 }
 
-result<void> structure::check_app(const ap::App& wanted) {
-  if (!is_name(wanted.app()))
-    return refuse_name("appId", wanted.app());
-  for (const auto& [member, text] : {std::pair{"name", &wanted.name()},
-                                     {"orgId", &wanted.org_id()},
-                                     {"orgName", &wanted.org_name()},
-                                     {"ownerName", &wanted.owner_name()},
-                                     {"ownerEmail", &wanted.owner_email()}})
+result<void> structure::check_app(const ap::App& desired) {
+  if (!is_name(desired.app()))
+    return refuse_name("appId", desired.app());
+  for (const auto& [member, text] : {std::pair{"name", &desired.name()},
+                                     {"orgId", &desired.org_id()},
+                                     {"orgName", &desired.org_name()},
+                                     {"ownerName", &desired.owner_name()},
+                                     {"ownerEmail", &desired.owner_email()}})
     MUSTER_TRY(check_size(member, *text));
   return {};
 }
@@ -147,34 +147,34 @@ std::vector<ap::Definition> structure::missing_in(const state_reader& state,
   return kinds;
 }
 
-result<ap::App> make_app(work& on, ap::App wanted, env_list envs) {
-  MUSTER_TRY(structure::check_app(wanted));
-  if (on.state.get(apps::id, app_key(wanted.app())))
-    return refuse("app already exists for appId:" + wanted.app());
-  baptise(on, wanted, "app");
-  apps::put(on.state, app_key(wanted.app()), wanted);
+result<ap::App> make_app(work& on, ap::App desired, env_list envs) {
+  MUSTER_TRY(structure::check_app(desired));
+  if (on.state.get(apps::id, app_key(desired.app())))
+    return refuse("app already exists for appId:" + desired.app());
+  baptise(on, desired, "app");
+  apps::put(on.state, app_key(desired.app()), desired);
 
   ap::Definition usual;
-  usual.set_app(wanted.app());
+  usual.set_app(desired.app());
   usual.set_name(default_namespace);
   usual.set_comment("default app namespace");
-  *usual.mutable_stamps() = wanted.stamps();
+  *usual.mutable_stamps() = desired.stamps();
   add_definition(on, usual);
 
   for (const auto& env : envs) {
     ap::Cluster first;
-    *first.mutable_place() = place_of(env, wanted.app(), default_cluster);
-    *first.mutable_stamps() = wanted.stamps();
+    *first.mutable_place() = place_of(env, desired.app(), default_cluster);
+    *first.mutable_stamps() = desired.stamps();
     MUSTER_TRY(make_cluster(on, std::move(first)));
   }
-  return wanted;
+  return desired;
 }
 
-result<ap::Cluster> make_cluster(work& on, ap::Cluster wanted) {
-  auto& place = *wanted.mutable_place();
+result<ap::Cluster> make_cluster(work& on, ap::Cluster desired) {
+  auto& place = *desired.mutable_place();
   if (!is_name(place.cluster()))
     return refuse_name("clusterName", place.cluster());
-  MUSTER_TRY(check_size("comment", wanted.comment()));
+  MUSTER_TRY(check_size("comment", desired.comment()));
   const auto app = structure::app_named(on.state, place.app());
   MUSTER_TRY(app);
   place.set_app(app->app());
@@ -189,35 +189,35 @@ result<ap::Cluster> make_cluster(work& on, ap::Cluster wanted) {
                on.state, place_of(place.env(), place.app(), default_cluster)))
     return refuse("app not exists for appId:" + place.app() + " in "
                   + place.env());
-  baptise(on, wanted, "cluster");
-  clusters::put(on.state, key_of(place), wanted);
+  baptise(on, desired, "cluster");
+  clusters::put(on.state, key_of(place), desired);
   for (const auto& kind :
        structure::oldest_first<definitions>(on.state, app_key(place.app())))
-    add_namespace(on, wanted, kind);
-  return wanted;
+    add_namespace(on, desired, kind);
+  return desired;
 }
 
-result<ap::Definition> make_definition(work& on, ap::Definition wanted,
+result<ap::Definition> make_definition(work& on, ap::Definition desired,
                                        env_list envs) {
-  if (!is_name(wanted.name()))
-    return refuse_name("namespace", wanted.name());
-  MUSTER_TRY(check_size("comment", wanted.comment()));
-  const auto app = structure::app_named(on.state, wanted.app());
+  if (!is_name(desired.name()))
+    return refuse_name("namespace", desired.name());
+  MUSTER_TRY(check_size("comment", desired.comment()));
+  const auto app = structure::app_named(on.state, desired.app());
   MUSTER_TRY(app);
-  wanted.set_app(app->app());
-  MUSTER_TRY(check_unique(on.state, wanted));
-  add_definition(on, wanted);
+  desired.set_app(app->app());
+  MUSTER_TRY(check_unique(on.state, desired));
+  add_definition(on, desired);
   for (const auto& env : envs) {
     for (const auto& cluster :
-         rows_of<clusters>(on.state, key_of(place_of(env, wanted.app())))) {
-      const auto place = structure::with_name(cluster.place(), wanted.name());
+         rows_of<clusters>(on.state, key_of(place_of(env, desired.app())))) {
+      const auto place = structure::with_name(cluster.place(), desired.name());
       if (on.state.get(namespaces::id, key_of(place)))
         continue;
       MUSTER_TRY(check_room(on.state, cluster.place()));
-      add_namespace(on, cluster, wanted);
+      add_namespace(on, cluster, desired);
     }
   }
-  return wanted;
+  return desired;
 }
 
 result<ap::Namespace> make_namespace(work& on, const ap::Place& place) {

@@ -329,12 +329,13 @@ result<void> find(const state_reader& state, const st::Read& what,
 
 namespace muster::model {
 
-void apollo_structure_domain::query(const state_reader& state, const read& what,
-                                    found& answer) {
-  if (const auto done = apollo::structure::find(state, what, answer); !done) {
-    answer.Clear();
-    answer.set_refusal(done.error().message);
-    answer.set_is_not_found(done.error().code == errc::not_found);
+void apollo_structure_domain::query(const state_reader& state,
+                                    const read& request, found& output) {
+  if (const auto done = apollo::structure::find(state, request, output);
+      !done) {
+    output.Clear();
+    output.set_refusal(done.error().message);
+    output.set_is_not_found(done.error().code == errc::not_found);
   }
 }
 

@@ -33,7 +33,7 @@ result<ap::App> app_named(const state_reader& state, const std::string& app);
 result<ap::Cluster> cluster_at(const state_reader& state, ap::Place place);
 
 /// Validates all fields of an application.
-result<void> check_app(const ap::App& wanted);
+result<void> check_app(const ap::App& desired);
 
 /// Returns the application's private definitions that have no namespace in that
 /// cluster, sorted.

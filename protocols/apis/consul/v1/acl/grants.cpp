@@ -65,36 +65,37 @@ void resolve_grants(const call& c, json::object& of,
   of.emplace("Description", "");
 }
 
-json::object with_links(const call& c, json::object one) {
+json::object with_links(const call& c, json::object object) {
   for (const auto& to : links) {
     json::array now;
-    for (const auto& link : objects_of(one, to.list))
+    for (const auto& link : objects_of(object, to.list))
       if (const auto found = find_acl(c, to.sort, string_at(link, "ID")))
         now.push_back({{"ID", found->at("ID")}, {"Name", found->at("Name")}});
     if (now.empty())
-      one.stable_erase(to.list);
+      object.stable_erase(to.list);
     else
-      one[to.list] = std::move(now);
+      object[to.list] = std::move(now);
   }
-  return one;
+  return object;
 }
 
-bool has_grant(const json::object& one, std::string_view list,
-               std::string_view name, std::string_view wanted) {
-  return wanted.empty()
-         || std::ranges::any_of(objects_of(one, list), [&](const auto& each) {
-              return string_at(each, name) == wanted;
-            });
+bool has_grant(const json::object& object, std::string_view list,
+               std::string_view name, std::string_view requested) {
+  return requested.empty()
+         || std::ranges::any_of(objects_of(object, list),
+                                [&](const auto& each) {
+                                  return string_at(each, name) == requested;
+                                });
 }
 
 reply acl_resource::show(const call& c,
-                         const std::optional<json::object>& one) const {
-  if (!one)
+                         const std::optional<json::object>& object) const {
+  if (!object)
     refuse(404,
            "Requested " + acl_word(sort) + " does not exist: ACL not found");
-  return answer(with_links(c, *one))
+  return answer(with_links(c, *object))
       .of_documents(c, sort)
-      .when(news::other_body);
+      .when(wait_end::other_body);
 }
 
 reply acl_resource::erase(const call& c) const {
@@ -102,21 +103,21 @@ reply acl_resource::erase(const call& c) const {
 }
 
 reply acl_resource::store(const call& c, const std::string& id,
-                          json::object one) const {
+                          json::object object) const {
   return after(
-      checked(c, put_of(c, sort, id, std::move(one), !c.name.empty())),
+      checked(c, put_of(c, sort, id, std::move(object), !c.name.empty())),
       [*this, id](call& next) { return show(next, find_acl(next, sort, id)); });
 }
 
-std::string acl_resource::identify(const call& c, json::object& one,
+std::string acl_resource::identify(const call& c, json::object& object,
                                    const std::string& title) const {
-  if (const auto given = string_at(one, "ID");
+  if (const auto given = string_at(object, "ID");
       !given.empty() && given != c.name)
     refuse(400, c.name.empty() ? "Cannot specify the ID when creating a new "
                                      + acl_word(sort)
                                : title + " ID in URL and payload do not match");
   auto id = c.name.empty() ? generate_uuid() : std::string(c.name);
-  one["ID"] = id;
+  object["ID"] = id;
   return id;
 }
 

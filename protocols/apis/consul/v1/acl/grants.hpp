@@ -28,23 +28,24 @@ inline constexpr field echoed_fields{
 void resolve_grants(const call& c, json::object& of, const std::string& holder);
 
 /// Updates the names in the links, and drops dangling links.
-json::object with_links(const call& c, json::object one);
+json::object with_links(const call& c, json::object object);
 
-/// Whether an element of the list has the value `wanted`, or `wanted` is empty.
-bool has_grant(const json::object& one, std::string_view list,
-               std::string_view name, std::string_view wanted);
+/// Whether an element of the list has the value `requested`, or `requested` is
+/// empty.
+bool has_grant(const json::object& object, std::string_view list,
+               std::string_view name, std::string_view requested);
 
 /// A document type that requests address by ID.
 struct acl_resource {
   std::string_view sort;
 
-  reply show(const call& c, const std::optional<json::object>& one) const;
+  reply show(const call& c, const std::optional<json::object>& object) const;
   /// Deletes the document that the path names.
   reply erase(const call& c) const;
   /// Stores the document and responds with it.
-  reply store(const call& c, const std::string& id, json::object one) const;
+  reply store(const call& c, const std::string& id, json::object object) const;
   /// Sets `ID` to the one in the path, or else to a new one.
-  std::string identify(const call& c, json::object& one,
+  std::string identify(const call& c, json::object& object,
                        const std::string& title) const;
 };
 

@@ -130,9 +130,9 @@ reply after_download(std::string url, const keys_handler& then) {
 
 } // namespace
 
-json::object read_jwt_config(const json::value& given) {
+json::object read_jwt_config(const json::value& input) {
   auto out =
-      without_empty(read_object(given, config_fields, "Invalid Auth Method: "));
+      without_empty(read_object(input, config_fields, "Invalid Auth Method: "));
   if (out.count("JWTValidationPubKeys") + out.count("JWKSURL")
           + out.count("OIDCDiscoveryURL")
       != 1)

@@ -10,7 +10,7 @@
 namespace muster::consul::v1 {
 
 /// Returns a method's `Config` in its stored form.
-json::object read_jwt_config(const json::value& given);
+json::object read_jwt_config(const json::value& input);
 
 using keys_handler = std::function<reply(call&, std::string_view keys)>;
 

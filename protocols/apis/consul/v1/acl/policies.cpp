@@ -122,9 +122,10 @@ reply authorize(call& c) {
       refuse(400, asked.error().message);
     const auto name =
         acl::has_names(asked->of) ? string_at(one, "Segment") : "";
-    one["Allow"] = asked->is_for_all_below
-                       ? c.who->rights.may_all(asked->what, asked->of, name)
-                       : c.may(asked->what, asked->of, name);
+    one["Allow"] =
+        asked->is_for_all_below
+            ? c.who->permissions.may_all(asked->what, asked->of, name)
+            : c.may(asked->what, asked->of, name);
     out.push_back(std::move(one));
   }
   return answer(out);

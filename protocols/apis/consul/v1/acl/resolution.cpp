@@ -74,15 +74,16 @@ std::vector<acl::rule> rules_of(const json::object& policy) {
   return std::move(*read);
 }
 
-std::shared_ptr<const token>
-make_token(std::string accessor, acl::rights rights, std::uint64_t expires_ms) {
+std::shared_ptr<const token> make_token(std::string accessor,
+                                        acl::token_permissions permissions,
+                                        std::uint64_t expires_ms) {
   const access::caller caller{
-      .who = acl::make_principal(std::move(accessor), rights),
+      .who = acl::make_principal(std::move(accessor), permissions),
       .by = access::credential::token,
       .through = access::transport_kind::http,
       .from = {}};
   return std::make_shared<const token>(
-      token{caller, std::move(rights), expires_ms});
+      token{caller, std::move(permissions), expires_ms});
 }
 
 std::shared_ptr<const token> weigh(const call& c, std::string_view accessor) {
@@ -216,8 +217,8 @@ std::shared_ptr<const token> resolve_token(const call& c,
   return sum == sha256(c.at.recovery_token) ? recovery_token(c) : nullptr;
 }
 
-bool has_expired(const call& c, const json::object& one) {
-  const auto at = expiry_of(one);
+bool has_expired(const call& c, const json::object& object) {
+  const auto at = expiry_of(object);
   return at != 0 && at <= to_unix_ms(c.now);
 }
 
@@ -286,12 +287,12 @@ std::vector<json::object> policies_of(const call& c,
   return out;
 }
 
-json::object with_hash(json::object one) {
+json::object with_hash(json::object object) {
   for (const auto* other : {"Hash", "CreateIndex", "ModifyIndex"})
-    one.stable_erase(other);
-  const auto sum = encode(base64::plain, sha256(json::serialize(one)));
-  one["Hash"] = sum;
-  return one;
+    object.stable_erase(other);
+  const auto sum = encode(base64::plain, sha256(json::serialize(object)));
+  object["Hash"] = sum;
+  return object;
 }
 
 } // namespace muster::consul::v1

@@ -29,7 +29,7 @@ std::vector<json::object> all_acl(const call& c, std::string_view sort);
 std::optional<json::object> find_acl_named(const call& c, std::string_view sort,
                                            std::string_view name);
 
-bool has_expired(const call& c, const json::object& one);
+bool has_expired(const call& c, const json::object& object);
 
 /// Returns the policy that a template yields for this name.
 json::object synthetic_policy(std::string_view template_name,
@@ -39,6 +39,6 @@ std::vector<json::object> policies_of(const call& c,
                                       const json::object& holder);
 
 /// Adds `Hash`, which changes whenever another field does.
-json::object with_hash(json::object one);
+json::object with_hash(json::object object);
 
 } // namespace muster::consul::v1

@@ -261,20 +261,21 @@ endpoint_list token_endpoints() {
   return token_api::table;
 }
 
-pb::ConsulWrite token_write(const call& c, json::object one,
+pb::ConsulWrite token_write(const call& c, json::object object,
                             token_put::Mode mode) {
-  resolve_grants(c, one, "token");
-  one.insert({{"AccessorID", generate_uuid()},
-              {"SecretID", generate_uuid()},
-              {"Local", false},
-              {"CreateTime", rfc3339_millis(to_unix_ms(c.now))}});
-  const auto accessor = string_at(one, "AccessorID");
+  resolve_grants(c, object, "token");
+  object.insert({{"AccessorID", generate_uuid()},
+                 {"SecretID", generate_uuid()},
+                 {"Local", false},
+                 {"CreateTime", rfc3339_millis(to_unix_ms(c.now))}});
+  const auto accessor = string_at(object, "AccessorID");
   pb::ConsulWrite out;
   auto& put = *out.mutable_token();
   put.set_mode(mode);
   put.set_accessor_digest(token_api::digest_of(accessor));
-  put.set_secret_digest(token_api::digest_of(string_at(one, "SecretID")));
-  put.set_body(stored_body(c, acl_tokens, accessor, with_hash(std::move(one))));
+  put.set_secret_digest(token_api::digest_of(string_at(object, "SecretID")));
+  put.set_body(
+      stored_body(c, acl_tokens, accessor, with_hash(std::move(object))));
   return out;
 }
 

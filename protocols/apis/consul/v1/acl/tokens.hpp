@@ -9,7 +9,7 @@ namespace muster::consul::v1 {
 using token_put = pb::ConsulWrite::TokenPut;
 
 /// Completes a token. Missing IDs are generated.
-pb::ConsulWrite token_write(const call& c, json::object one,
+pb::ConsulWrite token_write(const call& c, json::object object,
                             token_put::Mode mode);
 /// Proposes the result of `token_write` and responds with the token.
 reply store_token(const call& c, pb::ConsulWrite write);

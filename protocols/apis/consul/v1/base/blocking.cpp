@@ -20,8 +20,9 @@ constexpr milliseconds wait_default = 5min, wait_max = 10min;
 constexpr milliseconds catching_up = 1s;
 
 std::size_t sum_of(const reply& one) {
-  return one.ends_wait == news::other_body ? std::hash<std::string>{}(one.body)
-                                           : 0;
+  return one.ends_wait == wait_end::other_body
+             ? std::hash<std::string>{}(one.body)
+             : 0;
 }
 
 milliseconds duration_param(const call& c, std::string_view parameter,
@@ -75,9 +76,9 @@ blocking_query::blocking_query(std::uint64_t known, const reply& first,
       began_(now) {}
 
 bool blocking_query::should_return(const reply& found, steady_time now) const {
-  if (found.ends_wait == news::not_yet)
+  if (found.ends_wait == wait_end::not_yet)
     return false;
-  if (found.ends_wait == news::at_once || found.index == 0 || known_ == 0
+  if (found.ends_wait == wait_end::at_once || found.index == 0 || known_ == 0
       || (found.status != 200 && found.status != 404))
     return true;
   const auto differs = [this](std::uint64_t index) {
@@ -87,7 +88,8 @@ bool blocking_query::should_return(const reply& found, steady_time now) const {
   if (!differs(found.index))
     return false;
   if (!differs(first_index_))
-    return found.ends_wait != news::other_body || sum_of(found) != first_body_;
+    return found.ends_wait != wait_end::other_body
+           || sum_of(found) != first_body_;
   return found.index > known_ || now >= began_ + catching_up;
 }
 

@@ -47,16 +47,16 @@ std::string call::named(std::string_view missing) const {
   return std::string(name);
 }
 
-bool call::may(action what, kind of, std::string_view thing) const {
-  checked = std::max(checked, what);
+bool call::may(action action, kind of, std::string_view thing) const {
+  checked = std::max(checked, action);
   return !at.acl_enabled
-         || (who && who->caller.may(what, acl::resource(of, thing)));
+         || (who && who->caller.may(action, acl::resource(of, thing)));
 }
 
-void call::require(action what, kind of, std::string_view thing) const {
-  if (!may(what, of, thing))
-    refuse(403,
-           acl::refusal(who ? who->caller : access::caller{}, what, of, thing));
+void call::require(action action, kind of, std::string_view thing) const {
+  if (!may(action, of, thing))
+    refuse(403, acl::refusal(who ? who->caller : access::caller{}, action, of,
+                             thing));
 }
 
 bool call::shows(kind of, std::string_view thing) {
@@ -86,7 +86,7 @@ reply&& reply::of_documents(const call& c, std::string_view sort) && {
   return std::move(*this).of(*c.stored, groups::index_of_documents(sort));
 }
 
-reply&& reply::when(news ends) && {
+reply&& reply::when(wait_end ends) && {
   ends_wait = ends;
   return std::move(*this);
 }

@@ -44,7 +44,7 @@ struct refused {
 /// The holder of an ACL token and its permissions. Immutable.
 struct token {
   access::caller caller; ///< named by the token's accessor
-  acl::rights rights;
+  acl::token_permissions permissions;
   std::uint64_t expires_ms = 0; ///< 0: never
 };
 
@@ -103,8 +103,8 @@ struct call {
   /// Returns `name`, or rejects the request with `missing` if it is empty.
   std::string named(std::string_view missing) const;
 
-  bool may(action what, kind of, std::string_view thing = {}) const;
-  void require(action what, kind of, std::string_view thing = {}) const;
+  bool may(action action, kind of, std::string_view thing = {}) const;
+  void require(action action, kind of, std::string_view thing = {}) const;
   /// For a handler that has found that the request needs no permission, or has
   /// checked it without `may`.
   void count_as_checked() const noexcept { checked = action::write; }
@@ -155,7 +155,7 @@ enum class handed_over : std::uint8_t {
 };
 
 /// The condition that ends a blocking query.
-enum class news : std::uint8_t {
+enum class wait_end : std::uint8_t {
   greater_index,
   /// The index covers more than the response, so the body must differ too.
   other_body,
@@ -176,7 +176,7 @@ struct reply {
   std::uint64_t index = 0;
   /// The rows whose changes may end the wait (core/catalog/watched_rows.hpp).
   std::vector<std::string> watches = {};
-  news ends_wait = news::greater_index;
+  wait_end ends_wait = wait_end::greater_index;
 
   /// If an effect is set, `then` builds the response from a call that reflects
   /// it. If a change fails with `aborted`, the handler runs again instead.
@@ -192,7 +192,7 @@ struct reply {
   reply&& of(const catalog::table_snapshot& in, std::string_view group) &&;
   reply&& of(const catalog::merged_snapshot& in, std::string_view group) &&;
   reply&& of_documents(const call& c, std::string_view sort) &&;
-  reply&& when(news ends) &&;
+  reply&& when(wait_end ends) &&;
 };
 
 inline constexpr std::string_view json_type = "application/json";

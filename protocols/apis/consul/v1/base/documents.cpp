@@ -4,10 +4,10 @@
 
 namespace muster::consul::v1 {
 
-json::object shown(const catalog::document& one) {
-  auto out = parse_object(one.record.body());
-  out["CreateIndex"] = one.record.create_index();
-  out["ModifyIndex"] = one.record.modify_index();
+json::object shown(const catalog::document& document) {
+  auto out = parse_object(document.record.body());
+  out["CreateIndex"] = document.record.create_index();
+  out["ModifyIndex"] = document.record.modify_index();
   return out;
 }
 

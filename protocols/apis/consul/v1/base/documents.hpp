@@ -11,7 +11,7 @@
 namespace muster::consul::v1 {
 
 /// Returns the document with `CreateIndex` and `ModifyIndex` added.
-json::object shown(const catalog::document& one);
+json::object shown(const catalog::document& document);
 std::optional<json::object> find_document(const call& c, std::string_view sort,
                                           std::string_view name);
 /// Returns the documents ordered by name.

@@ -66,7 +66,9 @@ struct endpoint {
   /// Describes for the manual how the route differs from Consul.
   std::string_view remark = {};
 
-  constexpr bool is(trait one) const noexcept { return (traits & one) != 0; }
+  constexpr bool is(trait trait) const noexcept {
+    return (traits & trait) != 0;
+  }
 };
 using endpoint_list = std::span<const endpoint>;
 

@@ -177,10 +177,10 @@ json::value parse_body(std::string_view text, std::string_view prefix) {
   return out;
 }
 
-json::object read_object(const json::value& given, shape of,
+json::object read_object(const json::value& input, shape of,
                          std::string_view prefix) {
   const field whole{{}, as::object, of};
-  return reader{whole, prefix}.object(given);
+  return reader{whole, prefix}.object(input);
 }
 
 json::object read_body(const call& c, shape of, std::string_view prefix) {
@@ -225,28 +225,28 @@ json::object parse_object(std::string_view text) {
   return read.is_object() ? std::move(read.get_object()) : json::object{};
 }
 
-json::object completed(json::object given, shape of) {
+json::object completed(json::object input, shape of) {
   for (const auto& each : of.fields()) {
     const auto name = first_name(each);
     if (each.is == as::object)
-      given[name] = completed(object_at(given, name), each.of);
+      input[name] = completed(object_at(input, name), each.of);
     else if (each.is == as::text)
-      given.emplace(name, "");
+      input.emplace(name, "");
     else if (each.is == as::flag)
-      given.emplace(name, false);
+      input.emplace(name, false);
     else if (each.is <= as::duration)
-      given.emplace(name, 0);
+      input.emplace(name, 0);
     else
-      given.emplace(name, nullptr);
+      input.emplace(name, nullptr);
   }
-  return given;
+  return input;
 }
 
-json::object without_empty(json::object given) {
+json::object without_empty(json::object input) {
   static const json::array empty{
       "", 0, false, nullptr, json::array(), json::object()};
   json::object out;
-  for (auto& each : given)
+  for (auto& each : input)
     if (std::ranges::find(empty, each.value()) == empty.end())
       out[each.key()] = std::move(each.value());
   return out;
@@ -285,17 +285,17 @@ reply answer(const json::value& with, unsigned status) {
   return json_reply(json::serialize(with), status);
 }
 
-json::object with_query_meta(const call& c, json::object given,
+json::object with_query_meta(const call& c, json::object input,
                              std::uint64_t index) {
   const auto now = c.cluster();
-  given["Index"] = index;
-  given["LastContact"] = nanoseconds(now.last_contact).count();
-  given["KnownLeader"] = now.leader.value != 0;
-  given["ConsistencyLevel"] = c.consistency;
-  given["NotModified"] = false;
-  given["Backend"] = 0;
-  given["ResultsFilteredByACLs"] = c.reports_filtered();
-  return given;
+  input["Index"] = index;
+  input["LastContact"] = nanoseconds(now.last_contact).count();
+  input["KnownLeader"] = now.leader.value != 0;
+  input["ConsistencyLevel"] = c.consistency;
+  input["NotModified"] = false;
+  input["Backend"] = 0;
+  input["ResultsFilteredByACLs"] = c.reports_filtered();
+  return input;
 }
 
 } // namespace muster::consul::v1

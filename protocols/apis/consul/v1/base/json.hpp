@@ -62,7 +62,7 @@ inline constexpr std::string_view decode_failed = "Request decode failed: ";
 json::value parse_body(std::string_view text,
                        std::string_view prefix = decode_failed);
 /// Returns the object with the shape's spelling of names and its value types.
-json::object read_object(const json::value& given, shape of,
+json::object read_object(const json::value& input, shape of,
                          std::string_view prefix = decode_failed);
 json::object read_body(const call& c, shape of,
                        std::string_view prefix = decode_failed);
@@ -79,15 +79,15 @@ pairs_of(const json::object& in, std::string_view name);
 /// Returns an empty object if the text is not a JSON object.
 json::object parse_object(std::string_view text);
 /// Adds the shape's missing fields with Go's zero values.
-json::object completed(json::object given, shape of);
+json::object completed(json::object input, shape of);
 /// Removes the members that are empty, 0 or false.
-json::object without_empty(json::object given);
+json::object without_empty(json::object input);
 /// Indents the JSON by four spaces.
 std::string pretty(std::string_view text);
 
 reply answer(const json::value& with, unsigned status = 200);
 /// Adds the headers' query metadata, for responses that have it in the body.
-json::object with_query_meta(const call& c, json::object given,
+json::object with_query_meta(const call& c, json::object input,
                              std::uint64_t index = 1);
 
 } // namespace muster::consul::v1

@@ -21,20 +21,20 @@ inline constexpr std::size_t notes_length_max = std::size_t{128} << 10U;
 inline constexpr std::size_t record_bytes_max = std::size_t{512} << 10U;
 
 /// Refuses the request if `count`, given in `unit`, is above `max`.
-inline void limit_count(std::string_view what, std::size_t count,
+inline void limit_count(std::string_view subject, std::size_t count,
                         std::size_t max, std::string_view unit) {
-  if (auto fault = check_count(what, count, max, unit))
+  if (auto fault = check_count(subject, count, max, unit))
     refuse(400, std::move(*fault));
 }
 
-inline void limit_length(std::string_view what, std::string_view value,
+inline void limit_length(std::string_view subject, std::string_view value,
                          std::size_t bytes_max = name_length_max) {
-  limit_count(what, value.size(), bytes_max, "bytes");
+  limit_count(subject, value.size(), bytes_max, "bytes");
 }
 
 template <class Record>
-void limit_record(std::string_view what, const Record& record) {
-  limit_count(what, record.ByteSizeLong(), record_bytes_max, "bytes");
+void limit_record(std::string_view subject, const Record& record) {
+  limit_count(subject, record.ByteSizeLong(), record_bytes_max, "bytes");
 }
 
 } // namespace muster::consul::v1

@@ -94,11 +94,11 @@ pb::ConsulWrite erase_of(std::string_view sort, std::string_view name) {
   return out;
 }
 
-record_write checked(const call& c, pb::ConsulWrite what) {
-  auto preview = catalog::check_rules(*c.stored, what);
+record_write checked(const call& c, pb::ConsulWrite command) {
+  auto preview = catalog::check_rules(*c.stored, command);
   if (!preview)
     refuse_violation(preview.error());
-  return {std::move(what), std::move(*preview)};
+  return {std::move(command), std::move(*preview)};
 }
 
 reply after(record_write write, std::function<reply(call&)> then) {

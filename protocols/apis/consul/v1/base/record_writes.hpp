@@ -16,7 +16,7 @@ pb::ConsulWrite erase_of(std::string_view sort, std::string_view name);
 
 /// Runs the rules on the call's snapshot, and rejects a write that violates one
 /// with Consul's error.
-record_write checked(const call& c, pb::ConsulWrite what);
+record_write checked(const call& c, pb::ConsulWrite command);
 
 /// As `after` for a change.
 reply after(record_write write, std::function<reply(call&)> then);

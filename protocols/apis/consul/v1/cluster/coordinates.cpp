@@ -44,7 +44,7 @@ reply show(const call& c, const json::array& all) {
   return answer(all)
       .of_documents(c, coordinates)
       .of(*c.stored, groups::all_hosts)
-      .when(news::other_body);
+      .when(wait_end::other_body);
 }
 
 reply nodes(call& c) {

@@ -119,8 +119,8 @@ reply list(call& c) {
   }
   auto said = answer(out).of_documents(c, events);
   said.headers.emplace_back("X-Consul-Index", std::to_string(index));
-  said.ends_wait =
-      c.get("index") == std::to_string(index) ? news::not_yet : news::at_once;
+  said.ends_wait = c.get("index") == std::to_string(index) ? wait_end::not_yet
+                                                           : wait_end::at_once;
   return said;
 }
 

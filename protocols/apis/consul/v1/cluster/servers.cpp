@@ -221,39 +221,39 @@ void update_member_nodes(pb::CatalogBatch& to, const call& c,
 
 } // namespace
 
-const catalog::host* server_node(const call& c, const cluster::member& one) {
+const catalog::host* server_node(const call& c, const cluster::member& member) {
   const catalog::host* shared = nullptr;
   if (const auto all = c.stored->find_service(catalog::server_service))
     for (const auto& each : all->instances) {
       const auto& node = node_with(c, each);
-      if (is_registered_by(node, one))
+      if (is_registered_by(node, member))
         return &node;
-      if (node.record->address() == one.host)
+      if (node.record->address() == member.host)
         shared = &node;
     }
   return shared;
 }
 
-std::string server_id(const call& c, const cluster::member& one) {
-  const auto* node = server_node(c, one);
-  return node != nullptr && is_registered_by(*node, one)
+std::string server_id(const call& c, const cluster::member& member) {
+  const auto* node = server_node(c, member);
+  return node != nullptr && is_registered_by(*node, member)
                  && is_configured_node(*node)
              ? node->record->id()
-             : default_server_id(one);
+             : default_server_id(member);
 }
 
-std::string server_name(const call& c, const cluster::member& one) {
-  const auto* node = server_node(c, one);
-  return node != nullptr ? node->record->name() : usual_name(one);
+std::string server_name(const call& c, const cluster::member& member) {
+  const auto* node = server_node(c, member);
+  return node != nullptr ? node->record->name() : usual_name(member);
 }
 
-std::string server_address(const cluster::member& one) {
-  return cluster::address_text(one.host, one.cluster_port);
+std::string server_address(const cluster::member& member) {
+  return cluster::address_text(member.host, member.cluster_port);
 }
 
-bool is_alive(const cluster::member& one) noexcept {
-  return one.state == cluster::member_state::up
-         || one.state == cluster::member_state::draining;
+bool is_alive(const cluster::member& member) noexcept {
+  return member.state == cluster::member_state::up
+         || member.state == cluster::member_state::draining;
 }
 
 bool means_own_host(std::string_view address) noexcept {

@@ -10,14 +10,14 @@
 namespace muster::consul::v1 {
 
 /// Returns the member's catalog node, or null. It lives as long as `c.stored`.
-const catalog::host* server_node(const call& c, const cluster::member& one);
+const catalog::host* server_node(const call& c, const cluster::member& member);
 /// Returns the member's Raft ID, which is its `consul.node-id` if that is set.
-std::string server_id(const call& c, const cluster::member& one);
+std::string server_id(const call& c, const cluster::member& member);
 /// Members on one machine share a node unless they were given names.
-std::string server_name(const call& c, const cluster::member& one);
+std::string server_name(const call& c, const cluster::member& member);
 /// Returns the address at which peers reach the member.
-std::string server_address(const cluster::member& one);
-bool is_alive(const cluster::member& one) noexcept;
+std::string server_address(const cluster::member& member);
+bool is_alive(const cluster::member& member) noexcept;
 
 /// Whether the address or name refers to whichever machine uses it.
 bool means_own_host(std::string_view address) noexcept;

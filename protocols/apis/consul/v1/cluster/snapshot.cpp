@@ -32,7 +32,7 @@ reply save(call& c) {
             return reply{.type = "application/x-gzip",
                          .body = packed.data,
                          .index = std::max<std::uint64_t>(index, 1),
-                         .ends_wait = news::at_once};
+                         .ends_wait = wait_end::at_once};
           }};
 }
 

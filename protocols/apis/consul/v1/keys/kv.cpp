@@ -224,7 +224,7 @@ void refuse_reserved_key(const call& c, std::string_view key, unsigned status) {
 
 void require_tree(const call& c, std::string_view prefix) {
   c.count_as_checked();
-  if (c.who && !c.who->rights.may_all(action::write, kind::key, prefix))
+  if (c.who && !c.who->permissions.may_all(action::write, kind::key, prefix))
     refuse(403, acl::refusal(c.who->caller, action::write, kind::key, prefix));
 }
 

@@ -151,8 +151,9 @@ reply info(call& c) {
   const auto one = c.stored->sessions().find(c.named(missing_session));
   if (one && c.shows(kind::session, one->record.host()))
     out.push_back(show(*one));
-  auto said =
-      answer(out).of(*c.stored, groups::all_sessions).when(news::other_body);
+  auto said = answer(out)
+                  .of(*c.stored, groups::all_sessions)
+                  .when(wait_end::other_body);
   said.watches = {catalog::name_of_session(c.name)};
   return said;
 }
@@ -168,7 +169,9 @@ reply list(call& c) {
     c.stored->sessions().visit({}, add);
   else
     c.stored->sessions_on(c.name, add);
-  return answer(out).of(*c.stored, groups::all_sessions).when(news::other_body);
+  return answer(out)
+      .of(*c.stored, groups::all_sessions)
+      .when(wait_end::other_body);
 }
 
 reply of_node(call& c) {

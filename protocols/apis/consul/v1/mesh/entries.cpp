@@ -132,7 +132,7 @@ reply get(call& c) {
                                + quote(name),
                            404))
       .of_documents(c, entries_of(word))
-      .when(news::other_body);
+      .when(wait_end::other_body);
 }
 
 reply erase(call& c) {

@@ -177,9 +177,9 @@ private:
 
 } // namespace
 
-json::value read_entry(const json::value& given, std::string_view type) {
+json::value read_entry(const json::value& input, std::string_view type) {
   entry_reader reader;
-  auto out = reader.read(given, type);
+  auto out = reader.read(input, type);
   reader.refuse_unknown_keys();
   return out;
 }

@@ -12,6 +12,6 @@ inline constexpr std::string_view entry_failed = "Request decoding failed: ";
 /// that clients expect, because one mismatch keeps a client from parsing a
 /// whole list. `type` is as in entry_fields.hpp. Rejects unknown keys and
 /// values of the wrong type.
-json::value read_entry(const json::value& given, std::string_view type);
+json::value read_entry(const json::value& input, std::string_view type);
 
 } // namespace muster::consul::v1

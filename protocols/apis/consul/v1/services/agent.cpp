@@ -286,7 +286,8 @@ reply service(call& c) {
   const auto hash = to_hex(sha256(said.body).substr(0, 8));
   out.member("ContentHash", hash).end();
   said.headers.emplace_back("X-Consul-ContentHash", hash);
-  said.ends_wait = c.get("hash") == hash ? news::not_yet : news::at_once;
+  said.ends_wait =
+      c.get("hash") == hash ? wait_end::not_yet : wait_end::at_once;
   return said;
 }
 

@@ -241,43 +241,44 @@ pb::CatalogChange heartbeat_change(const call& c, const pb::CheckRecord& check,
 }
 
 void deregister_with_sidecars(const catalog::table_snapshot& in,
-                              const pb::HostedServiceRecord& one,
+                              const pb::HostedServiceRecord& record,
                               pb::CatalogBatch& batch) {
-  auto ids = in.sidecars_of(one.host(), one.id());
-  ids.push_back(one.id());
+  auto ids = in.sidecars_of(record.host(), record.id());
+  ids.push_back(record.id());
   for (const auto& id : ids) {
     auto& gone = *batch.add_changes()->mutable_deregistration();
-    gone.set_host(one.host());
+    gone.set_host(record.host());
     gone.set_service_id(id);
   }
 }
 
-void keep_on_known_host(const call& c, pb::Registration& what) {
-  const auto* known = agent_state::find_on_other_host(c, what);
+void keep_on_known_host(const call& c, pb::Registration& command) {
+  const auto* known = agent_state::find_on_other_host(c, command);
   if (known
       && (known->what->address() == known->on->record->address()
           || agent_state::has_session(*c.stored, *known)))
-    *what.mutable_host() = *known->on->record;
+    *command.mutable_host() = *known->on->record;
 }
 
-void complete_registration(const call& c, pb::Registration& what,
+void complete_registration(const call& c, pb::Registration& command,
                            pb::CatalogBatch& afterwards) {
-  if (const auto* known = agent_state::find_on_other_host(c, what)) {
-    agent_state::take_over_checks(c, *known, what);
+  if (const auto* known = agent_state::find_on_other_host(c, command)) {
+    agent_state::take_over_checks(c, *known, command);
     deregister_with_sidecars(*c.stored, *known->what, afterwards);
   }
-  const auto on = c.stored->find_host(what.host().name());
-  for (const auto& each : what.checks()) {
-    const auto name = catalog::document_name_of(what.host().name(), each.id());
+  const auto on = c.stored->find_host(command.host().name());
+  for (const auto& each : command.checks()) {
+    const auto name =
+        catalog::document_name_of(command.host().name(), each.id());
     if (c.stored->find_document(agent_state::registered_with, name))
       agent_state::add_write(afterwards, agent_state::registered_with, name);
     if (const auto* was = agent_state::find_check(on.get(), each.id());
         was && each.has_probe())
       agent_state::restart_timers(c, *was, each.probe(), afterwards);
   }
-  if (on && !what.replaces_checks())
-    for (const auto& each : what.services())
-      agent_state::remember_service(c, *on, each, what, afterwards);
+  if (on && !command.replaces_checks())
+    for (const auto& each : command.services())
+      agent_state::remember_service(c, *on, each, command, afterwards);
 }
 
 std::optional<pb::CatalogChange>

@@ -22,11 +22,11 @@ pb::CatalogChange heartbeat_change(const call& c, const pb::CheckRecord& check,
 
 /// The same ID, address and port are the same instance, whichever host calls.
 /// If that instance cannot move to the caller's host, registers it where it is.
-void keep_on_known_host(const call& c, pb::Registration& what);
+void keep_on_known_host(const call& c, pb::Registration& command);
 
 /// Adds what registering again implies: the instance leaves its previous host,
 /// and the timers of its checks restart. A `registration_hook`.
-void complete_registration(const call& c, pb::Registration& what,
+void complete_registration(const call& c, pb::Registration& command,
                            pb::CatalogBatch& afterwards);
 
 /// Copies deferred outputs to the catalog and removes the state of deleted
@@ -36,7 +36,7 @@ sync_agent_state(const catalog::table_snapshot& in, std::string& cursor);
 
 /// Adds the removal of a service and of the sidecars that came with it.
 void deregister_with_sidecars(const catalog::table_snapshot& in,
-                              const pb::HostedServiceRecord& one,
+                              const pb::HostedServiceRecord& record,
                               pb::CatalogBatch& batch);
 
 } // namespace muster::consul::v1

@@ -184,7 +184,7 @@ reply services(call& c) {
   if (c.has("node-meta") || c.has("filter"))
     return of_groups(c, std::move(said),
                      {groups::all_services, groups::all_hosts})
-        .when(news::greater_index);
+        .when(wait_end::greater_index);
   return std::move(said).of(*c.merged, groups::all_services);
 }
 
@@ -199,7 +199,7 @@ reply service(call& c) {
     out.end();
   });
   return of_service(c, json_reply(std::move(body)), InMesh)
-      .when(news::other_body);
+      .when(wait_end::other_body);
 }
 
 template <bool AsList>

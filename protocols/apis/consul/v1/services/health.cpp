@@ -144,8 +144,8 @@ reply checks(call& c) {
   if (!renamed.empty() || known > said.index || (known != 0 && listed.empty()))
     return std::move(said)
         .of(*c.stored, groups::all_checks)
-        .when(renamed.empty() ? news::other_body : news::greater_index);
-  return std::move(said).when(news::other_body);
+        .when(renamed.empty() ? wait_end::other_body : wait_end::greater_index);
+  return std::move(said).when(wait_end::other_body);
 }
 
 reply state(call& c) {

@@ -238,7 +238,7 @@ reply list(call& c) {
 reply not_found(const call& c) {
   return text_reply("Query not found", 404)
       .of_documents(c, queries)
-      .when(news::at_once);
+      .when(wait_end::at_once);
 }
 
 reply get(call& c) {
@@ -254,7 +254,7 @@ reply get(call& c) {
 reply at_once(const call& c, json::object body) {
   auto out = answer(with_query_meta(c, std::move(body)));
   out.index = 1;
-  return std::move(out).when(news::at_once);
+  return std::move(out).when(wait_end::at_once);
 }
 
 reply explain(call& c) {

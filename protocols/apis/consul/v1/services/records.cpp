@@ -124,85 +124,85 @@ std::optional<pb::CheckRecord::Status> read_status(std::string_view word) {
   return std::nullopt;
 }
 
-pb::HostRecord read_host(const json::object& given) {
+pb::HostRecord read_host(const json::object& input) {
   pb::HostRecord out;
-  out.set_name(string_at(given, "Node"));
-  out.set_id(groups::lower(string_at(given, "ID")));
-  out.set_address(string_at(given, "Address"));
-  fill(*out.mutable_tagged_addresses(), given, "TaggedAddresses");
-  fill(*out.mutable_meta(), given, "Meta");
-  fill(*out.mutable_meta(), given, "NodeMeta");
+  out.set_name(string_at(input, "Node"));
+  out.set_id(groups::lower(string_at(input, "ID")));
+  out.set_address(string_at(input, "Address"));
+  fill(*out.mutable_tagged_addresses(), input, "TaggedAddresses");
+  fill(*out.mutable_meta(), input, "Meta");
+  fill(*out.mutable_meta(), input, "NodeMeta");
   out.set_is_meta_empty(
       out.meta().empty()
-      && (given.contains("Meta") || given.contains("NodeMeta")));
-  out.set_locality(text_if_any(object_at(given, "Locality")));
+      && (input.contains("Meta") || input.contains("NodeMeta")));
+  out.set_locality(text_if_any(object_at(input, "Locality")));
   limit_record("The node", out);
   return out;
 }
 
-pb::HostedServiceRecord read_service(const json::object& given,
+pb::HostedServiceRecord read_service(const json::object& input,
                                      unsigned status) {
   pb::HostedServiceRecord out;
-  out.set_name(string_at(given, given.contains("Name") ? "Name" : "Service"));
-  out.set_id(string_at(given, "ID"));
+  out.set_name(string_at(input, input.contains("Name") ? "Name" : "Service"));
+  out.set_id(string_at(input, "ID"));
   if (out.id().empty())
     out.set_id(out.name());
   limit_length("Service name", out.name());
   limit_length("Service ID", out.id());
   std::size_t tags_length = 0;
-  for (auto& tag : strings_at(given, "Tags")) {
+  for (auto& tag : strings_at(input, "Tags")) {
     tags_length += tag.size() + 1;
     out.add_tags(std::move(tag));
   }
   limit_count("The list of tags", tags_length, tags_length_max, "bytes");
-  out.set_address(string_at(given, "Address"));
+  out.set_address(string_at(input, "Address"));
   limit_length("Service address", out.address());
   if (out.address() == "0.0.0.0" || out.address() == "::"
       || out.address() == "[::]")
     refuse(status, "Invalid service address");
-  out.set_port(port_of(given, status));
-  out.set_socket_path(string_at(given, "SocketPath"));
-  for (const auto& each : object_at(given, "TaggedAddresses")) {
+  out.set_port(port_of(input, status));
+  out.set_socket_path(string_at(input, "SocketPath"));
+  for (const auto& each : object_at(input, "TaggedAddresses")) {
     auto& one = (*out.mutable_tagged_addresses())[std::string(each.key())];
     one.set_address(string_at(each.value().get_object(), "Address"));
     one.set_port(port_of(each.value().get_object(), status));
   }
-  fill(*out.mutable_meta(), given, "Meta");
-  out.set_is_meta_empty(out.meta().empty() && given.contains("Meta"));
-  read_weights(object_at(given, "Weights"), status, out);
-  out.set_enable_tag_override(flag_at(given, "EnableTagOverride"));
-  out.set_kind(string_at(given, "Kind"));
-  out.set_proxy(text_if_any(object_at(given, "Proxy")));
-  if (flag_at(given, {"Connect", "Native"}))
+  fill(*out.mutable_meta(), input, "Meta");
+  out.set_is_meta_empty(out.meta().empty() && input.contains("Meta"));
+  read_weights(object_at(input, "Weights"), status, out);
+  out.set_enable_tag_override(flag_at(input, "EnableTagOverride"));
+  out.set_kind(string_at(input, "Kind"));
+  out.set_proxy(text_if_any(object_at(input, "Proxy")));
+  if (flag_at(input, {"Connect", "Native"}))
     out.set_connect(R"({"Native":true})");
-  out.set_locality(text_if_any(object_at(given, "Locality")));
+  out.set_locality(text_if_any(object_at(input, "Locality")));
   limit_record("The service", out);
   if (out.kind() == proxy_kind)
     check_proxy(out, status);
   return out;
 }
 
-pb::CheckRecord read_check(const json::object& given) {
+pb::CheckRecord read_check(const json::object& input) {
   pb::CheckRecord out;
-  out.set_host(string_at(given, "Node"));
-  out.set_name(string_at(given, "Name"));
-  out.set_id(string_at(given, "CheckID"));
+  out.set_host(string_at(input, "Node"));
+  out.set_name(string_at(input, "Name"));
+  out.set_id(string_at(input, "CheckID"));
   if (out.id().empty())
     out.set_id(out.name());
-  const auto word = string_at(given, "Status");
+  const auto word = string_at(input, "Status");
   if (const auto status = read_status(word))
     out.set_status(*status);
   else if (!word.empty())
     refuse(400, "Invalid check status: '" + word + "'");
-  out.set_notes(string_at(given, "Notes"));
-  out.set_output(string_at(given, "Output"));
+  out.set_notes(string_at(input, "Notes"));
+  out.set_output(string_at(input, "Output"));
   limit_length("Check Notes", out.notes(), notes_length_max);
   limit_length("Check Output", out.output(), notes_length_max);
-  out.set_service_id(string_at(given, "ServiceID"));
-  out.set_type(string_at(given, "Type"));
-  out.set_interval(string_at(given, "Interval"));
-  out.set_timeout(string_at(given, "Timeout"));
-  auto definition = without_empty(object_at(given, "Definition"));
+  out.set_service_id(string_at(input, "ServiceID"));
+  out.set_type(string_at(input, "Type"));
+  out.set_interval(string_at(input, "Interval"));
+  out.set_timeout(string_at(input, "Timeout"));
+  auto definition = without_empty(object_at(input, "Definition"));
   for (const auto& each : definition_fields)
     if (each.is == as::duration && definition.contains(each.names))
       definition[each.names] =
@@ -263,42 +263,42 @@ void authorize_check_write(const call& c, const pb::CheckRecord& record) {
 }
 
 const catalog::host* host_with_id(const catalog::table_snapshot& in,
-                                  std::string_view front) {
+                                  std::string_view prefix) {
   std::vector<const catalog::host*> found;
-  if (!front.empty())
-    in.hosts_by_id(front, [&](const catalog::host& one) {
+  if (!prefix.empty())
+    in.hosts_by_id(prefix, [&](const catalog::host& one) {
       found.push_back(&one);
       return found.size() < 2;
     });
   return found.size() == 1 ? found.front() : nullptr;
 }
 
-std::string mesh_name(const pb::HostedServiceRecord& one) {
-  if (one.kind() == proxy_kind)
-    return string_at(parse_object(one.proxy()), "DestinationServiceName");
-  return one.connect().empty() ? std::string{} : one.name();
+std::string mesh_name(const pb::HostedServiceRecord& record) {
+  if (record.kind() == proxy_kind)
+    return string_at(parse_object(record.proxy()), "DestinationServiceName");
+  return record.connect().empty() ? std::string{} : record.name();
 }
 
-reply register_all(call& c, pb::Registration what, reply said,
+reply register_all(call& c, pb::Registration command, reply response,
                    registration_hook complete,
                    const std::optional<sidecar_port>& port) {
-  const auto name =
-      what.services().empty() ? std::string{} : what.services(0).address();
+  const auto name = command.services().empty() ? std::string{}
+                                               : command.services(0).address();
   if (name.empty() || !c.at.resolve || ip_address::parse(name))
-    return propose(c, std::move(what), std::move(said), complete, port);
-  if (const auto on = c.stored->find_host(what.host().name()))
-    if (const auto was = on->services.find(what.services(0).id());
+    return propose(c, std::move(command), std::move(response), complete, port);
+  if (const auto on = c.stored->find_host(command.host().name()))
+    if (const auto was = on->services.find(command.services(0).id());
         was != on->services.end() && was->second->address() == name)
-      what.mutable_services(0)->set_resolved_address(
+      command.mutable_services(0)->set_resolved_address(
           was->second->resolved_address());
   return {.effect = slow_work(
               [resolve = c.at.resolve, name] { return resolve(name); }),
-          .then = [what, said, complete, port](call& next,
-                                               const outcome& found) mutable {
+          .then = [command, response, complete,
+                   port](call& next, const outcome& found) mutable {
             // Without an answer it is what it was, or else its host's address.
             if (found.code == errc::ok)
-              what.mutable_services(0)->set_resolved_address(found.data);
-            return propose(next, what, said, complete, port);
+              command.mutable_services(0)->set_resolved_address(found.data);
+            return propose(next, command, response, complete, port);
           }};
 }
 

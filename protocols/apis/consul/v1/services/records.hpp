@@ -120,11 +120,11 @@ inline constexpr std::string_view proxy_kind = "connect-proxy";
 
 std::optional<pb::CheckRecord::Status> read_status(std::string_view word);
 
-pb::HostRecord read_host(const json::object& given);
+pb::HostRecord read_host(const json::object& input);
 /// Rejects an invalid service with `status`.
-pb::HostedServiceRecord read_service(const json::object& given,
+pb::HostedServiceRecord read_service(const json::object& input,
                                      unsigned status);
-pb::CheckRecord read_check(const json::object& given);
+pb::CheckRecord read_check(const json::object& input);
 
 /// These reject a record that has no name, or that the token is not allowed to
 /// write or to replace the stored one with.
@@ -135,10 +135,11 @@ void authorize_check_write(const call& c, const pb::CheckRecord& record);
 
 /// Returns the only node whose ID has this prefix, or null for an empty prefix.
 const catalog::host* host_with_id(const catalog::table_snapshot& in,
-                                  std::string_view front);
+                                  std::string_view prefix);
 
-/// Returns the service that `one` represents in a mesh, or "" if there is none.
-std::string mesh_name(const pb::HostedServiceRecord& one);
+/// Returns the service that `record` represents in a mesh, or "" if there is
+/// none.
+std::string mesh_name(const pb::HostedServiceRecord& record);
 
 using sidecar_port = pb::ConsulWrite::SidecarPort;
 
@@ -149,7 +150,7 @@ using registration_hook = void (*)(const call& c, pb::Registration& what,
 
 /// Proposes the registration after resolving the services' host names. With
 /// `port`, the last service is a sidecar that gets a free port.
-reply register_all(call& c, pb::Registration what, reply said,
+reply register_all(call& c, pb::Registration command, reply response,
                    registration_hook complete = nullptr,
                    const std::optional<sidecar_port>& port = std::nullopt);
 

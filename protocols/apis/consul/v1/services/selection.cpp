@@ -54,17 +54,17 @@ void sort_by_distance(const call& c, std::string_view node,
 
 } // namespace
 
-bool has_tag(const pb::HostedServiceRecord& one, std::string_view tag) {
-  return std::ranges::any_of(one.tags(), [tag](const std::string& each) {
+bool has_tag(const pb::HostedServiceRecord& record, std::string_view tag) {
+  return std::ranges::any_of(record.tags(), [tag](const std::string& each) {
     return common::same_letters(each, tag);
   });
 }
 
-bool is_wanted(const call& c, const pb::HostRecord& one) {
+bool is_wanted(const call& c, const pb::HostRecord& record) {
   for (const auto pair : c.all("node-meta")) {
     const auto key = pair.substr(0, pair.find(':'));
-    const auto found = one.meta().find(std::string(key));
-    if (found == one.meta().end()
+    const auto found = record.meta().find(std::string(key));
+    if (found == record.meta().end()
         || found->second != pair.substr(std::min(key.size() + 1, pair.size())))
       return false;
   }
@@ -180,32 +180,33 @@ void sort_near(const call& c, std::string_view node, instances& all) {
       all, [&](const auto* one) { return node_of(one) == origin; });
 }
 
-reply of_service(const call& c, reply said, bool in_mesh) {
+reply of_service(const call& c, reply response, bool in_mesh) {
   if (in_mesh)
-    return std::move(said)
+    return std::move(response)
         .of(*c.stored, groups::all_services)
         .of(*c.stored, groups::all_checks)
         .of(*c.stored, groups::all_hosts)
-        .when(news::other_body);
+        .when(wait_end::other_body);
   const auto name = spelled(*c.merged, c.name);
-  said.index = c.merged->index_of_service(name);
-  return std::move(said).of(*c.merged, groups::index_of_service(name));
+  response.index = c.merged->index_of_service(name);
+  return std::move(response).of(*c.merged, groups::index_of_service(name));
 }
 
 /// The greatest stamp alone would not reflect a change in the other groups.
-reply of_groups(const call& c, reply said,
+reply of_groups(const call& c, reply response,
                 std::initializer_list<std::string_view> all) {
   std::uint64_t digits = 0;
   for (const auto group : all) {
     const auto index = c.merged->index_of(group);
-    said.index = std::max({said.index, index, std::uint64_t{1}});
-    said.watches.push_back(catalog::name_of_group(group));
+    response.index = std::max({response.index, index, std::uint64_t{1}});
+    response.watches.push_back(catalog::name_of_group(group));
     digits += catalog::digits_of(index);
   }
-  if (catalog::is_stamp(said.index))
-    said.index += catalog::digits_of(digits) - catalog::digits_of(said.index);
-  said.ends_wait = news::other_body;
-  return said;
+  if (catalog::is_stamp(response.index))
+    response.index +=
+        catalog::digits_of(digits) - catalog::digits_of(response.index);
+  response.ends_wait = wait_end::other_body;
+  return response;
 }
 
 } // namespace muster::consul::v1

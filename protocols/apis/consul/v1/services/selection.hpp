@@ -13,9 +13,9 @@ namespace muster::consul::v1 {
 using instances = std::vector<const catalog::instance*>;
 
 /// The comparison is case-insensitive.
-bool has_tag(const pb::HostedServiceRecord& one, std::string_view tag);
+bool has_tag(const pb::HostedServiceRecord& record, std::string_view tag);
 /// Whether the node matches all of `?node-meta=`. No node matches a `?peer=`.
-bool is_wanted(const call& c, const pb::HostRecord& one);
+bool is_wanted(const call& c, const pb::HostRecord& record);
 
 /// Returns the visible instances of a service, or of its mesh endpoints.
 instances instances_of(call& c, std::string_view service, bool in_mesh);
@@ -46,9 +46,9 @@ std::shared_ptr<const catalog::host> select_host(const call& c);
 void sort_near(const call& c, std::string_view node, instances& all);
 
 /// Sets the reply's index to that of the service that the path names.
-reply of_service(const call& c, reply said, bool in_mesh = false);
+reply of_service(const call& c, reply response, bool in_mesh = false);
 /// Sets the reply's index to that of these groups in the merged snapshot.
-reply of_groups(const call& c, reply said,
+reply of_groups(const call& c, reply response,
                 std::initializer_list<std::string_view> all);
 
 } // namespace muster::consul::v1

@@ -127,67 +127,69 @@ std::string_view status_text(pb::CheckRecord::Status status) noexcept {
                                               : "critical";
 }
 
-bool shows_check(call& c, const pb::CheckRecord& one) {
-  return one.service_id().empty() ? c.shows(kind::node, one.host())
-                                  : c.shows(kind::service, one.service_name());
+bool shows_check(call& c, const pb::CheckRecord& record) {
+  return record.service_id().empty()
+             ? c.shows(kind::node, record.host())
+             : c.shows(kind::service, record.service_name());
 }
 
-void write_node(json_out& out, const pb::HostRecord& one,
+void write_node(json_out& out, const pb::HostRecord& record,
                 std::string_view datacenter) {
-  begin_node(out, one, datacenter);
-  write_meta(out, "Meta", one);
-  if (!one.locality().empty())
-    out.member_raw("Locality", one.locality());
-  end_with_indexes(out, one);
+  begin_node(out, record, datacenter);
+  write_meta(out, "Meta", record);
+  if (!record.locality().empty())
+    out.member_raw("Locality", record.locality());
+  end_with_indexes(out, record);
 }
 
-void write_service(json_out& out, const pb::HostedServiceRecord& one) {
-  begin_service(out, one);
-  write_addresses(out, "TaggedAddresses", one);
-  write_meta(out, "Meta", one);
-  if (one.port() != 0)
-    out.member("Port", one.port());
-  write_proxy(out, "Proxy", one);
-  out.member_raw("Connect", or_else(one.connect(), "{}"))
+void write_service(json_out& out, const pb::HostedServiceRecord& record) {
+  begin_service(out, record);
+  write_addresses(out, "TaggedAddresses", record);
+  write_meta(out, "Meta", record);
+  if (record.port() != 0)
+    out.member("Port", record.port());
+  write_proxy(out, "Proxy", record);
+  out.member_raw("Connect", or_else(record.connect(), "{}"))
       .member("PeerName", "");
-  end_with_indexes(out, one);
+  end_with_indexes(out, record);
 }
 
-void write_check(json_out& out, const pb::CheckRecord& one, bool with_indexes) {
+void write_check(json_out& out, const pb::CheckRecord& record,
+                 bool with_indexes) {
   out.object()
-      .member("Node", one.host())
-      .member("CheckID", one.id())
-      .member("Name", one.name())
-      .member("Status", status_text(one.status()))
-      .member("Notes", one.notes())
-      .member("Output", one.output())
-      .member("ServiceID", one.service_id())
-      .member("ServiceName", one.service_name());
-  out.key("ServiceTags").values(one.service_tags());
-  out.member("Type", one.type())
-      .member("Interval", one.interval())
-      .member("Timeout", one.timeout())
+      .member("Node", record.host())
+      .member("CheckID", record.id())
+      .member("Name", record.name())
+      .member("Status", status_text(record.status()))
+      .member("Notes", record.notes())
+      .member("Output", record.output())
+      .member("ServiceID", record.service_id())
+      .member("ServiceName", record.service_name());
+  out.key("ServiceTags").values(record.service_tags());
+  out.member("Type", record.type())
+      .member("Interval", record.interval())
+      .member("Timeout", record.timeout())
       .member("ExposedPort", 0)
-      .member_raw("Definition", or_else(one.definition(), "{}"));
+      .member_raw("Definition", or_else(record.definition(), "{}"));
   end_with_indexes(out,
-                   with_indexes ? one : pb::CheckRecord::default_instance());
+                   with_indexes ? record : pb::CheckRecord::default_instance());
 }
 
-void write_health(json_out& out, const catalog::instance& one,
+void write_health(json_out& out, const catalog::instance& instance,
                   std::string_view datacenter) {
-  write_node(out.object().key("Node"), *one.on->record, datacenter);
-  write_service(out.key("Service"), *one.what);
+  write_node(out.object().key("Node"), *instance.on->record, datacenter);
+  write_service(out.key("Service"), *instance.what);
   out.key("Checks").array();
-  for (const auto* each : catalog::checks_of(one))
+  for (const auto* each : catalog::checks_of(instance))
     write_check(out, *each);
   out.end().end();
 }
 
-void write_flat(json_out& out, const catalog::instance& one,
+void write_flat(json_out& out, const catalog::instance& instance,
                 std::string_view datacenter) {
-  const auto& what = *one.what;
-  begin_node(out, *one.on->record, datacenter);
-  write_meta(out, "NodeMeta", *one.on->record);
+  const auto& what = *instance.what;
+  begin_node(out, *instance.on->record, datacenter);
+  write_meta(out, "NodeMeta", *instance.on->record);
   out.member("ServiceKind", what.kind())
       .member("ServiceID", what.id())
       .member("ServiceName", what.name());
@@ -205,16 +207,16 @@ void write_flat(json_out& out, const catalog::instance& one,
   end_with_indexes(out, what);
 }
 
-void begin_agent_service(json_out& out, const pb::HostedServiceRecord& one,
+void begin_agent_service(json_out& out, const pb::HostedServiceRecord& record,
                          std::string_view datacenter) {
-  begin_service(out, one);
-  write_addresses(out, "TaggedAddresses", one, false);
-  write_map(out, "Meta", one.meta(), "{}");
-  out.member("Port", one.port());
-  if (!one.proxy().empty())
-    write_proxy(out, "Proxy", one, false);
-  if (!one.connect().empty())
-    out.member_raw("Connect", one.connect());
+  begin_service(out, record);
+  write_addresses(out, "TaggedAddresses", record, false);
+  write_map(out, "Meta", record.meta(), "{}");
+  out.member("Port", record.port());
+  if (!record.proxy().empty())
+    write_proxy(out, "Proxy", record, false);
+  if (!record.connect().empty())
+    out.member_raw("Connect", record.connect());
   out.member("Datacenter", datacenter);
 }
 

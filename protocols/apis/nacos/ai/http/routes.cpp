@@ -540,11 +540,11 @@ void route_table::add_open(std::string_view path, common::handler handler) {
 
 namespace muster::nacos {
 
-common::product ai_product(std::shared_ptr<const http_parts> parts,
+common::product ai_product(std::shared_ptr<const http_parts> deps,
                            std::string context_path) {
   static const auto table = ai::nacos_rows();
   auto out =
-      product_beside(table.rows, std::move(parts), std::move(context_path));
+      product_beside(table.rows, std::move(deps), std::move(context_path));
   out.name_resources = &ai::name_resources;
   return out;
 }

@@ -8,7 +8,7 @@
 namespace muster::nacos {
 
 /// `/v3/{admin,console,client}/ai`: MCP servers, agents, prompts and skills.
-common::product ai_product(std::shared_ptr<const http_parts> parts,
+common::product ai_product(std::shared_ptr<const http_parts> deps,
                            std::string context_path = "/nacos");
 
 /// The read API of the official MCP registry, `/v0` and `/v0.1`. It has no

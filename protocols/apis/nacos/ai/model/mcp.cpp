@@ -211,11 +211,11 @@ bool is_local(const object& spec) {
   return same_letters(text_in(spec, "protocol"), "stdio");
 }
 
-void prepare(release& given, std::string_view space) {
-  auto& spec = given.spec;
+void prepare(release& input, std::string_view space) {
+  auto& spec = input.spec;
   check_spec(spec);
-  check_lists(given.tools, {"tools", "securitySchemes"});
-  check_members(given.tools, kind::object, {"toolsMeta"});
+  check_lists(input.tools, {"tools", "securitySchemes"});
+  check_members(input.tools, kind::object, {"toolsMeta"});
   // Clients send back these derived members from earlier responses.
   for (const auto* made :
        {"toolsDescriptionRef", "toolSpec", "allVersions", "backendEndpoints",
@@ -223,10 +223,10 @@ void prepare(release& given, std::string_view space) {
     spec.erase(made);
   spec["enabled"] = flag_in(spec, "enabled", true);
   if (is_local(spec)) {
-    given.endpoint.clear();
+    input.endpoint.clear();
     return;
   }
-  auto ref = backend_for(given, space);
+  auto ref = backend_for(input, space);
   object_at(spec, "remoteServerConfig")["serviceRef"] = std::move(ref);
   for (const auto& key : services_of(spec, space))
     check_service(key);

@@ -29,7 +29,7 @@ bool is_own_service(const service_key& key, std::string_view space,
 bool is_local(const object& spec);
 
 /// Validates the release and binds its specification to its service.
-void prepare(release& given, std::string_view space);
+void prepare(release& input, std::string_view space);
 /// Returns all services from which the specification reads endpoints.
 std::vector<service_key> services_of(const object& spec,
                                      std::string_view space);

@@ -12,7 +12,7 @@ handled search_configs(context& c);
 handled list_namespace(context& c);
 
 /// Applies the parameter `ignoreCase` to a search whose names are set.
-void read_ignore_case(const context& c, search_request& wanted);
+void read_ignore_case(const context& c, search_request& request);
 
 // search_everywhere.cpp
 handled search_everywhere(context& c);

@@ -172,9 +172,9 @@ std::vector<std::string> name_resources(const common::route& row,
 
 } // namespace
 
-common::product admin_product(std::shared_ptr<const http_parts> parts,
+common::product admin_product(std::shared_ptr<const http_parts> deps,
                               std::string context_path) {
-  auto out = product_beside(rows, std::move(parts), std::move(context_path));
+  auto out = product_beside(rows, std::move(deps), std::move(context_path));
   out.name_resources = &name_resources;
   out.audit.params = audited_params;
   return out;

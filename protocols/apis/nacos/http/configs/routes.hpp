@@ -9,7 +9,7 @@
 namespace muster::nacos::configs {
 
 /// The routes for search, history, gray versions, parts and capacity.
-common::product admin_product(std::shared_ptr<const http_parts> parts,
+common::product admin_product(std::shared_ptr<const http_parts> deps,
                               std::string context_path);
 
 /// Counts the fuzzy searches of the whole process.

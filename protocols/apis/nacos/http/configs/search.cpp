@@ -108,23 +108,23 @@ api::tally& blur_searches() noexcept {
   return count;
 }
 
-void read_ignore_case(const context& c, search_request& wanted) {
-  if (!wanted.is_blur || !truth(c.request.params().get("ignoreCase")))
+void read_ignore_case(const context& c, search_request& request) {
+  if (!request.is_blur || !truth(c.request.params().get("ignoreCase")))
     return;
   // Permissions are case-sensitive: one for `app*` must not find `APP`.
   const auto can_read = [&](std::string_view group, std::string_view data_id) {
     return is_readable(c.request.caller, config_type,
-                       {wanted.space, group, data_id});
+                       {request.space, group, data_id});
   };
-  wanted.ignored_case = config::ignored_case::details;
-  std::string_view data_id = wanted.data_id;
-  if (can_read(wanted.group, "*")) {
-    wanted.ignored_case |= config::ignored_case::data_id;
+  request.ignored_case = config::ignored_case::details;
+  std::string_view data_id = request.data_id;
+  if (can_read(request.group, "*")) {
+    request.ignored_case |= config::ignored_case::data_id;
     data_id = "*";
   }
   // A group without a wildcard selects its partition, so it stays exact.
-  if (wanted.group.contains('*') && can_read("*", data_id))
-    wanted.ignored_case |= config::ignored_case::group;
+  if (request.group.contains('*') && can_read("*", data_id))
+    request.ignored_case |= config::ignored_case::group;
 }
 
 handled get_detail(context& c) {

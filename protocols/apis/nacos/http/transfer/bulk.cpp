@@ -226,21 +226,21 @@ awaitable<result<bool>> space_exists(context& c, std::string_view id) {
 }
 
 awaitable<result<std::vector<std::uint64_t>>>
-find_ids(context& c, configs::search_request wanted) {
+find_ids(context& c, configs::search_request request) {
   // Deletions move rows to earlier pages. If a page starts with a row of the
   // previous page, no row was skipped.
   constexpr std::size_t overlap = 200;
-  wanted.limit = configs::rows_max;
+  request.limit = configs::rows_max;
   std::vector<std::uint64_t> ids;
   std::unordered_set<std::uint64_t> seen;
-  for (;; wanted.offset += wanted.limit - overlap) {
+  for (;; request.offset += request.limit - overlap) {
     begin_step(c);
-    const auto found = co_await configs::search(asker_of(c), wanted);
+    const auto found = co_await configs::search(asker_of(c), request);
     MUSTER_CO_TRY(found);
     if (found->total > configs_max)
       co_return too_many();
     const auto& rows = found->rows;
-    if (wanted.offset > 0
+    if (request.offset > 0
         && (rows.empty() || !seen.contains(rows.front().record.id())))
       co_return fail(errc::unavailable, "too many configs were deleted while "
                                         "they were being listed; try again");
@@ -248,7 +248,7 @@ find_ids(context& c, configs::search_request wanted) {
       if (seen.insert(row.record.id()).second
           && is_readable(c.request.caller, config_type, row.key.view()))
         ids.push_back(row.record.id());
-    if (wanted.offset + wanted.limit >= found->total)
+    if (request.offset + request.limit >= found->total)
       co_return ids;
   }
 }

@@ -74,7 +74,7 @@ awaitable<result<bool>> space_exists(common::context& c, std::string_view id);
 
 /// Returns the ids of all matching configs that the caller is allowed to read.
 awaitable<result<std::vector<std::uint64_t>>>
-find_ids(common::context& c, configs::search_request wanted);
+find_ids(common::context& c, configs::search_request request);
 
 /// Returns the existing configs in the order of `ids`. Fails with
 /// `permission_denied` if the caller is not allowed to read one, and with

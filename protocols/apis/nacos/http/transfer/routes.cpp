@@ -540,9 +540,9 @@ constexpr common::route table[] = {
 
 } // namespace
 
-common::product product(std::shared_ptr<const http_parts> parts,
+common::product product(std::shared_ptr<const http_parts> deps,
                         std::string context_path) {
-  auto out = product_beside(table, std::move(parts), std::move(context_path));
+  auto out = product_beside(table, std::move(deps), std::move(context_path));
   out.name_resources = &resources;
   return out;
 }

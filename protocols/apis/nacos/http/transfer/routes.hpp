@@ -10,7 +10,7 @@
 namespace muster::nacos::transfer {
 
 /// The v3 admin and console routes.
-common::product product(std::shared_ptr<const http_parts> parts,
+common::product product(std::shared_ptr<const http_parts> deps,
                         std::string context_path);
 
 /// In v1, a parameter distinguishes these calls from others to

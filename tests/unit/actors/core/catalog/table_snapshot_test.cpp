@@ -32,7 +32,7 @@ struct followed_tables : catalog_tables {
     model::row_recorder told{state, model::catalog_domain::watched_tables};
     auto out = model::catalog_domain::apply(
         {step.time_ms, step.partition, step.index, told}, to_bytes(what));
-    told.tell(step, out);
+    told.emit_events(step, out);
     pb::RowsRead rows;
     for (const auto& event : out.events) {
       const auto& row = std::get<model::row_changed>(event.what);
@@ -199,14 +199,14 @@ TEST_CASE_FIXTURE(followed_tables, "sessions: one not renewed for twice its "
   change(made);
   const steady_time start{std::chrono::hours{1}};
   using std::chrono::seconds;
-  CHECK(timers.look(table_snapshot, start).empty());
-  CHECK(timers.look(table_snapshot, start + seconds{19}).empty());
+  CHECK(timers.find_overdue(table_snapshot, start).empty());
+  CHECK(timers.find_overdue(table_snapshot, start + seconds{19}).empty());
   pb::CatalogChange renew;
   renew.mutable_session_renew()->set_id("s");
   change(renew);
-  CHECK(timers.look(table_snapshot, start + seconds{20}).empty());
-  CHECK(timers.look(table_snapshot, start + seconds{39}).empty());
-  const auto late = timers.look(table_snapshot, start + seconds{40});
+  CHECK(timers.find_overdue(table_snapshot, start + seconds{20}).empty());
+  CHECK(timers.find_overdue(table_snapshot, start + seconds{39}).empty());
+  const auto late = timers.find_overdue(table_snapshot, start + seconds{40});
   REQUIRE(late.size() == 1);
   CHECK(late.front().id == "s");
   // Renewed in the last moment.

@@ -43,7 +43,7 @@ public:
   }
 
 private:
-  rights may_;
+  token_permissions may_;
   muster::access::caller who_;
 };
 
@@ -193,7 +193,7 @@ TEST_CASE("permissions: built-in policies are for everything") {
 TEST_CASE("refusals: name the token, the permission and the resource") {
   const auto why = [](std::string_view accessor, action what, kind of,
                       std::string_view name) {
-    const rights none({}, default_policy::deny);
+    const token_permissions none({}, default_policy::deny);
     return require(
                {.who = make_principal(std::string(accessor), none), .from = {}},
                what, of, name)

@@ -113,9 +113,9 @@ TEST_CASE("signing key: samples that everybody knows are refused") {
 }
 
 TEST_CASE("signing key: generated keys are valid and unique") {
-  const auto text = signing_key::draw();
+  const auto text = signing_key::generate();
   CHECK(refusal(text).empty());
-  CHECK(signing_key::draw() != text);
+  CHECK(signing_key::generate() != text);
 }
 
 TEST_CASE("signing key: keys for other purposes are RFC 5869's") {

@@ -296,7 +296,7 @@ TEST_CASE("60 instances: the record count and the truncation flag") {
   CHECK(srv.additional.size() == srv.answers.size());
 
   server telling(
-      {.small_answers_max = 5, .addresses_max = 20, .sets_tc_flag = true});
+      {.small_responses_max = 5, .addresses_max = 20, .sets_tc_flag = true});
   telling.put("many", many);
   const auto got = ask(telling.dns, "many.service.consul");
   CHECK(got.answers.size() == 5);

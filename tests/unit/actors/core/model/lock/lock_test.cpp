@@ -42,9 +42,9 @@ struct locks {
   std::optional<LockChange> due_after(milliseconds time) {
     pb::LocksRead what;
     what.set_after_version(timers.last_seen_version());
-    pb::Locks news;
-    lock_domain::query(state, what, news);
-    timers.hear(news, now);
+    pb::Locks updates;
+    lock_domain::query(state, what, updates);
+    timers.observe(updates, now);
     now += time;
     return timers.due(now);
   }

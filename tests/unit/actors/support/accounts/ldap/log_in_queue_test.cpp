@@ -10,31 +10,31 @@
 
 using namespace muster;
 using ldap::identity;
-using ldap::log_in_queue;
+using ldap::login_queue;
 
 namespace {
 
 /// An answer that can be waited for.
 struct caller {
   std::promise<result<identity>> promise;
-  std::future<result<identity>> answer = promise.get_future();
+  std::future<result<identity>> callback = promise.get_future();
 
-  log_in_queue::answer then() {
+  login_queue::callback then() {
     return
         [this](result<identity> what) { promise.set_value(std::move(what)); };
   }
 };
 
 errc code_of(caller& who) {
-  const auto answer = who.answer.get();
-  return answer ? errc::ok : answer.error().code;
+  const auto callback = who.callback.get();
+  return callback ? errc::ok : callback.error().code;
 }
 
 } // namespace
 
 TEST_CASE("the directory's result reaches the caller") {
-  log_in_queue queue([](const std::string& name, const std::string& password,
-                        const std::stop_token&) -> result<identity> {
+  login_queue queue([](const std::string& name, const std::string& password,
+                       const std::stop_token&) -> result<identity> {
     if (password != "secret")
       return fail(errc::unauthenticated, "no");
     return identity{"LDAP_" + name, {}, {}, {}};
@@ -43,7 +43,7 @@ TEST_CASE("the directory's result reaches the caller") {
   caller bad;
   queue.log_in("ann", "secret", good.then());
   queue.log_in("ann", "other", bad.then());
-  const auto who = good.answer.get();
+  const auto who = good.callback.get();
   REQUIRE(who);
   CHECK(who->name == "LDAP_ann");
   CHECK(code_of(bad) == errc::unauthenticated);
@@ -52,7 +52,7 @@ TEST_CASE("the directory's result reaches the caller") {
 TEST_CASE("queued logins are limited, and shutdown completes them all") {
   std::latch working(2);
   std::latch asked_to_stop(2);
-  log_in_queue queue(
+  login_queue queue(
       [&](const std::string&, const std::string&,
           const std::stop_token& stop) -> result<identity> {
         working.count_down();
@@ -86,14 +86,14 @@ TEST_CASE("shutdown does not wait for an unresponsive directory") {
     const auto from = ldap::check(values);
     REQUIRE(from);
     ldap::directory whom(*from);
-    log_in_queue queue(whom);
+    login_queue queue(whom);
     caller ann;
     queue.log_in("ann", "secret", ann.then());
     silent.wait_for_request();
     queue.stop();
-    const auto answer = ann.answer.get();
-    REQUIRE(!answer);
-    CHECK(answer.error().code == errc::unavailable);
-    CHECK(answer.error().message.ends_with("this node is stopping"));
+    const auto callback = ann.callback.get();
+    REQUIRE(!callback);
+    CHECK(callback.error().code == errc::unavailable);
+    CHECK(callback.error().message.ends_with("this node is stopping"));
   }
 }

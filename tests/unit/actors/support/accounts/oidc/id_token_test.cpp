@@ -18,7 +18,7 @@ namespace {
 const wall_time now{std::chrono::hours{500'000}};
 constexpr std::int64_t now_s = 500'000LL * 3600;
 
-const oidc::pending_log_in log_in{
+const oidc::pending_login log_in{
     .begun = std::chrono::floor<std::chrono::seconds>(now) - 20s,
     .state = "S",
     .nonce = "N",

@@ -19,8 +19,8 @@ const std::vector<std::string> keys{std::string(32, 'k'), std::string(32, 'o')};
 } // namespace
 
 TEST_CASE("pending login: generated values are long and unique") {
-  const auto one = pending_log_in::begin(now);
-  const auto other = pending_log_in::begin(now);
+  const auto one = pending_login::begin(now);
+  const auto other = pending_login::begin(now);
   CHECK(one.begun == now);
   for (const auto& text : {one.state, one.nonce, one.verifier})
     CHECK(text.size() == 43);
@@ -30,7 +30,7 @@ TEST_CASE("pending login: generated values are long and unique") {
 }
 
 TEST_CASE("pending login: sealed and opened by any of the keys") {
-  const auto what = pending_log_in::begin(now);
+  const auto what = pending_login::begin(now);
   for (const auto& key : keys) {
     const auto sealed = seal(what, key, "corp");
     CHECK_FALSE(sealed.contains(what.state));
@@ -40,7 +40,7 @@ TEST_CASE("pending login: sealed and opened by any of the keys") {
 }
 
 TEST_CASE("pending login: foreign, expired and modified ones are rejected") {
-  const auto what = pending_log_in::begin(now);
+  const auto what = pending_login::begin(now);
   const auto sealed = seal(what, keys[0], "corp");
   const auto opens = [&](const std::string& text) {
     return unseal(text, keys, "corp", now).has_value();

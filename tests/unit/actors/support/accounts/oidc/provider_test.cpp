@@ -27,16 +27,16 @@ struct fixture {
       if (auto done = advance(step))
         return std::move(*done);
   }
-  result<std::string> begin(const oidc::pending_log_in& what) {
+  result<std::string> begin(const oidc::pending_login& what) {
     return run([&](oidc::login_step& step) { return step.begin(what); });
   }
-  result<oidc::identity> finish(const oidc::pending_log_in& what,
+  result<oidc::identity> finish(const oidc::pending_login& what,
                                 const oidc::callback& with) {
     return run([&](oidc::login_step& step) { return step.finish(what, with); });
   }
 
   result<oidc::identity> log_in() {
-    const auto what = oidc::pending_log_in::begin(now.wall());
+    const auto what = oidc::pending_login::begin(now.wall());
     const auto to = begin(what);
     if (!to)
       return std::unexpected(to.error());
@@ -61,7 +61,7 @@ TEST_CASE_FIXTURE(fixture, "oidc: a login, and what is remembered for the "
 
 TEST_CASE_FIXTURE(fixture, "oidc: the callback is validated before the "
                            "provider is called") {
-  const auto what = oidc::pending_log_in::begin(now.wall());
+  const auto what = oidc::pending_login::begin(now.wall());
   const auto to = begin(what).value();
   const auto good = at.visit(to);
   const auto fault = [&](auto change) {
@@ -87,7 +87,7 @@ TEST_CASE_FIXTURE(fixture, "oidc: the callback is validated before the "
 
 TEST_CASE_FIXTURE(fixture, "oidc: a provider that names itself always does") {
   at.metadata["authorization_response_iss_parameter_supported"] = true;
-  const auto what = oidc::pending_log_in::begin(now.wall());
+  const auto what = oidc::pending_login::begin(now.wall());
   auto with = at.visit(begin(what).value());
   CHECK_FALSE(finish(what, with));
   with.issuer = "https://login.test/main";
@@ -95,8 +95,8 @@ TEST_CASE_FIXTURE(fixture, "oidc: a provider that names itself always does") {
 }
 
 TEST_CASE_FIXTURE(fixture, "oidc: a code from another login is rejected") {
-  const auto mine = oidc::pending_log_in::begin(now.wall());
-  const auto other = oidc::pending_log_in::begin(now.wall());
+  const auto mine = oidc::pending_login::begin(now.wall());
+  const auto other = oidc::pending_login::begin(now.wall());
   REQUIRE(begin(mine));
   auto with = at.visit(begin(other).value());
   with.state = mine.state;
@@ -122,7 +122,7 @@ TEST_CASE_FIXTURE(fixture, "oidc: new keys are asked for when a token names "
 TEST_CASE_FIXTURE(fixture, "oidc: concurrent logins with a new key succeed") {
   CHECK(log_in());
   at.keys = {oidc_key(oidc::algorithm::eddsa, "two")};
-  const auto what = oidc::pending_log_in::begin(now.wall());
+  const auto what = oidc::pending_login::begin(now.wall());
   const auto with = at.visit(begin(what).value());
   oidc::login_step slow(here);
   REQUIRE_FALSE(slow.finish(what, with).has_value());

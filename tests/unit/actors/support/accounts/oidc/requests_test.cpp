@@ -20,7 +20,7 @@ std::string header_of(const oidc::http_request& in, std::string_view name) {
 }
 
 /// A login with the example of RFC 7636, appendix B.
-oidc::pending_log_in example() {
+oidc::pending_login example() {
   return {.begun = {},
           .state = "S",
           .nonce = "N",
