@@ -11,7 +11,7 @@
 
 #include "actors/core/model/check.hpp"
 #include "actors/support/accounts/ldap/directory.hpp"
-#include "actors/support/accounts/ldap/log_in_queue.hpp"
+#include "actors/support/accounts/ldap/login_queue.hpp"
 #include "muster/command.pb.h"
 
 namespace muster {

@@ -1,7 +1,7 @@
 muster_optimize_less()
-add_executable(ldap-log-in log_in.cpp)
-target_link_libraries(ldap-log-in PRIVATE muster_ldap muster_settings
+add_executable(ldap-login log_in.cpp)
+target_link_libraries(ldap-login PRIVATE muster_ldap muster_settings
   muster_options)
-set_target_properties(ldap-log-in PROPERTIES
+set_target_properties(ldap-login PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
-muster_use_pch(ldap-log-in plain)
+muster_use_pch(ldap-login plain)

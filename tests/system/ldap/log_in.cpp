@@ -1,4 +1,4 @@
-// ldap-log-in SETTING...: logs in whom standard input names, one a line as
+// ldap-login SETTING...: logs in whom standard input names, one a line as
 // NAME<tab>PASSWORD, by the directory of the settings. Answers a line each,
 // with tabs: "ok", name, DN, roles; or the code of the error and its text.
 #include <iostream>

@@ -26,7 +26,7 @@ def log_in(*users: tuple[str, str], **settings: object) -> list[list[str]]:
              for name, value in values.items()]
     with tempfile.TemporaryDirectory() as without_settings:
         done = subprocess.run(
-            [ROOT / "build/release/ldap-log-in", *words], cwd=without_settings, text=True,
+            [ROOT / "build/release/ldap-login", *words], cwd=without_settings, text=True,
             input="".join(f"{name}\t{password}\n" for name, password in users),
             capture_output=True, timeout=3 * MAX_WAIT_S, check=False)
     assert done.returncode == 0, f"ended with {done.returncode}: {done.stderr}"

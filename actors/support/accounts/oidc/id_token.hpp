@@ -11,7 +11,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/support/accounts/oidc/configuration.hpp"
 #include "actors/support/accounts/oidc/key_set.hpp"
-#include "actors/support/accounts/oidc/pending_log_in.hpp"
+#include "actors/support/accounts/oidc/pending_login.hpp"
 
 /// Validates ID tokens and identifies the user (OpenID Connect Core 1.0,
 /// section 3.1.3.7).

@@ -12,7 +12,7 @@
 #include "actors/support/accounts/oidc/discovery.hpp"
 #include "actors/support/accounts/oidc/id_token.hpp"
 #include "actors/support/accounts/oidc/key_set.hpp"
-#include "actors/support/accounts/oidc/pending_log_in.hpp"
+#include "actors/support/accounts/oidc/pending_login.hpp"
 #include "actors/support/accounts/oidc/requests.hpp"
 
 /// OpenID Connect login with the authorization code flow.

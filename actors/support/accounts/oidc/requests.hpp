@@ -9,7 +9,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/support/accounts/oidc/configuration.hpp"
 #include "actors/support/accounts/oidc/discovery.hpp"
-#include "actors/support/accounts/oidc/pending_log_in.hpp"
+#include "actors/support/accounts/oidc/pending_login.hpp"
 
 /// Requests to a provider, and its responses.
 namespace muster::oidc {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "protocols/frontend/auth/authenticator.hpp"
-#include "tests/unit/protocols/base/account_node.hpp"
+#include "tests/unit/protocols/frontend/auth/account_node.hpp"
 
 using namespace muster;
 using namespace muster::common;

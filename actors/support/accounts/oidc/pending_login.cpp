@@ -1,4 +1,4 @@
-#include "actors/support/accounts/oidc/pending_log_in.hpp"
+#include "actors/support/accounts/oidc/pending_login.hpp"
 
 #include <cstddef>
 #include <cstdint>

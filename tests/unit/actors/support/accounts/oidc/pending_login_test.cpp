@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/support/accounts/oidc/pending_log_in.hpp"
+#include "actors/support/accounts/oidc/pending_login.hpp"
 
 using namespace muster;
 using namespace muster::oidc;

@@ -12,7 +12,7 @@
 
 #include "actors/core/base/base64.hpp"
 #include "protocols/frontend/auth/authenticator.hpp"
-#include "tests/unit/protocols/base/account_node.hpp"
+#include "tests/unit/protocols/frontend/auth/account_node.hpp"
 
 using namespace muster;
 using namespace muster::common;

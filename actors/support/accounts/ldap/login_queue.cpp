@@ -1,4 +1,4 @@
-#include "actors/support/accounts/ldap/log_in_queue.hpp"
+#include "actors/support/accounts/ldap/login_queue.hpp"
 
 #include <algorithm>
 #include <cstring>

@@ -5,7 +5,7 @@
 #include <latch>
 #include <vector>
 
-#include "actors/support/accounts/ldap/log_in_queue.hpp"
+#include "actors/support/accounts/ldap/login_queue.hpp"
 #include "tests/unit/actors/support/accounts/ldap/listener.hpp"
 
 using namespace muster;

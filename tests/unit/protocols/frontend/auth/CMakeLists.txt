@@ -1,0 +1,1 @@
+muster_test(auth_test PCH node DEPS muster_frontend)
