@@ -1,8 +1,5 @@
 #pragma once
 
-#include <memory>
-
-#include "actors/api/node.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "protocols/frontend/auth/authorizer.hpp"

@@ -1,11 +1,8 @@
 #include "actors/node/audit.hpp"
 
-#include <atomic>
 #include <chrono>
-#include <cstdint>
 #include <filesystem>
 #include <utility>
-#include <vector>
 
 #include "actors/node/accounts.hpp"
 #include "protocols/base/metrics/metric_list.hpp"

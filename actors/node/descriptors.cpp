@@ -1,7 +1,6 @@
 #include "actors/node/descriptors.hpp"
 
 #include <cerrno>
-#include <string>
 #include <system_error>
 
 #include <sys/resource.h>

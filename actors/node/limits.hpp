@@ -3,8 +3,6 @@
 #include <filesystem>
 #include <memory>
 #include <string>
-#include <string_view>
-#include <vector>
 
 #include "actors/node/certificates.hpp"
 #include "actors/node/settings/settings.hpp"

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <optional>
-
 #include "actors/core/base/result.hpp"
 #include "actors/core/cluster/start.hpp"
 #include "actors/node/settings/settings.hpp"

@@ -4,7 +4,6 @@
 #include <cerrno>
 #include <deque>
 #include <optional>
-#include <vector>
 
 #include <unistd.h>
 

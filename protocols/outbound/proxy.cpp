@@ -9,7 +9,6 @@
 #include "actors/core/base/ip_address.hpp"
 #include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/outbound/syntax.hpp"
 #include "protocols/outbound/urls.hpp"
 
 namespace muster::outbound {

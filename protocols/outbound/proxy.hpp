@@ -2,7 +2,6 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/base/result.hpp"

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <mutex>
-#include <string>
 #include <system_error>
 
 namespace muster::storage {

@@ -4,7 +4,6 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "actors/core/access/role.hpp"
 #include "actors/core/base/shared_list.hpp"

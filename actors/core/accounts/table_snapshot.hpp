@@ -5,7 +5,6 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <string_view>
 
 #include "actors/core/access/directory.hpp"
 #include "actors/core/accounts/permissions.hpp"

@@ -1,7 +1,6 @@
 #include "actors/core/catalog/mapping.hpp"
 
 #include <algorithm>
-#include <optional>
 
 #include "actors/core/base/md5.hpp"
 #include "actors/core/catalog/names.hpp"

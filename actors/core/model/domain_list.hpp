@@ -1,11 +1,9 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "actors/core/model/apply_step.hpp"
 #include "actors/core/model/command_set.hpp"

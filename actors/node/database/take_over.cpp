@@ -1,6 +1,5 @@
 #include "actors/node/database/take_over.hpp"
 
-#include <array>
 #include <functional>
 
 #include "actors/core/base/base64.hpp"

@@ -6,7 +6,6 @@
 #include <cstddef>
 #include <functional>
 #include <iterator>
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>

@@ -5,7 +5,6 @@
 #include <functional>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "actors/core/base/error_reason.hpp"
 #include "actors/core/model/apply.hpp"

@@ -10,7 +10,6 @@
 #include <string_view>
 #include <system_error>
 #include <utility>
-#include <vector>
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"

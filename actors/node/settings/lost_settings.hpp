@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"

@@ -9,7 +9,6 @@
 #include "actors/core/base/split.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/support/settings/row_kinds.hpp"
-#include "actors/support/settings/values.hpp"
 
 /// The kinds of rows that only the node's own table needs.
 namespace muster::keys::kinds {

@@ -20,7 +20,6 @@
 #include "actors/core/catalog/session_timers.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
 #include "actors/core/model/catalog/domain.hpp"
-#include "actors/core/model/catalog/tables.hpp"
 #include "actors/core/watch/hub.hpp"
 #include "actors/runtime/base/monitors.hpp"
 #include "actors/runtime/base/row_follower.hpp"

@@ -1,7 +1,5 @@
 #include "actors/runtime/client/connection.hpp"
 
-#include <algorithm>
-
 #include <caf/send.hpp>
 
 #include "actors/runtime/naming/distro.hpp"

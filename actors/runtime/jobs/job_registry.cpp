@@ -1,6 +1,5 @@
 #include "actors/runtime/jobs/job_registry.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include <caf/atom.hpp>

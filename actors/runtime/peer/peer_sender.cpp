@@ -2,7 +2,6 @@
 #include <optional>
 #include <random>
 #include <utility>
-#include <vector>
 
 #include <caf/exit_reason.hpp>
 #include <caf/stateful_actor.hpp>

@@ -1,6 +1,5 @@
 #include "actors/support/audit/journal.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include <spdlog/spdlog.h>

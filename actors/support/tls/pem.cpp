@@ -5,7 +5,6 @@
 #include <cstring>
 #include <fstream>
 #include <system_error>
-#include <utility>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>

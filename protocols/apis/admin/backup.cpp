@@ -1,6 +1,5 @@
 #include "protocols/apis/admin/backup.hpp"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 

@@ -1,12 +1,10 @@
 #include "protocols/apis/admin/suspension.hpp"
 
-#include <atomic>
 #include <cstddef>
 #include <optional>
 #include <ranges>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include <spdlog/spdlog.h>

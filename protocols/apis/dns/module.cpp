@@ -1,6 +1,5 @@
 #include "protocols/apis/dns/module.hpp"
 
-#include <array>
 #include <bit>
 #include <cstdint>
 #include <memory>

@@ -1,7 +1,5 @@
 #include "protocols/apis/federation/module.hpp"
 
-#include <algorithm>
-
 #include "actors/core/model/federation/domain.hpp"
 #include "protocols/apis/federation/api/routes.hpp"
 #include "protocols/apis/federation/api/status.hpp"

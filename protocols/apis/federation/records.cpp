@@ -1,7 +1,6 @@
 #include "protocols/apis/federation/records.hpp"
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <utility>
 

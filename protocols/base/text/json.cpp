@@ -5,7 +5,6 @@
 #include <memory_resource>
 #include <new>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include <boost/json/basic_parser_impl.hpp>

@@ -1,7 +1,6 @@
 #include "protocols/frontend/http/session.hpp"
 
 #include <algorithm>
-#include <memory>
 #include <string>
 #include <utility>
 #include <variant>

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstddef>
-#include <string>
 
 #include "actors/core/base/render_cache.hpp"
 #include "actors/core/naming/view.hpp"

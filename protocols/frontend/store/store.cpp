@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "actors/api/node.hpp"
-#include "actors/core/base/error_reason.hpp"
 #include "protocols/base/async/ask.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 

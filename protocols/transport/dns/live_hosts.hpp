@@ -2,8 +2,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
-#include <utility>
 
 #include "actors/core/base/ip_address.hpp"
 #include "actors/core/naming/view.hpp"

@@ -4,7 +4,6 @@
 #include <memory>
 #include <span>
 #include <string>
-#include <string_view>
 
 #include "actors/core/base/ip_address.hpp"
 #include "protocols/transport/dns/name.hpp"

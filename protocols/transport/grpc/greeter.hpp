@@ -1,7 +1,6 @@
 #pragma once
 
 #include <memory>
-#include <string>
 #include <unordered_set>
 
 #include <boost/asio/awaitable.hpp>

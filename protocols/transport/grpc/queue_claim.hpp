@@ -2,7 +2,6 @@
 
 #include <cstddef>
 #include <list>
-#include <memory>
 
 #include <boost/asio/post.hpp>
 

@@ -1,6 +1,5 @@
 #include "protocols/transport/grpc/stream_exchange.hpp"
 
-#include <array>
 #include <utility>
 
 namespace muster::rpc {

@@ -1,7 +1,6 @@
 #include "protocols/transport/http2/byte_queue.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "protocols/base/limits/send_budget.hpp"
 

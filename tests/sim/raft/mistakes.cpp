@@ -12,7 +12,6 @@
 #include <algorithm>
 #include <string>
 
-#include "tests/sim/raft/times.hpp"
 #include "tests/sim/raft/world.hpp"
 
 namespace muster::sim {

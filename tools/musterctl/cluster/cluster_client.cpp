@@ -1,7 +1,6 @@
 #include "tools/musterctl/cluster/cluster_client.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include <boost/json.hpp>
 

@@ -1,7 +1,6 @@
 #include "tools/musterctl/cluster/member_text.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/cluster/leaderless.hpp"

@@ -1,7 +1,6 @@
 #include "tools/musterctl/conflux/plan.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <utility>
 

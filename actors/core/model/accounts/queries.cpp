@@ -1,6 +1,4 @@
 #include <algorithm>
-#include <array>
-#include <string>
 #include <utility>
 
 #include "actors/core/model/accounts/domain.hpp"

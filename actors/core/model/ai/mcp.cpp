@@ -1,7 +1,5 @@
 #include "actors/core/model/ai/mcp.hpp"
 
-#include <utility>
-
 #include "actors/core/base/utc_text.hpp"
 
 namespace muster::model::ai::mcp {

@@ -1,7 +1,5 @@
 #include "actors/core/model/apollo/names.hpp"
 
-#include <algorithm>
-
 #include "actors/core/base/ascii.hpp"
 
 namespace muster::model::apollo {

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <utility>
 
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/managed.hpp"

@@ -9,7 +9,6 @@
 #include "actors/core/base/percent.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/config/choose.hpp"
-#include "actors/core/model/check.hpp"
 #include "actors/core/model/config/managed_write.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/conflux/rules.hpp"

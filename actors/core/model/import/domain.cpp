@@ -5,7 +5,6 @@
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/import/records.hpp"
 #include "actors/core/model/naming/tables.hpp"
-#include "actors/core/model/rows.hpp"
 
 namespace muster::model {
 

@@ -1,7 +1,6 @@
 #include "actors/core/model/memquorum/domain.hpp"
 
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <utility>
 

@@ -1,7 +1,6 @@
 #include "actors/support/accounts/oidc/id_token.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <optional>
 #include <utility>

@@ -1,7 +1,5 @@
 #include "actors/support/accounts/oidc/requests.hpp"
 
-#include <algorithm>
-
 #include <boost/json/parse.hpp>
 
 #include "actors/core/base/base64.hpp"

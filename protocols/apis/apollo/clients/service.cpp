@@ -1,13 +1,11 @@
 #include "protocols/apis/apollo/clients/service.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "protocols/apis/apollo/clients/client_request.hpp"
 #include "protocols/apis/apollo/clients/visits.hpp"
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/base/metrics/metrics.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::apollo {

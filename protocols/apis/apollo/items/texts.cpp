@@ -4,7 +4,6 @@
 #include <map>
 #include <set>
 #include <utility>
-#include <vector>
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/apollo/editing.hpp"

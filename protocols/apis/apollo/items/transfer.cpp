@@ -13,7 +13,6 @@
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/base/formats/zip.hpp"
 #include "protocols/base/http/multipart.hpp"
-#include "protocols/base/text/words.hpp"
 
 namespace muster::apollo {
 

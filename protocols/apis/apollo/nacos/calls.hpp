@@ -1,7 +1,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "actors/core/model/apollo/nacos/domain.hpp"
 #include "protocols/apis/apollo/context.hpp"

@@ -5,7 +5,6 @@
 #include "protocols/apis/apollo/lists.hpp"
 #include "protocols/apis/apollo/open_api/views.hpp"
 #include "protocols/apis/apollo/structure/details.hpp"
-#include "protocols/apis/apollo/structure/known_settings.hpp"
 #include "protocols/apis/apollo/structure/query_helpers.hpp"
 #include "protocols/apis/apollo/structure/routes.hpp"
 

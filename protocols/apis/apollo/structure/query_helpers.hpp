@@ -1,8 +1,6 @@
 #pragma once
 
-#include <string>
 #include <string_view>
-#include <utility>
 
 #include "actors/core/model/apollo/structure.hpp"
 #include "protocols/apis/apollo/open_api/operation.hpp"

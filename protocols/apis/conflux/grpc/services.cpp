@@ -1,6 +1,5 @@
 #include "protocols/apis/conflux/grpc/services.hpp"
 
-#include <algorithm>
 #include <array>
 #include <functional>
 #include <map>

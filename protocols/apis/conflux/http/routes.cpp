@@ -1,7 +1,6 @@
 #include "protocols/apis/conflux/http/routes.hpp"
 
 #include <algorithm>
-#include <array>
 #include <limits>
 #include <list>
 #include <string>

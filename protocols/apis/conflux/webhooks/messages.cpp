@@ -6,9 +6,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/hex.hpp"
-#include "actors/core/base/invariant.hpp"
 #include "actors/support/crypto/primitives.hpp"
-#include "protocols/base/text/digest.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::conflux::webhooks {

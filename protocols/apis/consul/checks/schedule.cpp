@@ -1,7 +1,6 @@
 #include "protocols/apis/consul/checks/schedule.hpp"
 
 #include <algorithm>
-#include <string_view>
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/hash.hpp"

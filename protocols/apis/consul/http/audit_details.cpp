@@ -1,7 +1,6 @@
 #include "protocols/apis/consul/http/audit_details.hpp"
 
 #include <cstddef>
-#include <string>
 
 namespace muster::consul {
 

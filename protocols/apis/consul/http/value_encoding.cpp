@@ -1,7 +1,6 @@
 #include "protocols/apis/consul/http/value_encoding.hpp"
 
 #include <algorithm>
-#include <cstddef>
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"

@@ -1,7 +1,5 @@
 #include "protocols/apis/federation/api/operations.hpp"
 
-#include <algorithm>
-#include <array>
 #include <optional>
 #include <utility>
 

@@ -1,7 +1,6 @@
 #include "protocols/apis/k8s/rules/sync_rules.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/split.hpp"

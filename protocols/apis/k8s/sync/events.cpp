@@ -1,7 +1,5 @@
 #include "protocols/apis/k8s/sync/events.hpp"
 
-#include <utility>
-
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/ascii.hpp"

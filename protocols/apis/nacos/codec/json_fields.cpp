@@ -1,7 +1,6 @@
 #include "protocols/apis/nacos/codec/json_fields.hpp"
 
 #include <cmath>
-#include <string>
 
 #include "actors/core/base/text.hpp"
 #include "protocols/apis/nacos/codec/names.hpp"

@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <string_view>
 
 #include "actors/core/naming/view.hpp"
 #include "protocols/base/fields/field_reader.hpp"

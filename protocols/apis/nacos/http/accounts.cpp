@@ -1,7 +1,6 @@
 #include "protocols/apis/nacos/http/accounts.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "actors/core/accounts/adoption.hpp"

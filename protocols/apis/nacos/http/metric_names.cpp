@@ -1,7 +1,6 @@
 #include "protocols/apis/nacos/http/metric_names.hpp"
 
 #include <initializer_list>
-#include <string>
 #include <string_view>
 #include <utility>
 

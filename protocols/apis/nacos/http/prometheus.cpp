@@ -17,7 +17,6 @@
 #include "protocols/apis/nacos/http/routes.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 #include "protocols/base/text/json_out.hpp"
-#include "protocols/base/text/words.hpp"
 #include "protocols/frontend/auth/basic_credentials.hpp"
 #include "protocols/frontend/store/census.hpp"
 

@@ -5,7 +5,6 @@
 #include "protocols/apis/nacos/http/resources.hpp"
 #include "protocols/apis/nacos/http/route_builders.hpp"
 #include "protocols/apis/nacos/http/routes.hpp"
-#include "protocols/apis/nacos/http/topology.hpp"
 #include "protocols/apis/nacos/http/watchers.hpp"
 #include "protocols/apis/nacos/naming/check_runner.hpp"
 #include "protocols/apis/nacos/naming/handlers.hpp"

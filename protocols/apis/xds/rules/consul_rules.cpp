@@ -9,7 +9,6 @@
 #include "actors/core/catalog/names.hpp"
 #include "protocols/apis/xds/rules/names.hpp"
 #include "protocols/apis/xds/rules/rule_reader.hpp"
-#include "protocols/base/filter/literals.hpp"
 
 namespace muster::xds::consul_fields {
 

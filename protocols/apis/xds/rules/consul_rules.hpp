@@ -1,9 +1,6 @@
 #pragma once
 
-#include <cstdint>
-#include <string>
 #include <string_view>
-#include <vector>
 
 #include "actors/core/base/result.hpp"
 #include "actors/core/naming/view.hpp"

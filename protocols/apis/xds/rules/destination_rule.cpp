@@ -1,6 +1,5 @@
 // Reads Istio's DestinationRule.
 #include <chrono>
-#include <string>
 #include <utility>
 
 #include "protocols/apis/xds/rules/istio_kinds.hpp"

@@ -4,7 +4,6 @@
 #include <iterator>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "actors/core/base/utf8.hpp"
 #include "protocols/apis/xds/rules/istio_kinds.hpp"

@@ -1,6 +1,5 @@
 #include "protocols/transport/dns/server/counts.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include <prometheus/metric_family.h>

@@ -1,7 +1,6 @@
 #include "protocols/transport/dns/server/datagrams.hpp"
 
 #include <cstring>
-#include <utility>
 
 #include <arpa/inet.h>
 

@@ -1,6 +1,5 @@
 #include "protocols/transport/dns/server/server.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include <boost/asio/post.hpp>

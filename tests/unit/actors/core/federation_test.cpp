@@ -9,7 +9,6 @@
 #include "actors/core/federation/homes.hpp"
 #include "actors/core/federation/peers.hpp"
 #include "actors/core/federation/removal_guard.hpp"
-#include "actors/core/model/check.hpp"
 #include "actors/core/model/federation/domain.hpp"
 #include "actors/core/model/packed.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"

@@ -1,7 +1,6 @@
 // Requests with TLS: only to a server that proves who it is.
 #include <doctest/doctest.h>
 
-#include <memory>
 #include <string>
 #include <thread>
 #include <utility>

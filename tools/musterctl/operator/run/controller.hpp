@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 
 #include "actors/core/base/result.hpp"
 #include "tools/musterctl/operator/plan/settings.hpp"

@@ -1,10 +1,8 @@
 #include "tools/musterctl/operator/run/reconciler.hpp"
 
 #include <algorithm>
-#include <array>
 #include <exception>
 #include <utility>
-#include <vector>
 
 #include <boost/json/serialize.hpp>
 

@@ -9,7 +9,6 @@
 #include "actors/support/accounts/random.hpp"
 #include "protocols/apis/consul/v1/base/documents.hpp"
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
-#include "protocols/apis/consul/v1/base/values.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
 

@@ -1,7 +1,6 @@
 #include "protocols/apis/consul/v1/mesh/entry_defaults.hpp"
 
 #include <functional>
-#include <string>
 #include <string_view>
 #include <utility>
 

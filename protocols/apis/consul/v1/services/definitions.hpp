@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <optional>
 
 #include "protocols/apis/consul/v1/services/records.hpp"

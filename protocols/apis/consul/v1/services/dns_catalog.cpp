@@ -7,7 +7,6 @@
 #include "protocols/apis/consul/v1/acl/resolution.hpp"
 #include "protocols/apis/consul/v1/services/datacenters.hpp"
 #include "protocols/apis/consul/v1/services/queries.hpp"
-#include "protocols/apis/consul/v1/services/records.hpp"
 
 namespace muster::consul::v1 {
 

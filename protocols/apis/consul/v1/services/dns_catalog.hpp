@@ -3,7 +3,6 @@
 #include <functional>
 #include <memory>
 #include <string_view>
-#include <vector>
 
 #include "protocols/apis/consul/dns/servers.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"

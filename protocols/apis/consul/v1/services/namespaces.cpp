@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "actors/core/catalog/names.hpp"
 #include "protocols/apis/consul/v1/base/values.hpp"
 
 namespace muster::consul::v1 {

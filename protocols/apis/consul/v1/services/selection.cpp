@@ -8,7 +8,6 @@
 #include "actors/core/catalog/watched_rows.hpp"
 #include "protocols/apis/consul/v1/cluster/coordinates.hpp"
 #include "protocols/apis/consul/v1/cluster/servers.hpp"
-#include "protocols/apis/consul/v1/services/records.hpp"
 #include "protocols/base/text/words.hpp"
 
 namespace muster::consul::v1 {

@@ -1,7 +1,6 @@
 #include "protocols/apis/consul/v1/services/views.hpp"
 
 #include <algorithm>
-#include <map>
 
 #include "actors/core/model/consul/rules.hpp"
 #include "protocols/apis/consul/v1/services/records.hpp"

@@ -4,7 +4,6 @@
 #include <array>
 #include <chrono>
 #include <csignal>
-#include <memory>
 #include <optional>
 #include <string>
 

@@ -2,9 +2,6 @@
 // as that takes. Its node serves all the same.
 #include <doctest/doctest.h>
 
-#include <cstddef>
-#include <string>
-
 #include <caf/send.hpp>
 
 #include "actors/runtime/node/messages.hpp"

@@ -3,7 +3,6 @@
 #include <condition_variable>
 #include <future>
 #include <mutex>
-#include <thread>
 
 #include "actors/core/audit/search.hpp"
 #include "actors/support/audit/journal.hpp"

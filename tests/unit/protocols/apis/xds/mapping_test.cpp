@@ -1,5 +1,4 @@
 // What different clients get for the same services.
-#include <map>
 #include <string>
 #include <vector>
 

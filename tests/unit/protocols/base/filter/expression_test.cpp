@@ -2,7 +2,6 @@
 // product.
 #include <doctest/doctest.h>
 
-#include <string>
 #include <vector>
 
 #include "muster/record.pb.h"

@@ -1,7 +1,6 @@
 // By what a client shows it is known, and for how long.
 #include <doctest/doctest.h>
 
-#include <atomic>
 #include <exception>
 #include <optional>
 #include <utility>

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include "protocols/apis/nacos/dns/zone.hpp"
 #include "tests/unit/protocols/transport/dns/asking.hpp"

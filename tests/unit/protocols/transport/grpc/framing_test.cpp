@@ -1,7 +1,6 @@
 // Messages, times and texts as gRPC puts them into HTTP/2.
 #include <doctest/doctest.h>
 
-#include <array>
 #include <string>
 #include <string_view>
 #include <vector>

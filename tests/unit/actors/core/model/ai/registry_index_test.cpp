@@ -9,7 +9,6 @@
 #include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/ai/mcp.hpp"
 #include "actors/core/model/ai/registry_index.hpp"
-#include "actors/core/model/check.hpp"
 #include "tests/unit/actors/core/model_fixture.hpp"
 
 namespace muster::test {

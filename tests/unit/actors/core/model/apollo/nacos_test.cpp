@@ -5,7 +5,6 @@
 #include "actors/core/mirror/backlog.hpp"
 #include "actors/core/model/apollo/making.hpp"
 #include "actors/core/model/apollo/nacos/links.hpp"
-#include "actors/core/model/apollo/nacos/mirror.hpp"
 #include "tests/harness/support/map_state.hpp"
 
 using namespace muster;

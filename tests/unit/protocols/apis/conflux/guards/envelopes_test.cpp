@@ -1,5 +1,4 @@
 #include <fstream>
-#include <optional>
 #include <string>
 
 #include <boost/asio/co_spawn.hpp>

@@ -2,7 +2,6 @@
 // caller. New routes join by themselves.
 #include <doctest/doctest.h>
 
-#include <array>
 #include <chrono>
 #include <string>
 #include <string_view>
