@@ -103,15 +103,13 @@ async<void> records::mark(const std::vector<wire::Home>& homes) const {
   };
   const auto told = co_await common::run_all(node_->facts().partitions, tell);
   for (const auto& one : told)
-    if (!one)
-      co_return one;
+    MUSTER_CO_TRY(one);
   for (const auto& home : homes) {
     if (home.is_marked())
       continue;
     auto marked = home_change(wire::HomeChange::MARKED, home.space());
     marked.set_revision(home.revision());
-    if (auto done = co_await change_home(marked); !done)
-      co_return done;
+    MUSTER_CO_TRY(co_await change_home(marked));
   }
   co_return result<void>{};
 }
@@ -133,8 +131,7 @@ async<void> records::write_config(wire::ConfigCopy copy) const {
 async<void> records::apply_conflict(const wire::State& state,
                                     const wire::Conflict& kept,
                                     const std::string& datacenter) const {
-  if (auto can = require_identity(state, "applying a conflict"); !can)
-    co_return can;
+  MUSTER_CO_TRY(require_identity(state, "applying a conflict"));
   wire::ConfigCopy copy;
   copy.set_applies_conflict(true);
   copy.set_home(datacenter);

@@ -244,8 +244,7 @@ async<std::string> confirm_peer(site& here, const std::string& datacenter) {
 
 async<void> change_home_now(site& here, const wire::HomeChange& change) {
   const records stored(here.node());
-  if (auto done = co_await stored.change_home(change); !done)
-    co_return done;
+  MUSTER_CO_TRY(co_await stored.change_home(change));
   co_return co_await operating::mark_now(stored, change.space());
 }
 
@@ -254,13 +253,10 @@ async<void> change_exports(site& here, const std::vector<wire::Change>& all) {
   const auto state = co_await operating::state_with_site(here, stored);
   MUSTER_CO_TRY(state);
   for (const auto& change : all)
-    if (auto valid = operating::check_export(*state, change); !valid)
-      co_return valid;
+    MUSTER_CO_TRY(operating::check_export(*state, change));
   for (const auto& change : all) {
     MUSTER_CO_TRY(co_await stored.write(change));
-    if (auto done = co_await operating::mark_now(stored, change.home().space());
-        !done)
-      co_return done;
+    MUSTER_CO_TRY(co_await operating::mark_now(stored, change.home().space()));
   }
   co_return result<void>{};
 }
@@ -293,9 +289,7 @@ async<void> follow_home(site& here, const std::string& space,
       link != nullptr && link->progress().error().empty()) {
     const auto probed = co_await operating::probe(here, *state, *link);
     if (probed)
-      if (auto safe = check_follow(*state, space, datacenter, probed->welcome);
-          !safe)
-        co_return safe;
+      MUSTER_CO_TRY(check_follow(*state, space, datacenter, probed->welcome));
   }
   auto change = home_change(wire::HomeChange::FOLLOW, space, datacenter);
   change.set_accepts_removals(state->identity() != 0);
@@ -308,8 +302,7 @@ async<void> release_copy(site& here, const std::string& space) {
   MUSTER_CO_TRY(state);
   // Without a record, the command fails with the better message.
   if (find_home(*state, space) != nullptr)
-    if (auto can = require_identity(*state, "unfollow"); !can)
-      co_return can;
+    MUSTER_CO_TRY(require_identity(*state, "unfollow"));
   const auto change = home_change(wire::HomeChange::RELEASE, space);
   co_return co_await change_home_now(here, change);
 }

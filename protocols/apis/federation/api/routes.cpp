@@ -85,8 +85,7 @@ async<std::string> status(site& here, const params& /*arguments*/) {
 
 async<std::string> token(site& here, const params& /*arguments*/) {
   const auto made = co_await make_token(here);
-  if (!made)
-    co_return made;
+  MUSTER_CO_TRY(made);
   co_return with_text("token", *made);
 }
 
@@ -316,8 +315,7 @@ async<void> apply_one(site& here, const records& stored,
                       const wire::Conflict& listed) {
   const auto whole = co_await with_content(stored, listed);
   MUSTER_CO_TRY(whole);
-  if (auto done = co_await apply_at_home(here, *whole); !done)
-    co_return done;
+  MUSTER_CO_TRY(co_await apply_at_home(here, *whole));
   co_return co_await discard_one(stored, listed);
 }
 

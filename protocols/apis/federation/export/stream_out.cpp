@@ -40,8 +40,7 @@ public:
 
   async<void> run(steady_time until) {
     wire::Follow request;
-    if (auto got = co_await with_.receive(request, follow_time); !got)
-      co_return got;
+    MUSTER_CO_TRY(co_await with_.receive(request, follow_time));
     source_.configure(state_);
     for (const auto& claim : claims_of(state_))
       if (std::ranges::count(request.spaces(), claim.space()) != 0)
@@ -62,8 +61,7 @@ public:
         batch_.set_must_compare(true);
         co_return co_await flush();
       }
-      if (auto sent = co_await send(*step); !sent)
-        co_return sent;
+      MUSTER_CO_TRY(co_await send(*step));
       has_compared = has_compared || step->last.has_cursor();
       // A large service that keeps changing must not take over the loop.
       if (step->keys.size() < step_keys_max)
@@ -107,8 +105,7 @@ private:
           own.emplace(entry_key(entry_kind::config, row.key()), row.digest());
         if (here_.now() < sent_at_ + heartbeat_interval)
           continue;
-        if (auto sent = co_await flush(); !sent)
-          co_return sent;
+        MUSTER_CO_TRY(co_await flush());
       }
     sender_.emplace(from, own, request);
     co_return result<void>{};
@@ -139,13 +136,11 @@ private:
               .mutable_configs()
               ->add_keys(key.substr(1));
       } else if (!is_of_kind(key, entry_kind::config)) {
-        if (auto added = co_await add(source_.service(key)); !added)
-          co_return added;
+        MUSTER_CO_TRY(co_await add(source_.service(key)));
       }
     }
     while (!reads.empty())
-      if (auto added = co_await add_configs(reads); !added)
-        co_return added;
+      MUSTER_CO_TRY(co_await add_configs(reads));
     batch_.MergeFrom(step.last);
     const bool is_due = !step.keys.empty() || batch_.ends_comparison()
                         || here_.now() >= sent_at_ + heartbeat_interval;
@@ -173,16 +168,14 @@ private:
     };
     const auto outcomes = co_await common::run_all(pages.size(), read);
     for (const auto& one : outcomes)
-      if (!one)
-        co_return one;
+      MUSTER_CO_TRY(one);
     for (auto& [partition, page] : pages) {
       auto& keys = *reads.at(partition).mutable_configs()->mutable_keys();
       keys.DeleteSubrange(0, page.configs_size());
       if (keys.empty())
         reads.erase(partition);
       for (auto& row : *page.mutable_configs())
-        if (auto added = co_await add(config_entry(std::move(row))); !added)
-          co_return added;
+        MUSTER_CO_TRY(co_await add(config_entry(std::move(row))));
     }
     co_return result<void>{};
   }

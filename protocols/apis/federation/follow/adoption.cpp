@@ -35,8 +35,7 @@ async<void> adopt(const records& stored, const wire::State& state,
       co_return result<void>{};
   }
   auto done = co_await stored.change_home(change);
-  if (!done)
-    co_return done;
+  MUSTER_CO_TRY(done);
   spdlog::info("the home of the namespace {} is the datacenter {}",
                change.space(), change.datacenter());
   co_return co_await create_namespace(stored, claim);
@@ -57,8 +56,7 @@ async<void> release_if_empty(const records& stored,
 async<wire::State> adopt_claims(const records& stored, const std::string& peer,
                                 const wire::Welcome& from) {
   auto state = co_await stored.state();
-  if (!state)
-    co_return state;
+  MUSTER_CO_TRY(state);
   const auto changes = adoptions(*state, peer, from);
   for (const auto& change : changes) {
     const auto claim =
@@ -70,8 +68,7 @@ async<wire::State> adopt_claims(const records& stored, const std::string& peer,
     MUSTER_CO_TRY(co_await adopting::release_if_empty(stored, change));
   if (!changes.empty() || !unexported.empty())
     state = co_await stored.state();
-  if (!state)
-    co_return state;
+  MUSTER_CO_TRY(state);
   auto unmarked = followed(*state, peer, from);
   std::erase_if(unmarked, [](const auto& home) { return home.is_marked(); });
   MUSTER_CO_TRY(co_await stored.mark(unmarked));

@@ -141,8 +141,7 @@ async<void> copies::store_configs(std::vector<wire::ConfigCopy> all) const {
     };
     const auto outcomes = co_await common::run_all(end - at, write);
     for (const auto& one : outcomes)
-      if (!one)
-        co_return one;
+      MUSTER_CO_TRY(one);
     at = end;
   }
   co_return result<void>{};

@@ -57,8 +57,7 @@ public:
         taken_(here_.watchers) {}
 
   async<void> run() {
-    if (auto asked = co_await ask(); !asked)
-      co_return asked;
+    MUSTER_CO_TRY(co_await ask());
     const common::numbered_step part = [this](std::size_t i) {
       return until_end(i == 0 ? store_batches() : read_batches());
     };
@@ -124,8 +123,7 @@ private:
         continue;
       }
       wire::Batch batch;
-      if (auto got = co_await with_->receive(batch); !got)
-        co_return got;
+      MUSTER_CO_TRY(co_await with_->receive(batch));
       known_.must_compare = known_.must_compare || batch.must_compare();
       if (batch.must_compare() || batch.must_restart())
         break;
@@ -153,8 +151,7 @@ private:
         known_.compare_at = here_.now() + following::late_writes_time;
       else
         done = co_await after_storing(work, current_ms);
-      if (!done)
-        co_return done;
+      MUSTER_CO_TRY(done);
     }
     co_return result<void>{};
   }
@@ -184,14 +181,12 @@ private:
     }
     if (work.ends_comparison) {
       is_news = true;
-      if (auto done = co_await end_comparison(); !done)
-        co_return done;
+      MUSTER_CO_TRY(co_await end_comparison());
     }
     if (work.is_current && progress.is_stale()) {
       is_news = true;
       known_.has_marked_stale = false;
-      if (auto done = co_await copies_.mark_stale(false); !done)
-        co_return done;
+      MUSTER_CO_TRY(co_await copies_.mark_stale(false));
       progress.clear_is_stale();
     }
     if (work.is_current) {
@@ -215,8 +210,7 @@ private:
     for (const auto& change : after_comparison(homes_, here_.name, welcome_)) {
       if (find_held(known_.progress, change.space()) != nullptr)
         continue;
-      if (auto done = co_await stored_.change_home(change); !done)
-        co_return done;
+      MUSTER_CO_TRY(co_await stored_.change_home(change));
     }
     co_return result<void>{};
   }
@@ -275,8 +269,7 @@ async<void> follower::attempt(const records& stored,
     known_ = memory{.term = term,
                     .progress = link->progress(),
                     .compare_at = here_->now() + following::late_writes_time};
-  if (auto named = here_->check_name(*state); !named)
-    co_return named;
+  MUSTER_CO_TRY(here_->check_name(*state));
   wire::Hello hello;
   hello.set_follow(true);
   std::optional<wire::Peer> newcomer;
@@ -284,14 +277,10 @@ async<void> follower::attempt(const records& stored,
       co_await call(*here_, *state, *link, std::move(hello), term, &newcomer);
   if (!opened && newcomer
       && must_note_newcomer(*link, *newcomer, here_->now_ms()))
-    if (auto done = co_await stored.change_peer(
-            *state, wire::PeerChange::NOTE_NEWCOMER, peer_, *newcomer);
-        !done)
-      co_return done;
+    MUSTER_CO_TRY(co_await stored.change_peer(
+        *state, wire::PeerChange::NOTE_NEWCOMER, peer_, *newcomer));
   MUSTER_CO_TRY(opened);
-  if (auto done = co_await update_link(stored, *state, *link, opened->welcome);
-      !done)
-    co_return done;
+  MUSTER_CO_TRY(co_await update_link(stored, *state, *link, opened->welcome));
   session one(*this, stored, std::move(*opened));
   co_return co_await one.run();
 }
@@ -303,10 +292,8 @@ async<void> follower::update_link(const records& stored,
   if (link.identity() != from.identity()) {
     wire::Peer peer;
     peer.set_identity(from.identity());
-    if (auto done = co_await stored.change_peer(state, wire::PeerChange::LEARN,
-                                                peer_, peer);
-        !done)
-      co_return done;
+    MUSTER_CO_TRY(co_await stored.change_peer(state, wire::PeerChange::LEARN,
+                                              peer_, peer));
   }
   if (std::ranges::equal(from.addresses(), link.addresses()))
     co_return result<void>{};
@@ -319,8 +306,7 @@ async<void> follower::update_link(const records& stored,
 
 async<void> follower::remove_link(const records& stored) const {
   const copies all(stored, peer_);
-  if (auto done = co_await all.remove_services(); !done)
-    co_return done;
+  MUSTER_CO_TRY(co_await all.remove_services());
   wire::Change change;
   change.set_erase_link(peer_);
   MUSTER_CO_TRY(co_await stored.write(change));

@@ -114,8 +114,7 @@ private:
       co_return fail(errc::unavailable, current.error().message);
     state_ = std::move(*current);
     welcome_.set_identity(state_.identity());
-    if (auto named = here_.check_name(state_); !named)
-      co_return named;
+    MUSTER_CO_TRY(here_.check_name(state_));
     const auto* link = find_link(state_, hello_.name());
     const bool is_linked =
         link != nullptr && link->certificate() == with_.peer_certificate();
@@ -130,8 +129,7 @@ private:
       describe_homes();
       co_return result<void>{};
     }
-    if (auto admitted = co_await check_identities(*link); !admitted)
-      co_return admitted;
+    MUSTER_CO_TRY(co_await check_identities(*link));
     co_return co_await serve_link(*link);
   }
 

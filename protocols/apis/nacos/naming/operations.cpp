@@ -155,8 +155,7 @@ or_error<void> check_fixed(std::string_view entry, std::string_view value) {
 }
 
 or_error<void> read_switch(const context& c, record& into) {
-  if (auto given = need_all(c, {"entry", "value"}, &missing_framework); !given)
-    return given;
+  MUSTER_TRY(need_all(c, {"entry", "value"}, &missing_framework));
   const auto& params = c.request.params();
   if (truth(params.get("debug")))
     return refuse(

@@ -384,8 +384,7 @@ applied apollo_structure_domain::apply(const apply_step& step,
                                        const change& update) {
   changed out;
   return apollo::apply_whole(step, update.by(), out, [&](apollo::work& on) {
-    if (auto valid = check(update); !valid)
-      return valid;
+    MUSTER_TRY(check(update));
     return apollo::structure::perform(on, update, out);
   });
 }
