@@ -232,9 +232,9 @@ def test_instances_are_listed_by_what_they_read() -> None:
 
     old = portal.release(space, {"k": "1"})["id"]
     key = read(portal.node, f"/configs/{owner}/default/{name}", ip="10.0.0.1")["releaseKey"]
-    dropped = metric(portal.node, "muster_apollo_instances_dropped_total")
+    dropped = metric(portal.node.server, "muster_apollo_instances_dropped_total")
     read(portal.node, f"/configs/{app}/default/{name}", ip="1" * 200)
-    assert metric(portal.node, "muster_apollo_instances_dropped_total") == dropped + 1
+    assert metric(portal.node.server, "muster_apollo_instances_dropped_total") == dropped + 1
     # The config service answers from what its own node has applied.
     wait_until(lambda: status(cluster()[1], f"/configs/{app}/c/{name}", ip="10.0.0.2",
                               releaseKey=key) == 304, MAX_WAIT_S, "the second has the release")

@@ -204,7 +204,7 @@ def main() -> int:
     options = parser.parse_args()
     if unknown := set(options.only.split(",")) - set(WORKS):
         parser.error(f"unknown work: {', '.join(unknown)}")
-    if not (program := shutil.which(os.environ.get("CONSUL") or "consul")):
+    if not (program := shutil.which(os.environ.get("CONSUL") or "consul") or ""):
         parser.error("no Consul: put it on PATH, or name it by CONSUL")
     sizes: Sizes = {name: getattr(options, name, None) or size
                     for name, size in (QUICK if options.quick else FULL).items()}

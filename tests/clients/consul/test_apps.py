@@ -65,8 +65,8 @@ def test_spring_with_nacos_files_and_ttl(ends: Ends) -> None:
 
 
 def test_traefik(ends: Ends) -> None:
-    if not (traefik := programs.traefik()):
-        pytest.skip("set TRAEFIK, or put traefik or micromamba on the PATH")
+    traefik = programs.traefik() or pytest.skip(
+        "set TRAEFIK, or put traefik or micromamba on the PATH")
     api = ends.cluster.apis[2]
     tags = ["traefik.enable=true", "traefik.http.routers.shop.rule=Path(`/shop`)"]
     with (free_port() as port, Target("127.0.61.1", b"consul") as one,

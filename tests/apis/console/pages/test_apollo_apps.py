@@ -50,7 +50,7 @@ def edit_publish_and_roll_back(desk: Desk, portal: Portal) -> None:
     expect(desk.dialog.locator("ins")).to_contain_text("100")
     desk.inspect()
     portal.release(path, {"timeout": "400"})
-    apollo_tasks.expect_refusal(desk, "Roll back", "Review the new diff")
+    desk.expect_refusal("Roll back", "Review the new diff")
     expect(desk.dialog.locator("del")).to_have_text("timeout = 400")
     desk.confirm("Roll back")
     assert portal.do("GET", f"{path}/releases/latest")["id"] == first["id"]

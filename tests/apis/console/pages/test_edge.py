@@ -9,7 +9,7 @@ from apis.console.desk import Desk
 from apis.console.routes import JSON, ask, publish
 from apis.console.variants import with_accounts, without_accounts
 from harness.support.consul_api import Api
-from harness.support.server import wait_until
+from harness.support.server import is_listening, wait_until
 
 
 @without_accounts
@@ -53,7 +53,7 @@ def test_settings_move_the_page(browser: Browser) -> None:
     moved = {"console.context-path": "/ops", "server.context-path": "/api"}
     with contextlib.closing(Node({**moved, "consul.address": "127.0.0.2"})) as node:
         node.start(wait=False)
-        wait_until(node._sdk_open, MAX_WAIT_S, "the node listens")
+        wait_until(lambda: is_listening(node.sdk_port, node.host), MAX_WAIT_S, "the node listens")
         with contextlib.closing(browser.new_context(locale="en-GB")) as profile:
             page = profile.new_page()
             page.goto(node.url("/", context=""))
