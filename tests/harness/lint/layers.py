@@ -35,8 +35,9 @@ LIBRARIES = {
     "CLI/": ("actors/node/",),
     "yaml-cpp/": ("actors/node/", APIS),
     "prometheus/": ("actors/node/", "protocols/"),
-    "spdlog/": ABOVE_CORE,
-    "openssl/": ABOVE_CORE,
+    "spdlog/": ("actors/node/", "actors/runtime/", "actors/support/audit/", APIS,
+                "protocols/frontend/", "protocols/outbound/otlp/"),
+    "openssl/": ("actors/node/", "actors/runtime/", "actors/support/", "protocols/"),
     "thread": ABOVE_CORE,
 }
 
