@@ -10,8 +10,8 @@
 
 namespace muster::outbound {
 
-/// How a host becomes a list of addresses. Both functions run on the caller's
-/// thread and must not block.
+/// How an outgoing connection resolves and filters a host's addresses. Both
+/// functions run on the caller's thread and must not block.
 struct address_options {
   /// Only addresses that it accepts are used. Null: all.
   std::function<bool(const std::string& ip)> allows = {};

@@ -7,7 +7,8 @@
 #include "protocols/outbound/failure.hpp"
 #include "protocols/outbound/message.hpp"
 
-/// What the client sends. Pure; any thread.
+/// Validates, serializes and redirects outgoing HTTP requests. Pure; any
+/// thread.
 namespace muster::outbound {
 
 /// Fails for a method, host or header that cannot be sent safely.
@@ -29,7 +30,7 @@ std::string tunnel_request(const std::string& target, const http_url& proxy);
 /// As in Go, a caller that asks for an encoding or a range gets the raw body.
 bool decodes_gzip(const request& request);
 
-/// Whether `got` is a redirect that `policy` follows for the request `request`.
+/// Whether `got` is a redirect that `policy` follows for `request`.
 bool follows_redirect(redirect_policy policy, const request& request,
                       const response& got);
 

@@ -9,9 +9,9 @@
 
 namespace muster::common {
 
-/// Asks all targets at once and waits for all responses, which are returned in
-/// the order of the targets. `make(i)` builds the message for target i. It
-/// otherwise behaves like `ask`.
+/// Sends requests to several actors at once and waits for all responses, which
+/// are returned in the order of the targets. `make(i)` builds the message for
+/// target i. It otherwise behaves like `ask`.
 template <class Handle, class Make>
 auto ask_each(std::vector<Handle> targets, Make make)
     -> boost::asio::awaitable<std::vector<

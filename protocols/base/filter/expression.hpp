@@ -11,7 +11,7 @@
 
 namespace muster::filter {
 
-/// A compiled expression, with its fields resolved and its values converted.
+/// A compiled Consul `?filter=` expression: fields resolved, values converted.
 class program;
 
 /// Rejects unknown fields and comparisons that do not fit a field's type.

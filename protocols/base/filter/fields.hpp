@@ -9,8 +9,8 @@
 #include <string_view>
 #include <type_traits>
 
-/// Describes which fields of a struct an expression can name, and how to read
-/// them.
+/// Describes which fields of a struct a Consul `?filter=` expression can name,
+/// and how to read them.
 ///
 /// Describe a struct once, by specializing `fields` next to it:
 ///
@@ -65,7 +65,6 @@ struct type {
   std::span<const member> members = {}; ///< for records
 };
 
-/// A field of a record.
 struct member {
   std::string_view name;
   const type* is;
@@ -92,7 +91,6 @@ concept list_like = std::ranges::input_range<const V>;
 template <class V>
 constexpr type describe();
 
-/// The description of a C++ type.
 template <class V>
 inline constexpr type type_of = describe<V>();
 

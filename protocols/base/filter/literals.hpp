@@ -9,8 +9,8 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Literals in expressions and error texts, with Go's prefixes, escapes and
-/// quotes. These pure functions can run on any thread.
+/// Literals in Consul's filter expressions and error texts, with Go's prefixes,
+/// escapes and quotes. These pure functions can run on any thread.
 namespace muster::filter {
 
 /// Parses an integer such as `-8`, `0x1f`, `0o17` or `1_000`. The error is the

@@ -8,8 +8,8 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Parses an expression into a syntax tree, without resolving fields. These
-/// pure functions can run on any thread.
+/// Parses a Consul `?filter=` expression into a syntax tree, without resolving
+/// fields. These pure functions can run on any thread.
 ///
 ///     any    = all { "or" all }
 ///     all    = one { "and" one }

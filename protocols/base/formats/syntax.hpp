@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-/// Checks whether text is well-formed. These pure functions can run on any
-/// thread. Their time grows with the text, and they never fetch external
-/// references.
+/// Checks whether text is well-formed JSON, YAML, XML, TOML or Java properties.
+/// These pure functions can run on any thread. Their time grows with the text,
+/// and they never fetch external references.
 namespace muster::common {
 
 enum class syntax : std::uint8_t { json, yaml, xml, toml, properties };

@@ -8,7 +8,6 @@
 #include "actors/core/base/clock.hpp"
 #include "protocols/base/limits/keyed_table.hpp"
 
-/// Rate limiting.
 namespace muster::common {
 
 /// Allows a burst of `count`, and refills at `count` per `per`.

@@ -20,8 +20,8 @@ using metric_labels = std::vector<prometheus::ClientMetric::Label>;
 std::string_view label_of(const prometheus::ClientMetric& series,
                           std::string_view name) noexcept;
 
-/// The metrics of one scrape, which can be extended and searched. The scrape
-/// owns this value and uses it on one thread.
+/// The metrics of one Prometheus scrape, which can be extended and searched.
+/// The scrape owns this value and uses it on one thread.
 class metric_list {
 public:
   using families = std::vector<prometheus::MetricFamily>;
@@ -39,7 +39,7 @@ public:
   void timer(std::string_view name, std::string_view help,
              const api::timing::reading& value, metric_labels labels);
 
-  /// Returns the series with this name and all of these labels. A wanted value
+  /// Returns the series with this name and all of these labels. A label value
   /// that starts with `*` matches by suffix.
   std::vector<series> find(std::string_view name,
                            const metric_labels& labels = {}) const;

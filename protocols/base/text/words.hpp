@@ -9,7 +9,6 @@ namespace muster::common {
 
 /// Removes whitespace (all bytes <= ' ') from both ends.
 std::string_view trim(std::string_view text) noexcept;
-/// Whether the text is empty or only whitespace.
 bool blank(std::string_view text) noexcept;
 using ascii::to_lower;
 /// Compares without regard to ASCII letter case.

@@ -16,9 +16,10 @@
 
 namespace muster::common {
 
-/// Minimizes queries to the company directory, because old Nacos clients send
-/// their password with every call. Identical concurrent queries are merged, and
-/// successful logins are cached for a while. The class is thread-safe.
+/// Minimizes queries to the external user directory (LDAP), because old Nacos
+/// clients send their password with every call. Identical concurrent queries
+/// are merged, and successful logins are cached for a while. The class is
+/// thread-safe.
 class directory_login_cache {
 public:
   /// The local account of a directory user.

@@ -11,7 +11,7 @@ class UserAdopt;
 
 namespace muster::common {
 
-/// An external directory that verifies users and passwords. It is thread-safe.
+/// An external user directory (LDAP) that verifies passwords. Thread-safe.
 class external_directory {
 public:
   /// Receives the user to adopt, or `unauthenticated` for invalid credentials.

@@ -5,7 +5,7 @@
 
 namespace muster::http {
 
-/// The check that a listener makes before any handler runs. A listener that
+/// Validates query and form parameters before any handler runs. A listener that
 /// ignores forms checks only the query.
 inline result<void> check_all_params(const request& request, bool reads_forms) {
   if (reads_forms)

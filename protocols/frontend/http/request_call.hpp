@@ -87,7 +87,6 @@ public:
   /// Waits until the delay is over or the client is gone.
   asio::awaitable<void> delay(requester& by);
 
-  /// Resets the state for the next request.
   void next() noexcept;
 
 private:

@@ -13,7 +13,6 @@ namespace muster::http {
 void log_request(const request& request, const response& response,
                  unsigned status);
 
-/// Logs that a streamed response was aborted.
 void log_aborted_response(const request& request, std::string_view why);
 
 } // namespace muster::http

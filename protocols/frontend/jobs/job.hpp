@@ -37,7 +37,7 @@ struct proposal {
   std::shared_ptr<const pb::Command> command;
 };
 
-/// A command of a stored domain, stamped with the node's time.
+/// A Raft command for a domain (state machine), stamped with the node's time.
 proposal packed(const api::node& node, partition_id partition,
                 std::uint32_t domain,
                 const google::protobuf::MessageLite& body);

@@ -35,7 +35,8 @@ namespace muster::http {
 class local_client;
 } // namespace muster::http
 
-/// The interface through which the node runs a product. See README.md.
+/// How the node starts, serves and stops an API such as Consul's. See
+/// README.md.
 namespace muster::frontend {
 
 class api_module;

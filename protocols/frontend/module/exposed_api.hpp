@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-/// Lines of the exposure report, which says what anonymous callers can do.
+/// Entries of the security report on what anonymous callers can do on each API.
 namespace muster::frontend {
 
 /// One API on one port.

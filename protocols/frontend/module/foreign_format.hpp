@@ -4,8 +4,9 @@
 #include <span>
 #include <string_view>
 
-/// The settings files of the servers that modules replace. The node translates
-/// them into its own settings (actors/node/settings/foreign_settings.hpp).
+/// Settings file formats of the servers that Muster replaces. The node
+/// translates them into its own settings
+/// (actors/node/settings/foreign_settings.hpp).
 namespace muster::frontend {
 
 /// How the value of a foreign key is translated.

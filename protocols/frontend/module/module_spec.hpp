@@ -12,7 +12,7 @@
 #include "protocols/frontend/module/foreign_format.hpp"
 #include "protocols/frontend/module/port_spec.hpp"
 
-/// What a product declares about itself. See README.md.
+/// The name, ports and settings of an API module such as Consul. See README.md.
 namespace muster::frontend {
 
 class api_module; // api_module.hpp

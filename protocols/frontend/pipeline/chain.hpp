@@ -12,7 +12,7 @@
 #include "protocols/frontend/pipeline/traffic_control.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// The admission chain of all HTTP and gRPC requests.
+/// Authenticates, authorizes and rate-limits all HTTP and gRPC requests.
 namespace muster::pipeline {
 
 /// A request as the chain sees it, on any transport. The transport implements

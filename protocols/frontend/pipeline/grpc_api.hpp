@@ -19,7 +19,7 @@
 #include "protocols/frontend/pipeline/chain.hpp"
 #include "protocols/transport/grpc/server.hpp"
 
-/// gRPC method tables, and the chain around their handlers.
+/// gRPC method tables, and the access checks (`chain`) around their handlers.
 namespace muster::pipeline {
 
 class grpc_call;

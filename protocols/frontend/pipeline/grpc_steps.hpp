@@ -8,8 +8,9 @@
 #include "protocols/frontend/pipeline/chain.hpp"
 #include "protocols/transport/grpc/call.hpp"
 
-/// The steps around a gRPC call that `grpc_api` shares with the SDK port, which
-/// has one method for all message types and needs no coroutine for most calls.
+/// Load shedding and tracing of gRPC calls. `grpc_api` shares them with the
+/// Nacos SDK port, which has one method for all message types and needs no
+/// coroutine for most calls.
 namespace muster::pipeline {
 
 /// Whether to reject the call because the server is overloaded, which is then

@@ -11,7 +11,7 @@
 #include "protocols/frontend/pipeline/chain.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// The chain around the handler of an HTTP route.
+/// Applies access checks and rate limits (`chain`) around an HTTP handler.
 namespace muster::pipeline {
 
 /// An HTTP request for the chain. Its arguments outlive it.

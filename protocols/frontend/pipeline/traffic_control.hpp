@@ -47,7 +47,7 @@ struct traffic_limits {
   milliseconds hold_interval{200};
 };
 
-/// A limit on all requests of one control point together.
+/// A limit on all requests of one control point (a named group of routes).
 struct point_rule {
   rate limit;
   bool only_counts = false; ///< rejects nothing
@@ -118,7 +118,6 @@ public:
   bool was_overloaded(milliseconds within) const;
 
   const traffic_limits& limits() const noexcept { return limits_; }
-  /// The permits for delayed rejections.
   permits& delayed() noexcept { return delayed_; }
 
   std::vector<prometheus::MetricFamily> Collect() const override;

@@ -4,9 +4,8 @@
 
 namespace muster::common {
 
-/// A handler of a POST that can create or replace adds this to
-/// `request::change_details`, before any other detail, if it replaces. The
-/// audit record is then an update.
+/// Makes the audit log record a create-or-replace POST as an update. A handler
+/// that replaces data adds it as the first of `request::change_details`.
 inline constexpr std::string_view overwrite_detail = "overwrite";
 
 } // namespace muster::common

@@ -8,10 +8,9 @@
 #include "protocols/base/text/json_out.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// The style for new HTTP handlers: a coroutine that returns a `result`.
+/// Turns a coroutine's `result` into a JSON response. Use it for new handlers.
 namespace muster::frontend {
 
-/// Returns `{"message": text}`.
 inline std::string message_json(std::string_view text) {
   std::string body;
   common::json_out(body).object().member("message", text).end();

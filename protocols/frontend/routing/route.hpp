@@ -25,8 +25,9 @@ namespace muster::pipeline {
 class request_access;
 } // namespace muster::pipeline
 
-/// Each product declares one route table, from which the router, the
-/// authorizer, the metric labels and the API list are derived.
+/// Each product (an API such as Consul's) declares one HTTP route table, from
+/// which the router, the authorizer, the metric labels and the API list are
+/// derived.
 namespace muster::common {
 
 class metrics_registry;

@@ -30,9 +30,9 @@ struct forwarded_message {
   trace_context trace = {};
 };
 
-/// Connects the module that links datacenters with one whose clients can name a
-/// datacenter. The functions are set while the modules start, and stay null if
-/// their module is disabled. Any thread.
+/// Forwards HTTP requests between linked datacenters, for APIs whose clients
+/// can name a datacenter. The functions are set while the modules start, and
+/// stay null if their module is disabled. Any thread.
 struct datacenters {
   using call = std::function<boost::asio::awaitable<result<forwarded_message>>(
       std::string datacenter, forwarded_message request, std::stop_token stop)>;

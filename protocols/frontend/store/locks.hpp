@@ -11,8 +11,7 @@ namespace muster::common {
 class metrics_registry;
 } // namespace muster::common
 
-/// Locks, for all products that offer them. Used on a thread with an actor
-/// bridge.
+/// Distributed locks for the APIs' clients. On a thread with an actor bridge.
 namespace muster::frontend {
 
 inline constexpr partition_id lock_partition{0};

@@ -11,8 +11,8 @@
 #include "actors/api/clients.hpp"
 #include "actors/api/node.hpp"
 
-/// Multiplexes the front ends' queries between members over the single channel
-/// `api::ask_front_ends`.
+/// Lets API modules query other cluster members, multiplexed by topic over the
+/// single channel `api::ask_front_ends`.
 namespace muster::common {
 
 /// No protobuf message starts with a zero byte, so a member without topic

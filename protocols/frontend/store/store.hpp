@@ -20,7 +20,7 @@ class node;
 struct answer;
 } // namespace muster::api
 
-/// Typed reads and writes of stored domains. See README.md.
+/// Typed reads and writes of Raft state machines ("domains"). See README.md.
 namespace muster::frontend {
 
 class job_round;

@@ -15,7 +15,7 @@
 #include "protocols/base/http/http_types.hpp"
 #include "protocols/base/limits/drain_count.hpp"
 
-/// Waiting for changes of table rows.
+/// Lets long polls and streams wait for changes to rows of the node's tables.
 namespace muster::frontend {
 
 using api::row_selector;

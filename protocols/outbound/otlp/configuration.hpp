@@ -46,9 +46,10 @@ struct configuration {
   texts resource;
 };
 
-/// `input` has the settings under their standard names, and an empty value is
-/// unset. An invalid value causes a warning, without secrets, and its default
-/// applies. Returns nullopt if tracing is off or its destination is unclear.
+/// Reads the settings of OpenTelemetry (OTLP) trace export. `input` has them
+/// under their standard names, and an empty value is unset. An invalid value
+/// causes a warning, without secrets, and its default applies. Returns nullopt
+/// if tracing is off or its destination is unclear.
 std::optional<configuration> configure(const texts& input,
                                        std::vector<std::string>& warnings);
 

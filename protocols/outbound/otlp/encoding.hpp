@@ -10,7 +10,7 @@ namespace muster::otlp {
 
 using batch = std::vector<std::unique_ptr<trace::span_record>>;
 
-/// Returns a serialized ExportTraceServiceRequest.
+/// Serializes trace spans as an OpenTelemetry (OTLP) ExportTraceServiceRequest.
 std::string encode(const texts& resource, const batch& spans);
 
 } // namespace muster::otlp

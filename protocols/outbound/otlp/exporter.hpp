@@ -12,11 +12,10 @@
 
 namespace muster::otlp {
 
-/// Accepts spans from any thread and sends them on its own thread. Spans that
-/// do not fit into the queue are dropped and counted.
+/// Sends trace spans from any thread to an OpenTelemetry collector, on its own
+/// thread. Spans that do not fit into the queue are dropped and counted.
 class exporter final : public trace::sink {
 public:
-  /// Span counters.
   struct counts {
     std::atomic<std::uint64_t> exported, queue_full, undelivered, rejected;
   };

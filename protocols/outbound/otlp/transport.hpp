@@ -9,7 +9,7 @@
 
 namespace muster::otlp {
 
-/// The outcome of one request.
+/// The outcome of sending one batch of spans to an OpenTelemetry collector.
 struct delivery {
   enum class verdict : std::uint8_t { taken, try_again, refused };
   verdict outcome = verdict::taken;

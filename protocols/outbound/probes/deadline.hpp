@@ -15,9 +15,9 @@
 
 namespace muster::outbound::probes {
 
-/// Calls `interrupt` on the executor when the timeout has passed or `stop` is
-/// triggered, and never after its own destruction. Owned by a coroutine on that
-/// executor. Private to this library.
+/// A health probe's timeout. Calls `interrupt` on the executor when the timeout
+/// has passed or `stop` is triggered, and never after its own destruction.
+/// Owned by a coroutine on that executor. Private to this library.
 class deadline {
 public:
   deadline(const boost::asio::any_io_executor& executor, milliseconds timeout,

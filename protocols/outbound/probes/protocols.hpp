@@ -5,8 +5,8 @@
 #include "protocols/outbound/connection.hpp"
 #include "protocols/outbound/probes/probe.hpp"
 
-/// The probes that have files of their own. Private to this library. Arguments
-/// must live until the probe has ended.
+/// Health probes over HTTP/2 PING, gRPC and MySQL. Private to this library.
+/// Arguments must live until the probe has ended.
 namespace muster::outbound::probes {
 
 boost::asio::awaitable<report> ping(connection& link);

@@ -7,7 +7,8 @@
 
 namespace muster::xds {
 
-/// Describes the parts of a rule that only Envoy follows. Pure, any thread.
+/// Lists the parts of a traffic rule that Envoy applies but proxyless gRPC
+/// clients do not. Pure, any thread.
 std::vector<std::string> grpc_limits_of(const rule_document& document);
 
 } // namespace muster::xds

@@ -5,8 +5,8 @@
 
 #include "protocols/apis/xds/rules/rule_reader.hpp"
 
-/// The readers of Istio's two kinds of rules. They throw `invalid_field`. Pure,
-/// any thread.
+/// Parsers for Istio's VirtualService and DestinationRule traffic rules. They
+/// throw `invalid_field`. Pure, any thread.
 namespace muster::xds::istio {
 
 /// The config that is being read.

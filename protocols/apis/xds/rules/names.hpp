@@ -9,7 +9,7 @@
 #include "actors/core/model/keys.hpp"
 #include "protocols/apis/xds/rules/rules.hpp"
 
-/// The names by which clients and rules refer to services. Pure, any thread.
+/// Service names as xDS clients and traffic rules spell them. Pure, any thread.
 namespace muster::xds {
 
 /// The listener and the route table that are generated for Envoy.

@@ -11,7 +11,7 @@
 #include "protocols/apis/xds/rules/rules.hpp"
 #include "protocols/base/fields/strict_field.hpp"
 
-/// What the readers of Istio's and Consul's rules share. One invalid route
+/// Helpers for parsing Istio's and Consul's traffic rules. One invalid route
 /// makes Envoy reject the routes of all services, so every check here is at
 /// least as strict as Envoy's. Pure, any thread.
 namespace muster::xds {

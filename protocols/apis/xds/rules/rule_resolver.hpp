@@ -22,14 +22,14 @@ using routing_map = std::map<service_key, routing_ptr>;
 using service_ages =
     std::function<std::optional<std::uint64_t>(const service_key&)>;
 
-/// Combines the rules of one namespace, and follows their references. Pure, and
-/// used for one resolution.
+/// Merges a namespace's traffic rules into the xDS routes of each service,
+/// following their references. Pure, and used for one resolution.
 class rule_resolver {
 public:
   explicit rule_resolver(service_ages ages) : ages_(std::move(ages)) {}
 
   void add(const std::string& source, const rule_document& document);
-  /// Those that have a rule.
+  /// The services that have a rule.
   std::vector<service_key> services() const;
   /// Routes that cannot be resolved come from the first of `earlier` that has
   /// routes for the service.
@@ -43,11 +43,11 @@ public:
   std::vector<problem> problems, notes;
   /// The services that the result depends on.
   std::map<service_key, bool> existence;
-  /// Those of broken routes, and of the rules for their destinations.
+  /// The sources of broken routes, and of the rules for their destinations.
   std::set<std::string> broken_sources;
   /// The services whose own routes cannot be resolved.
   std::vector<service_key> broken_services;
-  /// Each has the services that one host can mean. Their ages have decided.
+  /// Groups of services that match one host name; age decided between them.
   std::set<std::vector<service_key>> rivals;
 
 private:

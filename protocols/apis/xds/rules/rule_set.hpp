@@ -11,7 +11,7 @@
 
 namespace muster::xds {
 
-/// A valid version in the history of a source.
+/// A valid version in the history of a source (a config with traffic rules).
 struct past_version {
   std::uint64_t order = 0; ///< when it was published
   std::string source;
@@ -27,9 +27,9 @@ enum class version_use : std::uint8_t {
 /// By use and source.
 using version_map = std::map<std::pair<version_use, std::string>, document_ptr>;
 
-/// The rules of one namespace, and what they mean for each service. An invalid
-/// rule is reported, and the last valid one stays in force. Pure. Copies share
-/// the documents, and each can be used on another thread.
+/// A namespace's traffic rules, and the resulting xDS routes of each service.
+/// An invalid rule is reported, and the last valid one stays in force. Pure.
+/// Copies share the documents, and each can be used on another thread.
 class rule_set {
 public:
   /// `source` names a config or an entry for operators. If two say the same

@@ -5,9 +5,9 @@
 
 #include "protocols/apis/xds/rules/rules.hpp"
 
-/// Estimates of the memory that rules take. A short text can expand greatly,
-/// because each match of each host gets its own copy of a route. Pure, any
-/// thread.
+/// Estimates of the memory that parsed traffic rules take. A short text can
+/// expand greatly, because each match of each host gets its own copy of a
+/// route. Pure, any thread.
 namespace muster::xds {
 
 inline constexpr std::size_t document_size_max = std::size_t{4} << 20U;

@@ -11,8 +11,8 @@
 #include "actors/core/model/keys.hpp"
 #include "protocols/base/filter/literals.hpp"
 
-/// Traffic rules in one form, whatever they were written in. The readers admit
-/// only values that every client accepts. Plain values, for any thread.
+/// The common model of Istio's and Consul's traffic rules. The parsers admit
+/// only values that every xDS client accepts. Plain values, for any thread.
 namespace muster::xds {
 
 enum class balancing : std::uint8_t {

@@ -10,7 +10,7 @@
 #include "protocols/apis/xds/protocol/weak_pool.hpp"
 #include "protocols/transport/grpc/call.hpp"
 
-/// Discovery requests and responses as bytes.
+/// Parses xDS discovery requests and encodes their responses (protobuf).
 namespace muster::xds {
 
 /// `CDS` and so on, for logs, metrics and the status.

@@ -30,8 +30,8 @@ enum class consul_entries : std::uint8_t {
   untrusted ///< anybody can write them, but services need a login
 };
 
-/// Follows the node's services and routing rules, encodes what has changed, and
-/// publishes snapshots to the hub.
+/// Follows the node's services and routing rules, encodes changes as xDS
+/// resources, and publishes snapshots to the `hub` of client streams.
 ///
 /// It runs as two supervised jobs on one event loop, which share its state. One
 /// reads rule configs, which may have to wait for another node. The other

@@ -32,8 +32,8 @@ struct stream_settings {
   std::uint16_t listener_port = 0;
 };
 
-/// The streams of one event loop, and what they share. Owned by the hub and
-/// used on that loop's thread.
+/// The xDS client streams of one event loop, and what they share. Owned by the
+/// hub and used on that loop's thread.
 class event_loop : public std::enable_shared_from_this<event_loop> {
 public:
   event_loop(const stream_settings& settings, std::size_t name_bytes);
@@ -60,8 +60,8 @@ private:
   bool is_scheduled_ = false;
 };
 
-/// Passes the feed's snapshots on to the event loops. Shared by the module, the
-/// feed and the streams; any thread. `pool` outlives its use.
+/// Distributes snapshots of xDS resources to the event loops. Shared by the
+/// module, the feed and the streams; any thread. `pool` outlives its use.
 class hub : public std::enable_shared_from_this<hub> {
 public:
   hub(common::io_pool& pool, stream_settings settings);

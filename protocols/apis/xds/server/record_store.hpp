@@ -15,8 +15,9 @@ namespace muster::catalog {
 struct document;
 } // namespace muster::catalog
 
-/// Keeps the records of mapping/records.hpp as documents of the catalog, which
-/// every node has in memory and every release can store.
+/// Persists xDS state (service ages and earlier traffic rule versions; see
+/// mapping/records.hpp) as documents of the service catalog, which every node
+/// has in memory and every release can store.
 namespace muster::xds {
 
 /// Empty if the document is not a record.

@@ -18,10 +18,10 @@ class node;
 
 namespace muster::xds {
 
-/// The revisions of a namespace's rule configs, by data ID.
+/// The revisions of a namespace's configs with Istio traffic rules, by data ID.
 using config_revisions = std::map<std::string, std::uint64_t>;
 
-/// A config that is new or has changed.
+/// A rule config that is new or has changed.
 struct changed_config {
   std::string data_id;
   result<rule_document> read;

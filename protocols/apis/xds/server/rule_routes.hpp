@@ -4,8 +4,8 @@
 
 #include "protocols/frontend/routing/route.hpp"
 
-/// Routes for the authors of rules. They read the node's newest snapshot, and
-/// change nothing. Their product's parts are an `api_context`.
+/// Read-only HTTP handlers that validate and explain traffic rules against the
+/// node's newest xDS snapshot. Their dependencies are an `api_context`.
 namespace muster::xds {
 
 /// Enough for the largest rule with every byte percent-encoded.

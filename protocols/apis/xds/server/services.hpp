@@ -7,7 +7,7 @@
 
 namespace muster::xds {
 
-/// The discovery services, and gRPC's health service.
+/// The gRPC methods of Envoy's discovery services (xDS) and of health checking.
 pipeline::grpc_api grpc_services(std::shared_ptr<const api_context> shared);
 
 } // namespace muster::xds

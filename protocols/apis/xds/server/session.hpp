@@ -17,13 +17,13 @@ class json_out;
 
 namespace muster::xds {
 
-/// The scope of a client on a service for the type `only`, or on the aggregated
-/// one.
+/// An xDS client's scope. `only` is the stream's resource type; none for ADS.
 client_scope scope_of(const client_info& client, const stream_settings& with,
                       stream_mode mode, std::optional<resource_type> only);
 
-/// Connects one admitted gRPC stream with its `stream_state`. The stream owns
-/// it, and it runs on the connection's event loop.
+/// Serves one xDS client by connecting its admitted gRPC stream with a
+/// `stream_state`. The stream owns it, and it runs on the connection's event
+/// loop.
 class session final : public rpc::stream_events,
                       public std::enable_shared_from_this<session> {
 public:
