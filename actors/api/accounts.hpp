@@ -9,7 +9,7 @@ namespace muster::accounts {
 class table_snapshot;
 } // namespace muster::accounts
 
-/// Users, roles and permissions on this node.
+/// Messages of the actor that caches users, roles and permissions on this node.
 namespace muster::api {
 
 /// A snapshot of all accounts (core/accounts/table_snapshot.hpp).

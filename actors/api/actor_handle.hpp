@@ -12,7 +12,7 @@
 /// templates use, so `request`, `send`, `monitor` and `actor_cast` accept them.
 namespace muster::api {
 
-/// The rows of an interface: CAF's `replies_to<M>::with<R>` and `reacts_to<M>`.
+/// Interface signatures: CAF's `replies_to<M>::with<R>` and `reacts_to<M>`.
 template <class Message, class Response>
 using replies_to = caf::typed_mpi<caf::detail::type_list<Message>,
                                   caf::output_tuple<Response>>;
@@ -75,7 +75,7 @@ public:
 };
 
 /// An actor with an interface. Made from any `caf::typed_actor` that has at
-/// least these rows.
+/// least these signatures.
 template <class... Rows>
 class actor_handle : public actor_reference {
 public:
@@ -111,7 +111,7 @@ private:
 };
 
 /// `type` is the response to `Message`, or void if it has none. It is missing
-/// if the interface has no such row.
+/// if the interface has no such signature.
 template <class Signatures, class Message>
 struct response_in {};
 template <class Message, class Response, class... Rest>

@@ -15,7 +15,7 @@ std::shared_ptr<const merged_snapshot>
 as_merged(std::shared_ptr<const table_snapshot> stored);
 } // namespace muster::catalog
 
-/// Hosts with their services and checks, sessions and keys, on this node.
+/// Messages of the actor that caches the Consul catalog, sessions and KV keys.
 namespace muster::api {
 
 /// A snapshot of the whole catalog (core/catalog/table_snapshot.hpp).

@@ -13,10 +13,10 @@
 #include "actors/core/jobs/schedule.hpp"
 #include "actors/core/model/state_view.hpp"
 
-/// The node's side of background jobs. Products use protocols/frontend/jobs.
+/// How a node hosts background jobs. Front ends use protocols/frontend/jobs.
 namespace muster::api {
 
-/// In which states of the node a round may start.
+/// The node states in which a round (one run of a job) may start.
 enum class runs_while : std::uint8_t {
   serving,
   /// Unless `is_closed`: also while draining, or standalone with a failed disk.

@@ -8,7 +8,7 @@
 #include "actors/api/actor_handle.hpp"
 #include "actors/api/row_watches.hpp"
 
-/// What the watch actor sends to an event loop.
+/// Table row change events, sent by the watch actor to a front end's loop.
 namespace muster::api {
 
 struct row_event {

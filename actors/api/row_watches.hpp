@@ -8,7 +8,7 @@
 
 #include "actors/core/model/apply.hpp"
 
-/// Watches on table rows. Products use them through protocols/frontend/watch.
+/// Watches on table rows. Front ends use them via protocols/frontend/watch.
 namespace muster::api {
 
 /// Rows of one partition. The table must be among a domain's `watched_tables`.

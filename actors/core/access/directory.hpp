@@ -8,7 +8,7 @@
 #include "actors/core/access/caller.hpp"
 #include "actors/core/base/named_set.hpp"
 
-/// The set of all known principals.
+/// The identities (users, tokens, services) known to access control.
 namespace muster::access {
 
 /// A snapshot of all principals. It is immutable and can be used on any thread:

@@ -10,7 +10,7 @@
 #include "actors/core/access/pattern.hpp"
 #include "actors/core/base/shared_list.hpp"
 
-/// Roles and their policies.
+/// Access control roles and their policies.
 namespace muster::access {
 
 /// An action on a resource. Products map their own terms to these. New actions
@@ -22,7 +22,6 @@ enum class action : std::uint8_t {
   write,
 };
 
-/// A set of actions.
 class action_set {
 public:
   constexpr action_set(std::initializer_list<action> some) noexcept {
@@ -65,8 +64,7 @@ struct policy {
   bool operator==(const policy&) const = default;
 };
 
-/// A policy's result, weakest first. Of two equally exact policies, the greater
-/// verdict wins.
+/// A policy's result, weakest first. At equal exactness, the greater one wins.
 enum class verdict : std::uint8_t { silent, left_out, allowed, denied };
 
 /// The winning verdict and the exactness of its policy. The greater of two

@@ -6,6 +6,7 @@
 #include "actors/core/base/result.hpp"
 #include "muster/command.pb.h"
 
+/// Prechecks for adopting a user from an identity provider (LDAP, OIDC).
 namespace muster::accounts {
 
 /// Whether any user other than `but` is an administrator.

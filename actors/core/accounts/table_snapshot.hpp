@@ -56,7 +56,6 @@ struct secret {
 /// 100,000 costs microseconds; that of a permission looks at the role's users.
 class table_snapshot {
 public:
-  /// Creates an empty snapshot.
   table_snapshot();
 
   /// Returns the next snapshot, updated with these table rows. Related rows may

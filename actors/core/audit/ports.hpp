@@ -36,8 +36,7 @@ public:
   virtual result<pb::AuditCounts> count(wall_time first) = 0;
 };
 
-/// A file of text lines for other programs. Only one thread may use it at a
-/// time.
+/// A file of text lines for other programs. For one thread at a time.
 class line_sink {
 public:
   virtual ~line_sink() = default;
@@ -45,8 +44,7 @@ public:
   virtual result<void> write(std::string_view lines) = 0;
 };
 
-/// Accepts records from the front ends and gives readers access to them. It can
-/// be called on any thread.
+/// Accepts records from the front ends and lets readers query them. Any thread.
 class recorder {
 public:
   virtual ~recorder() = default;

@@ -30,8 +30,7 @@ public:
   explicit repetitions(const repetition_limits& limits = {})
       : limits_(limits) {}
 
-  /// Returns true if the record must be stored itself, and false if it was
-  /// counted.
+  /// Returns true if the record must be stored, false if it was only counted.
   bool is_new(const pb::AuditRecord& record, steady_time now);
   /// Returns the aggregates whose interval has ended by `now`.
   std::vector<pb::AuditRecord> take(steady_time now);

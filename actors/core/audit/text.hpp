@@ -5,7 +5,7 @@
 
 #include "muster/audit.pb.h"
 
-/// Formats records as text. These pure functions can run on any thread.
+/// Formats audit log records as text. Pure, any thread.
 namespace muster::audit {
 
 /// The limit for any text that a client has sent.

@@ -12,8 +12,7 @@
 
 namespace muster {
 
-/// The address and credentials of an SQL database. An empty field was not
-/// given.
+/// The address and credentials of an SQL database. Omitted fields are empty.
 struct database_url {
   enum class product : std::uint8_t { postgres, mysql };
 
@@ -33,8 +32,8 @@ struct database_url {
 /// ignores unknown parameters. Errors never quote the text. It does no I/O.
 result<database_url> parse_database_url(std::string_view text);
 
-/// Returns the URL if a node mirrors to it. MySQL must be allowed, because many
-/// settings files still name the database of a running Nacos.
+/// Returns the URL if a node copies its data to that database. MySQL is opt-in,
+/// because many settings files still name the database of a running Nacos.
 std::optional<database_url> mirror_url(std::string_view text,
                                        bool allows_mysql);
 

@@ -7,8 +7,7 @@
 namespace muster {
 
 /// Counts the insertions, deletions, replacements and swaps of neighbors that
-/// turn one text into the other. Returns `limit + 1` if there are more than
-/// `limit`.
+/// turn one text into the other. Returns `limit + 1` if that exceeds `limit`.
 inline std::size_t edit_distance(std::string_view one, std::string_view other,
                                  std::size_t limit) {
   const auto [shorter, longer] = std::minmax({one.size(), other.size()});

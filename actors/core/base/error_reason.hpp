@@ -6,7 +6,8 @@
 
 namespace muster {
 
-/// The numbers are stored and sent between nodes, so they are never reused.
+/// The specific cause of an error, so that callers need not match its text. The
+/// numbers are stored and sent between nodes, so they are never reused.
 enum class error_reason : std::uint16_t {
   none = 0,
   /// A member runs a version that does not support the write.
@@ -22,7 +23,7 @@ enum class error_reason : std::uint16_t {
   group_capacity = 6,
   namespace_capacity = 7,
   config_size_limit = 8,
-  /// A Conflux tenant has reached a limit on what it stores.
+  /// A tenant of Conflux (the config release API) has reached a storage limit.
   tenant_quota = 9,
   /// A Conflux tenant has used up its requests for this minute.
   tenant_rate_limit = 10,

@@ -47,8 +47,7 @@ public:
         return;
   }
 
-  /// The greatest `changed_at` of those whose names begin with `prefix`; 0:
-  /// none does.
+  /// The greatest `changed_at` among names that begin with `prefix`, or 0.
   std::uint64_t newest_below(std::string_view prefix) const {
     return all_.newest(lower_bound(prefix).index(), end_of(prefix).index());
   }

@@ -4,8 +4,8 @@
 
 namespace muster {
 
-/// A part that few objects need. It takes one pointer until it is changed, and
-/// reads as a default-constructed `T` until then.
+/// A lazily allocated member that few objects need. Until it is changed, it
+/// takes one pointer and reads as a default-constructed `T`.
 template <class T>
 class on_demand {
 public:

@@ -13,8 +13,8 @@
 #include "actors/core/base/shared_list.hpp"
 #include "muster/catalog.pb.h"
 
-/// The indexes that lead from hosts to the instances of services. Copies share
-/// their contents, as those of `shared_list` do.
+/// Indexes from the Consul catalog's hosts to Nacos service instances. Copies
+/// share their contents, as those of `shared_list` do.
 namespace muster::catalog {
 
 /// Lets a search for failing checks skip the healthy instances of services, and

@@ -5,9 +5,9 @@
 
 #include "actors/core/catalog/table_snapshot.hpp"
 
-/// The output of a heartbeat that leaves the status of its check unchanged is
-/// stored as a document, so that the service keeps its index and blocking
-/// queries are not woken. Pure, any thread.
+/// The output of a Consul heartbeat that leaves the status of its check
+/// unchanged is stored as a document, so that the service keeps its index and
+/// blocking queries are not woken. Pure, any thread.
 namespace muster::catalog {
 
 /// The kind of those documents. The body is the output.

@@ -12,9 +12,9 @@
 
 namespace muster::catalog {
 
-/// The instances of a service that clients receive although a check warns.
-/// Services know only healthy and unhealthy, so this reads the catalog.
-/// Immutable, any thread.
+/// The instances of a service that clients receive although a Consul check
+/// warns. Nacos services know only healthy and unhealthy, so this reads the
+/// Consul catalog. Immutable, any thread.
 class check_warnings {
 public:
   /// `stored` may be null.

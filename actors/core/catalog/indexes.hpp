@@ -7,7 +7,7 @@
 #include "actors/core/model/catalog/document_fields.hpp"
 #include "muster/catalog.pb.h"
 
-/// The keys of the secondary indexes in the catalog's snapshot
+/// The keys of the secondary indexes in the Consul catalog's snapshot
 /// (table_snapshot.hpp). They are derived from the rows and exist only in
 /// memory. Pure, any thread.
 namespace muster::catalog {

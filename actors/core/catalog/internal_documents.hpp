@@ -4,8 +4,8 @@
 
 namespace muster::catalog {
 
-/// The kinds of documents with this prefix hold state of Muster's other APIs. A
-/// Consul snapshot neither contains nor replaces them.
+/// Documents (generic records in the Consul catalog) whose kind has this prefix
+/// belong to other APIs. A Consul snapshot neither contains nor replaces them.
 inline constexpr std::string_view internal_kinds = "internal-";
 
 } // namespace muster::catalog

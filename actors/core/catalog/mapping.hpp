@@ -9,7 +9,7 @@
 #include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/naming/service_core.hpp"
 
-/// Converts instances between services and the catalog. Pure and thread-safe.
+/// Maps instances between Nacos and the Consul catalog. Pure and thread-safe.
 namespace muster::catalog {
 
 /// Returns the address that clients connect to: an IP address if one is known.
@@ -43,8 +43,7 @@ pb::HostedServiceRecord service_record(std::string_view host,
                                        const std::vector<std::string>& tags);
 pb::CheckRecord check_record(const pb::HostedServiceRecord& of, bool healthy);
 
-/// These build the host that represents a client's machine and its check, which
-/// always passes.
+/// These build the host for a client's machine and its always passing check.
 pb::HostRecord implicit_host(std::string_view address);
 pb::CheckRecord alive_check(std::string_view host);
 

@@ -16,9 +16,10 @@
 #include "actors/core/catalog/service_sources.hpp"
 #include "actors/core/catalog/table_snapshot.hpp"
 
+/// The Consul catalog as clients see it: stored rows plus Nacos instances.
 namespace muster::catalog {
 
-/// The instances that one spelling of a name has from services.
+/// Counts the Nacos instances under one letter-case variant of a service name.
 struct spelling {
   std::size_t instances = 0;
   shared_map<std::size_t> tags; ///< how often each occurs

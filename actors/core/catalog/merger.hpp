@@ -12,8 +12,8 @@
 
 namespace muster::catalog {
 
-/// Keeps a `merged_snapshot` current, at a cost that follows the number of
-/// changes. The class does no I/O and is not thread-safe.
+/// Merges Nacos service instances into the Consul catalog (`merged_snapshot`),
+/// at a cost proportional to the changes. No I/O; not thread-safe.
 class merger {
 public:
   /// `tags` are added to every service instance.

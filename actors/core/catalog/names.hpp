@@ -6,8 +6,8 @@
 
 #include "actors/core/model/keys.hpp"
 
-/// Maps names between the default namespace's services and the catalog. These
-/// pure functions can run on any thread.
+/// Maps names between the Nacos services of the default namespace and the
+/// Consul catalog. These pure functions can run on any thread.
 namespace muster::catalog {
 
 /// The metadata keys for an instance's tags and for the API that registered it.

@@ -2,7 +2,7 @@
 
 #include "actors/core/catalog/table_snapshot.hpp"
 
-/// Reads a catalog snapshot in the state machine's formats.
+/// Reads a Consul catalog snapshot into the state machine's protobuf messages.
 namespace muster::catalog {
 
 /// Evaluates a read-only transaction.

@@ -9,7 +9,7 @@ namespace muster::catalog {
 
 class table_snapshot;
 
-/// A linked datacenter, as this node knows it. Immutable.
+/// This node's copy of a federated datacenter's Consul catalog. Immutable.
 struct remote_datacenter {
   std::string name;
   /// Its exported services, with their hosts and checks. Never null.

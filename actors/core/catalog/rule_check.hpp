@@ -5,7 +5,7 @@
 #include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/model/consul/rules.hpp"
 
-/// Runs the rules of Consul's records on a snapshot. Pure, any thread.
+/// Validates a Consul API write against a catalog snapshot. Pure, any thread.
 namespace muster::catalog {
 
 /// Returns the violated rule, or else the change that the write would make.

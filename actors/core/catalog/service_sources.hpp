@@ -12,7 +12,7 @@
 #include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/naming/view.hpp"
 
-/// Which instances of services the catalog lists under one name. Pure.
+/// Which Nacos instances the Consul catalog lists under one service name. Pure.
 namespace muster::catalog {
 
 /// An address and a port. Each endpoint is merged independently of the others.

@@ -12,9 +12,9 @@
 
 namespace muster::catalog {
 
-/// Detects sessions that are no longer renewed. Each node measures from the
-/// time it saw the last renewal, so clocks need not agree and a new node never
-/// expires a session early. The class does no I/O and is not thread-safe.
+/// Detects Consul sessions that are no longer renewed. Each node measures from
+/// the time it saw the last renewal, so clocks need not agree and a new node
+/// never expires a session early. No I/O; not thread-safe.
 class session_timers {
 public:
   struct overdue {

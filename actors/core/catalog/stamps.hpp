@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-/// Indexes for results with ephemeral instances, which are not in any log.
+/// X-Consul-Index values for results with ephemeral (unlogged) instances.
 ///
 /// A stamp is the time of the newest change on this node, in tenths of a
 /// second, followed by five check digits of the content. Nodes with the same

@@ -20,7 +20,7 @@ namespace muster::pb {
 class Rows;
 } // namespace muster::pb
 
-/// Hosts with their services and checks, sessions and keys, in memory.
+/// The Consul catalog in memory: hosts, services, checks, sessions and KV keys.
 namespace muster::catalog {
 
 struct key {

@@ -9,7 +9,7 @@ namespace muster::pb {
 class Rows;
 } // namespace muster::pb
 
-/// The names under which catalog changes can be watched.
+/// The names under which blocking queries watch the Consul catalog for changes.
 namespace muster::catalog {
 
 /// These name one key, all keys with a prefix, the newest change of a group of
@@ -19,8 +19,7 @@ std::string name_below(std::string_view prefix);
 std::string name_of_group(std::string_view group);
 std::string name_of_session(std::string_view id);
 
-/// Maps changed rows to watch names. It is not thread-safe, so only its owner
-/// can use it.
+/// Maps changed rows to watch names. Not thread-safe.
 class watched_rows {
 public:
   /// Records that the name is watched.

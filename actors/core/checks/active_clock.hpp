@@ -8,9 +8,9 @@
 
 namespace muster::checks {
 
-/// Steady time without the pauses of the process. A paused process receives no
-/// heartbeats and no responses, so a pause must not count against any target.
-/// Pure. Owned by the check runner, and not thread-safe.
+/// The health check clock: steady time minus process pauses. A paused process
+/// receives no heartbeats or responses, so a pause must not count against any
+/// target. Pure. Owned by the check runner, and not thread-safe.
 class active_clock {
 public:
   /// A pause shows only as a gap between two readings. While anything can time

@@ -38,9 +38,9 @@ enum class outcome : std::uint8_t {
 /// The threshold that the latest results have reached.
 enum class verdict : std::uint8_t { none, passing, warning, failing };
 
-/// Decides when each check is probed and when its results must be reported.
-/// Pure: the jitter follows from the seed. Owned by a product's schedule, and
-/// not thread-safe.
+/// Decides when each health check is probed and when its results must be
+/// reported. Pure: the jitter follows from the seed. Owned by a product's
+/// schedule, and not thread-safe.
 class schedule {
 public:
   struct limits {

@@ -23,8 +23,7 @@ public:
 
   explicit leader_watch(milliseconds timeout) : timeout_(timeout) {}
 
-  /// `since` gives, for each partition, the time since which it has had no
-  /// leader.
+  /// `since` has the time at which each partition became leaderless.
   report look(const std::vector<std::optional<steady_time>>& since,
               steady_time now);
 

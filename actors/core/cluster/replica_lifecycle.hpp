@@ -21,8 +21,7 @@ struct replica_needs {
   std::vector<bool> state_workers;
   /// True on a standalone node, which needs none.
   bool peer_sender = false;
-  /// Whether this node is an initial voter of the groups. Unset until that is
-  /// known.
+  /// Whether this node is an initial voter of the groups; unset until known.
   std::optional<bool> is_first_voter;
 };
 
@@ -97,8 +96,7 @@ public:
 
   // -- node events --
   void set_needs(replica_needs needs, steady_time now);
-  /// No more writes are possible. The log writer ends, and the replicas with
-  /// it.
+  /// No more writes are possible. The log writer and the replicas stop.
   void stores_stopped();
   void stores_recovered(steady_time now);
   void tick(steady_time now);

@@ -7,7 +7,7 @@
 
 #include "actors/core/cluster/members.hpp"
 
-/// Which members fail together. Pure, any thread.
+/// Availability zones: the members that can fail together. Pure, any thread.
 namespace muster::cluster {
 
 /// `datacenter/region/zone`, without the empty parts. Members without any of

@@ -28,8 +28,7 @@ struct verdict {
   std::vector<node_id> equal{};     ///< equal to `agreed`
   std::vector<node_id> differing{}; ///< different from `agreed`
   std::vector<node_id> silent{};
-  /// The responses differ and there is no majority, so the correct one is
-  /// unknown.
+  /// The responses differ without a majority, so the correct one is unknown.
   bool undecided = false;
 };
 

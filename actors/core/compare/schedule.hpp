@@ -7,7 +7,7 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/ids.hpp"
 
-/// When the members of a group compare their tables.
+/// When a Raft group's members compare table checksums to detect divergence.
 namespace muster::compare {
 
 struct schedule_rules {

@@ -7,7 +7,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/raft/ports.hpp"
 
-/// A checksum of a group's tables, with which its members compare their data.
+/// A checksum of a Raft group's tables, used to detect diverged replicas.
 namespace muster::compare {
 
 /// Equal on all members whose logs and tables agree at that position, because

@@ -4,7 +4,7 @@
 
 namespace muster::config {
 
-/// Whether `holds` is true for any element of the list, including empty ones.
+/// Whether `holds` is true for any element, even empty, of a delimited string.
 template <class Predicate>
 bool any_element(std::string_view list, std::string_view separator,
                  const Predicate& holds) {

@@ -7,7 +7,7 @@
 
 #include "actors/core/consul_acl/rules.hpp"
 
-/// Built-in policies and policy templates.
+/// Consul's built-in ACL policies and policy templates.
 namespace muster::consul::acl {
 
 /// A policy that always exists.

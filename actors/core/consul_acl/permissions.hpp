@@ -9,7 +9,7 @@
 #include "actors/core/access/caller.hpp"
 #include "actors/core/consul_acl/rules.hpp"
 
-/// The permissions of a token.
+/// The permissions of a Consul ACL token.
 namespace muster::consul::acl {
 
 /// The setting `acl.default_policy`, which applies to resources without a rule.

@@ -27,7 +27,7 @@ std::string refusal(const access::caller& caller, access::action action,
 struct question {
   kind of;
   access::action what;
-  bool is_for_all_below; ///< for `rights::may_all`
+  bool is_for_all_below; ///< for `token_permissions::may_all`
 };
 
 /// `requested` is `read` or `write`, and for keys also `list` or

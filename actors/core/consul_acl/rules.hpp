@@ -9,7 +9,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/consul_acl/resources.hpp"
 
-/// The rules of policies.
+/// Parses and formats the rules of Consul ACL policies.
 namespace muster::consul::acl {
 
 /// A policy's rule for one resource, or for all with a common prefix.

@@ -12,8 +12,8 @@
 #include "actors/core/model/keys.hpp"
 #include "actors/core/naming/publication.hpp"
 
-/// Keeps ephemeral clients' publications across a process restart, so that a
-/// node serves them from its first response on.
+/// Keeps the registrations (publications) of ephemeral service instances across
+/// a process restart, so that a node serves them from its first response on.
 namespace muster::distro {
 
 /// Records on disk that are never synced. They survive a process crash, but a

@@ -9,7 +9,7 @@
 
 namespace muster::distro {
 
-/// Lets all publications to a service share one key. Not thread-safe.
+/// Interns service keys, so a service's instances share one. Not thread-safe.
 class key_pool {
 public:
   std::shared_ptr<const service_key> share(const key_view& name) {

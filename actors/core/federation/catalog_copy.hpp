@@ -8,9 +8,9 @@
 
 namespace muster::federation {
 
-/// Brings the snapshot of another datacenter's catalog up to date with stored
-/// copies of its services. `newest` is the index for removals. Returns the
-/// changed rows of the index table. Pure, any thread.
+/// Brings the snapshot of another datacenter's Consul catalog up to date with
+/// stored copies of its services. `newest` is the index for removals. Returns
+/// the changed rows of the index table. Pure, any thread.
 pb::Rows update_catalog(catalog::table_snapshot& snapshot,
                         std::span<const wire::CatalogCopy> services,
                         std::uint64_t newest);

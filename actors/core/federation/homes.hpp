@@ -8,8 +8,9 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/federation/entries.hpp"
 
-/// Which namespaces a datacenter exports and follows. A cluster believes only
-/// what another one claims about itself. Pure, any thread.
+/// Config replication between datacenters: a namespace's home datacenter takes
+/// its writes, and others follow it with read-only copies. A cluster believes
+/// only what another one claims about itself. Pure, any thread.
 namespace muster::federation {
 
 /// These return null if there is none. A removed link counts as none.
@@ -20,8 +21,7 @@ const wire::Home* find_home(const wire::State& state, std::string_view space);
 /// once all partitions refuse writes.
 std::vector<wire::Home> claims_of(const wire::State& state);
 
-/// The namespaces that this cluster follows, with only the names of their
-/// homes.
+/// The namespaces that this cluster follows, with only their homes' names.
 std::vector<wire::Home> copies_of(const wire::State& state);
 
 /// Whether the claim of `peer` replaces what this cluster, `own`, has stored.

@@ -5,8 +5,8 @@
 
 #include "actors/core/federation/entries.hpp"
 
-/// Tells a linked cluster from its restored, recovered and cloned copies, which
-/// all have its certificate. Pure, any thread.
+/// Distinguishes a federated datacenter's cluster from its restored, recovered
+/// and cloned copies, which all have its certificate. Pure, any thread.
 namespace muster::federation {
 
 enum class peer_match : std::uint8_t {

@@ -9,9 +9,10 @@
 
 namespace muster::federation {
 
-/// Holds back the removals of one comparison if the home lacks most of a
-/// namespace, as it does after a rebuild or a restore. Removals that the home
-/// reports one by one are never held. Pure; one owner.
+/// Guards replicated configs against mass deletion. It holds back the removals
+/// of one full comparison if the source datacenter (the home) lacks most of a
+/// namespace, as after a rebuild or a restore. Removals that the home reports
+/// one by one are never held. Pure; one owner.
 class removal_guard {
 public:
   /// Fewer removals are held only if the configs came from another source.

@@ -12,8 +12,8 @@
 
 #include "actors/core/federation/entries.hpp"
 
-/// The protocol by which one datacenter follows another, without I/O. Each
-/// object has one owner and is used on one thread.
+/// The protocol that replicates configs and services between datacenters. No
+/// I/O. Each object has one owner and is used on one thread.
 ///
 /// The stream carries states and not operations, so an entry can be sent twice,
 /// and many changes of one key are sent once. A follower resumes from a cursor.

@@ -17,8 +17,8 @@ struct shard_change {
   pb::memory::Change what;
 };
 
-/// Tracks how far one topic partition has been applied to the shards. It does
-/// no I/O, and the Kafka thread owns and uses it.
+/// Tracks how far one Kafka topic partition has been applied to the shards of
+/// the MemQuorum key-value store. No I/O; the Kafka thread owns and uses it.
 ///
 /// Reading starts after the offset that all shards have, and no batch is
 /// proposed before the previous one is applied. A batch therefore never leaves

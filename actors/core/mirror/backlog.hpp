@@ -16,10 +16,11 @@ class ConfigCopy;
 
 namespace muster::mirror {
 
-/// Tracks what a mirror is missing, given that it has one partition up to some
-/// index. The log only indicates which rows to read. The data comes from the
-/// tables, so rejected and repeated commands need no special handling. The
-/// class does no I/O of its own; reading the tables throws `state_error`.
+/// Tracks what the mirror (the SQL database that Muster copies its data to) is
+/// missing, given that it has one partition up to some index. The log only
+/// indicates which rows to read. The data comes from the tables, so rejected
+/// and repeated commands need no special handling. The class does no I/O of its
+/// own; reading the tables throws `state_error`.
 class backlog {
 public:
   using visitor = std::function<void(const imports::record&)>;
@@ -29,11 +30,9 @@ public:
           std::size_t keys_max = 50'000)
       : partition_(partition), after_(after), keys_max_(keys_max) {}
 
-  /// Call this for each command after `after`. Returns whether it affects a
-  /// mirror.
+  /// Call for each command after `after`. True if it affects the mirror.
   bool note(const pb::Command& command, log_index index);
-  /// Marks the whole partition for scanning, when the log does not say what
-  /// changed.
+  /// Marks the whole partition for scanning, if the log omits what changed.
   void widen();
 
   partition_id partition() const { return partition_; }
@@ -90,8 +89,7 @@ imports::record record_of(imports::record_kind kind, std::string_view key,
 /// The kinds of records in a partition, except history.
 std::vector<imports::record_kind> mirrored_kinds(partition_id partition);
 
-/// Returns a time before which the tables have no history. It is at most
-/// `at_most_ms`.
+/// Returns a time, at most `at_most_ms`, before which there is no history.
 std::uint64_t history_begin_ms(const state_reader& state,
                                std::uint64_t at_most_ms);
 

@@ -8,8 +8,8 @@
 
 #include "actors/core/model/import/records.hpp"
 
-/// Decides what a mirror does with rows that it finds in its database. Reading
-/// the tables throws `state_error`.
+/// Reconciles the mirror (the SQL database that Muster copies its data to) with
+/// the cluster's tables, row by row. Reading the tables throws `state_error`.
 namespace muster::mirror {
 
 /// Returns the record's key in its table. Both spellings of a permission for

@@ -5,6 +5,7 @@
 #include "actors/core/base/result.hpp"
 #include "muster/command.pb.h"
 
+/// Validates the adoption of a user from an identity provider (LDAP, OIDC).
 namespace muster::model {
 
 /// Returns the error with which the state machine would reject the adoption:

@@ -2,8 +2,8 @@
 
 #include "actors/core/model/ai/document.hpp"
 
-/// The stored form of A2A agent cards and the rules for their versions. These
-/// pure functions can run on any thread. They throw `rejection`.
+/// The stored form of A2A (Agent2Agent protocol) agent cards and the rules for
+/// their versions. Pure, any thread; the functions throw `rejection`.
 namespace muster::model::ai::agent {
 
 /// The prefix of a name that had to be encoded.

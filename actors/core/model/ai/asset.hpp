@@ -2,10 +2,9 @@
 
 #include "actors/core/model/ai/document.hpp"
 
-/// Prompts, skills and agent specs, together called assets. A version starts as
-/// a draft. After that it is online or offline, and its content is immutable.
-/// This code is pure and can run on any thread. It throws `rejection` for
-/// invalid input.
+/// The AI registry's prompts, skills and agent specs, together called assets. A
+/// version starts as a draft; after that it is online or offline, and its
+/// content is immutable. Pure, any thread; invalid input throws `rejection`.
 namespace muster::model::ai::asset {
 
 inline constexpr std::string_view latest_label = "latest";

@@ -85,8 +85,7 @@ value parse_value(std::string_view text);
 /// `stable_erase`: the order after `erase` depends on the version of Boost.
 std::string stored_json(const value& value);
 std::string stored_json(const object& members);
-/// Rejects anything but a JSON object. `subject` names the parameter in the
-/// error.
+/// Rejects anything but a JSON object. Errors name the parameter `subject`.
 object parse_object(std::string_view text, std::string_view subject);
 
 /// These return an empty value if the member is absent or has another type.

@@ -9,8 +9,8 @@
 
 namespace muster::model {
 
-/// The AI registries: changes to entries (entry.hpp) and their indexes
-/// (registry_index.hpp).
+/// The state machine of the AI registries (MCP servers, agents, prompts,
+/// skills): changes to entries (entry.hpp) and indexes (registry_index.hpp).
 ///
 /// A change that breaks a rule, or has to wait for pending writes, fails with
 /// `aborted`. The proposer then reads the entry again and runs the same rules,

@@ -9,7 +9,7 @@
 #include "actors/core/model/ai/document.hpp"
 #include "muster/ai.pb.h"
 
-/// Decides the changes to the entries of the AI registries.
+/// Computes changes to AI registry entries, such as MCP servers and prompts.
 ///
 /// An entry's configs are in several partitions, so no command can write them
 /// all. The index config decides: a change is committed once it is stored

@@ -2,8 +2,8 @@
 
 #include "actors/core/model/ai/document.hpp"
 
-/// The stored form of MCP servers and the rules for their versions. These pure
-/// functions can run on any thread. They throw `rejection` for invalid input.
+/// The stored form of MCP (Model Context Protocol) servers and the rules for
+/// their versions. Pure, any thread; invalid input throws `rejection`.
 namespace muster::model::ai::mcp {
 
 /// The stem is the server's id.

@@ -2,10 +2,10 @@
 
 #include "actors/core/model/ai/document.hpp"
 
-/// The Java SDK does not request agent specs; it reads and watches configs.
-/// Each file of a version is therefore copied to a config, and one more config,
-/// the pointer, names the served version. These pure functions can run on any
-/// thread.
+/// The Nacos Java SDK does not request AI agent specs; it reads and watches
+/// configs. Each file of a version is therefore copied to a config, and one
+/// more config, the pointer, names the served version. These pure functions can
+/// run on any thread.
 namespace muster::model::ai::spec_copies {
 
 inline constexpr std::string_view manifest_name = "manifest.json";

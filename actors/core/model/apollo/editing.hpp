@@ -8,13 +8,13 @@
 
 #include "actors/core/model/apollo/work.hpp"
 
-/// Edits the items of a namespace or a branch.
+/// Edits the items (key-value pairs) of an Apollo namespace or its gray branch.
 ///
 /// Each change writes one commit and returns it. As in Apollo, a commit records
 /// only keys and values; if none of them changes, no commit is written and the
 /// ID is 0. `in` is stored if its lock changes, and is up to date afterwards.
-/// Only the key, value, type and comment of a wanted item are used. If two have
-/// the same key, the last one wins.
+/// Only the key, value, type and comment of a `desired` item are used. If two
+/// have the same key, the last one wins.
 namespace muster::model::apollo {
 
 /// Limits on a namespace's total size (keys, values and comments) and number of
@@ -30,8 +30,7 @@ enum class edited_by : std::uint8_t {
   copying, ///< only the fixed limits above apply
 };
 
-/// Replaces all items with `desired`, in that order. Existing items keep their
-/// IDs.
+/// Replaces all items with `desired`, in order. Existing items keep their IDs.
 result<ap::Commit> set_items(work& on, ap::Namespace& in,
                              std::span<const ap::Item> desired,
                              edited_by editor);

@@ -6,8 +6,8 @@
 
 #include "actors/core/model/apollo/work.hpp"
 
-/// Roles that are granted and revoked together with applications, clusters and
-/// namespaces.
+/// Roles that are granted and revoked together with Apollo's applications,
+/// clusters and namespaces.
 ///
 /// Users' roles are rows in Muster's account tables, so a domain that calls
 /// these functions must list `table_id::role_binding` in its `watched_tables`.

@@ -4,7 +4,7 @@
 
 #include "actors/core/model/apollo/tables.hpp"
 
-/// Which clients have read which namespace.
+/// Which Apollo clients (instances) have read which config namespace.
 namespace muster::model::apollo {
 
 /// Counts the instances that recently read a release of the namespace or branch

@@ -6,7 +6,7 @@
 #include <span>
 #include <string_view>
 
-/// The stored settings that Muster uses, and their valid values.
+/// The Apollo server settings that Muster honors, and their valid values.
 namespace muster::model::apollo {
 
 enum class takes : std::uint8_t {

@@ -7,10 +7,11 @@
 
 #include "actors/core/model/apollo/work.hpp"
 
-/// Creates applications, clusters, definitions and namespaces.
+/// Creates Apollo's applications, clusters, namespaces and namespace
+/// definitions (AppNamespaces).
 ///
 /// Each function checks names and sizes, rejects duplicates with Apollo's error
-/// text, assigns the ID and returns the stored row. Stamps in `wanted` are
+/// text, assigns the ID and returns the stored row. Stamps in `desired` are
 /// kept; without any, the row is attributed to the change's author.
 namespace muster::model::apollo {
 
@@ -34,8 +35,7 @@ result<ap::Definition> make_definition(work& on, ap::Definition desired,
 /// associate with.
 result<ap::Namespace> make_namespace(work& on, const ap::Place& place);
 
-/// Returns the application's own definition of that name, or else the public
-/// one.
+/// Returns the application's own definition of that name, else the public one.
 std::optional<ap::Definition> definition_for(const state_reader& state,
                                              std::string_view app,
                                              std::string_view name);

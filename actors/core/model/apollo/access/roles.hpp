@@ -35,8 +35,7 @@ struct role {
 std::optional<kind> kind_named(std::string_view word);
 std::string_view word_of(kind kind);
 
-/// Parses a name such as `ModifyNamespace+shop+application+DEV`, in any letter
-/// case.
+/// Parses a name like `ModifyNamespace+shop+application+DEV`, ignoring case.
 std::optional<role> role_named(std::string_view name);
 /// Returns the canonical name. It uses only the parts of the place that the
 /// kind has.

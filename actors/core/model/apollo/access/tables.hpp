@@ -8,7 +8,8 @@
 #include "actors/core/model/apollo/access.hpp"
 #include "actors/core/model/apollo/access/roles.hpp"
 
-/// Key layouts are part of the disk format.
+/// The tables of Apollo's Open API callers: consumers, user tokens and user
+/// profiles. Key layouts are part of the disk format.
 namespace muster::model::apollo::callers {
 
 namespace acc = pb::apollo::access;

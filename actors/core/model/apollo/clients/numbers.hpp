@@ -2,6 +2,7 @@
 
 #include "actors/core/model/state_view.hpp"
 
+/// Table IDs of the config service that Apollo's clients read from.
 namespace muster::model::apollo {
 
 /// One row per member. A restore omits this table, which is how it is detected.

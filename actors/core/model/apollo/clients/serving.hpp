@@ -4,7 +4,7 @@
 #include "actors/core/model/apollo/tables.hpp"
 #include "muster/apollo_clients.pb.h"
 
-/// Finds the releases and notices that apply to a client.
+/// Finds the config releases and change notifications for an Apollo client.
 namespace muster::model::apollo::serving {
 
 namespace cl = pb::apollo::clients;

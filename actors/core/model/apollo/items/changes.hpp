@@ -5,7 +5,7 @@
 #include "actors/core/model/apollo/editing.hpp"
 #include "actors/core/model/apollo/items.hpp"
 
-/// Code shared by changes and the queries that preview them.
+/// Shared by writes to Apollo config items and the queries that preview them.
 namespace muster::model::apollo {
 
 result<void> check_sync(const ap::items::Sync& sync);

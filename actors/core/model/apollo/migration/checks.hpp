@@ -7,8 +7,8 @@
 #include "actors/core/base/result.hpp"
 #include "muster/apollo_migration.pb.h"
 
-/// Checks of migration messages that do not need the tables. The sender also
-/// runs them, so that a dry run can predict rejections.
+/// Validates data imported from an Apollo installation, without reading tables.
+/// The sender also runs these checks, so that a dry run can predict rejections.
 namespace muster::model::apollo::migration {
 
 namespace mg = pb::apollo::migration;
