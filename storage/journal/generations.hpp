@@ -7,7 +7,8 @@
 
 #include "actors/core/distro/journal.hpp"
 
-/// Records in a file that is never synced.
+/// The journal that preserves ephemeral service instances across a restart. Its
+/// file is never synced.
 namespace muster::storage {
 
 /// Keeps one file at a time in a dedicated directory. `start_over` begins the
@@ -60,9 +61,8 @@ private:
   int failure_ = 0; ///< errno of the first failure since `start_over`
 };
 
-/// Extracts the complete records from `data`, which may start and end inside a
-/// record. `last` means that no more data follows. Returns the number of bytes
-/// consumed.
+/// Extracts the complete records from `data`, which may start and end inside
+/// one, and returns the bytes consumed. `last` means that no data follows.
 std::size_t take_records(std::string_view data, std::string_view mark,
                          bool last,
                          const std::function<void(std::string_view)>& each);

@@ -16,12 +16,10 @@ struct line_file_options {
   std::uint32_t files_max = 10;
 };
 
-/// A text file that is never synced and is rotated when it is full: `path` is
-/// the newest file and `path.1` the one before. Another program may also move
-/// it away.
+/// The audit log's text file, never synced and rotated when full: `path` is the
+/// newest file and `path.1` the one before. Another program may move it away.
 ///
-/// One thread owns the object. The file and its directory are created on the
-/// first write.
+/// One thread owns it. The first write creates the file and its directory.
 class line_file final : public audit::line_sink {
 public:
   explicit line_file(line_file_options options)

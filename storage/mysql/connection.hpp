@@ -8,8 +8,7 @@
 
 namespace muster::storage::mysql {
 
-/// Connects to the first host that is not read-only, as
-/// `mirror_database::opener`.
+/// Connects to the first MySQL host of the URL that is not read-only.
 std::unique_ptr<sql::writer> open_writer(const database_url& url,
                                          const std::stop_token& stop);
 

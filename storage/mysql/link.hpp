@@ -16,7 +16,7 @@ namespace muster::storage::mysql {
 
 enum class purpose : std::uint8_t { read, write };
 
-/// One connection to one host. It blocks and throws like `sql::writer`.
+/// A connection to one MySQL server. It blocks and throws like `sql::writer`.
 class link {
 public:
   using handle = std::unique_ptr<st_mysql, void (*)(st_mysql*)>;

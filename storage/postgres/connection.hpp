@@ -8,7 +8,7 @@
 
 namespace muster::storage::postgres {
 
-/// Connects to the host that accepts writes, as `mirror_database::opener`.
+/// Connects to the PostgreSQL host of the URL that accepts writes.
 std::unique_ptr<sql::writer> open_writer(const database_url& url,
                                          const std::stop_token& stop);
 

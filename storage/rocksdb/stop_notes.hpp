@@ -9,8 +9,8 @@
 
 namespace muster::storage {
 
-/// Records which of the node's databases have stopped and why, and notifies a
-/// listener. It can be used on any thread and calls nothing but the listener.
+/// Records which RocksDB databases have stopped accepting writes and why, and
+/// notifies a listener. It is thread-safe and calls nothing but the listener.
 class stop_notes {
 public:
   enum class database : std::uint8_t { log, tables };
@@ -20,8 +20,7 @@ public:
 
   /// Only the first reason is kept and reported.
   void stopped(database which, const error& why, cure needed = cure::resume);
-  /// Marks the database as accepting writes, or as about to confirm that it
-  /// does.
+  /// Marks the database as accepting writes, or as about to confirm that.
   void works(database which);
   /// Whether the database stays stopped until it is reopened.
   bool needs_opening(database which) const;

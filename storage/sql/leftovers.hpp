@@ -4,6 +4,7 @@
 
 #include "storage/sql/session.hpp"
 
+/// Detects obsolete rows in a Nacos SQL database, so that imports skip them.
 namespace muster::storage::sql {
 
 /// An upgraded Nacos keeps its old rows: those with the tenant '' next to the

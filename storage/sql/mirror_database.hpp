@@ -10,6 +10,8 @@
 #include "actors/support/breakers/breaker.hpp"
 #include "storage/sql/reconciler.hpp"
 
+/// The mirror: an external MySQL or PostgreSQL database with Nacos' schema, to
+/// which Muster copies its data.
 namespace muster::storage::sql {
 
 /// The progress of comparing a whole partition with the database. Each step

@@ -9,6 +9,8 @@
 #include "storage/sql/row_ledger.hpp"
 #include "storage/sql/row_writer.hpp"
 
+/// Compares Muster's data with its copy in an SQL database and updates the
+/// copy.
 namespace muster::storage::sql {
 
 /// The totals of a transaction or a comparison.

@@ -8,6 +8,7 @@
 #include "actors/core/model/import/records.hpp"
 #include "storage/sql/writer.hpp"
 
+/// Tracks the rows of the mirror, the SQL database that Muster copies data to.
 namespace muster::storage::sql {
 
 /// Identifies a record in Muster's own tables. IDs of history sort by age.

@@ -11,6 +11,7 @@
 #include "storage/sql/rows.hpp"
 #include "storage/sql/writer.hpp"
 
+/// Writes Muster's configs, namespaces and accounts to Nacos' SQL tables.
 namespace muster::storage::sql {
 
 /// Writes records in the caller's transaction, in call order and no later than

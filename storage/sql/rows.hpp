@@ -14,7 +14,7 @@ namespace muster::storage::sql {
 std::string table_name(imports::record_kind kind);
 
 /// Columns that the row lacks are empty; a config's tags are the column
-/// `config_tags`. A gray may be a row of the old tables of betas and tags.
+/// `config_tags`. A gray release may come from the old beta and tag tables.
 imports::record to_record(imports::record_kind kind, const row& from);
 
 struct cell {

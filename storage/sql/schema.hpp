@@ -2,8 +2,9 @@
 
 #include "storage/sql/writer.hpp"
 
-/// Nacos' tables. Their columns differ between Nacos versions and plugins, and
-/// an existing table is never altered. The functions throw like `writer`.
+/// Reads and creates Nacos' tables in the mirror, the SQL database that Muster
+/// copies its data to. Their columns differ between Nacos versions and plugins,
+/// and an existing table is never altered. The functions throw like `writer`.
 namespace muster::storage::sql {
 
 /// Reads the Nacos tables that exist, and Muster's own.

@@ -14,9 +14,9 @@ namespace muster::storage::sql {
 using row = std::map<std::string, std::string, std::less<>>;
 using row_visitor = std::function<void(const row&)>;
 
-/// A connection inside a transaction, with its SQL dialect. Calls block, and it
-/// is not thread-safe. Like `state_reader`, it throws `state_error`, which
-/// `guarded` converts to a result.
+/// A MySQL or PostgreSQL connection that reads inside a transaction. Calls
+/// block, and it is not thread-safe. Like `state_reader`, it throws
+/// `state_error`, which `guarded` converts to a result.
 class session {
 public:
   virtual ~session() = default;
@@ -24,8 +24,7 @@ public:
   virtual bool has_table(const std::string& name) = 0;
   /// Holds few rows in memory at a time.
   virtual void select(const std::string& query, const row_visitor& visit) = 0;
-  /// Returns an expression that selects a timestamp as milliseconds since the
-  /// epoch.
+  /// Returns an expression that selects a timestamp as Unix milliseconds.
   virtual std::string as_unix_ms(const std::string& column) const = 0;
   /// Returns the aggregate expression that joins values with commas.
   virtual std::string joined(const std::string& column,

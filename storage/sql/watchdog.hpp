@@ -9,7 +9,7 @@
 
 #include "actors/core/model/state_view.hpp"
 
-/// Client libraries of databases block. These end a call when the node stops.
+/// Interrupts blocking calls of SQL client libraries at shutdown or a deadline.
 namespace muster::storage::sql {
 
 inline constexpr std::chrono::milliseconds stop_poll_interval{100};

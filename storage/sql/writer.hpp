@@ -19,13 +19,13 @@ using column_types = std::map<std::string, column_type, std::less<>>;
 /// Keyed by table name.
 using schema = std::map<std::string, column_types, std::less<>>;
 
-/// How a product spells the types of new tables.
+/// How MySQL or PostgreSQL spells the column types of new tables.
 struct type_names {
   bool keys_need_width = false;
   std::string text, serial, local_time, instant, table_options;
 };
 
-/// A connection that also writes. It never reconnects on its own, which would
+/// A read-write SQL connection. It never reconnects on its own, which would
 /// lose a transaction. Identifiers are quoted with double quotes.
 ///
 /// All calls block until a timeout or a stop request at the latest, and throw

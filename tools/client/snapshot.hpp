@@ -5,9 +5,10 @@
 
 #include "tools/client/source.hpp"
 
-/// The file has a version line, a 12-byte nonce, the configs encrypted with
-/// AES-256-GCM, and the tag. The tag also covers the application and its
-/// labels, so that a client never starts with another one's configs.
+/// The C++ SDK's on-disk config cache, for starting while no server is
+/// reachable. The file has a version line, a 12-byte nonce, the configs
+/// encrypted with AES-256-GCM, and the tag. The tag also covers the application
+/// and its labels, so that a client never starts with another one's configs.
 ///
 /// The functions block, and throw `std::runtime_error`.
 namespace muster::sdk {

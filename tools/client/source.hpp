@@ -16,8 +16,9 @@ namespace muster::sdk {
 /// By name. A config that has not been read has no entry.
 using config_set = std::map<std::string, std::optional<config>>;
 
-/// One API of the servers. The client owns it. Calls block, throw `error`, and
-/// may be made from several threads.
+/// Fetches and watches configs for the C++ SDK through one server API: Nacos or
+/// Conflux (the config release API). The client owns it. Calls block, throw
+/// `error`, and may be made from several threads.
 class source {
 public:
   struct watcher {

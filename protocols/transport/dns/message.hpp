@@ -18,7 +18,7 @@ inline constexpr std::size_t message_bytes_max = 65'535;
 /// The datagram size that every client accepts.
 inline constexpr std::size_t small_bytes = 512;
 
-/// A received query.
+/// A received DNS query.
 class request {
 public:
   /// Returns null for a response or for bytes that are not a DNS message. Those

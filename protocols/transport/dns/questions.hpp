@@ -7,8 +7,7 @@
 
 #include "protocols/transport/dns/record.hpp"
 
-/// Queries that this server sends upstream, and their responses. ldns parses
-/// and serializes them.
+/// Builds queries for upstream DNS servers and parses responses, using ldns.
 namespace muster::dns {
 
 /// Builds a query with recursion desired.

@@ -12,8 +12,7 @@ struct ldns_struct_rr;
 
 namespace muster::dns {
 
-/// The record types that zones serve or are queried for, with their wire
-/// values.
+/// The DNS record types that are served or queried, with their wire values.
 enum class record_type : std::uint16_t {
   a = 1,
   ns = 2,
@@ -49,8 +48,7 @@ public:
   static record srv(const name& owner, time_to_live ttl, std::uint16_t priority,
                     std::uint16_t weight, std::uint16_t port,
                     const name& target);
-  /// Each text becomes one string of the record, or several if it exceeds 255
-  /// bytes.
+  /// Each text becomes one TXT string, or several if it exceeds 255 bytes.
   static record txt(const name& owner, time_to_live ttl,
                     std::span<const std::string> texts);
   /// CNAME, NS or PTR.

@@ -27,8 +27,7 @@ struct upstream_query {
 
 /// The outcome of processing a message.
 struct response {
-  /// Empty if nothing is sent, or not yet. Valid until the responder's next
-  /// call.
+  /// Empty if nothing is sent now. Valid until the responder's next call.
   std::string_view bytes = {};
   outcome code = outcome::done;
   std::string_view product = "none"; ///< the owner of the queried name
@@ -44,8 +43,7 @@ public:
       : zones_(std::move(zones)), writer_(recursion), recursion_(recursion),
         order_(seed) {}
 
-  /// `now` is Unix time in seconds. `closed` means that the node serves no
-  /// clients.
+  /// `now` is in Unix seconds. `closed` means that the node serves no clients.
   response respond(std::string_view message, transport by, std::uint32_t now,
                    bool closed = false,
                    const std::optional<ip_address>& sender = {});

@@ -68,12 +68,10 @@ public:
   /// Resolvers query a name's parents, and would apply NXDOMAIN to everything
   /// below them.
   bool has_group(std::string_view space, std::string_view group);
-  /// Whether the name of a service in that group ends in a dot and
-  /// `ending.name`.
+  /// Whether a service name in that group ends in a dot and `ending.name`.
   bool has_name_ending(const key_view& ending);
 
-  /// Returns the services with a resolvable instance at that address, in key
-  /// order.
+  /// Returns the services with a resolvable instance at `address`, by key.
   std::vector<naming::service_view_ptr> at(const ip_address& address);
 
 private:

@@ -10,7 +10,7 @@
 #include "protocols/transport/dns/name.hpp"
 #include "protocols/transport/dns/record.hpp"
 
-/// The interface between the server and the products' zones.
+/// The interface through which APIs such as Nacos and Consul serve DNS names.
 namespace muster::dns {
 
 /// Response codes, with their wire values.
@@ -36,8 +36,7 @@ struct question {
   std::size_t answers_max = 1;
   std::uint32_t now = 0; ///< Unix time in seconds, for serial numbers
   random_engine& order;
-  /// The client's address, or the client subnet that a resolver sent (RFC
-  /// 7871).
+  /// The client's address, or the subnet that a resolver sent (RFC 7871).
   std::optional<ip_address> from = {};
 
   bool wants(record_type one) const noexcept {
@@ -61,8 +60,7 @@ struct reply {
   std::vector<additional_record> additional = {};
   /// There are more answers than these.
   bool left_out = false;
-  /// Whether TC is set when answers are missing, so that clients retry over
-  /// TCP.
+  /// Whether omitted answers set the TC flag, so that clients retry over TCP.
   bool sets_truncated_flag = true;
   /// The reply may depend on `question::from`, so resolvers cache it only for
   /// that network.
@@ -84,8 +82,7 @@ struct reply {
   std::vector<external_target> external_targets = {};
 };
 
-/// The names that one product serves. It is called on any thread and must not
-/// block.
+/// The DNS names of one API. It is called on any thread and must not block.
 class zone {
 public:
   virtual ~zone() = default;
@@ -96,8 +93,7 @@ public:
   /// Returns nullopt if the name is unknown here but another source may know
   /// it, as with reverse lookups.
   virtual std::optional<reply> answer(const question& query) const = 0;
-  /// Returns the NXDOMAIN reply that is used if there is no other source to
-  /// ask.
+  /// Returns the NXDOMAIN reply for when there is no other source to ask.
   virtual reply none(const question& query) const = 0;
 };
 

@@ -10,9 +10,10 @@ namespace muster::rpc {
 
 class unary_exchange;
 
-/// Runs the `fair_queue` of one thread on its event loop. The loop alternates
-/// between reading all sockets and starting queued calls, so that calls wait in
-/// the queue and not in socket buffers. Only that thread may use it.
+/// Starts one thread's unary gRPC calls in fair order. The event loop
+/// alternates between reading all sockets and starting queued calls, so that
+/// calls wait in the queue and not in socket buffers. Only that thread may use
+/// it.
 class call_scheduler : public std::enable_shared_from_this<call_scheduler> {
 public:
   using flow_ptr = std::shared_ptr<fair_queue::flow>;
@@ -24,7 +25,7 @@ public:
   /// Returns the flow of the stream's connection.
   static flow_ptr flow_of(http2::stream& call);
 
-  /// These three are those of `fair_queue`. A queued call is continued with
+  /// These three forward to `fair_queue`. A queued call is continued with
   /// `unary_exchange::resume`.
   bool try_start(fair_queue::flow& of, net::io_time now);
   bool push(const flow_ptr& of, const std::shared_ptr<unary_exchange>& call,

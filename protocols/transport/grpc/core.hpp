@@ -16,8 +16,8 @@
 
 namespace muster::rpc {
 
-/// The state that all calls of a server share. The calls own it jointly,
-/// because a product can respond after the server is destroyed.
+/// The state that all calls of a gRPC server share. The calls own it jointly,
+/// because a handler can respond after the server is destroyed.
 struct server_core {
   server_core(server_settings s, method_table m)
       : settings(std::move(s)), methods(std::move(m)),
@@ -40,7 +40,7 @@ struct server_core {
 inline constexpr std::array<http2::field, 2> ok_response_headers{
     {{":status", "200"}, {"content-type", "application/grpc"}}};
 
-/// The headers and trailers that a product adds to a response.
+/// The headers and trailers that a handler adds to a response.
 struct response_metadata {
   http2::field_list head;
   http2::field_list end;

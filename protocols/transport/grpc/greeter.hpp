@@ -13,8 +13,8 @@
 
 namespace muster::rpc {
 
-/// One thread's part of a server. It detects whether each new client uses TLS,
-/// and creates its session. Only that thread uses it.
+/// Sets up one thread's new gRPC connections: detects whether the client uses
+/// TLS, and creates its HTTP/2 session. Only that thread uses it.
 class greeter : public std::enable_shared_from_this<greeter> {
 public:
   greeter(std::shared_ptr<server_core> core, net::executor thread,

@@ -7,7 +7,7 @@
 
 namespace muster::rpc {
 
-/// When a thread of a port queues unary calls, and when it refuses them.
+/// The thresholds at which a gRPC server thread queues or refuses unary calls.
 struct overload_rules {
   /// Calls are queued beyond this many in progress, or started in one iteration
   /// of the event loop.

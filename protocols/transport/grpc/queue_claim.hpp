@@ -11,8 +11,8 @@
 
 namespace muster::rpc {
 
-/// Charges the queue of a stream to the budget of unsent responses, and closes
-/// the stream if the budget evicts it. The stream owns it and serializes calls.
+/// Charges a gRPC stream's send queue to the memory budget, and closes the
+/// stream if the budget evicts it. The stream owns it and serializes calls.
 class queue_claim {
 public:
   template <class Stream>
@@ -27,7 +27,7 @@ public:
           });
         }) {}
 
-  /// `queue` has `bytes` now.
+  /// `bytes` is the current size of `queue`.
   void update(const std::list<message>& queue, std::size_t bytes) {
     if (bytes < bytes_)
       claim_.sent(bytes_ - bytes);

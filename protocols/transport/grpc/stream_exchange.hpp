@@ -16,8 +16,8 @@
 
 namespace muster::rpc {
 
-/// One bidirectional stream. The HTTP/2 stream owns it. The product may share
-/// ownership, because calls after the end are harmless.
+/// One bidirectional gRPC stream. The HTTP/2 stream owns it. The handler may
+/// share ownership, because calls after the end are harmless.
 ///
 /// Any thread may call `write` and `close`, which only queue. The connection's
 /// thread sends the data, staying slightly ahead of the client.

@@ -14,10 +14,10 @@
 
 namespace muster::rpc {
 
-/// One unary call. It reads the message, passes it to the product once the
+/// One unary gRPC call. It reads the message, passes it to the handler once the
 /// client has ended the request and the scheduler lets it start, and sends the
 /// response. The HTTP/2 stream owns it, and it keeps itself alive while the
-/// product handles it. The product receives a large message on a worker loop.
+/// handler runs. The handler receives a large message on a worker loop.
 class unary_exchange final
     : public unary_call,
       public http2::exchange,

@@ -11,8 +11,7 @@
 
 namespace muster::http2 {
 
-/// Fields in libnghttp2's format. It copies them, so they only need to outlive
-/// the call.
+/// Header fields for libnghttp2, which copies them during the submit call.
 class name_values {
 public:
   explicit name_values(std::span<const field> fields) {

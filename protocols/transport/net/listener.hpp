@@ -15,8 +15,7 @@
 
 namespace muster::net {
 
-/// These are called on the thread with the given index, whose io_context owns
-/// the socket.
+/// Callbacks run on the thread `thread`, whose io_context owns the socket.
 struct listener_events {
   std::function<void(std::size_t thread, tcp_socket socket,
                      admission::place place)>
@@ -28,13 +27,11 @@ struct listener_events {
 /// The accept loop that all ports use, with a socket on each thread of the pool
 /// (SO_REUSEPORT). It recovers from a shortage of descriptors or memory.
 ///
-/// `pool` must outlive it. The owner calls `open`, `start` and `close` from one
-/// thread.
+/// `pool` must outlive it. Call `open`, `start` and `close` from one thread.
 class listener {
 public:
   /// Binds the port. Fails with `failed_precondition` if the address is in use
-  /// or invalid. An IPv4 address accepts only IPv4, and "::" accepts both
-  /// families.
+  /// or invalid. An IPv4 address accepts only IPv4; "::" accepts IPv4 and IPv6.
   static result<std::unique_ptr<listener>>
   open(common::io_pool& pool, const std::string& address, std::uint16_t port,
        std::shared_ptr<admission> connection_slots);

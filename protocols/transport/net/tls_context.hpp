@@ -31,9 +31,8 @@ struct tls_settings {
   std::string ciphers;
 };
 
-/// A listener's certificate and its policy for client certificates. It is
-/// thread-safe, and connections keep their own reference to the OpenSSL
-/// context.
+/// A listener's TLS certificate and client certificate policy. Thread-safe;
+/// connections keep their own reference to the OpenSSL context.
 class tls_context {
 public:
   /// Reads the files once. An unusable file fails with `failed_precondition`

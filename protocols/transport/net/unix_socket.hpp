@@ -13,8 +13,7 @@ namespace muster::net {
 /// records. It is not an IP address, so no rule for a network matches it.
 inline constexpr std::string_view unix_peer = "unix";
 
-/// A listening Unix stream socket, which removes its file on destruction. A
-/// listener owns it.
+/// A listener's Unix stream socket, which removes its file on destruction.
 class unix_socket {
 public:
   unix_socket() = default;

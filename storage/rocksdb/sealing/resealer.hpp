@@ -33,8 +33,8 @@ struct sealing_options {
 void prepare_resealing(rocksdb::ColumnFamilyOptions& options, seals& keys,
                        sealed_family family);
 
-/// Removes plain values and values under older keys from the disk, on a thread
-/// that it owns. It relies on the files' properties and stores no progress, so
+/// Re-encrypts stored values that are unencrypted or use an older key, on its
+/// own thread. It relies on the files' properties and stores no progress, so
 /// after a crash or an error it simply checks again.
 class resealer {
 public:
@@ -54,8 +54,7 @@ public:
   resealer(const resealer&) = delete;
   resealer& operator=(const resealer&) = delete;
 
-  /// Like `seals::add`, but callable on any thread. Failed work is retried
-  /// immediately.
+  /// Like `seals::add`, but for any thread. Failed work is retried at once.
   result<void> renew(const key_ring& ring);
   const seals& keys() const { return with_.keys; }
 
@@ -67,8 +66,7 @@ private:
   result<void>
   when_flushed(sealed_family family,
                const std::function<result<void>(const database&)>& work) const;
-  /// Returns false if the round has ended, because the keys were renewed or the
-  /// engine is closing.
+  /// Returns false if a key renewal or the engine's shutdown ended the round.
   bool pause(std::chrono::milliseconds time);
 
   const dependencies with_;

@@ -13,6 +13,7 @@
 #include "actors/support/sealing/keys.hpp"
 #include "storage/rocksdb/data_dir.hpp"
 
+/// Encryption at rest for RocksDB values. To seal a value is to encrypt it.
 namespace muster::storage {
 
 using sealing::key_ring;
@@ -48,7 +49,7 @@ public:
   /// Records that all files are sealed with only the newest key.
   result<void> settle(const data_dir& directory);
 
-  /// Holding the result counts as being a user.
+  /// The caller counts as a user of these keys while it holds the result.
   std::shared_ptr<const keys_in_use> now() const;
   /// Finds any key that this process has used, because reads can outlast a key
   /// change. Returns null if there is none.
@@ -58,8 +59,7 @@ public:
   void turn();
   bool has_earlier_users() const;
 
-  /// The number of values that compactions have resealed, and failed to
-  /// decrypt.
+  /// How many values compactions have re-encrypted, and failed to decrypt.
   std::atomic<std::uint64_t> resealed{0}, unreadable{0};
 
 private:

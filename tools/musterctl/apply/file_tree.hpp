@@ -5,8 +5,8 @@
 #include "actors/node/config_folder/file_tree.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 
-/// What `apply` does in the same way for Conflux and Nacos. The functions throw
-/// `conflux::stop`.
+/// Reads the folder of config files that `musterctl apply` publishes to a
+/// server. The functions throw `conflux::stop`.
 namespace muster::ctl::gitops {
 
 using config_folder::allow_only;

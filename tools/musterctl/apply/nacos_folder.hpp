@@ -6,8 +6,8 @@
 
 namespace muster::ctl::gitops {
 
-/// Implements `apply --nacos`. Like `apply` for Conflux, it reads and validates
-/// everything before it changes anything.
+/// Implements `musterctl apply --nacos`, which publishes a folder of files as
+/// Nacos configs. It validates everything before it changes anything.
 result<std::string> apply_nacos_folder(conflux::command_options options);
 
 } // namespace muster::ctl::gitops

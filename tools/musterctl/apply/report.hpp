@@ -8,6 +8,7 @@
 
 #include "tools/musterctl/conflux/command_options.hpp"
 
+/// Output and exit codes of `musterctl apply`, which publishes a config folder.
 namespace muster::ctl::gitops {
 
 /// The code with which `apply` fails because the server differs from the

@@ -29,8 +29,7 @@ struct backup_survey {
 /// calls block the calling thread.
 class backup_client {
 public:
-  /// Starts a new backup. Requests also carry CONSUL_HTTP_TOKEN and
-  /// APOLLO_TOKEN.
+  /// Starts a backup. Requests also carry CONSUL_HTTP_TOKEN and APOLLO_TOKEN.
   static result<backup_client> open(const node_options& options);
   /// Returns a client for the same backup at another member.
   result<backup_client> at(const std::string& address) const;

@@ -8,7 +8,7 @@
 
 namespace muster::ctl {
 
-/// A consistent snapshot of all partitions, each pinned at one member.
+/// A consistent backup snapshot of all partitions, each pinned at one member.
 ///
 /// A pin contains only entries that were committed before it was made. If a
 /// barrier that starts after the last pin finds each partition still at its
@@ -17,8 +17,7 @@ namespace muster::ctl {
 /// to pass, so a hold that ends early or misses a new leader costs a retry but
 /// never produces a wrong archive.
 ///
-/// One object is one attempt. Its calls block, and its destructor releases the
-/// pins.
+/// One object is one attempt. Calls block; the destructor releases the pins.
 class backup_cut {
 public:
   /// `on_notice` receives a message for each member that is skipped.

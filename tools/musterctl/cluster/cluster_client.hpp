@@ -12,9 +12,8 @@
 /// Client for a node's cluster API (protocols/apis/admin).
 namespace muster::ctl {
 
-/// One member as a node reports it. Numbers and flags are kept as text, because
-/// they are mainly displayed. "?" means that the node is too old to report the
-/// field.
+/// One member as a node reports it. Numbers and flags stay text, for display.
+/// "?" means that the node is too old to report the field.
 struct member_row {
   std::string address;
   std::string wish, state, held, votes, leads, drained, entered;
@@ -46,8 +45,7 @@ struct member_table {
 result<member_table> parse_members(const std::string& body);
 
 /// Converts an address from the member table to one that can be connected to.
-/// Older nodes write IPv6 addresses without the brackets that separate the
-/// port.
+/// Older nodes write IPv6 addresses without brackets.
 std::string connectable_address(const std::string& address);
 
 /// The API request for one membership change.

@@ -37,8 +37,7 @@ struct membership_progress {
   std::string text; ///< what is still missing
 };
 
-/// Reports the progress toward `what`. `address` must be written as in the
-/// table.
+/// Reports a membership change's progress. Spell `address` as the table does.
 membership_progress state_of(desired_member_state what,
                              const std::string& address,
                              const member_table& now);

@@ -7,7 +7,7 @@
 #include "tools/musterctl/conflux/command_options.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 
-/// The client that the Conflux commands use for the Conflux API.
+/// musterctl's HTTP client for Conflux, Muster's config release API.
 namespace muster::ctl::conflux {
 
 constexpr const char* default_conflux_server = "127.0.0.1:8080";
@@ -26,8 +26,7 @@ std::string with_port(std::string server);
 /// Prints a message to standard error.
 void print_notice(const std::string& line);
 
-/// Returns `/` and the name as one path segment. Throws `stop` if the name is
-/// invalid.
+/// Returns `/` and `name` as one path segment. Throws `stop` if it is invalid.
 std::string segment(const std::string& name, const std::string& subject);
 
 /// Adds Conflux's JSON bodies, errors and token renewal to `node_client`.

@@ -4,8 +4,8 @@
 
 namespace muster::ctl::conflux {
 
-/// Works like the functions in commands.hpp. Call it after `add_config`, whose
-/// commands it extends.
+/// Declares musterctl's commands for Conflux, Muster's config release API. Call
+/// it after `add_config`, whose commands it extends.
 void add_commands(CLI::App& app, action& chosen);
 
 } // namespace muster::ctl::conflux

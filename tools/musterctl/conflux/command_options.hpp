@@ -5,8 +5,8 @@
 
 #include "actors/core/base/result.hpp"
 
-/// The Conflux commands (deploy/docs/apis/conflux/command-line.md). They are
-/// independent of command-line parsing.
+/// musterctl's commands for Conflux, Muster's config release API, without
+/// argument parsing (deploy/docs/apis/conflux/command-line.md).
 namespace muster::ctl::conflux {
 
 /// A command's arguments. An empty field was not given.
@@ -49,8 +49,7 @@ command cluster_status, add_node;
 command log_in, log_out, login_status;
 command apply_folder;
 
-/// Runs a command, with defaults from ~/.conflux/config.yaml for missing
-/// arguments.
+/// Runs a command. ~/.conflux/config.yaml supplies missing arguments.
 result<std::string> execute_command(command& change, command_options options);
 
 } // namespace muster::ctl::conflux

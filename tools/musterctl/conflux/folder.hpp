@@ -7,8 +7,8 @@
 
 #include "tools/musterctl/conflux/documents.hpp"
 
-/// Reads a folder of configs (TENANT/APP/ENV/NAME) for `apply`. It does not use
-/// the network.
+/// Reads a folder of configs (TENANT/APP/ENV/NAME) for `musterctl apply` to
+/// publish to Conflux, the config release API. It does not use the network.
 namespace muster::ctl::conflux {
 
 struct desired_rule {

@@ -7,15 +7,15 @@
 #include "tools/musterctl/conflux/client.hpp"
 #include "tools/musterctl/conflux/folder.hpp"
 
-/// The changes that make a node's config match the config's files.
+/// Plans and makes the changes with which `musterctl apply` matches a config in
+/// Conflux, the config release API, to its local files.
 namespace muster::ctl::conflux {
 
 struct plan {
   const desired_config* wanted = nullptr;
   std::string comment;
   json::value there; ///< the node's config; null if it must be created
-  /// For each desired rule, a version with its content, or 0 if none exists
-  /// yet.
+  /// For each desired rule, a version with its content, or 0 if there is none.
   std::vector<std::int64_t> versions;
   json::object settings; ///< only the settings that differ
   bool rules_differ = false;
@@ -33,8 +33,7 @@ struct plan {
 plan make_plan(const client& api_client, const desired_config& requested,
                const std::string& message);
 
-/// Throws `stop` if the node would reject a content or a setting. Changes
-/// nothing.
+/// A dry run: throws `stop` if the node would reject a content or a setting.
 void validate(const client& api_client, const plan& plan);
 
 /// Applies the plan. Sets `proposal` if the rules now wait for approval.

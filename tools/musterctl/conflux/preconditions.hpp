@@ -5,7 +5,8 @@
 
 #include "tools/musterctl/conflux/plan.hpp"
 
-/// What must hold on the node for the writes of `apply` to be made.
+/// Checks for concurrent changes and exceeded quotas when `musterctl apply`
+/// writes to Conflux, the config release API.
 namespace muster::ctl::conflux {
 
 /// Sends a write to the path `below` a config, unless the config has changed

@@ -6,8 +6,7 @@
 
 #include "tools/musterctl/client/node_client.hpp"
 
-/// What `musterctl kv` does, through the Consul API. Each command returns what
-/// to print.
+/// Implements `musterctl kv` with the Consul API. Commands return their output.
 namespace muster::ctl {
 
 struct kv_request {

@@ -7,6 +7,7 @@
 #include "actors/core/base/database_url.hpp"
 #include "tools/musterctl/client/node_client.hpp"
 
+/// Implements `musterctl migrate`, which copies Nacos or Apollo data to Muster.
 namespace muster::ctl {
 
 struct apollo_options {

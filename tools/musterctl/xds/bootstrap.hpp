@@ -6,7 +6,7 @@
 
 #include "actors/core/base/host_port.hpp"
 
-/// The files with which xDS clients start. These functions do no I/O.
+/// Generates bootstrap files for xDS clients (Envoy and gRPC), without I/O.
 namespace muster::ctl {
 
 struct bootstrap_options {

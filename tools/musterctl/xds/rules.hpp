@@ -7,7 +7,7 @@
 
 #include "tools/musterctl/client/node_client.hpp"
 
-/// Asks a node about routing rules. The calls block.
+/// Asks a node to validate or explain xDS routing rules. The calls block.
 namespace muster::ctl {
 
 /// Sends a request to a route that exists only if xDS is enabled.

@@ -14,6 +14,7 @@
 #include "actors/core/base/result.hpp"
 #include "protocols/transport/net/sockets.hpp"
 
+/// UDP socket I/O for the DNS server.
 namespace muster::dns {
 
 using datagram_socket =

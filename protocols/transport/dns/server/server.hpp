@@ -13,7 +13,7 @@
 #include "protocols/transport/dns/responder.hpp"
 #include "protocols/transport/dns/server/upstream.hpp"
 
-/// A DNS server for UDP and TCP. Products provide the zones.
+/// A DNS server for UDP and TCP. APIs such as Consul's provide the zones.
 namespace muster::dns {
 
 struct server_settings {

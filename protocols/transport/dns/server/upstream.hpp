@@ -43,8 +43,7 @@ public:
   /// or "" if there is none.
   boost::asio::awaitable<std::string> forward(std::string message,
                                               transport by);
-  /// Returns a host's records with their TTL set to `ttl`, or none if it is
-  /// unknown.
+  /// Returns a host's records with the TTL `ttl`; none if the host is unknown.
   boost::asio::awaitable<std::vector<record>>
   look_up(name host, record_type type, record::time_to_live ttl);
   /// Adds the IPv4 addresses of `external_targets` to the additional section,

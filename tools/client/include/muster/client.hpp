@@ -10,7 +10,8 @@
 #include <string>
 #include <vector>
 
-/// Reads Conflux or Nacos configs from a Muster cluster and keeps them current.
+/// The C++ SDK: reads configs from a Muster cluster and keeps them current,
+/// through the Nacos API or Conflux, Muster's config release API.
 namespace muster::sdk {
 
 class error : public std::runtime_error {
@@ -59,7 +60,7 @@ struct options {
   boot_strategy boot = boot_strategy::fail_safe;
 
   std::chrono::milliseconds timeout{5'000}; ///< of one request
-  /// Is told of failures that the client recovers from by itself.
+  /// Called for failures that the client recovers from by itself.
   std::function<void(const std::string&)> on_problem;
 };
 

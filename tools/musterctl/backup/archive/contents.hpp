@@ -9,9 +9,9 @@
 #include "actors/core/raft/ports.hpp"
 #include "tools/musterctl/backup/archive/frames.hpp"
 
-/// The contents of an archive's frames: the manifest, then each partition's
-/// rows, split into the parts of `raft::snapshot_source`. This code does not
-/// interpret tables and keeps one part in memory at a time.
+/// The contents of a backup archive's frames: the manifest, then each
+/// partition's rows, split into the parts of `raft::snapshot_source`. This code
+/// does not interpret tables and keeps one part in memory at a time.
 namespace muster::archive {
 
 /// The versions that a program must support to use the rows.

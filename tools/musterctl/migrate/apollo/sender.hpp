@@ -10,6 +10,8 @@
 #include "tools/musterctl/migrate/apollo/space.hpp"
 #include "tools/musterctl/migrate/migration.hpp"
 
+/// The sending side of a migration from Apollo. A unit is an object that is
+/// migrated as a whole, such as an application or a namespace.
 namespace muster::ctl::apollo {
 
 /// Reports that a unit of the source is not migrated.

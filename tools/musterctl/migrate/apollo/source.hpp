@@ -6,7 +6,7 @@
 
 namespace muster::ctl::apollo {
 
-/// Like `ctl::migrate`, but reads Apollo's databases.
+/// Migrates an Apollo config server's databases to Muster; see `ctl::migrate`.
 result<std::string> migrate(const migration_options& options);
 
 } // namespace muster::ctl::apollo

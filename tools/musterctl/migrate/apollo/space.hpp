@@ -11,8 +11,9 @@
 
 namespace muster::ctl::apollo {
 
-/// Reads one namespace and its gray branch from the database. It keeps IDs and
-/// one piece in memory, not all rows. Throws `unreadable` and `state_error`.
+/// Reads one Apollo namespace and its gray release branch from Apollo's
+/// database, for migration to Muster. It keeps IDs and one piece in memory, not
+/// all rows. Throws `unreadable` and `state_error`.
 class space {
 public:
   /// `main` and `branch` are rows of the table `Namespace`.

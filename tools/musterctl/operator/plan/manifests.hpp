@@ -4,7 +4,7 @@
 
 #include "tools/musterctl/operator/plan/resource.hpp"
 
-/// The Kubernetes objects of a cluster. Pure.
+/// Builds the Kubernetes objects that run a Muster cluster, without I/O.
 namespace muster::k8s_operator {
 
 // These have the resource as their owner, and are deleted with it. Their

@@ -8,6 +8,7 @@
 #include "tools/musterctl/operator/plan/resource.hpp"
 #include "tools/musterctl/operator/plan/steps.hpp"
 
+/// What the Kubernetes operator reads about a Muster cluster before it plans.
 namespace muster::k8s_operator {
 
 /// All inputs of one reconciliation, apart from the resource itself.

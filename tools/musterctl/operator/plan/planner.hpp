@@ -30,8 +30,8 @@ struct plan {
   bool is_busy = true;
 };
 
-/// The reconciliation: from what was observed to the requests that bring the
-/// cluster closer to its spec. Pure.
+/// Computes the requests with which the Kubernetes operator brings an observed
+/// Muster cluster closer to its spec. It is a pure function.
 plan make_plan(const cluster_resource& cluster, const observation& seen);
 
 } // namespace muster::k8s_operator

@@ -10,7 +10,7 @@
 #include "protocols/apis/k8s/client/object.hpp"
 #include "tools/musterctl/operator/plan/settings.hpp"
 
-/// Reads a MusterCluster, and names the objects that belong to it. Pure.
+/// Reads a MusterCluster custom resource and names its objects, without I/O.
 namespace muster::k8s_operator {
 
 namespace json = boost::json;

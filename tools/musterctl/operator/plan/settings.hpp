@@ -5,8 +5,8 @@
 
 namespace muster::k8s_operator {
 
-/// What the administrator who installs the operator decides. The author of a
-/// MusterCluster cannot change it.
+/// The Kubernetes operator's settings, chosen at installation. The author of a
+/// MusterCluster resource cannot change them.
 struct operator_settings {
   std::string space = {}; ///< the Kubernetes namespace
   std::string image = {}; ///< for a spec that names none

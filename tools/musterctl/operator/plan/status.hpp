@@ -5,7 +5,7 @@
 
 #include "tools/musterctl/operator/plan/observation.hpp"
 
-/// The status of a MusterCluster, and the events about its changes. Pure.
+/// Builds a MusterCluster resource's status and Kubernetes events, without I/O.
 namespace muster::k8s_operator {
 
 struct event {

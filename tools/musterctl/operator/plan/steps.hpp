@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-/// Chooses the next change to a cluster's members. Pure, and without JSON.
+/// Chooses the Kubernetes operator's next membership change; no I/O or JSON.
 namespace muster::k8s_operator {
 
 /// The largest `spec.size` that the resource's schema accepts.

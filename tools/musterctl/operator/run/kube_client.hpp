@@ -8,7 +8,7 @@
 
 namespace muster::k8s_operator {
 
-/// Blocking calls to the API server, for one thread.
+/// Blocking calls to the Kubernetes API server, for one thread.
 class kube_client {
 public:
   kube_client(k8s::credential_source source, milliseconds timeout)
