@@ -19,7 +19,7 @@ namespace muster::frontend {
 class watch_group;
 } // namespace muster::frontend
 
-/// The dependencies of all Conflux requests, on any transport.
+/// The request context of the Conflux config release API, on any transport.
 namespace muster::conflux {
 
 namespace pb = muster::pb::conflux;

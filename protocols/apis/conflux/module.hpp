@@ -9,7 +9,7 @@
 #include "actors/support/settings/row_kinds.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// This module's settings and registration (protocols/frontend/module).
+/// Settings and module registration of Conflux, a config release API.
 namespace muster::conflux {
 
 struct api_settings {

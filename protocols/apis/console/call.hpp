@@ -8,8 +8,8 @@
 #include "protocols/base/http/http_types.hpp"
 #include "protocols/base/text/json.hpp"
 
-/// A request to a public API, as the page describes it. It is a plain value,
-/// and the functions below are pure and can run on any thread.
+/// An API request that the web console's page asks the server to relay. It is a
+/// plain value, and the functions below are pure and can run on any thread.
 namespace muster::console {
 
 struct call {

@@ -10,7 +10,7 @@ struct embedded_file {
   std::string_view bytes;
 };
 
-/// Defined by `tools/cmake/Embed.cmake`.
+/// The web console's static files, compiled in by `tools/cmake/Embed.cmake`.
 std::span<const embedded_file> embedded();
 
 } // namespace muster::console

@@ -5,9 +5,9 @@
 
 namespace muster::console {
 
-/// Streams server-sent events with the page's session and with the responses to
-/// its calls, each when it changes. The stream ends when the client disconnects
-/// or its login ends.
+/// Streams live updates to the web console as server-sent events: its session
+/// and the responses to its API calls, each when it changes. The stream ends
+/// when the client disconnects or its login ends.
 boost::asio::awaitable<http::response> watch(common::context& c,
                                              const common::json_value& body);
 

@@ -6,9 +6,8 @@
 
 namespace muster::console {
 
-/// Serves one of the page's files, compressed if the client accepts that.
-/// Returns 304 if the client has it and 404 if it is unknown. It is
-/// thread-safe.
+/// Serves a static file of the web console, compressed if the client accepts
+/// that. Returns 304 if the client has it and 404 if unknown. Thread-safe.
 http::response serve_file(std::string_view name, const http::request& request);
 
 /// Adds security headers that let a browser run only the page's own files, and

@@ -15,7 +15,7 @@ class watch_group;
 
 namespace muster::console {
 
-/// The dependencies of console requests. They are immutable after startup.
+/// The dependencies of the web console's handlers. Immutable after startup.
 struct parts final : common::product_dependencies {
   std::unique_ptr<const relay> to_apis;
 

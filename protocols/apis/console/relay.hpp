@@ -43,7 +43,7 @@ private:
   const http::request& page_;
 };
 
-/// Sends the page's requests to other products, with the same checks as a
+/// Sends the web console's requests to Muster's APIs, with the same checks as a
 /// listener. If any API requires authentication, all do here, because the
 /// console's port is often reachable by more people than the others.
 ///

@@ -7,8 +7,8 @@
 #include "protocols/base/text/json.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
-/// A session is the user's token in an HttpOnly, SameSite cookie. It is
-/// therefore valid on every node and needs no server state.
+/// Web console login. A session is the user's token in an HttpOnly, SameSite
+/// cookie, so it is valid on every node and needs no server state.
 namespace muster::console {
 
 /// Returns the `Session` of `web/lib/session.js`.

@@ -19,7 +19,7 @@
 #include "actors/support/settings/values.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// This module's settings and registration (protocols/frontend/module).
+/// Settings and module registration of the Consul-compatible API.
 namespace muster::consul {
 
 struct api_settings {

@@ -12,7 +12,7 @@
 #include "actors/support/settings/values.hpp"
 #include "protocols/frontend/module/module_spec.hpp"
 
-/// This module's settings and declaration (protocols/frontend/module).
+/// Settings and module registration of the DNS server for service discovery.
 namespace muster::dns {
 
 inline constexpr std::uint16_t default_upstream_port = 53;

@@ -9,8 +9,10 @@
 
 namespace muster::federation {
 
-/// Keeps `site::state` current, and owns the module's jobs and what they share.
-/// The main thread starts and stops it; all else is on the module's event loop.
+/// Coordinates replication with other datacenters' clusters: keeps the link
+/// state (`site::state`) current, and owns the module's jobs and what they
+/// share. The main thread starts and stops it; all else is on the module's
+/// event loop.
 class directory : public std::enable_shared_from_this<directory> {
 public:
   explicit directory(site_ptr here);

@@ -6,8 +6,8 @@
 
 namespace muster::apollo {
 
-/// The routes for `musterctl migrate`. Requests and responses are the messages
-/// of apollo_migration.proto.
+/// Apollo data migration routes for `musterctl migrate`. Requests and responses
+/// are the messages of apollo_migration.proto.
 std::span<const common::route> migration_routes();
 
 } // namespace muster::apollo

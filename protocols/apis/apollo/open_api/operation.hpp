@@ -16,8 +16,8 @@
 #include "protocols/apis/apollo/responses.hpp"
 #include "protocols/base/text/json.hpp"
 
-/// An Open API operation is a plain function. It reads its request and returns
-/// either the response or a table access with a continuation.
+/// An operation of Apollo's Open (admin) API is a function that reads a request
+/// and returns either the response or a table access with a continuation.
 namespace muster::apollo {
 
 using common::json_value;

@@ -5,7 +5,7 @@
 
 #include "protocols/apis/apollo/responses.hpp"
 
-/// Records in the Open API's format. Apollo's null fields are omitted.
+/// Converts records to the JSON of Apollo's Open API, which omits null fields.
 namespace muster::apollo {
 
 /// Adds `dataChangeCreatedBy` and the three related fields.

@@ -6,7 +6,7 @@
 
 namespace muster::apollo {
 
-/// The Open API's releases, gray branches and release history.
+/// Apollo Open API routes for releases, gray (canary) branches and history.
 std::span<const common::route> release_routes();
 
 } // namespace muster::apollo

@@ -6,7 +6,7 @@
 #include "protocols/apis/apollo/open_api/operation.hpp"
 #include "protocols/base/text/words.hpp"
 
-/// Query and change helpers for the operations in this folder.
+/// Helpers to read and change Apollo's applications, clusters and namespaces.
 namespace muster::apollo::structure {
 
 namespace st = ap::structure;
@@ -51,8 +51,7 @@ inline void require_same_app(call& in) {
 /// A namespace with its items and their `extendInfo`.
 json::object extended_view(const st::Shown& shown);
 
-/// Responds with that namespace or branch. The caller must check the
-/// permission.
+/// Responds with that namespace or branch. The caller must check permissions.
 step show_namespace(call& in, const ap::Place& place);
 
 } // namespace muster::apollo::structure

@@ -6,9 +6,9 @@
 
 namespace muster::apollo {
 
-/// Applications, their clusters and their access keys.
+/// Apollo Open API routes for applications, their clusters and access keys.
 std::span<const common::route> app_routes();
-/// Definitions and namespaces.
+/// Namespaces and their application-wide definitions.
 std::span<const common::route> namespace_routes();
 /// Environments, organizations, stored settings and members.
 std::span<const common::route> server_routes();

@@ -13,8 +13,8 @@ struct address_dependencies final : common::product_dependencies {
   std::uint16_t port = 0;
 };
 
-/// Reports on the main port where this API listens. `musterctl login` uses it,
-/// so that it never sends a token to another program's port on the same host.
+/// Serves the address of the Conflux config release API on the main port, so
+/// that `musterctl login` never sends a token to another program on the host.
 common::product
 address_product(std::shared_ptr<const address_dependencies> deps);
 

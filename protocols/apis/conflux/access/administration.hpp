@@ -9,7 +9,7 @@
 #include "protocols/apis/conflux/operations/operations.hpp"
 #include "protocols/base/fields/lenient_fields.hpp"
 
-/// Helpers shared by the login, tenant and role routes.
+/// Login, tenant, user and role handlers of the Conflux config release API.
 namespace muster::conflux {
 
 /// Reads a non-negative integer, also from a string; otherwise returns nothing.

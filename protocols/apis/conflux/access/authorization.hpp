@@ -8,7 +8,7 @@
 #include "protocols/apis/conflux/context.hpp"
 #include "protocols/base/limits/rate_limiter.hpp"
 
-/// Authorization and rate limiting for tenants.
+/// Authorization and rate limiting for tenants of the Conflux config API.
 namespace muster::conflux {
 
 /// Call it once per request; `tenant` may be null. Fails with

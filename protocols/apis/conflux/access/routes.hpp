@@ -7,8 +7,8 @@
 
 namespace muster::conflux {
 
-/// Returns the routes for login, tenants, users, roles and permissions.
-/// `shared` is null if the routes are only listed.
+/// The login, tenant, user, role and permission routes of the Conflux config
+/// release API. `shared` is null if the routes are only listed.
 std::vector<common::product>
 access_products(const std::shared_ptr<const api_context>& shared);
 

@@ -7,8 +7,8 @@
 
 namespace muster::conflux {
 
-/// The routes for members, leader, health and metrics. `shared` is null when
-/// the routes are only listed.
+/// The member, leader, health and metrics routes of the Conflux config release
+/// API. `shared` is null if the routes are only listed.
 std::vector<common::product>
 cluster_products(const std::shared_ptr<const api_context>& shared);
 

@@ -12,8 +12,8 @@
 
 #include "protocols/apis/conflux/graphql/schema.hpp"
 
-/// Turns a request into an execution plan, and the results into a response.
-/// This code does no I/O and can run on any thread.
+/// Turns a GraphQL request into an execution plan, and the results into a
+/// response. This code does no I/O and can run on any thread.
 namespace muster::conflux::graphql {
 
 inline constexpr std::size_t definitions_max = 100;

@@ -7,7 +7,7 @@
 
 #include "protocols/apis/conflux/graphql/syntax.hpp"
 
-/// Conflux' GraphQL schema. It is immutable and can be used on any thread.
+/// The Conflux config release API's GraphQL schema. Immutable and thread-safe.
 namespace muster::conflux::graphql {
 
 namespace json = boost::json;
@@ -25,8 +25,7 @@ const json::value& described_schema();
 /// The complete `__Type` value, or null if there is no such type.
 const json::value& described_type(std::string_view name);
 
-/// Converts a field or argument name to its JSON name: `versionId` becomes
-/// `version_id`.
+/// Returns a field's or argument's JSON name: `version_id` for `versionId`.
 std::string member_name(std::string_view field);
 
 } // namespace muster::conflux::graphql

@@ -8,8 +8,7 @@
 #include <string_view>
 #include <vector>
 
-/// The syntax tree and parser for GraphQL. This code does no I/O and can run on
-/// any thread.
+/// The syntax tree and parser for GraphQL. No I/O; can run on any thread.
 /// Source: https://spec.graphql.org/October2021/#sec-Language
 namespace muster::conflux::graphql {
 

@@ -7,8 +7,8 @@
 
 namespace muster::conflux {
 
-/// Returns the services of proto/doors/conflux_v1.proto. `shared` is null if
-/// the methods are only listed.
+/// The Conflux config release API over gRPC (proto/doors/conflux_v1.proto).
+/// `shared` is null if the methods are only listed.
 pipeline::grpc_api grpc_services(std::shared_ptr<const api_context> shared);
 
 } // namespace muster::conflux

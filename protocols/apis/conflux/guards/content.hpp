@@ -5,9 +5,9 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Validates content before it is stored. These pure functions can run on any
-/// thread, and their time grows with the text. Errors are `invalid_argument`,
-/// with the position and the cause.
+/// Validates config content before it is stored. These pure functions can run
+/// on any thread, and their time grows with the text. Errors are
+/// `invalid_argument`, with the position and the cause.
 namespace muster::conflux {
 
 /// Returns json, yaml, toml, xml, ini, properties or text for a format name in

@@ -6,9 +6,9 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Converts contents to JSON values for schema validation. These pure functions
-/// can run on any thread. Texts must be UTF-8 without a byte order mark. Errors
-/// are `invalid_argument`.
+/// Converts config content to JSON values for schema validation. These pure
+/// functions can run on any thread. Texts must be UTF-8 without a byte order
+/// mark. Errors are `invalid_argument`.
 namespace muster::conflux {
 
 namespace json = boost::json;

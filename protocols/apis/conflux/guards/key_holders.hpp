@@ -11,13 +11,13 @@
 #include "actors/support/sealing/keys.hpp"
 #include "protocols/outbound/message.hpp"
 
-/// The providers of the keys that wrap data keys.
+/// Key encryption key (KEK) providers for the envelope encryption of configs.
 namespace muster::conflux {
 
 inline constexpr std::size_t data_key_bytes = 32;
 
-/// A file like that of encryption at rest. It is read for each use, so a new
-/// key needs no restart. Blocks; one thread at a time.
+/// A key file like that of encryption at rest. It is read for each use, so a
+/// new key needs no restart. Blocks; one thread at a time.
 class key_file {
 public:
   static result<key_file> open(std::string path);

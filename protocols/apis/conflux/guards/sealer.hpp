@@ -6,7 +6,7 @@
 
 #include "protocols/apis/conflux/context.hpp"
 
-/// Envelope encryption of versions.
+/// Envelope encryption of config versions. A `kek` names a key encryption key.
 namespace muster::conflux {
 
 struct key_sources {
@@ -17,16 +17,13 @@ struct key_sources {
   std::string default_kek;
 };
 
-/// The result is never null. Without key sources, it rejects every attempt to
-/// seal.
+/// Never returns null. Without key sources, every call to `seal` fails.
 result<std::shared_ptr<sealer>> make_sealer(const key_sources& from);
 
-/// Encrypts a version with its own data key. An empty `kek` selects the
-/// default.
+/// Encrypts a version with its own data key. An empty `kek` means the default.
 awaitable<result<pb::Version>> seal(sealer& with, pb::Name of,
                                     pb::Version clear, std::string kek);
-/// Restores the content and hash. A version without an envelope is returned as
-/// is.
+/// Restores the content and hash. An unencrypted version is returned as is.
 awaitable<result<pb::Version>> unseal(sealer& with, pb::Name of,
                                       pb::Version stored);
 

@@ -6,8 +6,8 @@
 
 namespace muster::conflux {
 
-/// Use this instead of `request.params()`, which treats the body of `curl -d`
-/// as a form.
+/// Parses only the URL's query string. Use this instead of `request.params()`,
+/// which treats the body of `curl -d` as a form.
 inline common::params query_of(const http::request& request) {
   common::params out;
   // The listener has already rejected queries that would fail.

@@ -6,7 +6,7 @@
 
 #include "protocols/apis/conflux/operations/operations.hpp"
 
-/// Request parsing and responses shared by all Conflux routes.
+/// HTTP request parsing and responses of the Conflux config release API.
 namespace muster::conflux {
 
 /// For routes that show no tenant's data, or that guard each of their
@@ -34,7 +34,7 @@ inline constexpr auto writes =
 inline constexpr auto writes_accounts =
     in_tenant(common::action::write, common::audited::by_action,
               common::audit_subject::accounts);
-/// For changes that `change` or `tell_audit` records in the audit log.
+/// For changes that are audited by `change` or `record_in_audit_log`.
 inline constexpr auto audited_in_handler =
     in_tenant(common::action::write, common::audited::nothing,
               common::audit_subject::config);
@@ -49,8 +49,7 @@ void add_target(const http::request& request, json::object& input);
 
 http::response respond(unsigned status, const json::value& body);
 /// Returns `{"error":"QuotaExceeded","message":"…"}` with the matching status.
-/// `resource_exhausted` is 403 if its message contains "quota", and otherwise
-/// 503.
+/// `resource_exhausted` is 403 if its message contains "quota", else 503.
 http::response respond(const error& why);
 
 /// Handles a route that consists of one operation.

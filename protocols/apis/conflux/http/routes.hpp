@@ -7,8 +7,8 @@
 
 namespace muster::conflux {
 
-/// The routes for fetch, configs, versions, releases and proposals. `shared` is
-/// null when the routes are only listed.
+/// The fetch, config, version, release and proposal routes of the Conflux
+/// config release API. `shared` is null if the routes are only listed.
 std::vector<common::product>
 config_products(const std::shared_ptr<const api_context>& shared);
 

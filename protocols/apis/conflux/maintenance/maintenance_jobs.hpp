@@ -15,10 +15,10 @@
 
 namespace muster::conflux {
 
-/// Runs background work while this node leads partition 0: it mirrors releases
-/// to Nacos configs, executes approved proposals, promotes canaries and
-/// collects old versions. Pending work is persisted, so the next leader resumes
-/// it. No table is read while nothing is pending.
+/// Background jobs of the Conflux config release API, run by the leader of
+/// partition 0. They copy releases to Nacos configs, execute approved
+/// proposals, promote canaries and delete old versions. Pending work is
+/// persisted for the next leader. No table is read while nothing is pending.
 ///
 /// Each job runs on one pool thread. The public members are thread-safe.
 class maintenance_jobs : public std::enable_shared_from_this<maintenance_jobs> {

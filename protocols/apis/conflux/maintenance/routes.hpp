@@ -6,8 +6,8 @@
 
 namespace muster::conflux {
 
-/// The routes for garbage collection of old versions and for a config's Nacos
-/// view. `shared` is null when the routes are only listed.
+/// The routes for garbage collection of old config versions and for a config's
+/// copy in the Nacos API. `shared` is null if the routes are only listed.
 common::product
 maintenance_product(const std::shared_ptr<const api_context>& shared);
 

@@ -7,8 +7,8 @@
 
 #include "protocols/apis/conflux/context.hpp"
 
-/// The operations on configs. REST, GraphQL and gRPC only translate requests;
-/// permissions, content checks and responses are decided here.
+/// The operations of the Conflux config release API. REST, GraphQL and gRPC
+/// only translate; permissions, content checks and responses are decided here.
 namespace muster::conflux {
 
 namespace json = boost::json;

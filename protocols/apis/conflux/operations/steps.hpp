@@ -10,8 +10,8 @@
 #include "protocols/apis/conflux/operations/operations.hpp"
 #include "protocols/apis/conflux/operations/request_fields.hpp"
 
-/// The building blocks of operations. Referenced arguments must live until the
-/// coroutine ends.
+/// The building blocks of the Conflux config release API's operations.
+/// Referenced arguments must live until the coroutine ends.
 namespace muster::conflux::steps {
 
 /// Returns null if the result has no tenant.

@@ -9,8 +9,8 @@
 
 #include "muster/conflux.pb.h"
 
-/// Converts records to the JSON that clients see, without I/O. Unset fields are
-/// null.
+/// Converts records to the JSON responses of the Conflux config release API,
+/// without I/O. Unset fields are null.
 namespace muster::conflux {
 
 namespace json = boost::json;

@@ -16,7 +16,7 @@
 /// Which configs a stream watches, and the events that it has not sent yet.
 namespace muster::conflux {
 
-/// Shared by all streams that send it.
+/// A config change event, shared by all streams that send it.
 struct notice {
   /// `unread` is never queued or sent: the release must be read first.
   enum class kind : std::uint8_t { upsert, removed, lagged, unread };
@@ -25,7 +25,7 @@ struct notice {
   std::uint64_t version = 0;
   std::string description = {};
   std::uint64_t time_ms = 0;
-  /// Of the rules; 0: not known.
+  /// The revision of the config's release rules; 0 if unknown.
   std::uint64_t revision = 0;
 };
 using notice_ptr = std::shared_ptr<const notice>;
@@ -51,7 +51,7 @@ public:
   notice_queue(const notice_queue&) = delete;
   notice_queue& operator=(const notice_queue&) = delete;
 
-  /// All of them, or none if that would pass a limit.
+  /// Adds all keys, or none if that would exceed a limit.
   result<void> add(std::span<const std::string> keys);
   /// Also drops their unsent notices.
   void remove(std::span<const std::string> keys);

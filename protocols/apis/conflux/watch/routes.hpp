@@ -6,8 +6,8 @@
 
 namespace muster::conflux {
 
-/// `/api/v1/watch`, over server-sent events and WebSocket. `shared` is null
-/// when the routes are only listed.
+/// Streams config changes at `/api/v1/watch`, over server-sent events and
+/// WebSocket. `shared` is null if the routes are only listed.
 common::product watch_product(std::shared_ptr<const api_context> shared);
 
 } // namespace muster::conflux

@@ -11,7 +11,7 @@
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
-/// Code shared by all watch transports.
+/// A client's subscription to config changes, independent of the transport.
 namespace muster::conflux {
 
 /// Parses `tenant/app/env/name`.

@@ -7,7 +7,7 @@
 
 #include "protocols/apis/conflux/operations/views.hpp"
 
-/// Pure functions for the messages exchanged with external systems.
+/// Pure functions for config approval webhooks: bodies, signatures and retries.
 namespace muster::conflux::webhooks {
 
 inline constexpr std::string_view signature_header = "X-Conflux-Signature-256";

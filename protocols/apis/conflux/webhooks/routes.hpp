@@ -6,7 +6,8 @@
 
 namespace muster::conflux {
 
-/// The `/_config/webhooks` routes. `shared` is null if they are only listed.
+/// The `/_config/webhooks` routes, which manage the webhooks for approving
+/// config releases. `shared` is null if the routes are only listed.
 common::product webhook_product(std::shared_ptr<const api_context> shared);
 
 /// For routes that accept either an account or a webhook signature.

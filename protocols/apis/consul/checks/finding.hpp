@@ -14,7 +14,7 @@ inline constexpr auto passing = pb::CheckRecord::PASSING;
 inline constexpr auto warning = pb::CheckRecord::WARNING;
 inline constexpr auto critical = pb::CheckRecord::CRITICAL;
 
-/// The result of one run of a check.
+/// The result of one run of a Consul health check.
 struct finding {
   pb::CheckRecord::Status status = critical;
   std::string output; ///< any bytes

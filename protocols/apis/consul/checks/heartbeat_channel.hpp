@@ -14,8 +14,8 @@
 
 namespace muster::consul::checks {
 
-/// Passes heartbeats that seem to change nothing to the check runner, which
-/// starts after the ports have opened. Thread-safe.
+/// Passes TTL check heartbeats that seem to change nothing to the health check
+/// runner, which starts after the ports have opened. Thread-safe.
 class heartbeat_channel {
 public:
   /// One character for each heartbeat. Missing ones are not confirmed.

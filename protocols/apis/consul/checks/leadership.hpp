@@ -6,8 +6,8 @@
 
 namespace muster::consul::checks {
 
-/// The leader of partition 0, as this node knows it. A standalone node is its
-/// own leader, in term 0.
+/// The Raft leader of partition 0, which runs Consul's TTL health checks, as
+/// this node knows it. A standalone node is its own leader, in term 0.
 struct leadership {
   node_id leader; ///< 0: none is known
   std::uint64_t term = 0;

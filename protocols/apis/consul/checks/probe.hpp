@@ -11,9 +11,9 @@
 
 namespace muster::consul::checks {
 
-/// The probe that runs a check. `allowed` and `names` must outlive it, and it
-/// must run on the thread that owns `names`. Fails with the check's output if
-/// the check cannot be run as it is defined.
+/// Builds the network probe for a health check. `allowed` and `names` must
+/// outlive it, and it must run on the thread that owns `names`. Fails with the
+/// check's output if the check cannot be run as it is defined.
 result<outbound::probes::request> request_of(const pb::CheckRecord& check,
                                              std::string host_address,
                                              const probing::networks& allowed,

@@ -49,7 +49,7 @@ struct runner_dependencies {
       send_heartbeats = {};
 };
 
-/// Starts the job that runs this node's share of the catalog's checks. Fails
+/// Starts the job that runs this node's share of Consul's health checks. Fails
 /// with `invalid_argument` if a network is invalid.
 result<std::shared_ptr<frontend::check_runner>>
 start_runner(runner_dependencies with);

@@ -18,9 +18,9 @@
 
 namespace muster::consul::checks {
 
-/// What Consul adds to the shared schedule: which node owns a check, TTLs,
-/// aliases, deregistration, and how often output is stored. Pure. Owned by the
-/// check job, and not thread-safe.
+/// Schedules Consul health checks on top of the shared schedule: which node
+/// owns a check, TTLs, aliases, deregistration, and how often output is stored.
+/// Pure. Owned by the check job, and not thread-safe.
 ///
 /// The leader of partition 0 owns all TTL checks, so that exactly one member
 /// knows of the heartbeats that are not logged. A check never expires within

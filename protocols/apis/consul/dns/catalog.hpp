@@ -10,7 +10,7 @@
 
 #include "actors/core/base/ip_address.hpp"
 
-/// The source of instances and nodes for the names below `consul.`.
+/// The source of instances and nodes for the DNS names below `consul.`.
 namespace muster::consul {
 
 /// An instance that is not critical, as DNS resolves it. The views live as long
@@ -18,8 +18,7 @@ namespace muster::consul {
 struct listed_instance {
   std::optional<ip_address> address; ///< unset if it has a host name
   std::string_view host;             ///< that name
-  /// Set if the address is that of its node. SRV records then point to the
-  /// node.
+  /// Set if the address is its node's. SRV records then point to the node.
   std::string_view node;
   std::uint16_t port = 0;
   std::uint16_t weight = 1; ///< the weight for its current state
@@ -69,13 +68,11 @@ public:
   virtual std::optional<listed_node> node(std::string_view name) const = 0;
   virtual std::optional<listed_node>
   node_at(const ip_address& address) const = 0;
-  /// Returns the services with an instance at an address that belongs to no
-  /// node.
+  /// Returns the services with an instance at an address that no node has.
   virtual std::vector<std::string>
   services_at(const ip_address& address) const = 0;
 
-  /// These return the mesh endpoints of a service, and the result of a prepared
-  /// query.
+  /// These return a service's mesh endpoints and a prepared query's result.
   virtual std::shared_ptr<const instance_list>
   in_mesh(std::string_view /*service*/) const {
     return {};

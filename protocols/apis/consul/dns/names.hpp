@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-/// Parses the labels before `consul.`, without I/O.
+/// Parses the labels of a DNS name that precede `consul.`, without I/O.
 namespace muster::consul {
 
 enum class name_kind : std::uint8_t {

@@ -5,8 +5,8 @@
 
 namespace muster::consul {
 
-/// Names the keys, services, nodes and other records that `change` writes, for
-/// requests whose path does not.
+/// Lists for the audit log the keys, services, nodes and other records that
+/// `change` writes, for requests whose path does not name them.
 void describe_change(const pb::CatalogChange& change, common::audit_list& to);
 
 } // namespace muster::consul

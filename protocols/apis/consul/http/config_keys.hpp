@@ -11,7 +11,8 @@
 
 namespace muster::consul {
 
-/// A key under the config prefix: `namespace/group/dataId`.
+/// A Consul KV key that maps to a Nacos config: the config prefix, followed by
+/// `namespace/group/dataId`.
 struct config_path {
   explicit config_path(const v1::call& c);
   /// `key` does not include the prefix.

@@ -37,8 +37,7 @@ struct http_dependencies : common::product_dependencies {
   probing::networks proxies;
   /// Where the downloads of auth methods may follow a redirect to another host.
   probing::networks redirect_networks;
-  /// Sends the node's log lines to a listener for as long as the listener
-  /// exists.
+  /// Sends the node's log lines to a listener until it is destroyed.
   std::function<void(std::weak_ptr<const log_listener>)> listen_to_log;
   /// These two are null without federation.
   std::shared_ptr<const common::datacenters> datacenters;

@@ -28,8 +28,9 @@ api::request_meta make_request_meta(const api::node& node,
 std::shared_ptr<const pb::Command> command_of(const api::node& node,
                                               const pb::CatalogChange& change);
 
-/// Executes the effects that handlers request. It needs a thread with an actor
-/// bridge. The object and all arguments must outlive the coroutines.
+/// Executes the side effects that Consul API handlers request, such as Raft
+/// writes and downloads. It needs a thread with an actor bridge. The object and
+/// all arguments must outlive the coroutines.
 struct effects {
   api::node& node;
   const http_dependencies& parts;

@@ -6,8 +6,8 @@
 
 namespace muster::consul {
 
-/// Handles one request: waits for the leader if the request needs that, runs
-/// the handler, carries out its effects, and holds a blocking query.
+/// Handles one Consul API request: waits for the leader if necessary, runs the
+/// handler, executes its side effects, and holds a blocking query.
 boost::asio::awaitable<http::response>
 exchange_with(common::context& from, const v1::endpoint& to, port_kind port);
 

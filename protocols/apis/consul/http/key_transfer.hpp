@@ -2,8 +2,8 @@
 
 #include "protocols/apis/consul/http/effects.hpp"
 
-/// Batata's `/v1/kv/export` and `/v1/kv/import`: many configs or keys as one
-/// JSON list.
+/// Bulk export and import of configs or keys as one JSON list: `/v1/kv/export`
+/// and `/v1/kv/import`, the Batata server's extensions to Consul's API.
 namespace muster::consul {
 
 /// Exports for GET, and imports otherwise. Computes for long, so it must run on

@@ -7,7 +7,7 @@
 #include "protocols/apis/consul/v1/base/call.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 
-/// The routes that report on the process itself.
+/// The Consul agent routes for this node's host information, metrics and log.
 namespace muster::consul {
 
 /// While this object exists, the listener's periodic check calls `poll`.

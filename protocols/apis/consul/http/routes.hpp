@@ -14,7 +14,7 @@ struct http_dependencies;
 /// Where the API is served.
 enum class port_kind : std::uint8_t { own, main };
 
-/// The listener must not parse form bodies for this product.
+/// Returns Consul's HTTP routes. The listener must not parse their form bodies.
 common::product http_product(std::shared_ptr<const http_dependencies> deps,
                              port_kind port = port_kind::own);
 

@@ -4,7 +4,7 @@
 
 namespace muster::consul::v1 {
 
-/// Returns all endpoints of the API.
+/// Returns all endpoints of Consul's HTTP API.
 endpoint_list endpoints();
 
 /// Authenticates the caller, checks the endpoint's needs and runs its handler.

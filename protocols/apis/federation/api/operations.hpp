@@ -6,13 +6,14 @@
 
 #include "protocols/apis/federation/records.hpp"
 
-/// Admin operations on links and homes. A namespace's home is the datacenter
-/// that owns its configs. Any event loop; the arguments must outlive the call.
+/// Admin operations on the links between clusters in different datacenters. A
+/// namespace's home is the datacenter that owns its configs. Any event loop;
+/// the arguments must outlive the call.
 namespace muster::federation {
 
 /// Returns a token with which one other cluster can link itself.
 async<std::string> make_token(site& here);
-/// Returns the name of the datacenter.
+/// Links to the cluster that issued the token, and returns its datacenter name.
 async<std::string> add_link(site& here, std::string_view token);
 
 /// Accepts the cluster that has replaced a linked one, unless the original

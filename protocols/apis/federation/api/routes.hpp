@@ -6,6 +6,7 @@
 #include "protocols/apis/federation/site.hpp"
 #include "protocols/frontend/routing/route.hpp"
 
+/// The HTTP admin API for links between clusters in different datacenters.
 namespace muster::federation {
 
 struct api_context final : common::product_dependencies {

@@ -8,6 +8,7 @@
 #include "protocols/apis/federation/site.hpp"
 #include "protocols/base/metrics/metrics.hpp"
 
+/// Status, metrics and warnings of the links to other datacenters' clusters.
 namespace muster::federation {
 
 /// `conflicts` is nullopt if they cannot be counted.

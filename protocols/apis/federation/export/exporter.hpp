@@ -13,8 +13,9 @@
 
 namespace muster::federation {
 
-/// Keeps this node's journal of what the cluster exports. It exists from the
-/// node's first stream on, and is used on the module's event loop.
+/// Keeps this node's change journal of the services and configs that the
+/// cluster exports to other datacenters. It exists from the node's first stream
+/// on, and is used on the module's event loop.
 ///
 /// Invariants:
 /// - Every change of `entries_` is journaled in the same step.

@@ -7,10 +7,11 @@
 
 namespace muster::federation {
 
-/// Sends this cluster's changes to a follower, after the Welcome for `state`.
-/// It ends when the connection fails or the follower has to connect again, or
-/// at `until` once any comparison is complete. It replaces an older stream with
-/// the same `peer`.
+/// Sends this cluster's changes to a follower (a linked cluster in another
+/// datacenter), after the Welcome message for `state`. It ends when the
+/// connection fails or the follower has to connect again, or at `until` once
+/// any comparison is complete. It replaces an older stream with the same
+/// `peer`.
 ///
 /// Invariants:
 /// - A comparison takes its journal position before it lists, so it misses no

@@ -30,8 +30,7 @@ void resolve_grants(const call& c, json::object& of, const std::string& holder);
 /// Updates the names in the links, and drops dangling links.
 json::object with_links(const call& c, json::object object);
 
-/// Whether an element of the list has the value `requested`, or `requested` is
-/// empty.
+/// Whether `requested` is empty or the value of an element of the list.
 bool has_grant(const json::object& object, std::string_view list,
                std::string_view name, std::string_view requested);
 

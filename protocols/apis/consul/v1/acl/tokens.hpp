@@ -8,7 +8,7 @@ namespace muster::consul::v1 {
 
 using token_put = pb::ConsulWrite::TokenPut;
 
-/// Completes a token. Missing IDs are generated.
+/// Builds the Raft command that stores an ACL token. Missing IDs are generated.
 pb::ConsulWrite token_write(const call& c, json::object object,
                             token_put::Mode mode);
 /// Proposes the result of `token_write` and responds with the token.

@@ -13,11 +13,10 @@
 
 namespace muster::consul::v1 {
 
-/// The Consul release that this API emulates. Clients use it to select
-/// features.
+/// The emulated Consul release. Clients use it to select features.
 inline constexpr std::string_view emulated_consul_version = "1.20.1";
 
-/// Shared by all requests on all threads, and set up before the first request.
+/// Consul API settings, set before the first request and shared by all threads.
 struct api_context {
   std::string datacenter = "dc1";
   /// Returns the linked datacenters. It and its result may be null.

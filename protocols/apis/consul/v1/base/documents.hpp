@@ -7,7 +7,8 @@
 
 #include "protocols/apis/consul/v1/base/json.hpp"
 
-/// Accesses the catalog's documents as JSON. A `sort` is a document kind.
+/// Reads and writes the Consul records that are stored as JSON documents, such
+/// as ACL tokens and config entries. A `sort` is a document kind.
 namespace muster::consul::v1 {
 
 /// Returns the document with `CreateIndex` and `ModifyIndex` added.
@@ -23,8 +24,7 @@ std::vector<json::object> documents_with(const call& c, std::string_view sort,
                                          std::string_view field,
                                          std::string_view value);
 
-/// Serializes a document without its indexes, and rejects one that is too
-/// large.
+/// Serializes a document without its indexes. Rejects an oversized one.
 std::string stored_body(const call& c, std::string_view sort,
                         std::string_view name, json::object body);
 

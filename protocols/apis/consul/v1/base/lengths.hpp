@@ -7,8 +7,8 @@
 #include "actors/core/base/field_lengths.hpp"
 #include "protocols/apis/consul/v1/base/call.hpp"
 
-/// Limits of stored fields that Consul does not have. Names and tags are copied
-/// into other records, so the size of the request does not limit their cost.
+/// Size limits that Muster adds to Consul's API. Names and tags are copied into
+/// other records, so the size of the request does not limit their cost.
 namespace muster::consul::v1 {
 
 inline constexpr std::size_t name_length_max = field_bytes_max;

@@ -6,7 +6,8 @@
 
 #include "protocols/apis/consul/v1/base/json.hpp"
 
-/// Writes whose rules are in the core (actors/core/model/consul/rules.hpp).
+/// Builds the writes of Consul records, such as ACL policies, that the state
+/// machine validates with the rules in actors/core/model/consul/rules.hpp.
 namespace muster::consul::v1 {
 
 pb::ConsulWrite put_of(const call& c, std::string_view sort,
@@ -18,7 +19,7 @@ pb::ConsulWrite erase_of(std::string_view sort, std::string_view name);
 /// with Consul's error.
 record_write checked(const call& c, pb::ConsulWrite command);
 
-/// As `after` for a change.
+/// Like the `after` overloads in call.hpp, which take a catalog change.
 reply after(record_write write, std::function<reply(call&)> then);
 reply after(record_write write, reply fixed);
 

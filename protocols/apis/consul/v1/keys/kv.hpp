@@ -7,6 +7,7 @@
 #include "protocols/apis/consul/v1/base/call.hpp"
 #include "protocols/base/text/json_out.hpp"
 
+/// Helpers for Consul's key-value API: limits, permissions and listings.
 namespace muster::consul::v1 {
 
 inline constexpr std::size_t value_bytes_max = 512U << 10U;

@@ -4,8 +4,8 @@
 
 #include "protocols/apis/consul/v1/base/endpoint.hpp"
 
-/// Namespaces other than the default contain only services of other APIs. These
-/// functions do nothing unless namespaces are enabled.
+/// Handles Consul's `?ns=`. Non-default namespaces contain only services of
+/// other APIs. These functions do nothing unless namespaces are enabled.
 namespace muster::consul::v1 {
 
 /// Returns the namespace in `ns`, or "" for the default one.

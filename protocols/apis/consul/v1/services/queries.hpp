@@ -6,7 +6,7 @@
 #include "protocols/apis/consul/v1/base/json.hpp"
 #include "protocols/apis/consul/v1/services/selection.hpp"
 
-/// Prepared queries.
+/// Consul's prepared queries: stored service lookups with datacenter failover.
 namespace muster::consul::v1 {
 
 /// Finds a query by ID or name, or expands the longest matching template.

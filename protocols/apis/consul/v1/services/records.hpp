@@ -5,7 +5,7 @@
 
 #include "protocols/apis/consul/v1/base/json.hpp"
 
-/// Nodes, services and checks as requests describe them.
+/// Parses, authorizes and registers Consul nodes, services and health checks.
 namespace muster::consul::v1 {
 
 inline constexpr field locality_fields[] = {{"Region"}, {"Zone"}};
@@ -137,8 +137,7 @@ void authorize_check_write(const call& c, const pb::CheckRecord& record);
 const catalog::host* host_with_id(const catalog::table_snapshot& in,
                                   std::string_view prefix);
 
-/// Returns the service that `record` represents in a mesh, or "" if there is
-/// none.
+/// Returns the service that `record` represents in a mesh, or "".
 std::string mesh_name(const pb::HostedServiceRecord& record);
 
 using sidecar_port = pb::ConsulWrite::SidecarPort;

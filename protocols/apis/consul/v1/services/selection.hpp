@@ -36,9 +36,8 @@ void visit_selected_hosts(
     call& c, const std::function<void(const catalog::host&)>& visit,
     catalog::instance_filter wanted = catalog::instance_filter::all);
 
-/// The bare node that the path names, or null. Callers always find the node of
-/// their own agent, even if it is not stored because nothing is registered on
-/// it.
+/// The bare node that the path names, or null. Callers always find their own
+/// agent's node, even if it is not stored because it has no registrations.
 std::shared_ptr<const catalog::host> select_host(const call& c);
 
 /// Sorts the instances on that node first, even if it has no coordinates, and
